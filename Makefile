@@ -22,6 +22,7 @@ help:
 	@echo "make sim      simulated networks from 200 seeds, in five minutes"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
+	@echo "make client   a network on ethrex, across Glamsterdam, judged by the reference model"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
 	@echo "make released today's binaries on the contracts of earlier releases"
@@ -54,6 +55,7 @@ test: setup
 	$(MAKE) --no-print-directory npm
 	tests/released/check target/debug
 	systemd/check.sh
+	scripts/references.py --check
 	scripts/docs.py
 
 # Networks of real processes, one after the other.
@@ -102,6 +104,14 @@ chaos:
 	$(if $(OLD),,scripts/chaos/build-release.sh eb6ccadc)
 	cargo build --workspace --bins
 	scripts/chaos/main.py --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/eb6ccadc)"
+
+# Not part of `make test`: it builds an execution client, and waits five minutes for the fork.
+.PHONY: client
+client: setup
+	@scripts/setup.sh client
+	cargo build --workspace --bins
+	cd tests/client/node && cargo fmt --check && cargo build --locked --target-dir $(CURDIR)/target/client
+	tests/client/scenario.py target/debug target/client/debug/ethrex-dev-node '{port}' 330
 
 .PHONY: bench
 bench: setup

@@ -6,6 +6,7 @@
 #   scripts/setup.sh [PURPOSE]        build: only what compiling needs, as in packaging/Dockerfile
 #                                     lint: also shellcheck, ruff and mypy
 #                                     chaos: also iproute2 and libfaketime
+#                                     client: also OpenSSL's headers, for ethrex
 #                                     browser: also Chromium, for the tests of the web page
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
@@ -29,6 +30,9 @@ fi
 if [ "${1:-}" = chaos ]; then
   command -v ip >/dev/null || packages+=(iproute2)
   compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || packages+=(libfaketime)
+fi
+if [ "${1:-}" = client ]; then
+  pkg-config --exists openssl 2>/dev/null || packages+=(pkg-config libssl-dev)
 fi
 if [ "${1:-}" = browser ]; then
   command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium fonts-dejavu-core)

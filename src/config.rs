@@ -34,7 +34,7 @@ use crate::feeds::FeedsConfig;
 use crate::observe::history::HistoryConfig;
 use ditto_workflow::reads::ReadsConfig;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct OperatorConfig {
     /// Directory of the journal and the history.
@@ -96,7 +96,7 @@ pub struct OperatorConfig {
 }
 
 /// The operator's keys. The controller's key is not among them, because it must not be on the server.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct KeysConfig {
     /// The consensus key (BLS12-381): signs votes.
@@ -120,7 +120,7 @@ impl Default for KeysConfig {
 }
 
 /// The key `activation`: how the operator is activated and deactivated.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Activation {
     /// By hand, with `ditto-operator activate` and `deactivate`: a restart does not remove it from a set.
@@ -131,7 +131,7 @@ pub enum Activation {
 }
 
 /// The reports for authors of workflows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct AuthorsConfig {
     /// Address and port at which authors can ask why a run of theirs was not executed, and deliver signed values.
@@ -143,7 +143,7 @@ pub struct AuthorsConfig {
 }
 
 /// Capacities of all stages.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct StagesConfig {
     /// Slots to be planned: one at a time, and the next.

@@ -32,7 +32,7 @@ pub const ENV_PREFIX: &str = "DITTO_";
 pub const ENV_FILE: &str = "DITTO_CONFIG";
 
 /// The aggregator's whole configuration.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct AggregatorConfig {
     /// The network's rules, equal on every node.
@@ -75,7 +75,7 @@ pub struct AggregatorConfig {
 }
 
 /// The `[keys]` table.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct KeysConfig {
     /// The ECDSA key that pays for submissions and identifies the aggregator to its peers; its address is

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
-use ditto_chain::{Clients, ContractsConfig, Heads, RpcConfigError};
+use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
 use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, TelemetryError, supervisor};
@@ -106,41 +106,12 @@ pub async fn run_with_signer(
     let governance = Governance::new(sets.clone());
     let admission =
         SetAdmission::following(sets, config.network.clone(), clock.clone()).among(config.p2p.whitelist.clone());
-    owner::create_dir_all(&config.state_dir, 0o777)
-        .map_err(|cause| StartError::StateDir { path: config.state_dir.clone(), cause })?;
-    telemetry::disk::watch(&config.state_dir);
-    let known = Status {
-        binary: "ditto-aggregator".to_owned(),
-        version: env!("CARGO_PKG_VERSION").to_owned(),
-        network: config.network.name.clone(),
-        target_chain: config.network.target_chain,
-        ..Status::default()
-    };
+
     tokio::select! {
         () = stop.cancelled() => return Ok(true),
-        waited = telemetry::disk::wait_for_room(&config.telemetry, &metrics, known) => waited?,
+        waited = prepare_disk(&config, &metrics) => waited?,
     }
-    telemetry::disk::follow(readiness.check("disk"), around.clone());
-    telemetry::reload::report_to(readiness.check("configuration"));
-    let follower = Follower {
-        network: config.network.clone(),
-        rpc: rpc.clone(),
-        heads: heads.clone(),
-        contract: contracts.attestation_center,
-        check: readiness.check("announcement"),
-    };
-    // Not awaited: health and metrics must answer while the endpoint is down.
-    tokio::spawn(follower.start(|_| (), around.clone()));
-    let max_age = config.submission.max_head_age_seconds;
-    let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
-    tokio::spawn(around.clone().run_until_cancelled_owned(head));
-    if config.standby.rank == 0 {
-        let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
-        tokio::spawn(around.clone().run_until_cancelled_owned(term));
-    }
-    if let Signer::Remote(remote) = &signer {
-        tokio::spawn(around.clone().run_until_cancelled_owned(remote.clone().monitor(&readiness)));
-    }
+    start_checks(&config, (rpc.clone(), &heads, contracts), (&signer, &clock), &readiness, &around);
     let keypair = p2p::load_or_create(&config.state_dir)?;
     let (to_events, events) = mpsc::channel(EVENTS);
     let (network, p2p_service) = p2p::spawn(
@@ -216,6 +187,52 @@ pub async fn run_with_signer(
         return Err(StartError::LedgerFailed);
     }
     Ok(drained.is_clean())
+}
+
+/// Creates the state directory, and waits while its disk is full.
+async fn prepare_disk(config: &AggregatorConfig, metrics: &Metrics) -> Result<(), StartError> {
+    owner::create_dir_all(&config.state_dir, 0o777)
+        .map_err(|cause| StartError::StateDir { path: config.state_dir.clone(), cause })?;
+    telemetry::disk::watch(&config.state_dir);
+    let known = Status {
+        binary: "ditto-aggregator".to_owned(),
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        network: config.network.name.clone(),
+        target_chain: config.network.target_chain,
+        ..Status::default()
+    };
+    Ok(telemetry::disk::wait_for_space(&config.telemetry, metrics, known).await?)
+}
+
+/// Starts the tasks that follow the disk, the announcement, the head, the term and a remote signer.
+fn start_checks(
+    config: &AggregatorConfig,
+    (rpc, heads, contracts): (Arc<Rpc>, &Heads, ContractsConfig),
+    (signer, clock): (&Signer, &SlotClock),
+    readiness: &Readiness,
+    around: &CancellationToken,
+) {
+    telemetry::disk::follow(readiness.check("disk"), around.clone());
+    telemetry::reload::report_to(readiness.check("configuration"));
+    let follower = Follower {
+        network: config.network.clone(),
+        rpc,
+        heads: heads.clone(),
+        contract: contracts.attestation_center,
+        check: readiness.check("announcement"),
+    };
+    // Not awaited: health and metrics must answer while the endpoint is down.
+    tokio::spawn(follower.start(|_| (), around.clone()));
+    let max_age = config.submission.max_head_age_seconds;
+    let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
+    tokio::spawn(around.clone().run_until_cancelled_owned(head));
+    if config.standby.rank == 0 {
+        let term = watch_term(config.network.clone(), signer.address(), clock.clone(), readiness.check("term"));
+        tokio::spawn(around.clone().run_until_cancelled_owned(term));
+    }
+    if let Signer::Remote(remote) = signer {
+        tokio::spawn(around.clone().run_until_cancelled_owned(remote.clone().monitor(readiness)));
+    }
 }
 
 /// Fails the check once another key has taken over, and the last operations of this one have expired.

@@ -3,6 +3,7 @@
 use alloy::primitives::Address;
 use ditto_chain::internal::released;
 use ditto_core::doctor::{Finding, Findings};
+use ditto_core::onchain_config::Announced;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
@@ -15,6 +16,9 @@ use crate::planner::Planner;
 use crate::timing::Timing;
 use crate::units::{date, duration};
 use crate::{decode, govern, operators, pending, quorum};
+
+const SETTINGS: &str = "settings";
+const CORRECT_FILE: &str = "governance must correct the network's file, and run `apply`";
 
 const DISTRUST: &str = "do not use this network until its governance has explained this";
 
@@ -131,12 +135,10 @@ fn wiring(planner: &mut Planner, deployment: &Deployment, findings: &mut Finding
 }
 
 fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
-    const SECTION: &str = "settings";
-    const FIX: &str = "governance must correct the network's file, and run `apply`";
     let announced = match &deployment.announced {
         Ok(announced) => announced,
         Err(problem) => {
-            findings.fail(SECTION, "announcement", problem.replace(char::is_control, " "), FIX);
+            findings.fail(SETTINGS, "announcement", problem.replace(char::is_control, " "), CORRECT_FILE);
             return Ok(());
         }
     };
@@ -147,30 +149,35 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     let aggregator =
         announced.changes.range(..=slot).rev().find_map(|(_, change)| change.aggregator).unwrap_or(network.aggregator);
     findings.ok(
-        SECTION,
+        SETTINGS,
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
     if let Some(obstacle) = ditto_protocol::internal::Chain::of(center.chain).and_then(|chain| chain.obstacle) {
-        findings.fail(SECTION, "target chain", obstacle, "found the network on another chain");
+        findings.fail(SETTINGS, "target chain", obstacle, "found the network on another chain");
     }
     if network.later().edition_4_from.is_none() {
-        findings.warn(SECTION, "edition", "`network.edition_4_from` is not announced", FIX);
+        findings.warn(SETTINGS, "edition", "`network.edition_4_from` is not announced", CORRECT_FILE);
     }
     let rule = planner.read(center, AttestationCenter::taskDefinitionCall { id: network.task_definition })?;
     if rule.active {
         let among =
             if rule.maxAttesters == 0 { "the power".to_owned() } else { format!("{} seats", rule.maxAttesters) };
         findings.ok(
-            SECTION,
+            SETTINGS,
             "quorum",
             format!("more than {}/{} of {among}", rule.approveNumerator, rule.approveDenominator),
         );
     } else {
-        findings.fail(SECTION, "quorum", format!("task definition {} is not active", network.task_definition), FIX);
+        findings.fail(
+            SETTINGS,
+            "quorum",
+            format!("task definition {} is not active", network.task_definition),
+            CORRECT_FILE,
+        );
     }
     if let Some(warning) = crate::spec::small_committee(rule.maxAttesters) {
-        findings.warn(SECTION, "committee", warning, FIX);
+        findings.warn(SETTINGS, "committee", warning, CORRECT_FILE);
     }
     // The contract accepts certificates under any active definition, not only the one that honest nodes use.
     let events =
@@ -180,7 +187,7 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     for (id, other) in latest.into_iter().filter(|(id, other)| other.active && *id != network.task_definition) {
         let fix = "make sure that you trust this quorum too";
         findings.warn(
-            SECTION,
+            SETTINGS,
             format!("task definition {id}"),
             format!("is also active: {}", quorum::in_words(&other)),
             fix,
@@ -190,22 +197,32 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     match members.len() {
         0 => {
             findings.warn(
-                SECTION,
+                SETTINGS,
                 "operators",
                 "no set is in force, so the delays are not final",
                 "governance must run `power`",
             );
             return Ok(());
         }
-        size => findings.ok(SECTION, "operators", format!("{size} are in the set")),
+        size => findings.ok(SETTINGS, "operators", format!("{size} are in the set")),
     }
     let weaknesses = quorum::weaknesses(planner, (obls, &members), &rule, announced.p2p.whitelist.as_deref())?;
     for quorum::Weakness { is_fatal, detail, fix } in weaknesses.into_iter().filter(|_| rule.active) {
         match is_fatal {
-            true => findings.fail(SECTION, "voters", detail, fix),
-            false => findings.warn(SECTION, "voters", detail, fix),
+            true => findings.fail(SETTINGS, "voters", detail, fix),
+            false => findings.warn(SETTINGS, "voters", detail, fix),
         }
     }
+    delays(planner, deployment, announced, findings)
+}
+
+fn delays(
+    planner: &mut Planner,
+    deployment: &Deployment,
+    announced: &Announced,
+    findings: &mut Findings,
+) -> Result<()> {
+    let (center, obls) = (deployment.require(Kind::Center)?, deployment.require(Kind::Obls)?);
     let mut conviction = None;
     if let Some(manager) = deployment.get(Kind::Challenges) {
         let challengeable = planner.read(manager, ChallengeManager::challengeableForCall {})?;
@@ -220,7 +237,7 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         && govern::notice(planner, l1)? == 0
     {
         findings.warn(
-            SECTION,
+            SETTINGS,
             "stake",
             "its terms and weights can change without notice",
             "set `stake.settle_seconds`",
@@ -229,15 +246,15 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     let wait = if deployment.manual_power_source(planner)?.is_some() { notice } else { settle };
     if notice < ditto_core::internal::NOTICE_SECONDS {
         let detail = format!("governance can take control of sessions after {}", duration(notice));
-        findings.warn(SECTION, "notice", detail, "keep only test funds here, or watch it with `workflow watch`");
+        findings.warn(SETTINGS, "notice", detail, "keep only test funds here, or watch it with `workflow watch`");
     }
     match (Timing { announced, deadline, settle, grace, has_stake, conviction }).check() {
         Ok(()) => findings.ok(
-            SECTION,
+            SETTINGS,
             "delays",
             format!("new sets wait {}; old ones stay for {}", duration(wait), duration(grace)),
         ),
-        Err(error) => findings.fail(SECTION, "delays", error.to_string(), FIX),
+        Err(error) => findings.fail(SETTINGS, "delays", error.to_string(), CORRECT_FILE),
     }
     Ok(())
 }

@@ -9,10 +9,15 @@ use serde::{Deserialize, Serialize};
 
 use crate::layout::Layout;
 
+/// The schema of a number that may be too large for a TOML integer.
+#[derive(schemars::JsonSchema)]
+#[schemars(inline, extend("type" = ["integer", "string"]))]
+struct Whole;
+
 /// Declares tables that refuse unknown keys.
 macro_rules! tables {
     ($($table:item)*) => {$(
-        #[derive(Clone, Debug, Serialize, Deserialize)]
+        #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
         #[serde(deny_unknown_fields)]
         $table
     )*};
@@ -21,6 +26,7 @@ macro_rules! tables {
 tables! {
     /// The intended state of a network.
     pub struct Spec {
+        #[schemars(with = "String")]
         pub founder: Address,
         pub registry_first_block: u64,
         pub aggregator_deadline_seconds: u32,
@@ -44,7 +50,9 @@ tables! {
 
     /// The network whose registry and executions this one continues.
     pub struct Predecessor {
+        #[schemars(with = "String")]
         pub attestation_center: Address,
+        #[schemars(with = "String")]
         pub registry: Address,
     }
 
@@ -55,6 +63,7 @@ tables! {
     #[derive(Default)]
     pub struct P2p {
         pub bootstrap: Option<Vec<String>>,
+        #[schemars(with = "Option<Vec<String>>")]
         pub whitelist: Option<Vec<Address>>,
         pub max_message_bytes: Option<u32>,
     }
@@ -70,8 +79,10 @@ tables! {
         pub reject: [u32; 2],
         pub max_attesters: u16,
         #[serde(default)]
+        #[schemars(with = "Whole")]
         pub minimum_power: U96,
         #[serde(default)]
+        #[schemars(with = "Whole")]
         pub minimum_attester_power: U96,
     }
 
@@ -86,8 +97,10 @@ tables! {
     pub struct Vaults {
         pub slot_blocks: u16,
         pub epoch_slots: u16,
+        #[schemars(with = "Whole")]
         pub entry_deposit_wei: U96,
         #[serde(default)]
+        #[schemars(with = "Whole")]
         pub minimum_power: U96,
         pub terms: ExecutionTerms,
         pub ceilings: ExecutionTerms,
@@ -103,22 +116,30 @@ tables! {
 
     pub struct Stake {
         pub chain: u64,
+        #[schemars(with = "String")]
         pub allocation_manager: Address,
+        #[schemars(with = "String")]
         pub delegation_manager: Address,
+        #[schemars(with = "String")]
         pub avs_directory: Address,
         #[serde(default)]
         pub metadata_uri: String,
         #[serde(default)]
+        #[schemars(with = "String")]
         pub rescuer: Address,
         #[serde(default)]
+        #[schemars(with = "String")]
         pub slashed_to: Address,
         pub settle_seconds: u32,
+        #[schemars(with = "Whole")]
         pub minimum_power: U96,
+        #[schemars(with = "Whole")]
         pub maximum_power: U96,
         pub members: u16,
         #[serde(default)]
         pub unslashable_share_bps: u16,
         pub permissionless: bool,
+        #[schemars(with = "BTreeMap<String, Whole>")]
         pub weights: BTreeMap<Address, U88>,
     }
 
@@ -148,9 +169,13 @@ tables! {
     }
 
     pub struct Stakers {
+        #[schemars(with = "String")]
         pub rewards_coordinator: Address,
+        #[schemars(with = "String")]
         pub token: Address,
+        #[schemars(with = "String")]
         pub payer: Address,
+        #[schemars(with = "Whole")]
         pub units_per_ether: U96,
     }
 }

@@ -319,4 +319,10 @@ mod tests {
             assert!(error.contains(expected), "{to}: {error}");
         }
     }
+
+    #[test]
+    fn a_file_of_format_version_1_is_valid() {
+        let text = include_str!("../../tests/released/9e081520/state/network.toml");
+        assert_eq!(parse(Path::new("network.toml"), text).unwrap().network.edition_3_from, Some(0));
+    }
 }

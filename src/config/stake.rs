@@ -8,10 +8,11 @@ use ditto_protocol::clock::SlotSchedule;
 use serde::{Deserialize, Serialize};
 
 /// How operators follow the stake on L1. Without this table, an operator takes no part in it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct StakeConfig {
     /// The contract `AvsGovernance` on L1.
+    #[schemars(with = "String")]
     pub governance: Address,
     /// L1's EIP-155 id.
     #[serde(default = "StakeConfig::ethereum")]
@@ -19,6 +20,7 @@ pub struct StakeConfig {
     /// L1's endpoints, in order of preference; by default those of the chain's own table. They are not in `[chains]`,
     /// because every chain there is part of each slot's pins, on which operators vote.
     #[serde(default, deserialize_with = "ditto_chain::urls")]
+    #[schemars(extend("type" = ["array", "string"]))]
     pub rpc: Vec<RpcUrl>,
     /// Length of a round. Equal on every node, or their messages differ.
     #[serde(default = "StakeConfig::default_round")]

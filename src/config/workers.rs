@@ -8,7 +8,7 @@ use ditto_core::secret::SecretSource;
 use serde::{Deserialize, Serialize};
 
 /// The connection between an operator and its simulation workers.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct WorkersConfig {
     /// The NATS server: `tls://HOST:PORT`, or `nats://HOST:PORT` without encryption.

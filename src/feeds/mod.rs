@@ -18,7 +18,7 @@ pub(crate) use file::FeedsFile;
 pub use store::{Added, Feeds, Refusal};
 
 /// The table `[feeds]`. The payers whose feeds have values share both limits equally.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct FeedsConfig {
     /// Values in memory, of up to 8 kB each.

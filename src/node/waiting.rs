@@ -3,17 +3,96 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_chain::{Head, Heads, SetReader};
+use ditto_chain::{Head, Heads, SetReader, first_block};
+use ditto_core::doctor::network::Compared;
+use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::operators::OperatorSet;
+use tokio::sync::watch;
 
+use super::endpoints::Endpoints;
+use super::local::Local;
+use super::process::Process;
+use crate::config::OperatorConfig;
+use crate::observe::checks::rules::Rules;
+use crate::observe::history::ends::Endings;
 use crate::pipeline::plan::Checks;
+use crate::slashing_protection::{Journal, rollback_guard};
 
 /// Pause between two checks for something that does not exist yet.
-pub(super) const PAUSE: Duration = Duration::from_millis(500);
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// An operator that knows the target chain's head, the network's rules and an operator set.
+pub(super) struct Synced {
+    /// With the registry's first block.
+    pub config: Arc<OperatorConfig>,
+    pub sets: SetReader,
+    pub admitted: AcceptedSets,
+    /// Guarded against a rollback, so it may sign.
+    pub journal: Journal,
+    /// The comparison of the configured rules with the contract's.
+    pub contract: watch::Receiver<Arc<Compared>>,
+}
+
+impl Synced {
+    pub(super) async fn wait(process: &Process, endpoints: &Endpoints, local: &Local) -> Self {
+        let Process { config, keys, clock, readiness, ready, history, stats, stop, .. } = process;
+        let (contracts, target, heads) = (process.contracts, endpoints.rpc(), &endpoints.target_heads);
+        let admitted = AcceptedSets::new();
+        let checks = &ready.plan;
+        first_head(heads, checks, clock).await;
+        let (compared, contract) = watch::channel(Arc::default());
+        let rules = Rules {
+            config: config.clone(),
+            node: target.clone(),
+            heads: heads.clone(),
+            contract: contracts.attestation_center,
+            check: ready.rules.clone(),
+            announcement: readiness.check("announcement"),
+            compared,
+        };
+        rules.adopt(stop.clone()).await;
+        let sets = SetReader::new(target.clone(), contracts.obls, config.network.settling());
+        let announced = config.network.edition(u64::MAX);
+        if announced != local.in_force {
+            // An announced edition begins without an interruption.
+            local.sandbox.ready(ditto_workflow::slot::sdk(announced));
+        }
+        // Checked before anything is signed: the clock may have been wrong when the journal was opened.
+        let journal = local.unguarded_journal.clone();
+        rollback_guard::follow(journal.clone(), clock.clone(), heads.clone(), ready.journal.clone(), stop.clone());
+        let endings = Endings {
+            history: history.clone(),
+            rpc: target.clone(),
+            contracts,
+            network: config.network.clone(),
+            agreement: stats.agreement.clone(),
+        };
+        tokio::spawn(endings.follow(heads.clone(), stop.clone()));
+        let set = first_set(&sets, heads, checks, clock).await;
+        if set.by_key(&keys.consensus.public()).is_none() {
+            tracing::warn!(
+                set = set.id,
+                "this operator's consensus key is not in the current operator set; it will watch"
+            );
+        }
+        admitted.replace(vec![set]);
+        let registry_first_block = loop {
+            let Head { number, hash, .. } = first_head(heads, checks, clock).await;
+            match first_block(&target, &contracts, config.registry_first_block, (number, hash).into()).await {
+                Ok(block) => break block,
+                Err(error) => checks.set.not_ready(format!("cannot find `registry_first_block`; set it ({error})")),
+            }
+            tokio::time::sleep(PAUSE).await;
+        };
+        checks.set.ready();
+        let config = Arc::new(OperatorConfig { registry_first_block, ..OperatorConfig::clone(config) });
+        Self { config, sets, admitted, journal, contract }
+    }
+}
 
 /// Waits for the target chain's head.
-pub(super) async fn first_head(heads: &Heads, checks: &Checks, clock: &SlotClock) -> Head {
+async fn first_head(heads: &Heads, checks: &Checks, clock: &SlotClock) -> Head {
     loop {
         if let Some(head) = heads.latest() {
             checks.chain.ready();
@@ -25,7 +104,7 @@ pub(super) async fn first_head(heads: &Heads, checks: &Checks, clock: &SlotClock
 }
 
 /// Waits for the current operator set.
-pub(super) async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &SlotClock) -> Arc<OperatorSet> {
+async fn first_set(sets: &SetReader, heads: &Heads, checks: &Checks, clock: &SlotClock) -> Arc<OperatorSet> {
     let mut last_logged = String::new();
     loop {
         let head = first_head(heads, checks, clock).await;

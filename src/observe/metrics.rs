@@ -32,6 +32,64 @@ pub fn describe() {
         "Messages that this operator's standby dropped because its queue was full."
     );
     describe_counter!("ditto_operator_equivocations_total", "Second proposals of one performer for one slot.");
+    describe_planning();
+    describe_histogram!("ditto_operator_slot_lag_seconds", Unit::Seconds, "Time from a slot's start to its planning.");
+    describe_counter!("ditto_operator_simulations_total", "Finished runs, by outcome.");
+    describe_histogram!("ditto_operator_simulation_seconds", Unit::Seconds, "Wall-clock time of a run in the sandbox.");
+    describe_histogram!("ditto_operator_simulation_memory_bytes", Unit::Bytes, "Largest resident set of a run.");
+    describe_counter!("ditto_operator_proposed_total", "Tasks that this operator proposed.");
+    describe_histogram!(
+        "ditto_operator_proposal_delay_seconds",
+        Unit::Seconds,
+        "Time from a slot's start to this operator's proposal."
+    );
+    describe_counter!(
+        "ditto_operator_early_plans_total",
+        "Slots whose work began before the slot did, by outcome: used, other_pins or failed; the last two are planned again."
+    );
+    describe_counter!(
+        "ditto_operator_parked_proposals_total",
+        "Proposals that arrived before this operator had planned the slot, by outcome."
+    );
+    describe_counter!("ditto_operator_verdicts_total", "Verdicts on tasks, by verdict.");
+    describe_counter!(
+        "ditto_operator_conflicts_avoided_total",
+        "Verdicts withheld because the journal shows a conflicting one."
+    );
+    describe_counter!("ditto_operator_journal_failures_total", "Failed writes of the journal; nothing was signed.");
+    describe_counter!(
+        crate::observe::history::DROPPED,
+        "Dropped history lines, because the queue or the disk was full."
+    );
+    describe_counter!(
+        "ditto_operator_undecodable_total",
+        "Gossiped messages that cannot be decoded as a proposal of our version."
+    );
+    describe_reads();
+    describe_gauge!("ditto_operator_set_id", "The operator set of the last planned slot.");
+    describe_gauge!(
+        "ditto_operator_own_power",
+        "This operator's voting power in the operator set of the last planned slot; 0 when it is not in it."
+    );
+    describe_gauge!("ditto_operator_balance_wei", "The delegated signer's balance on the target chain.");
+    describe_counter!(
+        "ditto_operator_votes_missed_total",
+        "Batches on which this operator could have voted but did not, by reason: abstained from every task \
+         (abstained), no plan of the slot, a failed journal, or a vote that was refused or not delivered."
+    );
+    describe_gauge!("ditto_operator_total_power", "Total voting power of the last planned slot's operator set.");
+    crate::observe::agreement::describe();
+    crate::duties::attention::describe();
+    crate::observe::income::describe();
+    crate::observe::governance::describe();
+    crate::duties::stake::describe();
+    crate::workers::describe();
+    ditto_sandbox::describe_metrics();
+    ditto_chain::describe();
+    zero();
+}
+
+fn describe_planning() {
     describe_counter!(
         "ditto_operator_idle_slots_total",
         "Slots in which this operator was neither a performer nor an attester, and so simulated nothing."
@@ -74,38 +132,9 @@ pub fn describe() {
         "ditto_operator_slots_missed_total",
         "Slots without a plan: the process was stalled, or a pin, operator set or endpoint was missing."
     );
-    describe_histogram!("ditto_operator_slot_lag_seconds", Unit::Seconds, "Time from a slot's start to its planning.");
-    describe_counter!("ditto_operator_simulations_total", "Finished runs, by outcome.");
-    describe_histogram!("ditto_operator_simulation_seconds", Unit::Seconds, "Wall-clock time of a run in the sandbox.");
-    describe_histogram!("ditto_operator_simulation_memory_bytes", Unit::Bytes, "Largest resident set of a run.");
-    describe_counter!("ditto_operator_proposed_total", "Tasks that this operator proposed.");
-    describe_histogram!(
-        "ditto_operator_proposal_delay_seconds",
-        Unit::Seconds,
-        "Time from a slot's start to this operator's proposal."
-    );
-    describe_counter!(
-        "ditto_operator_early_plans_total",
-        "Slots whose work began before the slot did, by outcome: used, other_pins or failed; the last two are planned again."
-    );
-    describe_counter!(
-        "ditto_operator_parked_proposals_total",
-        "Proposals that arrived before this operator had planned the slot, by outcome."
-    );
-    describe_counter!("ditto_operator_verdicts_total", "Verdicts on tasks, by verdict.");
-    describe_counter!(
-        "ditto_operator_conflicts_avoided_total",
-        "Verdicts withheld because the journal shows a conflicting one."
-    );
-    describe_counter!("ditto_operator_journal_failures_total", "Failed writes of the journal; nothing was signed.");
-    describe_counter!(
-        crate::observe::history::DROPPED,
-        "Dropped history lines, because the queue or the disk was full."
-    );
-    describe_counter!(
-        "ditto_operator_undecodable_total",
-        "Gossiped messages that cannot be decoded as a proposal of our version."
-    );
+}
+
+fn describe_reads() {
     describe_counter!(
         "ditto_reads_total",
         "Chain reads of runs, by source of the answer: the cache (hit), another run's pending request (joined), \
@@ -119,27 +148,6 @@ pub fn describe() {
     );
     describe_gauge!("ditto_reads_cache_entries", "Entries in the read cache.");
     describe_gauge!("ditto_reads_cache_bytes", Unit::Bytes, "Estimated size of the read cache.");
-    describe_gauge!("ditto_operator_set_id", "The operator set of the last planned slot.");
-    describe_gauge!(
-        "ditto_operator_own_power",
-        "This operator's voting power in the operator set of the last planned slot; 0 when it is not in it."
-    );
-    describe_gauge!("ditto_operator_balance_wei", "The delegated signer's balance on the target chain.");
-    describe_counter!(
-        "ditto_operator_votes_missed_total",
-        "Batches on which this operator could have voted but did not, by reason: abstained from every task \
-         (abstained), no plan of the slot, a failed journal, or a vote that was refused or not delivered."
-    );
-    describe_gauge!("ditto_operator_total_power", "Total voting power of the last planned slot's operator set.");
-    crate::observe::agreement::describe();
-    crate::duties::attention::describe();
-    crate::observe::income::describe();
-    crate::observe::governance::describe();
-    crate::duties::stake::describe();
-    crate::workers::describe();
-    ditto_sandbox::describe_metrics();
-    ditto_chain::describe();
-    zero();
 }
 
 /// Starts a counter at zero: a counter that first appears with an event shows no increase for it, and alerts would

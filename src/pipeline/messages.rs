@@ -20,6 +20,9 @@ use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Deadline, Outbox};
+use ditto_workflow::reads::SlotReads;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::slot::seed;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
@@ -30,9 +33,6 @@ use crate::load::sponsors::Sponsors;
 use crate::observe::history::Event;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::hints::Hints;
-use ditto_workflow::reads::SlotReads;
-use ditto_workflow::registry::Workflow;
-use ditto_workflow::slot::seed;
 
 /// Number of standbys per slot that receive votes directly, and may request votes in parts.
 pub const FIRST_STANDBYS: usize = 3;
@@ -215,7 +215,8 @@ pub struct Simulated {
 }
 
 /// The result for an occurrence.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum LocalResult {
     /// An operation that succeeds and that the session allows.
     Operation {
@@ -235,12 +236,7 @@ impl LocalResult {
     /// The outcome's name in metrics and in the history.
     #[must_use]
     pub fn label(&self) -> &'static str {
-        match self {
-            Self::Operation { .. } => "operation",
-            Self::Nothing => "nothing",
-            Self::Refused(_) => "refused",
-            Self::Trouble(_) => "trouble",
-        }
+        self.into()
     }
 
     /// Its entry in the history.

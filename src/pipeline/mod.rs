@@ -70,13 +70,13 @@ pub mod plan;
 pub mod propose;
 pub mod simulate;
 pub mod values;
+mod wiring;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::Address;
-use ditto_chain::{ContractsConfig, Heads, Rpc, SetReader};
+use ditto_chain::{ContractsConfig, Heads, SetReader};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Transport};
 use ditto_protocol::bls::SecretKey;
@@ -84,38 +84,24 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Pipeline, PoolError};
 use ditto_settlement::evidence;
-use ditto_settlement::submit::ContractDeadline;
 use ditto_tx::Signer;
-use tokio::sync::{Mutex, Notify, mpsc};
+use ditto_workflow::slot::Chains;
+use tokio::sync::{Notify, mpsc};
 
-use self::attest::late_gossip::{self, Reveal};
 use self::attest::resend::{self, Sent};
-use self::attest::{Cast, Judge, Sign};
-use self::build::Build;
-use self::ending::Finish;
-use self::engines::Engines;
+use self::attest::{Cast, Sign, late_gossip};
 use self::in_flight::InFlight;
-use self::plan::due::{IndexOptions, Occurrences, open_index};
-use self::plan::{Ahead, Checks, Delegation, Opener, Plan, Scheduler};
-use self::propose::Propose;
-use self::simulate::{Runs, Simulate};
+use self::plan::Checks;
+use self::simulate::Runs;
 use self::values::{Deliveries, Verify};
+use self::wiring::Wiring;
 use crate::config::OperatorConfig;
 use crate::duties::attention::Attention;
 use crate::duties::{stake, standby};
-use crate::feeds::{Feeds, FeedsFile};
-use crate::load::budget::Budget;
-use crate::load::control::LoadControl;
-use crate::load::costs::Costs;
-use crate::load::offers::Offers;
-use crate::load::visits::Visits;
+use crate::feeds::FeedsFile;
 use crate::observe::slot_stats::{self, SlotStats};
 use crate::slashing_protection::Journal;
 use crate::workers::Fleet;
-use ditto_workflow::dry_run::{self, DryRuns};
-use ditto_workflow::reads::{ReadCache, prefetch};
-use ditto_workflow::registry::Registry;
-use ditto_workflow::slot::Chains;
 
 #[doc(hidden)]
 pub use Deps as Parts;
@@ -180,33 +166,8 @@ pub struct Deps {
 /// # Errors
 /// When the operating system refuses the threads of a stage.
 pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
-    let Deps { config, contracts, domain, clock, chains, heads, sets, admitted, sandbox, .. } = deps;
-    let Deps {
-        set_changed,
-        consensus,
-        signer,
-        journal,
-        turns: in_flight,
-        transport,
-        events,
-        attention,
-        stats,
-        evidence,
-        checks,
-        standby,
-        stake,
-        ..
-    } = deps;
-    let standby::Ends { feed, questions } = standby;
-    let network = Arc::new(config.network.clone());
-    let target = chains[&network.target_chain].clone();
-    let engines = Engines::with(&config.sandbox.limits);
-    let sizes = &config.stages;
-    let schedule = clock.schedule();
-    let target_lag = config.chains[&network.target_chain].pin_lag_seconds;
-    let load = LoadControl::new(sizes.simulate.workers.get(), Duration::from_secs(network.slot_seconds));
     let mut pipeline = Pipeline::new("operator", DRAIN);
-
+    let sizes = &deps.config.stages;
     let (plan, to_plan) = pipeline.queue("plan", &sizes.plan);
     let (simulate, to_simulate) = pipeline.queue("simulate", &sizes.simulate);
     let (build, to_build) = pipeline.queue("build", &sizes.build);
@@ -216,227 +177,59 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (cast, to_cast) = pipeline.queue("cast", &sizes.cast);
     let (values, to_verify) = pipeline.queue("feeds", &sizes.feeds);
 
-    let feeds = Arc::new(Feeds::new(network.target_chain, config.feeds));
+    let parts = Wiring::new(&deps);
+    let Wiring { config, clock, stats, transport, journal, attention, .. } = &parts;
+    let (feeds, finish) = (parts.feeds.clone(), parts.finish(propose.clone(), judge.clone()));
     deps.deliveries.connect(feeds.clone(), &values);
-    let file = Arc::new(FeedsFile::open(feeds.clone(), &config.state_dir, &network));
+    let file = Arc::new(FeedsFile::open(feeds.clone(), &config.state_dir, &parts.network));
     pipeline.source("keep_feeds", |stopping| values::keep((feeds.clone(), file.clone()), transport.clone(), stopping));
+    let (waiting, judging) = (simulate.feedback(), judge.feedback());
     pipeline.io(
         to_verify,
-        Verify {
-            feeds: feeds.clone(),
-            file,
-            transport: transport.clone(),
-            simulate: simulate.feedback(),
-            judge: judge.feedback(),
-        },
+        Verify { feeds: feeds.clone(), file, transport: transport.clone(), simulate: waiting, judge: judging },
     );
 
     pipeline.source("slots", |stopping| plan::slots(clock.clone(), plan, stopping));
     pipeline.source("slot_log", |stopping| slot_stats::log_slots(stats.clone(), clock.clone(), stopping));
-    let (arrived, arrivals) = resend::arrivals();
-    let keys = (consensus.clone(), signer.clone());
-    let target_heads = heads[&network.target_chain].clone();
-    pipeline.source("questions", |stopping| gossip::questions(questions, judge.clone(), stopping));
-    let sent = Sent::default();
+    let ((arrived, arrivals), sent) = (resend::arrivals(), Sent::default());
     pipeline.source("resend", |stopping| resend::resend(sent.clone(), transport.clone(), arrivals, stopping));
-    if let Some(heads) = heads.get(&network.target_chain) {
-        let reveal = Reveal {
-            sent: sent.clone(),
-            transport: transport.clone(),
-            rpc: target.rpc().clone(),
-            heads: heads.clone(),
-            attestation_center: contracts.attestation_center,
-            schedule: clock.schedule(),
-            sets: admitted.clone(),
-            own: signer.address(),
-            deadline: ContractDeadline::default(),
-            quota: load.quota.clone(),
-            stats: stats.clone(),
-        };
-        pipeline.source("reveal", |stopping| late_gossip::follow(reveal, stopping));
-    }
+    pipeline.source("reveal", |stopping| late_gossip::follow(parts.reveal(sent.clone()), stopping));
 
-    let reads = ReadCache::new(chains.clone(), &config.reads);
-    for (chain_id, heads) in heads.iter() {
-        let (cache, clock, heads) = (reads.clone(), clock.clone(), heads.clone());
-        let (chain_id, lag) = (*chain_id, config.chains.get(chain_id).map_or(0, |chain| chain.pin_lag_seconds));
-        let network = network.clone();
-        let pin_time = move |slot| network.pin_times(chain_id, lag).at(slot);
-        pipeline.source("prefetch", move |stopping| {
-            prefetch::follow_pins(cache, clock, chain_id, pin_time, heads, stopping)
-        });
-    }
-
-    let configs = Arc::new(config.chains.clone());
-    let offers = Offers::new(transport.clone(), admitted.clone(), clock.clone());
-    let (store, first_block) = (open_index(&config.state_dir, &network, contracts), config.registry_first_block);
-    let registry = match store.clone() {
-        Some(store) => Registry::stored(contracts.registry, first_block, store),
-        None => Registry::new(contracts.registry, first_block),
-    };
-    let budget = Arc::new(Budget {
-        network: network.clone(),
-        clock: clock.clone(),
-        chain: (target.clone(), contracts.attestation_center),
-        control: load.clone(),
-        offers: offers.clone(),
-        costs: Costs::new(config.sandbox.workers),
-        sponsors: Arc::default(),
-        visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
-    });
-    let finish =
-        Finish { in_flight: in_flight.clone(), stats: stats.clone(), propose: propose.clone(), judge: judge.clone() };
+    let reads = parts.prefetching_reads(&mut pipeline);
     let (unplanned, proposed) = mpsc::channel(plan::PROPOSED_QUEUE);
-    let planning = Arc::new(Plan {
-        unplanned,
-        workers: deps.workers.map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
-        contracts,
-        domain,
-        target: target.clone(),
-        registry: Mutex::new(registry),
-        feeds: feeds.clone(),
-        scheduler: Scheduler::new(config.watchers, &network, contracts, &chains, stats.clone()),
-        occurrences: Occurrences::with_index(
-            network.clone(),
-            configs.clone(),
-            reads.clone(),
-            target.clone(),
-            contracts,
-            in_flight.clone(),
-            IndexOptions { first_block, store, failures: stats.failures.clone() },
-        )
-        .with_feeds(feeds.clone()),
-        dry_runs: DryRuns::start(&target, contracts, dry_run::BENEFICIARY),
-        opener: Opener {
-            network: network.clone(),
-            configs,
-            contracts,
-            clock: clock.clone(),
-            chains,
-            heads,
-            reads,
-            sets,
-            admitted: admitted.clone(),
-            set_changed,
-            own_key: consensus.public(),
-            journal: journal.clone(),
-            stats: stats.clone(),
-        },
-        budget: budget.clone(),
-        simulate,
-        finish: finish.clone(),
-        ahead: Ahead::default(),
-        network: network.clone(),
-        clock: clock.clone(),
-        checks,
-        stats: stats.clone(),
-    });
+    let planning = Arc::new(parts.plan((reads, deps.sets, deps.checks), unplanned, simulate, finish.clone()));
     pipeline.io(to_plan, planning.clone());
     pipeline.source("unplanned", |stopping| plan::evaluate_proposed(planning.clone(), proposed, stopping));
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
-    pipeline.io(
-        to_simulate,
-        Simulate {
-            network: network.clone(),
-            registry: contracts.registry,
-            sandbox,
-            budget,
-            finish: finish.clone(),
-            stats: stats.clone(),
-            build,
-        },
-    );
-    pipeline.io(
-        to_build,
-        Build {
-            network: network.clone(),
-            contracts,
-            domain,
-            engines,
-            dry_runs: DryRuns::start(&target, contracts, dry_run::BENEFICIARY),
-            node: target.clone(),
-            policies: Default::default(),
-            attention: attention.clone(),
-            finish,
-        },
-    );
-    pipeline.actor(
-        to_propose,
-        Propose {
-            network: network.clone(),
-            clock: clock.clone(),
-            domain,
-            engines,
-            signer,
-            max_message_bytes: config.p2p.max_message_bytes,
-            transport: transport.clone(),
-            stats: stats.clone(),
-            journal: journal.clone(),
-            judge: judge.feedback(),
-            open: BTreeMap::new(),
-        },
-    );
-    pipeline.actor(
-        to_judge,
-        Judge {
-            network,
-            clock,
-            domain,
-            engines,
-            transport: transport.clone(),
-            in_flight,
-            load,
-            stats: stats.clone(),
-            evidence,
-            sign,
-            propose,
-            values: values.feedback(),
-            open: BTreeMap::new(),
-            last_set: None,
-        },
-    );
-    pipeline.cpu(to_sign, Sign { key: consensus, journal, domain, attention, stats: stats.clone(), cast })?;
-    let performances = stats.performances.clone();
-    pipeline.io(to_cast, Cast { transport: transport.clone(), sent, standby: feed.clone(), stats });
+    pipeline.io(to_simulate, parts.simulate(deps.sandbox, finish.clone(), build));
+    pipeline.io(to_build, parts.build(finish));
+    pipeline.actor(to_propose, parts.propose(&judge));
+    pipeline.actor(to_judge, parts.judge(deps.evidence, sign, propose, &values));
+    let (key, journal, attention) = (deps.consensus, journal.clone(), attention.clone());
+    pipeline.cpu(to_sign, Sign { key, journal, domain: deps.domain, attention, stats: stats.clone(), cast })?;
+    let standby = deps.standby.feed.clone();
+    pipeline.io(to_cast, Cast { transport: transport.clone(), sent, standby, stats: stats.clone() });
 
-    let internal = match stake {
-        Some(stake) => {
-            let earnings = stake::Earnings::new(target.clone(), contracts.obls, domain, schedule);
-            let suspensions = stake::Suspensions { performances, slot_seconds: schedule.slot_seconds };
-            let chain = (target.rpc().clone(), target_heads, contracts.obls, target_lag);
-            certify_sets(&mut pipeline, stake, chain, (earnings, suspensions), keys, transport.clone())
-        }
-        None => stake::Feed::none(),
-    };
+    let offers = parts.budget.offers.clone();
+    let internal = deps.stake.map_or_else(stake::Feed::none, |stake| certify_sets(&mut pipeline, &parts, stake));
+    let Deps { events, transport, admitted, standby: standby::Ends { feed, questions }, .. } = deps;
+    pipeline.source("questions", |stopping| gossip::questions(questions, judge.clone(), stopping));
+    let values = Some((values, feeds));
     pipeline.source("gossip", |stopping| {
-        gossip::forward(
-            events,
-            transport,
-            admitted,
-            judge,
-            arrived,
-            feed,
-            internal,
-            offers,
-            Some((values, feeds)),
-            stopping,
-        )
+        gossip::forward(events, transport, admitted, judge, arrived, feed, internal, offers, values, stopping)
     });
     Ok(pipeline)
 }
 
-/// The target chain for the stages that certify operator sets: endpoints, heads, OBLS, pin lag.
-type Target = (Arc<Rpc>, Heads, Address, u64);
-
 /// Creates the stages that certify operator sets, and returns their inbox for other operators' votes.
-fn certify_sets(
-    pipeline: &mut Pipeline,
-    stake: stake::Deps,
-    (target, heads, obls, pin_lag): Target,
-    (earnings, suspensions): (stake::Earnings, stake::Suspensions),
-    (key, signer): (SecretKey, Signer),
-    transport: Arc<dyn Transport>,
-) -> stake::Feed {
+fn certify_sets(pipeline: &mut Pipeline, parts: &Wiring, stake: stake::Deps) -> stake::Feed {
+    let (id, obls, schedule) = (parts.network.target_chain, parts.contracts.obls, parts.clock.schedule());
+    let (target, heads) = (parts.target.rpc().clone(), parts.heads[&id].clone());
+    let pin_lag = parts.config.chains[&id].pin_lag_seconds;
+    let earnings = stake::Earnings::new(parts.target.clone(), obls, parts.domain, schedule);
+    let performances = parts.stats.performances.clone();
+    let suspensions = stake::Suspensions { performances, slot_seconds: schedule.slot_seconds };
+    let (key, signer, transport) = (parts.consensus.clone(), parts.signer.clone(), parts.transport.clone());
     let stake::Deps { config, l1, clock, account, report, verdicts } = stake;
     let (certify, to_certify) = pipeline.queue("certify", &stake::CERTIFY);
     let (commit, to_commit) = pipeline.queue("commit", &stake::COMMIT);

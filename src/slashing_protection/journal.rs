@@ -28,8 +28,8 @@ use ditto_runtime::store::{
 };
 use tokio_util::sync::CancellationToken;
 
-use super::record::Record;
-use super::rollback_guard::{AHEAD, ClockBehind, Since, latest};
+use crate::slashing_protection::first_slot::{AHEAD, ClockBehind, Since, latest};
+use crate::slashing_protection::record::Record;
 
 /// Slot of the attempt, workflow, slot of the occurrence (8 bytes each, big-endian) -> approved hash or zero (32),
 /// then every rejected hash (32 each). The attempt's slot comes first, so that old entries form one range.

@@ -3,6 +3,7 @@
 //! Every signature is in the signing [`Journal`] on disk before it is made. [`interchange`] moves a journal to another
 //! server. [`rollback_guard`] notices a journal that is older than it should be, such as one from a backup.
 
+mod first_slot;
 pub mod interchange;
 mod journal;
 mod record;

@@ -5,6 +5,7 @@ mod build;
 mod command_line;
 mod imports;
 mod reads;
+mod schemas;
 mod vaults_guide;
 
 use ditto_harness::proxy;

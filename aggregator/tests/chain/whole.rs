@@ -62,14 +62,12 @@ impl Aggregator {
     }
 
     pub async fn until(&self, path: &str, what: &str) {
-        for _ in 0..300 {
-            if self.get(path).await.contains(what) {
-                return;
-            }
+        let shows = async || {
             assert!(!self.running.is_finished(), "the aggregator ended by itself while {path} was asked for {what}");
-            tokio::time::sleep(Duration::from_millis(100)).await;
-        }
-        panic!("{path} never showed {what}: {}", self.get(path).await);
+            self.get(path).await.contains(what).then_some(())
+        };
+        let shown = ditto_support::wait::within_patience(shows).await;
+        assert!(shown.is_some(), "{path} never showed {what}: {}", self.get(path).await);
     }
 
     pub async fn end(self) {

@@ -1,7 +1,16 @@
 //! Tools for workflow authors: commands, document import, and a web page. No pipeline stage uses them.
+//!
+//! Each layer imports only those before it: `model`, `chain`, `trial`, `send`, and then `commands` and `author_api`. Only
+//! `commands` prints.
 
 #![warn(unreachable_pub)]
 
 pub mod author_api;
-pub mod document;
-pub mod workflow;
+mod chain;
+mod commands;
+mod model;
+mod released;
+mod send;
+mod trial;
+
+pub use released::{document, workflow};

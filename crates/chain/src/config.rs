@@ -9,12 +9,13 @@ pub use self::evm::{CallsAt, EvmConfig};
 use super::RpcUrl;
 
 /// A chain's table in the configuration, `[chains.<EIP-155 id>]`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChainConfig {
     /// JSON-RPC endpoints (http or https), in order of preference; when one fails, the next is used. With several
     /// endpoints, the pin is the block that most of them have; on a tie, the block of the first in this list.
     #[serde(deserialize_with = "super::url::list")]
+    #[schemars(extend("type" = ["array", "string"]))]
     pub rpc: Vec<RpcUrl>,
     /// Seconds between a slot's pin and its start: the pin is the last block at or before that time. Part of the
     /// protocol: equal on every node of a network.
@@ -76,7 +77,7 @@ impl ChainConfig {
 
 /// A chain's `limits` table. Every limit applies to each endpoint separately. No limit changes what a workflow
 /// reads: an operator that hits one abstains.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct RpcLimits {
     /// Most parameter bytes in one batch; a single request may be larger.

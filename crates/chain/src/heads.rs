@@ -10,16 +10,17 @@ use std::time::{Duration, Instant};
 use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use backon::{BackoffBuilder, ExponentialBuilder};
+use ditto_protocol::clock::{Clock, SystemClock};
 use parking_lot::Mutex;
-use serde::Deserialize;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
-use super::behind::lag_pauses;
-use super::cadence::BlockCadence;
-use super::stall::{ENOUGH, Stall, next_block, no_block_since};
-use super::{Anchor, Request, Rpc, RpcError};
-use ditto_protocol::clock::{Clock, SystemClock};
+use crate::behind::lag_pauses;
+use crate::cadence::BlockCadence;
+pub use crate::head::Head;
+use crate::head::RawHead;
+use crate::stall::{ENOUGH, Stall, next_block, no_block_since};
+use crate::{Anchor, Request, Rpc, RpcError};
 
 /// Longest pause between two polls while no endpoint answers.
 const DOWN: Duration = Duration::from_secs(2);
@@ -36,44 +37,6 @@ const FRESH_SECONDS: u64 = 3;
 const KEPT: u64 = 256;
 /// Blocks that are read at the start.
 const GAP: u64 = ENOUGH;
-
-/// The fields of a block that pins need.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Head {
-    pub number: u64,
-    pub hash: B256,
-    /// Hash of the parent block.
-    pub parent: B256,
-    /// Unix time, in seconds.
-    pub timestamp: u64,
-    /// Wei per gas; zero where the chain has no base fee.
-    pub base_fee: u128,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct RawHead {
-    #[serde(with = "alloy::serde::quantity")]
-    number: u64,
-    hash: B256,
-    parent_hash: B256,
-    #[serde(with = "alloy::serde::quantity")]
-    timestamp: u64,
-    #[serde(default, with = "alloy::serde::quantity::opt")]
-    base_fee_per_gas: Option<u128>,
-}
-
-impl From<RawHead> for Head {
-    fn from(raw: RawHead) -> Self {
-        Self {
-            number: raw.number,
-            hash: raw.hash,
-            parent: raw.parent_hash,
-            timestamp: raw.timestamp,
-            base_fee: raw.base_fee_per_gas.unwrap_or_default(),
-        }
-    }
-}
 
 /// The recent heads of a chain. Cheap to clone.
 #[derive(Clone, Debug)]

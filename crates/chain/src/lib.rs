@@ -21,6 +21,7 @@ mod evm;
 #[doc(hidden)]
 pub mod fuzz_api;
 mod gathering;
+mod head;
 mod headers;
 mod heads;
 mod health;

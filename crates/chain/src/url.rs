@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// An endpoint's URL. `Debug`, `Display` and `Serialize` omit everything that may be a credential; a URL without
 /// credentials is shown as written.
-#[derive(Clone, PartialEq, Eq, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Deserialize, schemars::JsonSchema)]
 #[serde(transparent)]
 pub struct RpcUrl(String);
 

@@ -14,35 +14,14 @@ pub const WARNING: Style = AnsiColor::Yellow.on_default().bold();
 /// Errors.
 pub const BAD: Style = AnsiColor::Red.on_default().bold();
 
-/// The width of a text in columns, without escape sequences.
-fn columns(text: &str) -> usize {
-    let mut escaped = false;
-    let visible = text.chars().filter(|c| {
-        let within = escaped || *c == '\u{1b}';
-        escaped = within && *c != 'm';
-        !within
-    });
-    visible.count()
-}
-
 /// Breaks a text into lines of at most `width` columns, at spaces; a longer word stays whole.
 #[must_use]
 pub fn wrap(text: &str, width: usize) -> Vec<String> {
-    let mut lines: Vec<String> = Vec::new();
-    for paragraph in text.lines() {
-        let mut line = String::new();
-        for word in paragraph.split(' ') {
-            if !line.is_empty() && columns(&line) + 1 + columns(word) > width {
-                lines.push(std::mem::take(&mut line));
-            }
-            if !line.is_empty() {
-                line.push(' ');
-            }
-            line.push_str(word);
-        }
-        lines.push(line);
-    }
-    lines
+    // Addresses, flags and URLs are copied, so they are not broken at hyphens either.
+    let options = textwrap::Options::new(width).break_words(false).word_splitter(textwrap::WordSplitter::NoHyphenation);
+    let options =
+        options.word_separator(textwrap::WordSeparator::AsciiSpace).wrap_algorithm(textwrap::WrapAlgorithm::FirstFit);
+    text.lines().flat_map(|paragraph| textwrap::wrap(paragraph, &options)).map(Into::into).collect()
 }
 
 /// Like [`wrap`], as one text. All lines but the first are indented by `indent` columns.

@@ -25,7 +25,8 @@ pub enum Outcome {
 }
 
 /// Why the engine does not answer a call.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Elsewhere {
     /// The rules of this chain are not known here.
     #[error("a chain whose rules are not known here")]
@@ -58,15 +59,7 @@ impl Elsewhere {
     /// The reason as a label of metrics.
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::Chain => "chain",
-            Self::Fork => "fork",
-            Self::Request => "request",
-            Self::Native => "native",
-            Self::TooLarge => "too_large",
-            Self::OutOfGas => "out_of_gas",
-            Self::Refused => "refused",
-        }
+        self.into()
     }
 }
 

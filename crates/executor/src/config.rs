@@ -4,12 +4,13 @@ use alloy::primitives::Address;
 use serde::{Deserialize, Serialize};
 
 /// The `[executor]` table.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct ExecutorConfig {
     /// The `DittoEntryPoint` on the target chain, whose workflows the operator runs beside its other work. Default: none.
     /// With `run --contract-addr`, the flag names it.
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
     pub entry_point: Option<Address>,
     /// Maximum fee, in wei per gas. Nothing is sent while the chain requires more.
     pub max_fee_wei: u64,

@@ -8,7 +8,8 @@ use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Sig
 use parking_lot::Mutex;
 
 /// The purpose of a transaction.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Purpose {
     /// Runs workflows.
     Run,
@@ -25,12 +26,7 @@ impl Purpose {
 
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::Run => "run",
-            Self::Epoch => "epoch",
-            Self::Presence => "presence",
-            Self::Cancel => "cancel",
-        }
+        self.into()
     }
 }
 

@@ -105,7 +105,8 @@ impl fmt::Display for Role {
 }
 
 /// Why a peer is not admitted. Sent to the peer as one byte, so that its log can suggest a fix.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Refusal {
     /// Not registered, or not in a current operator set.
     #[error("the key is not registered in the operator set")]
@@ -154,16 +155,7 @@ impl Refusal {
 
     /// A label from a fixed set.
     pub(super) fn label(self) -> &'static str {
-        match self {
-            Self::UnknownKey => "unknown_key",
-            Self::NotWhitelisted => "not_whitelisted",
-            Self::BadSignature => "bad_signature",
-            Self::WrongNetwork => "wrong_network",
-            Self::Malformed => "malformed",
-            Self::Banned => "banned",
-            Self::Busy => "busy",
-            Self::Other => "other",
-        }
+        self.into()
     }
 }
 

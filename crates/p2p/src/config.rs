@@ -8,18 +8,22 @@ use serde::{Deserialize, Serialize};
 use super::address::{dialable, listenable};
 
 /// Networking of one node on one network and chain.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct P2pConfig {
     /// Addresses to listen on: `/ip4/…/tcp/…` and `/ip4/…/udp/…/quic-v1`.
+    #[schemars(with = "Vec<String>")]
     pub listen: Vec<Multiaddr>,
     /// Addresses at which others reach this node, if they differ from `listen` (NAT, port forwarding).
+    #[schemars(with = "Vec<String>")]
     pub external: Vec<Multiaddr>,
     /// Nodes to dial until they answer: the aggregator. May end in `/p2p/<peer id>`, which requires that key; operators
     /// have another one after each start.
+    #[schemars(with = "Vec<String>")]
     pub bootstrap: Vec<Multiaddr>,
     /// For a whitelisted network: the admitted operators, by controller address, as governance lists them. Without
     /// it the network is permissionless: every operator of the set is admitted.
+    #[schemars(with = "Option<Vec<String>>")]
     pub whitelist: Option<Vec<alloy::primitives::Address>>,
     /// Largest proposal, in bytes; the protocol fixes the sizes of other messages.
     pub max_message_bytes: usize,

@@ -48,7 +48,8 @@ pub(super) const THRESHOLDS: PeerScoreThresholds = PeerScoreThresholds {
 };
 
 /// A gossip topic.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Topic {
     /// Performers' proposals.
     Proposals,
@@ -76,14 +77,7 @@ impl Topic {
     /// A label from a fixed set.
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::Proposals => "proposals",
-            Self::Votes => "votes",
-            Self::Splits => "splits",
-            Self::Internal => "internal",
-            Self::Offers => "offers",
-            Self::Feeds => "feeds",
-        }
+        self.into()
     }
 
     /// The largest valid message on this topic. Only a proposal's size is configurable.

@@ -29,7 +29,7 @@ impl Clock for SystemClock {
 }
 
 /// The network's slot schedule, equal on every node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct SlotSchedule {
     /// Unix time of slot 0's beginning, in seconds.

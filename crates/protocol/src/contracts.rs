@@ -4,21 +4,27 @@ use alloy_core::primitives::{Address, address};
 use serde::{Deserialize, Serialize};
 
 /// Addresses of Ditto's contracts on a target chain.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ContractsConfig {
     /// AttestationCenter: verifies certificates.
+    #[schemars(with = "String")]
     pub attestation_center: Address,
     /// OBLS: operator sets.
+    #[schemars(with = "String")]
     pub obls: Address,
     /// DittoHook: hands approved operations to the EntryPoint.
+    #[schemars(with = "String")]
     pub hook: Address,
     /// DittoValidatorModule: the module that smart accounts install.
+    #[schemars(with = "String")]
     pub validator_module: Address,
     /// WorkflowRegistry: code, policies and workflows.
+    #[schemars(with = "String")]
     pub registry: Address,
     /// EntryPoint v0.7.
     #[serde(default = "ContractsConfig::canonical_entry_point")]
+    #[schemars(with = "String")]
     pub entry_point: Address,
 }
 

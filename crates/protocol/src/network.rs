@@ -22,7 +22,7 @@ use crate::operators::Settling;
 use crate::task::Task;
 
 /// The founding rules of a network. Read those that a [`Change`] can set through [`Self::at`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NetworkConfig {
     /// The network's name, such as `mainnet` or `devnet-7`.
@@ -37,6 +37,7 @@ pub struct NetworkConfig {
     #[serde(default = "NetworkConfig::default_task_definition")]
     pub task_definition: u16,
     /// The address that submits certificates: the aggregator's.
+    #[schemars(with = "String")]
     pub aggregator: Address,
     /// Rank r waits r times this many milliseconds after its last result of the slot before it proposes tasks that
     /// nobody has proposed. Others ignore its proposals until this much time after the slot's start.

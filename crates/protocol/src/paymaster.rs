@@ -25,10 +25,11 @@ pub const MAX_PAYMASTER_DATA: usize = MAX_PAYMASTER_AND_DATA - HEAD;
 const HEAD: usize = 20 + 16 + 16;
 
 /// The paymaster of an operation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Paymaster {
     /// The contract.
+    #[schemars(with = "String")]
     pub address: Address,
     /// Gas for its decision whether it pays.
     pub verification_gas: u64,
@@ -37,6 +38,7 @@ pub struct Paymaster {
     pub post_op_gas: u64,
     /// The data that it expects in each operation.
     #[serde(default, skip_serializing_if = "is_empty")]
+    #[schemars(with = "String")]
     pub data: Bytes,
 }
 

@@ -6,7 +6,8 @@
 use serde::{Deserialize, Serialize};
 
 /// Why a task was rejected.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 #[repr(u8)]
 pub enum Reason {
     /// The workflow was not due: no such trigger, not published, cancelled, or outside its window.
@@ -47,18 +48,7 @@ impl Reason {
 
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::NotDue => "not_due",
-            Self::NothingToDo => "nothing_to_do",
-            Self::OtherOperation => "other_operation",
-            Self::Policy => "policy",
-            Self::Session => "session",
-            Self::Spent => "spent",
-            Self::Reverts => "reverts",
-            Self::Threw => "threw",
-            Self::OtherProof => "other_proof",
-            Self::OtherEvidence => "other_evidence",
-        }
+        self.into()
     }
 }
 

@@ -3,7 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 /// An edition of the SDK. Its behaviour never changes, so that published workflows keep theirs.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Edition {
     #[default]

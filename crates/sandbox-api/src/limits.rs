@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// Limits of one run. `SandboxConfig::limits` has the maximum values: a job may request less, never more. Only
 /// the wall clock has a separate maximum (`SandboxConfig::longest_wall_ms`), see [`Limits::times`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Limits {
     /// Wall clock time from the moment when the child has its job, in milliseconds, including waits for reads.

@@ -8,7 +8,7 @@ use crate::{edition::Edition, limits::Limits};
 
 /// Stricter limits of one workflow: each given value replaces the general one if it is smaller, and is otherwise
 /// ignored.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct StricterLimits {
     /// In milliseconds, for the performer, like the general limit; attesters use a multiple.
@@ -49,7 +49,7 @@ impl StricterLimits {
 }
 
 /// The number of zygotes and children, and the limits of each run.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct SandboxConfig {
     /// Number of worker threads, each with its own zygote. Default: the number of cores.

@@ -23,7 +23,7 @@ pub struct Tuning {
 }
 
 /// The `[standby]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct StandbyConfig {
     /// 0: this is the network's aggregator, with its key. From 1 on: a standby. It collects the same votes with the
@@ -41,7 +41,7 @@ impl Default for StandbyConfig {
 }
 
 /// The `[stages]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct StagesConfig {
     /// Messages from peers.
@@ -77,7 +77,7 @@ impl Default for StagesConfig {
 }
 
 /// The `[collection]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct CollectionConfig {
     /// Most known batches; further ones are refused and counted.
@@ -112,7 +112,7 @@ impl Default for CollectionConfig {
 }
 
 /// The `[verification]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct VerificationConfig {
     /// Milliseconds that votes with a quorum wait for more votes: the more members sign, the fewer keys the
@@ -150,7 +150,7 @@ impl Default for VerificationConfig {
 }
 
 /// The `[submission]` table.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct SubmissionConfig {
     /// Highest fee ever offered, in wei per gas.
@@ -191,6 +191,7 @@ pub struct SubmissionConfig {
     /// Relays (http or https) that receive the transactions instead of the chain's endpoints: the first that
     /// answers. Reads still use the chain's endpoints.
     #[serde(deserialize_with = "ditto_chain::urls")]
+    #[schemars(extend("type" = ["array", "string"]))]
     pub rpc: Vec<RpcUrl>,
 }
 
@@ -218,7 +219,7 @@ impl Default for SubmissionConfig {
 }
 
 /// The `[ledger]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct LedgerConfig {
     /// Slots for which an ended task is kept.
@@ -237,7 +238,7 @@ impl Default for LedgerConfig {
 }
 
 /// The `[evidence]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct EvidenceConfig {
     /// Most proven faults stored per operator, in files; further ones are only counted.

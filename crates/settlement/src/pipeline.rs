@@ -94,10 +94,7 @@ pub struct Deps {
 /// # Errors
 /// When the operating system refuses to start threads.
 pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
-    let Deps { network, tuning, contracts, domain, clock, governance, rpc, heads, .. } = deps;
-    let Deps { signer, right_of_way, evidence, transport, events, .. } = deps;
-    let Deps { broadcast, account, ledger, unfinished, ledger_check, report, .. } = deps;
-    let stages = tuning.stages;
+    let stages = deps.tuning.stages;
     let mut pipeline = Pipeline::new("aggregator", Duration::from_millis(stages.drain_ms));
 
     let (collect, to_collect) = pipeline.queue("collect", &stages.collect);
@@ -107,26 +104,19 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let (submit, to_submit) = pipeline.queue("submit", &stages.submit);
     let (confirm, to_confirm) = pipeline.queue("confirm", &stages.confirm);
 
-    let bans = Bans::new(tuning.verification);
-    let (vote_pool, requested) = (SharedVotePool::default(), RequestedParts::default());
-    let mut screening = Screening::new(tuning.collection, bans.clone(), requested.clone());
-    let claims = Claims::default();
-    let held_back = restore(&unfinished, &mut screening, &vote_pool, &claims, clock.now_ms());
+    let (vote_pool, claims) = (SharedVotePool::default(), Claims::default());
+    let submitting = submit_stage(&deps, confirm.clone());
+    let confirming = confirm_stage(&deps, &submit, vote_pool.clone(), claims.clone());
+    log_slots(&mut pipeline, &deps);
 
-    let is_operators = matches!(right_of_way, RightOfWay::Member { .. });
-    pipeline.source("slot_log", {
-        let (report, clock) = (report.clone(), clock.clone());
-        // The time until expired batches are written off, plus a few polls of the chain.
-        let margin = tuning.submission.reorg_margin_seconds / network.slot_seconds.max(1);
-        let patience =
-            network.validity_in(clock.current().unwrap_or_default()).saturating_add(margin).saturating_add(2);
-        // An operator logs every slot itself; as a standby, it only adds lines about what it submitted.
-        let idle = !is_operators;
-        move |stopping| report::log_slots(report, clock, patience, idle, stopping)
-    });
+    let Deps { network, tuning, domain, clock, governance, heads, signer, right_of_way, evidence, .. } = deps;
+    let Deps { transport, events, account, ledger, unfinished, ledger_check, report, .. } = deps;
+    let (bans, requested) = (Bans::new(tuning.verification), RequestedParts::default());
+    let mut screening = Screening::new(tuning.collection, bans.clone(), requested.clone());
+    let held_back = restore(&unfinished, &mut screening, &vote_pool, &claims, clock.now_ms());
     pipeline.source("peers", |stop| collect::listen(events, collect, stop));
     pipeline.source("unfinished", {
-        let (submit, confirm, attempts) = (submit.clone(), confirm.clone(), tuning.submission.max_attempts);
+        let (submit, attempts) = (submit.clone(), tuning.submission.max_attempts);
         move |stop| async move {
             tokio::select! {
                 () = stop.cancelled() => {}
@@ -148,7 +138,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
             domain,
             config: tuning.collection,
             governance: governance.clone(),
-            heads: heads.clone(),
+            heads,
             clock: clock.clone(),
             screening,
             ledger: ledger.clone(),
@@ -176,63 +166,68 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         },
     )?;
     pipeline.io(to_ask, Ask { domain, signer, transport, clock: clock.clone() });
-    let again = submit.feedback();
-    pipeline.io(
-        to_aggregate,
-        Aggregate {
-            governance: governance.clone(),
-            vote_pool: vote_pool.clone(),
-            claims: claims.clone(),
-            ledger: ledger.clone(),
-            ledger_check: ledger_check.clone(),
-            report: report.clone(),
-            clock: clock.clone(),
-            submit,
-        },
-    );
-    pipeline.io(
-        to_submit,
-        Submit {
-            rpc: rpc.clone(),
-            heads: heads.clone(),
-            contracts,
-            domain,
-            broadcast: broadcast.clone(),
-            account: account.clone(),
-            config: tuning.submission.clone(),
-            right_of_way,
-            deadline: ContractDeadline::default(),
-            capped: Default::default(),
-            offered: Default::default(),
-            balance: Default::default(),
-            backlog: Default::default(),
-            ledger: ledger.clone(),
-            clock: clock.clone(),
-            confirm,
-        },
-    );
-    pipeline.actor(
-        to_confirm,
-        Confirm {
-            rpc,
-            heads,
-            contracts,
-            domain,
-            broadcast,
-            account,
-            config: tuning.submission,
-            ledger,
-            ledger_check,
-            report,
-            clock,
-            submit: again,
-            vote_pool,
-            governance,
-            claims,
-            watched: Watched::by(is_operators),
-        },
-    );
+    pipeline.io(to_aggregate, Aggregate { governance, vote_pool, claims, ledger, ledger_check, report, clock, submit });
+    pipeline.io(to_submit, submitting);
+    pipeline.actor(to_confirm, confirming);
     Ok(pipeline)
+}
+
+fn log_slots(pipeline: &mut Pipeline, deps: &Deps) {
+    let Deps { network, tuning, .. } = deps;
+    let (report, clock) = (deps.report.clone(), deps.clock.clone());
+    // The time until expired batches are written off, plus a few polls of the chain.
+    let margin = tuning.submission.reorg_margin_seconds / network.slot_seconds.max(1);
+    let patience = network.validity_in(clock.current().unwrap_or_default()).saturating_add(margin).saturating_add(2);
+    // An operator logs every slot itself; as a standby, it only adds lines about what it submitted.
+    let idle = !matches!(deps.right_of_way, RightOfWay::Member { .. });
+    pipeline.source("slot_log", |stopping| report::log_slots(report, clock, patience, idle, stopping));
+}
+
+fn submit_stage(deps: &Deps, confirm: ditto_runtime::stage::Outbox<Watch>) -> Submit {
+    Submit {
+        rpc: deps.rpc.clone(),
+        heads: deps.heads.clone(),
+        contracts: deps.contracts,
+        domain: deps.domain,
+        broadcast: deps.broadcast.clone(),
+        account: deps.account.clone(),
+        config: deps.tuning.submission.clone(),
+        right_of_way: deps.right_of_way.clone(),
+        deadline: ContractDeadline::default(),
+        capped: Default::default(),
+        offered: Default::default(),
+        balance: Default::default(),
+        backlog: Default::default(),
+        ledger: deps.ledger.clone(),
+        clock: deps.clock.clone(),
+        confirm,
+    }
+}
+
+fn confirm_stage(
+    deps: &Deps,
+    submit: &ditto_runtime::stage::Outbox<Order>,
+    vote_pool: SharedVotePool,
+    claims: Claims,
+) -> Confirm {
+    Confirm {
+        rpc: deps.rpc.clone(),
+        heads: deps.heads.clone(),
+        contracts: deps.contracts,
+        domain: deps.domain,
+        broadcast: deps.broadcast.clone(),
+        account: deps.account.clone(),
+        config: deps.tuning.submission.clone(),
+        ledger: deps.ledger.clone(),
+        ledger_check: deps.ledger_check.clone(),
+        report: deps.report.clone(),
+        clock: deps.clock.clone(),
+        submit: submit.feedback(),
+        vote_pool,
+        governance: deps.governance.clone(),
+        claims,
+        watched: Watched::by(matches!(deps.right_of_way, RightOfWay::Member { .. })),
+    }
 }
 
 /// Restores the unfinished work in the first stages. Returns the certificates that wait for others to fail.

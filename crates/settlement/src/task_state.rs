@@ -4,7 +4,8 @@ use alloy::primitives::B256;
 use serde::{Deserialize, Serialize};
 
 /// A proposed task's state. The last five are final: a task reaches exactly one of them, once.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 #[serde(tag = "state", rename_all = "snake_case")]
 pub enum TaskState {
     /// Proposed; waiting for votes.
@@ -24,6 +25,7 @@ pub enum TaskState {
         reason: String,
     },
     /// It was approved, but did not execute successfully.
+    #[strum(serialize = "failed")]
     FailedOnChain {
         /// The reason, according to the chain.
         reason: String,
@@ -44,16 +46,7 @@ pub enum TaskState {
 impl TaskState {
     #[must_use]
     pub fn label(&self) -> &'static str {
-        match self {
-            Self::Proposed => "proposed",
-            Self::Certified => "certified",
-            Self::Submitted => "submitted",
-            Self::Executed { .. } => "executed",
-            Self::Rejected { .. } => "rejected",
-            Self::FailedOnChain { .. } => "failed",
-            Self::Superseded { .. } => "superseded",
-            Self::Expired { .. } => "expired",
-        }
+        self.into()
     }
 
     /// Whether the state is final.

@@ -35,7 +35,8 @@ pub enum VoteOrigin {
 }
 
 /// Why a vote is refused or postponed. The label counts it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum VoteRejection {
     /// Kept until its batch arrives.
     Parked,
@@ -87,22 +88,7 @@ impl VoteRejection {
 
     #[must_use]
     pub fn label(self) -> &'static str {
-        match self {
-            Self::Parked => "parked",
-            Self::UnknownBatch => "unknown_batch",
-            Self::WrongSet => "wrong_set",
-            Self::Stranger => "stranger",
-            Self::BelowMinimum => "below_minimum",
-            Self::NotInCommittee => "not_in_committee",
-            Self::Impostor => "impostor",
-            Self::Banned => "banned",
-            Self::WrongLength => "wrong_length",
-            Self::Abstains => "abstains",
-            Self::Duplicate => "duplicate",
-            Self::Equivocation => "equivocation",
-            Self::Unasked => "unasked",
-            Self::NoPoint => "no_point",
-        }
+        self.into()
     }
 
     /// The answer to a direct sender; `None` when its vote was accepted.

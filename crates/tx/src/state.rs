@@ -16,7 +16,8 @@ use alloy::primitives::B256;
 use serde::{Deserialize, Serialize};
 
 /// The state of a submission. The last four are final.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 #[serde(tag = "stage", rename_all = "snake_case")]
 pub enum Stage {
     /// Signed and on disk, perhaps not sent yet.
@@ -99,15 +100,7 @@ impl Stage {
     /// Its name in the ledger and the documentation.
     #[must_use]
     pub fn label(&self) -> &'static str {
-        match self {
-            Self::Prepared => "prepared",
-            Self::Sent => "sent",
-            Self::Mined { .. } => "mined",
-            Self::Final { .. } => "final",
-            Self::Failed { .. } => "failed",
-            Self::Expired => "expired",
-            Self::Lost => "lost",
-        }
+        self.into()
     }
 }
 

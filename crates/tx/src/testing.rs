@@ -1,14 +1,16 @@
 //! An anvil that mines on demand, behind an endpoint that misbehaves on demand.
+
 #![allow(clippy::unwrap_used)]
 
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
-use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::signers::local::PrivateKeySigner;
-use axum::{Json, Router};
+use axum::Json;
 use ditto_chain::{ChainConfig, Request, Rpc};
+use ditto_support::anvil::Anvil;
+use ditto_support::proxy::Proxy;
+use ditto_support::wait::eventually;
 use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value, json};
 
@@ -47,40 +49,24 @@ pub struct Node {
     pub rpc: Arc<Rpc>,
     anvil: Arc<Rpc>,
     faults: Arc<Mutex<Faults>>,
-    process: Child,
+    _process: Anvil,
 }
 
-impl Drop for Node {
-    fn drop(&mut self) {
-        drop((self.process.kill(), self.process.wait()));
-    }
-}
-
-fn connect(port: u16) -> Arc<Rpc> {
-    let config = ChainConfig::new(vec![format!("http://127.0.0.1:{port}").into()]);
+fn connect(url: &str) -> Arc<Rpc> {
+    let config = ChainConfig::new(vec![url.into()]);
     Arc::new(Rpc::new(CHAIN, &ChainConfig { timeout_ms: 30_000, ..config }).unwrap())
 }
 
 impl Node {
     pub async fn start() -> Self {
-        let port = ditto_runtime::ports::free_port().unwrap();
-        let process = Command::new(ditto_testing::npm::foundry("anvil").unwrap())
-            .args(["--host", "127.0.0.1", "--port", &port.to_string(), "--no-mining", "--accounts", "1", "--quiet"])
-            .stdout(Stdio::null())
-            .spawn()
-            .unwrap();
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let rpc = connect(listener.local_addr().unwrap().port());
-        let node = Self { rpc, anvil: connect(port), faults: Arc::default(), process };
-        until(async || tokio::net::TcpStream::connect(("127.0.0.1", port)).await.is_ok()).await;
-        node.ask("anvil_setBalance", json!([key().address(), U256::from(10_u128.pow(20))])).await;
-        node.mine(1).await;
-        let (anvil, faults) = (node.anvil.clone(), node.faults.clone());
-        let serve = move |Json(batch): Json<Vec<Value>>| {
-            let (anvil, faults) = (anvil.clone(), faults.clone());
+        let process = Anvil::start("--no-mining --accounts 1");
+        let (anvil, faults) = (connect(&process.url), Arc::<Mutex<Faults>>::default());
+        let shared = (anvil.clone(), faults.clone());
+        let serve = move |_, body: axum::body::Bytes| {
+            let (anvil, faults) = shared.clone();
             async move {
                 let mut answers = Vec::new();
-                for request in batch {
+                for request in serde_json::from_slice::<Vec<Value>>(&body).unwrap() {
                     let id = request["id"].clone();
                     answers.push(match answer(&anvil, &faults, request).await {
                         Ok(result) => json!({ "jsonrpc": "2.0", "id": id, "result": result }),
@@ -90,7 +76,10 @@ impl Node {
                 Json(answers)
             }
         };
-        tokio::spawn(async move { axum::serve(listener, Router::new().fallback(serve)).await });
+        let rpc = connect(&Proxy::start(&process.url, 0, serve).await.unwrap().detach());
+        let node = Self { rpc, anvil, faults, _process: process };
+        node.ask("anvil_setBalance", json!([key().address(), U256::from(10_u128.pow(20))])).await;
+        node.mine(1).await;
         node
     }
 
@@ -173,10 +162,5 @@ async fn answer(anvil: &Rpc, faults: &Mutex<Faults>, request: Value) -> Result<V
 }
 
 pub async fn until(holds: impl AsyncFn() -> bool) {
-    let waiting = async {
-        while !holds().await {
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
-    };
-    tokio::time::timeout(Duration::from_secs(60), waiting).await.unwrap();
+    eventually("the test's condition", holds).await;
 }

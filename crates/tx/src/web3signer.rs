@@ -25,12 +25,13 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 const PROBE: &[u8] = b"DITTO-SIGNER-PROBE";
 
 /// The table `[keys.web3signer]`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
     /// The server, without `/api/v1`.
     pub url: RpcUrl,
     /// The address of the key to use.
+    #[schemars(with = "String")]
     pub address: Address,
     /// Timeout of one request.
     #[serde(default = "Config::default_timeout")]

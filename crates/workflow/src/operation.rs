@@ -3,7 +3,7 @@
 //! Operators build operations with them, and the authors' tools use them to predict costs.
 
 use alloy::primitives::{Address, Bytes, U256};
-use ditto_chain::StoragePrice;
+pub(crate) use ditto_chain::StoragePrice;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::terms::Terms;
 use ditto_protocol::userop::UserOperation;

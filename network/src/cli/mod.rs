@@ -19,6 +19,9 @@ use serde_json::json;
 pub use args::Cli;
 use args::{Command, Common, Delivery, Fund, Sending};
 
+/// The name and content of the file that lets editors check a network file.
+const SCHEMA: (&str, &str) = ("network.schema.json", include_str!("../../../docs/schemas/network.schema.json"));
+
 pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
     // A variable that was exported for a node must not redirect the transactions for a file's network.
     if let Ok(text) = std::env::var("DITTO_CONTRACT_ADDR")
@@ -170,7 +173,8 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
         }
     });
     let text = text.await?;
-    let written = std::fs::File::create_new(common.file()).and_then(|mut file| file.write_all(text.as_bytes()));
+    let written = std::fs::write(common.file().with_file_name(SCHEMA.0), SCHEMA.1)
+        .and_then(|()| write!(std::fs::File::create_new(common.file())?, "#:schema ./{}\n{text}", SCHEMA.0));
     written.map_err(|error| anyhow!("cannot write {path}: {error}"))?;
     Ok(path.to_string())
 }

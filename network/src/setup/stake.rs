@@ -7,10 +7,11 @@ use alloy::sol_types::SolValue;
 use super::deploy::Setup;
 use super::incentives::wad;
 use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, StakePowers};
-use crate::contracts::Kind;
+use crate::contracts::{Contract, Kind};
 use crate::error::{Result, require};
 use crate::operators;
 use crate::planner::Planner;
+use crate::spec::Stake;
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
     let (Some(stake), Some(challenges)) = (&setup.spec.stake, &setup.spec.challenges) else {
@@ -74,6 +75,26 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
             InternalTaskHandler::setRescuerCall { rescuer_: stake.rescuer },
         )?;
     }
+    weights(planner, avs, stake)?;
+    if planner.try_read(avs, AvsGovernance::bountyCall {})?.is_some() {
+        let amount = U96::from(challenges.bounty_wei);
+        planner.set("challenges.bounty_wei", avs, AvsGovernance::setBountyCall { amount })?;
+        if !amount.is_zero()
+            && planner.fork(avs.chain)?.remote().account_field::<U256>("eth_getBalance", avs.address)?.is_zero()
+        {
+            planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
+        }
+    }
+    // First, because a new power source needs notice once sets wait.
+    planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
+    let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
+    let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
+    planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
+    let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
+    planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
+}
+
+fn weights(planner: &mut Planner, avs: Contract, stake: &Stake) -> Result<()> {
     let weights = planner.read(avs, AvsGovernance::weightsCall {})?;
     let set_weight = |planner: &mut Planner, strategy, per_token| {
         if weights.iter().any(|weight| weight.strategy == strategy && weight.perToken == per_token) {
@@ -101,22 +122,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     for (&strategy, &per_token) in &stake.weights {
         set_weight(planner, strategy, per_token)?;
     }
-    if planner.try_read(avs, AvsGovernance::bountyCall {})?.is_some() {
-        let amount = U96::from(challenges.bounty_wei);
-        planner.set("challenges.bounty_wei", avs, AvsGovernance::setBountyCall { amount })?;
-        if !amount.is_zero()
-            && planner.fork(avs.chain)?.remote().account_field::<U256>("eth_getBalance", avs.address)?.is_zero()
-        {
-            planner.note("there is no ether for bounties; run `ditto-network fund bounties AMOUNT`");
-        }
-    }
-    // First, because a new power source needs notice once sets wait.
-    planner.set("stake", obls, OBLS::setPowerSourceCall { powerSource_: powers })?;
-    let (owner, seconds) = (planner.owner(obls)?, u64::from(stake.settle_seconds));
-    let setter = OBLS::setSettleSecondsCall { settleSeconds_: seconds };
-    planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
-    let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
-    planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
+    Ok(())
 }
 
 /// Makes stake the power source once a quorum has stake. Any earlier, the first operator with stake would get all power.

@@ -1,12 +1,13 @@
 //! An anvil, with a blocking client.
 
 use std::path::Path;
-use std::process::{Child, Command};
-use std::time::{Duration, Instant};
+use std::process::Child;
 
 use alloy::primitives::{Address, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::{ChainConfig, Request, Rpc};
+use ditto_support::anvil::Anvil;
+pub use ditto_support::wait::blocking as eventually;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -23,17 +24,6 @@ impl Drop for Process {
     }
 }
 
-pub fn eventually<T>(what: &str, mut poll: impl FnMut() -> Option<T>) -> T {
-    let start = Instant::now();
-    loop {
-        if let Some(value) = poll() {
-            return value;
-        }
-        assert!(start.elapsed() < Duration::from_secs(240), "timed out waiting for {what}");
-        std::thread::sleep((start.elapsed() / 4).clamp(Duration::from_millis(10), Duration::from_secs(1)));
-    }
-}
-
 pub fn read_json(path: impl AsRef<Path>) -> Value {
     serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap()
 }
@@ -43,19 +33,13 @@ pub struct Chain {
     pub url: String,
     rpc: Rpc,
     runtime: tokio::runtime::Runtime,
-    _anvil: Process,
+    _anvil: Anvil,
 }
 
 impl Chain {
     pub fn start(id: u64) -> Self {
-        let port = ditto_runtime::ports::free_port().unwrap();
-        let flags =
-            format!("--host 127.0.0.1 --port {port} --chain-id {id} --hardfork prague --auto-impersonate --quiet");
-        let anvil = Process(
-            Command::new(ditto_testing::npm::foundry("anvil").unwrap()).args(flags.split(' ')).spawn().unwrap(),
-        );
-        eventually("anvil", || std::net::TcpStream::connect(("127.0.0.1", port)).ok());
-        let url = format!("http://127.0.0.1:{port}");
+        let anvil = Anvil::start(&format!("--chain-id {id} --hardfork prague --auto-impersonate"));
+        let url = anvil.url.clone();
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let config = ChainConfig { timeout_ms: 60_000, ..ChainConfig::new(vec![url.clone().into()]) };
         let chain =

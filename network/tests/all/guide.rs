@@ -28,7 +28,32 @@ struct Shell<'a> {
     variables: BTreeMap<&'static str, String>,
 }
 
-impl Shell<'_> {
+fn blocks() -> Vec<&'static str> {
+    GUIDE.split("```sh\n").skip(1).map(|rest| rest.split("\n```").next().unwrap()).collect()
+}
+
+impl<'a> Shell<'a> {
+    fn new(founder: &'a Founder) -> Self {
+        let binaries = Path::new(env!("CARGO_BIN_EXE_ditto-network")).parent().unwrap();
+        let mut shell = Shell { founder, directory: ".", variables: BTreeMap::new() };
+        shell.set("PATH", format!("{}:/usr/bin:/bin", binaries.display()));
+        shell.set("DITTO_NODE_URL", &founder.chain.url);
+        shell
+    }
+
+    /// Runs the last three of the six commands, for a workflow that pays one wei in every slot. Returns its account.
+    fn publish(&mut self, block: &str) -> Address {
+        let [.., create, new, publish] = block.lines().collect::<Vec<_>>()[..] else { panic!("{block}") };
+        let mut created: Value = serde_json::from_str(&self.run(&format!("{create} --json"))).unwrap();
+        let account = serde_json::from_value(created["account"].take()).unwrap();
+        self.set("ACCOUNT", account);
+        self.set("RECIPIENT", Address::repeat_byte(0x77));
+        self.run(new);
+        self.run("sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' hello/workflow.toml");
+        self.run(publish);
+        account
+    }
+
     fn set(&mut self, name: &'static str, value: impl ToString) {
         self.variables.insert(name, value.to_string());
     }
@@ -85,7 +110,7 @@ impl Shell<'_> {
     fn start(&self, script: &str) -> Node {
         let (setup, run) = script.rsplit_once('\n').unwrap_or(("", script));
         self.run(setup);
-        let log = self.founder.path(self.directory).join("log");
+        let log = self.founder.path(self.directory).join(format!("{}.log", run.split(' ').next().unwrap()));
         let child = self.command(&format!("exec {run} 2>&1")).stdout(File::create(&log).unwrap()).spawn().unwrap();
         Node { process: Process(child), log }
     }
@@ -154,18 +179,37 @@ fn register_a_safe_as_executor(mut shell: Shell) {
 }
 
 #[test]
+#[ignore = "needs all binaries: `make guide`"]
+fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
+    let block = blocks()[0];
+    let [found, aggregate, operate, _, _, _] = block.lines().collect::<Vec<_>>()[..] else { panic!("{block}") };
+    let founder = &Founder::new(31_337);
+    let mut shell = Shell::new(founder);
+    shell.set("BOOTSTRAP", loopback());
+    shell.run(found);
+    let repeated: Value = serde_json::from_str(&shell.run(&format!("{found} --json"))).unwrap();
+    assert_eq!(repeated["steps"], json!([]));
+    founder.chain.control("evm_setIntervalMining", json!([1]));
+    let mut nodes = [aggregate, operate].map(|line| {
+        let mut shell = shell.clone();
+        shell.set("DITTO_TELEMETRY__LISTEN", format!("127.0.0.1:{}", free_port().unwrap()));
+        shell.start(line.trim_end_matches(" &"))
+    });
+    let account = shell.publish(block);
+    let aggregator = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
+    await_execution(founder, &mut nodes, account, aggregator);
+    shell.run("ditto-network check --file network.toml");
+}
+
+#[test]
 #[ignore = "needs all binaries, and waits for slots of 12 seconds: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
-    let blocks: Vec<_> = GUIDE.split("```sh\n").skip(1).map(|rest| rest.split("\n```").next().unwrap()).collect();
-    let [deploy, operate, power, aggregate, create_account, publish, handover, rotate, check] = blocks[..] else {
+    let [found, deploy, operate, power, aggregate, handover, rotate, check] = blocks()[..] else {
         panic!("the guide has other blocks");
     };
     let founder = &Founder::new(1);
     let (chain, safe, bootstrap) = (&founder.chain, Safe::deploy(&founder.chain), loopback());
-    let binaries = Path::new(env!("CARGO_BIN_EXE_ditto-network")).parent().unwrap();
-    let mut shell = Shell { founder, directory: ".", variables: BTreeMap::new() };
-    shell.set("PATH", format!("{}:/usr/bin:/bin", binaries.display()));
-    shell.set("DITTO_NODE_URL", &chain.url);
+    let mut shell = Shell::new(founder);
     let mut aggregators = [shell.node("old-aggregator", &bootstrap), shell.node("new-aggregator", &loopback())];
     let [old, new] = aggregators.each_ref().map(|shell| shell.key("aggregator.json"));
     for (name, address) in
@@ -195,15 +239,8 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     chain.control("evm_setIntervalMining", json!([1]));
     nodes.push(aggregators[0].start(aggregate));
 
-    shell.key("author.key");
-    let mut created: Value = serde_json::from_str(&shell.run(&format!("{create_account} --json"))).unwrap();
-    let account = serde_json::from_value(created["account"].take()).unwrap();
-    chain.fund(account);
-    shell.set("ACCOUNT", account);
-    shell.set("RECIPIENT", Address::repeat_byte(0x77));
-    // Pays one wei in every slot.
-    let edit = "sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' *.toml";
-    shell.run(&publish.replace("cd hello", &format!("cd hello; {edit}")));
+    shell.run("mkdir nodes; ditto-operator config show >nodes/operator.toml");
+    let account = shell.publish(found);
 
     shell.run(handover);
     safe.execute(founder.path("accept.json"));

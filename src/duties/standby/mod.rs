@@ -49,7 +49,7 @@ const DRAIN_MS: u64 = 3_000;
 const EVENTS: usize = 1_024;
 
 /// The `[standby]` table.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct StandbyConfig {
     /// Whether this operator submits certificates after the contract's deadline, if the aggregator has not. Its

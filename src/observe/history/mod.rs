@@ -37,7 +37,7 @@ const FILES: u64 = 8;
 pub const DROPPED: &str = "ditto_operator_history_dropped_total";
 
 /// The `[history]` table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct HistoryConfig {
     /// Most bytes that are kept: about 1,500 per attempted occurrence. 0 disables the history.

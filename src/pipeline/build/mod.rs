@@ -215,7 +215,7 @@ impl Build {
             op.verification_gas = due.occurrence.marked_gas(op.verification_gas.saturating_add(logging));
         }
         let (evidence, inputs) = (due.evidence.to_vec(), due.events.inputs.bytes());
-        let mut task = Task { occurrence: due.occurrence, op, terms, evidence, inputs, run: B256::ZERO };
+        let task = Task { occurrence: due.occurrence, op, terms, evidence, inputs, run: B256::ZERO };
         if !self.network.at(context.slot).fits(std::slice::from_ref(&task)) {
             return Ok(self.refuse(due, Reason::Policy, &"the operation does not fit into one transaction"));
         }
@@ -229,16 +229,27 @@ impl Build {
         let gas_used = if let Trial::Works { gas } = whole { gas } else { 0 };
         for trial in limited.into_iter().chain([whole]) {
             if let Trial::Fails(data) = trial {
-                let cause = ditto_workflow::dry_run::decode_revert(&data);
-                if is_fault_of_bundle(&data) {
-                    self.finish.stats.failures.failed(Work::Trials, context.slot, &cause);
-                }
-                if is_refusal(&data) == Some(true) {
-                    context.sponsors.refused(workflow.id, context.slot, false);
-                }
-                return Ok(self.refuse(due, Reason::Reverts, &cause));
+                return Ok(self.refuse_failed_trial(due, &data));
             }
         }
+        Ok(self.accept(due, task, reads, gas_used))
+    }
+
+    fn refuse_failed_trial(&self, due: &Due, data: &Bytes) -> LocalResult {
+        let (context, workflow) = (&due.context, &due.workflow);
+        let cause = ditto_workflow::dry_run::decode_revert(data);
+        if is_fault_of_bundle(data) {
+            self.finish.stats.failures.failed(Work::Trials, context.slot, &cause);
+        }
+        if is_refusal(data) == Some(true) {
+            context.sponsors.refused(workflow.id, context.slot, false);
+        }
+        self.refuse(due, Reason::Reverts, &cause)
+    }
+
+    /// Completes a task whose trials have passed, and counts it.
+    fn accept(&self, due: &Due, mut task: Task, reads: B256, gas_used: u64) -> LocalResult {
+        let (context, workflow) = (&due.context, &due.workflow);
         let hash = self.domain.user_op_hash(&task);
         let run = ProofOfTask {
             occurrence: due.occurrence,
@@ -255,12 +266,12 @@ impl Build {
         if context.room.is_scarce() {
             self.finish.in_flight.attempts(context.slot, [workflow.id]);
         }
-        if paymaster.is_some() {
+        if workflow.paymaster(context.edition).is_some() {
             context.sponsors.accepted(workflow.id, true);
         }
         self.finish.stats.failures.count(Work::Trials, context.slot, 1, 0);
         self.attention.note(&task, &run);
-        Ok(LocalResult::Operation { task: Box::new(task), hash })
+        LocalResult::Operation { task: Box::new(task), hash }
     }
 
     /// The gas of the calls; none for an operation without calls.

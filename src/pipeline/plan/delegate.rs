@@ -14,24 +14,19 @@ use futures::{StreamExt, stream};
 use parking_lot::Mutex;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
-use super::Plan;
-use super::due::TriggerCheck;
 use crate::pipeline::ending::close;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::input::SlotInput;
 use crate::pipeline::messages::SlotContext;
+use crate::pipeline::plan::Plan;
+use crate::pipeline::plan::due::TriggerCheck;
+pub use crate::pipeline::plan::stage::Delegation;
+use crate::workers::mix;
 use crate::workers::wire::{Idle, SlotView};
-use crate::workers::{Fleet, mix};
 
 /// One check in this many stays local. Only full evaluation finds that a workflow has ended or has no funds.
 const LOCAL_ONE_IN: u64 = 256;
-
-/// The plan's use of workers.
-pub struct Delegation {
-    pub fleet: Arc<Fleet>,
-    pub in_flight: Arc<InFlight>,
-}
 
 impl Plan {
     /// Passes the checks from `woken` to `local`, except those whose scripts return nothing on a worker.
@@ -94,7 +89,7 @@ impl Plan {
     ) -> bool {
         // Its operation may be in flight, and it is likely to act again.
         let has_just_acted = |sent: Slot| context.slot <= self.network.next_attempt(sent);
-        super::sleep::depends_only_on_reads(workflow, context.edition)
+        crate::pipeline::plan::sleep::depends_only_on_reads(workflow, context.edition)
             && !workflow.has_crossing()
             && (workflow.paymaster(context.edition).is_none() || context.sponsors.consents(workflow.id))
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)

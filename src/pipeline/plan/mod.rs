@@ -18,6 +18,7 @@ mod ahead;
 mod delegate;
 mod dispatch;
 pub mod due;
+mod early;
 mod funds;
 mod open;
 mod pins;
@@ -29,12 +30,11 @@ mod stage;
 
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_runtime::stage::{Deadline, Outbox, Refused};
+use ditto_workflow::slot::begins;
 use tokio_util::sync::CancellationToken;
 
-use ditto_workflow::slot::begins;
-
+pub use self::stage::Delegation;
 pub use ahead::{Ahead, plan_ahead};
-pub use delegate::Delegation;
 pub use open::Opener;
 pub use proposed::{PROPOSED_QUEUE, evaluate_proposed};
 pub use sleep::Scheduler;
@@ -75,14 +75,16 @@ pub async fn slots<T: From<Slot> + Send + 'static>(clock: SlotClock, plan: Outbo
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use super::*;
-    use ditto_core::telemetry::measured;
-    use ditto_protocol::clock::{Clock, SlotSchedule};
-    use ditto_runtime::stage::{Handler, Outcome, Pipeline, StageConfig};
     use std::collections::VecDeque;
     use std::sync::{Arc, Mutex};
     use std::time::Duration;
+
+    use ditto_core::telemetry::measured;
+    use ditto_protocol::clock::{Clock, SlotSchedule};
+    use ditto_runtime::stage::{Handler, Outcome, Pipeline, StageConfig};
     use tokio::sync::mpsc;
+
+    use super::*;
 
     /// A clock that returns these times in milliseconds, and repeats the last one.
     struct Read(Mutex<VecDeque<u64>>);

@@ -19,16 +19,16 @@ use ditto_protocol::task::Occurrence;
 use futures::stream::{self, BoxStream, Fuse};
 use futures::{Stream, StreamExt};
 
-use super::due::{Candidate, TriggerCheck, sort};
-use super::sleep::sleeps_on_events;
-use super::stage::must_be_known;
-use super::{Plan, funds};
 use crate::load::budget::Budget;
 use crate::load::control::Deferral;
 use crate::observe::failures::Work;
 use crate::pipeline::ending::{Ending, NotDue, Run};
 use crate::pipeline::hints::Sleep;
 use crate::pipeline::messages::{Note, SlotContext};
+use crate::pipeline::plan::due::{Candidate, TriggerCheck, sort};
+use crate::pipeline::plan::sleep::sleeps_on_events;
+use crate::pipeline::plan::stage::must_be_known;
+use crate::pipeline::plan::{Plan, funds};
 
 /// Checks of one kind that run at the same time, because each may wait for an endpoint.
 const CONCURRENT: usize = 256;

@@ -21,16 +21,18 @@ use futures::future::OptionFuture;
 use futures::{FutureExt, StreamExt, stream};
 use tokio::sync::{Mutex, mpsc};
 
-use super::due::Occurrences;
-use super::open::{NoPlan, Opened};
-use super::sleep::Reserved;
-use super::{Ahead, Delegation, Opener, Scheduler, funds};
 use crate::feeds::Feeds;
 use crate::load::budget::Budget;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::ending::Finish;
 use crate::pipeline::gate::Gate;
+use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext, Unplanned};
+use crate::pipeline::plan::due::Occurrences;
+use crate::pipeline::plan::open::{NoPlan, Opened};
+use crate::pipeline::plan::sleep::Reserved;
+use crate::pipeline::plan::{Ahead, Opener, Scheduler, funds};
+use crate::workers::Fleet;
 
 /// Pause before a slot is planned again after an endpoint failed.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
@@ -253,6 +255,12 @@ fn sits_out(context: &SlotContext) -> bool {
     tracing::debug!(slot = context.slot, eligibility = ?context.own_eligibility, "nothing to do in this slot");
     metrics::counter!("ditto_operator_idle_slots_total").increment(1);
     true
+}
+
+/// The plan's use of workers.
+pub struct Delegation {
+    pub fleet: Arc<Fleet>,
+    pub in_flight: Arc<InFlight>,
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Thousands of simulated crashes of the journal, on a disk that loses and tears unsynced writes, with a power cut
 //! at every write in turn. Sometimes the whole disk is rolled back to an earlier state, and sometimes the clock is
 //! wrong at a start.
+
 #![allow(clippy::unwrap_used)]
 
 use std::collections::{HashMap, HashSet};
@@ -8,11 +9,12 @@ use std::io;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
-use super::*;
-use crate::slashing_protection::rollback_guard::RESTART;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
 use ditto_runtime::store::Marks;
+
+use super::*;
+use crate::slashing_protection::first_slot::RESTART;
 
 /// A small random generator; its whole state is the printed seed.
 struct Rng(u64);

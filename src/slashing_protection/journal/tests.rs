@@ -1,10 +1,12 @@
 #![allow(clippy::unwrap_used)]
-use super::*;
-use crate::slashing_protection::interchange::{self, Elsewhere, Exporting, Interchange, InterchangeError};
-use crate::slashing_protection::rollback_guard::MAX_CLOCK_GAP;
+
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::verdict::Reason;
 use proptest::prelude::*;
+
+use super::*;
+use crate::slashing_protection::first_slot::MAX_CLOCK_GAP;
+use crate::slashing_protection::interchange::{self, Elsewhere, Exporting, Interchange, InterchangeError};
 
 const OCCURRENCE: Occurrence = Occurrence { workflow: 3, slot: 9 };
 

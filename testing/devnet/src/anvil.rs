@@ -72,31 +72,12 @@ async fn launch(
 ) -> anyhow::Result<Chain> {
     let program = find(given)?;
     let port = free_port()?;
-    let [port_text, chain_text, gas_text] = [port.into(), chain_id, BLOCK_GAS].map(|number| number.to_string());
-    let args = [
-        "--host",
-        "127.0.0.1",
-        "--port",
-        &port_text,
-        "--chain-id",
-        &chain_text,
-        "--block-time",
-        "1",
-        "--slots-in-an-epoch",
-        "1",
-        "--hardfork",
-        "prague",
-        "--gas-limit",
-        &gas_text,
-        "--accounts",
-        "1",
-        // First come, first served: the setup's transactions from different senders depend on each other.
-        "--order",
-        "fifo",
-        "--quiet",
-    ];
-    let timestamp = timestamp.map(|timestamp| format!("--timestamp={timestamp}"));
-    let args: Vec<&str> = args.into_iter().chain(timestamp.as_deref()).collect();
+    // First come, first served: the setup's transactions from different senders depend on each other.
+    let flags = "--block-time 1 --slots-in-an-epoch 1 --hardfork prague --accounts 1 --order fifo";
+    let timestamp = timestamp.map(|timestamp| format!("--timestamp={timestamp}")).unwrap_or_default();
+    let flags = format!("{flags} --chain-id {chain_id} --gas-limit {BLOCK_GAS} {timestamp}");
+    let args = ditto_support::anvil::arguments(port, &flags);
+    let args: Vec<&str> = args.iter().map(String::as_str).collect();
     children.start(name, &program, &args, &dir.join(format!("{name}.log")))?;
     let url = format!("http://127.0.0.1:{port}");
     let parsed = url.parse().context("the chain's own URL does not parse")?;

@@ -1,24 +1,19 @@
 //! An endpoint in front of anvil with the faults of hosted providers.
 
 use std::collections::HashMap;
-use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use anyhow::Context;
-use axum::extract::{DefaultBodyLimit, State};
+use axum::Json;
+use axum::body::Bytes;
 use axum::http::StatusCode;
-use axum::routing::post;
-use axum::{Json, Router};
 use clap::Args;
+use ditto_support::proxy::{Proxy, Upstream};
 use serde_json::{Value, json};
-use tokio::net::TcpListener;
-use tokio_util::task::AbortOnDropHandle;
 
 /// The load balancer's backends, of which one lags.
 const BACKENDS: u64 = 3;
-/// Batches of simulations exceed axum's default of 2 MB.
-const MAX_BODY_BYTES: usize = 64 << 20;
 
 #[derive(Args, Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Faults {
@@ -40,14 +35,14 @@ pub struct Faults {
 #[derive(Debug)]
 pub struct Endpoint {
     pub url: String,
-    _server: AbortOnDropHandle<()>,
+    _server: Proxy,
 }
 
-struct Proxy {
+/// One request's view of the provider.
+struct Backend {
     faults: Faults,
-    upstream: String,
-    http: reqwest::Client,
-    requests: AtomicU64,
+    node: Upstream,
+    is_behind: bool,
 }
 
 /// Starts it in front of the node at `upstream`.
@@ -55,32 +50,26 @@ struct Proxy {
 /// # Errors
 /// When it cannot listen.
 pub async fn start(upstream: &str, faults: Faults) -> anyhow::Result<Endpoint> {
-    let port = ditto_runtime::ports::free_port()?;
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.context("the endpoint cannot listen")?;
-    let proxy =
-        Proxy { faults, upstream: upstream.to_owned(), http: reqwest::Client::new(), requests: AtomicU64::new(0) };
-    let router =
-        Router::new().route("/", post(handle)).layer(DefaultBodyLimit::max(MAX_BODY_BYTES)).with_state(Arc::new(proxy));
-    let server = tokio::spawn(async move {
-        if let Err(error) = axum::serve(listener, router).await {
-            tracing::error!(%error, "the endpoint stopped");
-        }
+    let requests = Arc::new(AtomicU64::new(0));
+    let server = Proxy::start(upstream, ditto_runtime::ports::free_port()?, move |node, body| {
+        let is_behind = requests.fetch_add(1, Ordering::Relaxed).is_multiple_of(BACKENDS);
+        handle(Backend { faults, node, is_behind }, body)
     });
-    Ok(Endpoint { url: format!("http://127.0.0.1:{port}"), _server: AbortOnDropHandle::new(server) })
+    let server = server.await.context("the endpoint cannot listen")?;
+    Ok(Endpoint { url: server.url.clone(), _server: server })
 }
 
-async fn handle(State(proxy): State<Arc<Proxy>>, Json(body): Json<Value>) -> Result<Json<Value>, StatusCode> {
-    let response = match body {
+async fn handle(proxy: Backend, body: Bytes) -> Result<Json<Value>, StatusCode> {
+    let response = match serde_json::from_slice(&body).map_err(|_| StatusCode::BAD_REQUEST)? {
         Value::Array(batch) => proxy.answer(batch).await.map(Value::Array),
         single => proxy.answer(vec![single]).await.map(|mut responses| responses.pop().unwrap_or_default()),
     };
-    response.map(Json).map_err(|_| StatusCode::BAD_GATEWAY)
+    response.map(Json)
 }
 
-impl Proxy {
-    async fn answer(&self, mut batch: Vec<Value>) -> reqwest::Result<Vec<Value>> {
-        let is_behind = self.requests.fetch_add(1, Ordering::Relaxed).is_multiple_of(BACKENDS);
-        let lag = if is_behind { self.faults.lagging_backend } else { 0 };
+impl Backend {
+    async fn answer(&self, mut batch: Vec<Value>) -> Result<Vec<Value>, StatusCode> {
+        let lag = if self.is_behind { self.faults.lagging_backend } else { 0 };
         let head = number(&self.call("eth_blockNumber", json!([])).await?).unwrap_or_default().saturating_sub(lag);
         let (mut numbers, mut refused) = (HashMap::new(), Vec::new());
         for request in batch.iter_mut().filter(|_| lag > 0) {
@@ -97,7 +86,7 @@ impl Proxy {
                 }
             }
         }
-        let mut responses: Vec<Value> = self.http.post(&self.upstream).json(&batch).send().await?.json().await?;
+        let mut responses: Vec<Value> = self.post(json!(batch)).await?;
         for response in &mut responses {
             let id = response["id"].clone();
             let method =
@@ -115,9 +104,13 @@ impl Proxy {
         Ok(responses)
     }
 
-    async fn call(&self, method: &str, params: Value) -> reqwest::Result<Value> {
+    async fn post<T: serde::de::DeserializeOwned>(&self, body: Value) -> Result<T, StatusCode> {
+        serde_json::from_slice(&self.node.forward(body.to_string()).await?).map_err(|_| StatusCode::BAD_GATEWAY)
+    }
+
+    async fn call(&self, method: &str, params: Value) -> Result<Value, StatusCode> {
         let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params });
-        let response: Value = self.http.post(&self.upstream).json(&request).send().await?.json().await?;
+        let response: Value = self.post(request).await?;
         Ok(response["result"].clone())
     }
 }

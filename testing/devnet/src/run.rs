@@ -12,24 +12,22 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::congestion::{Builder, Pool};
+use crate::congestion::{Builder, Pool, Submissions};
 use crate::keys::{Role, Seed};
 use crate::options::Options;
 use crate::process::Children;
 use crate::ramp::Step;
 use crate::report::Report;
 use crate::restaking::{Pays, Restaking};
-use crate::setup::Network;
 use crate::setup::growth::Growth;
 use crate::setup::operators::Conduct;
 use crate::setup::workflows::{self, Window};
+use crate::setup::{self, Network};
 use crate::targets::Targets;
 use crate::transactions::Sender;
 use crate::vaults::watch::VaultsWatch;
 use crate::watch::Watch;
-use crate::{
-    age, anvil, author, delegator, directory, endpoint, faults, fit, new_operator, nodes, setup, summary, vaults,
-};
+use crate::{age, anvil, author, delegator, directory, endpoint, faults, fit, new_operator, nodes, summary, vaults};
 
 /// Seconds from choosing the first counted slot to its pin: time to publish the workflows, and for the operators to
 /// see them.
@@ -115,20 +113,7 @@ async fn drive(
     let mut restaking = None;
     let mut delegating = None;
     if options.has_stake() {
-        let governance = Seed::new(&options.seed).ecdsa(Role::Governance, 0)?;
-        let mut governance = Sender::funded(&network.chain, governance).await?;
-        let reports = options.move_stake_at.is_some() || options.byzantine > 0;
-        // L1 pays stakers only in a run that covers the operators' whole life cycle, because it loads their nodes.
-        let pays = Pays { operators: reports, stakers: options.move_stake_at.is_some() && options.byzantine > 0 };
-        let (program, unbonding) = (options.anvil.as_deref(), options.unbonding_blocks);
-        let started = Restaking::start(children, program, dir, &mut governance, &network, pays, unbonding);
-        let started = network.chain.automining(started).await?;
-        if options.keep {
-            let staker = Seed::new(&options.seed).ecdsa(Role::Staker, 0)?;
-            delegating = Some(delegator::introduce(&delegator::prepare(&started, &network, &staker).await?));
-        }
-        network.stake = Some(started.table());
-        restaking = reports.then_some(started);
+        (restaking, delegating) = restake(options, dir, children, &mut network).await?;
         say.step("a second chain has the operators' stake, which is the only source of voting power from now on");
     }
     say.step(&format!("{accounts} smart accounts created, each with a deposit and one session"));
@@ -204,21 +189,7 @@ async fn drive(
     }
     let watch = Watch::new(options, &network, &nodes, window, &published)?;
     let mut watch = watch.with_stake(restaking).with_vaults(watched);
-    let stop = CancellationToken::new();
-    let building = async {
-        let Some(pool) = &network.pool else { return Ok(None) };
-        let spike_at =
-            options.congestion.fee_spike_at.map(|index| network.config.schedule().start_seconds(window.first + index));
-        let builder = Builder::new(network.chain.clone(), pool, options.congestion, network.contracts.entry_point);
-        AbortOnDropHandle::new(tokio::spawn(builder.run(options.block_seconds, spike_at, stop.clone())))
-            .await?
-            .map(Some)
-    };
-    // A full chain has no room for these transactions.
-    let touched = options.watchers.filter(|_| network.pool.is_none()).unwrap_or(0);
-    let touching = async { stop.run_until_cancelled(setup::watchers::touch(&network, touched)).await.transpose() };
-    let (submissions, ..) =
-        tokio::try_join!(building, touching, async { watch.run(children).await.map(|()| stop.cancel()) })?;
+    let submissions = count_slots(options, &network, window.first, watch.run(children)).await?;
     if let Some(steps) = watch.steps() {
         return Ok(Outcome::Grown(steps));
     }
@@ -238,6 +209,54 @@ async fn drive(
         stay(options, &network, &nodes, dir, children, delegating.as_deref()).await?;
     }
     Ok(outcome)
+}
+
+/// Starts L1. Returns it if the run reports on stake, and the instructions for a delegator if the network stays.
+async fn restake(
+    options: &Options,
+    dir: &Path,
+    children: &mut Children,
+    network: &mut Network,
+) -> anyhow::Result<(Option<Restaking>, Option<String>)> {
+    let mut delegating = None;
+    let governance = Seed::new(&options.seed).ecdsa(Role::Governance, 0)?;
+    let mut governance = Sender::funded(&network.chain, governance).await?;
+    let reports = options.move_stake_at.is_some() || options.byzantine > 0;
+    // L1 pays stakers only in a run that covers the operators' whole life cycle, because it loads their nodes.
+    let pays = Pays { operators: reports, stakers: options.move_stake_at.is_some() && options.byzantine > 0 };
+    let (program, unbonding) = (options.anvil.as_deref(), options.unbonding_blocks);
+    let started = Restaking::start(children, program, dir, &mut governance, network, pays, unbonding);
+    let started = network.chain.automining(started).await?;
+    if options.keep {
+        let staker = Seed::new(&options.seed).ecdsa(Role::Staker, 0)?;
+        delegating = Some(delegator::introduce(&delegator::prepare(&started, network, &staker).await?));
+    }
+    network.stake = Some(started.table());
+    Ok((reports.then_some(started), delegating))
+}
+
+/// Waits for `watching`, while it builds a full chain's blocks and changes the state that watchers read.
+async fn count_slots(
+    options: &Options,
+    network: &Network,
+    first: u64,
+    watching: impl Future<Output = anyhow::Result<()>>,
+) -> anyhow::Result<Option<Submissions>> {
+    let stop = CancellationToken::new();
+    let building = async {
+        let Some(pool) = &network.pool else { return Ok(None) };
+        let spike_at =
+            options.congestion.fee_spike_at.map(|index| network.config.schedule().start_seconds(first + index));
+        let builder = Builder::new(network.chain.clone(), pool, options.congestion, network.contracts.entry_point);
+        AbortOnDropHandle::new(tokio::spawn(builder.run(options.block_seconds, spike_at, stop.clone())))
+            .await?
+            .map(Some)
+    };
+    // A full chain has no room for these transactions.
+    let touched = options.watchers.filter(|_| network.pool.is_none()).unwrap_or(0);
+    let touching = async { stop.run_until_cancelled(setup::watchers::touch(network, touched)).await.transpose() };
+    let (submissions, ..) = tokio::try_join!(building, touching, async { watching.await.map(|()| stop.cancel()) })?;
+    Ok(submissions)
 }
 
 /// Gives nodes and users an endpoint with the requested faults. The devnet's own connection stays direct.

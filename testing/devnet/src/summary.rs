@@ -90,6 +90,13 @@ pub fn table(report: &Report) -> String {
         table.row("traffic with the node", format!("{:.2} MB", load.megabytes_per_slot), "of one operator in a slot");
     }
 
+    costs(&mut table, report);
+    scenarios(&mut table, report);
+    let Report { ok, too_slow, chain_full, slot_seconds, .. } = *report;
+    format!("{}\n{}\n", table.0, verdict(ok, too_slow, chain_full, slot_seconds))
+}
+
+fn costs(table: &mut Table, report: &Report) {
     let gas = &report.gas;
     table.section("Cost, in gas per operation");
     table.row("in all", thousands(gas.per_operation), "the whole transaction, the workflow's own calls included");
@@ -123,6 +130,10 @@ pub fn table(report: &Report) -> String {
     }
     table.row("chain", wei(money.chain), "fees, of all who sent transactions");
     table.row("others", wei(money.others), "the senders of events, and governance");
+}
+
+/// The sections for the faults and the stake that a run had.
+fn scenarios(table: &mut Table, report: &Report) {
     if let Some(hostile) = &report.hostile {
         table.section("The hostile workflow");
         table.row("due", hostile.due, "times it looped for ever or threw, while the others went on");
@@ -169,8 +180,6 @@ pub fn table(report: &Report) -> String {
         let by = if by.is_empty() { "nobody had to".to_owned() } else { by.join(", ") };
         table.row("taken over", audit.taken_over, &format!("submissions that others had mined: {by}"));
     }
-    let Report { ok, too_slow, chain_full, slot_seconds, .. } = *report;
-    format!("{}\n{}\n", table.0, verdict(ok, too_slow, chain_full, slot_seconds))
 }
 
 /// The last lines: the result, and the remedy for what is not the network's fault.

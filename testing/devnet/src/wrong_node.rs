@@ -1,25 +1,18 @@
 //! An RPC node with wrong values: it forwards requests to the real one, and adds one wei to every balance in the
 //! responses.
 
-use std::net::Ipv4Addr;
-
 use anyhow::Context;
-use axum::Router;
 use axum::body::Bytes;
-use axum::extract::State;
-use axum::http::{StatusCode, header};
 use axum::response::IntoResponse;
-use axum::routing::post;
+use ditto_support::proxy::{Proxy, Upstream};
 use serde_json::{Value, json};
-use tokio::net::TcpListener;
-use tokio_util::task::AbortOnDropHandle;
 
 /// The running node. Dropping it stops it.
 #[derive(Debug)]
 pub struct WrongNode {
     /// Its URL.
     pub url: String,
-    _server: AbortOnDropHandle<()>,
+    _server: Proxy,
 }
 
 /// Starts it in front of the node at `real`.
@@ -27,29 +20,13 @@ pub struct WrongNode {
 /// # Errors
 /// When it cannot listen.
 pub async fn start(real: &str) -> anyhow::Result<WrongNode> {
-    let port = ditto_runtime::ports::free_port()?;
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port)).await.context("the wrong node cannot listen")?;
-    let state = (reqwest::Client::new(), real.to_owned());
-    let router = Router::new().route("/", post(answer)).with_state(state);
-    let server = tokio::spawn(async move {
-        if let Err(error) = axum::serve(listener, router).await {
-            tracing::error!(%error, "the wrong node ended");
-        }
-    });
-    Ok(WrongNode { url: format!("http://127.0.0.1:{port}"), _server: AbortOnDropHandle::new(server) })
+    let server = Proxy::start(real, ditto_runtime::ports::free_port()?, answer);
+    let server = server.await.context("the wrong node cannot listen")?;
+    Ok(WrongNode { url: server.url.clone(), _server: server })
 }
 
-async fn answer(State((http, real)): State<(reqwest::Client, String)>, question: Bytes) -> impl IntoResponse {
-    let asked = async {
-        let sent = http.post(real).header(header::CONTENT_TYPE.as_str(), "application/json").body(question.clone());
-        sent.send().await?.bytes().await
-    };
-    match asked.await {
-        Ok(answer) => (StatusCode::OK, [(header::CONTENT_TYPE, "application/json")], falsified(&question, answer)),
-        Err(error) => {
-            (StatusCode::BAD_GATEWAY, [(header::CONTENT_TYPE, "text/plain")], error.to_string().into_bytes().into())
-        }
-    }
+async fn answer(node: Upstream, question: Bytes) -> impl IntoResponse {
+    node.forward(question.clone()).await.map(|answer| falsified(&question, answer))
 }
 
 /// Increases every balance in the response; returns it unchanged if none was requested.

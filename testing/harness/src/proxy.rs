@@ -1,7 +1,6 @@
 //! A real anvil, and a proxy in front of it that counts requests and misbehaves on demand.
 
 use std::collections::BTreeMap;
-use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -10,10 +9,10 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
 use alloy::transports::http::reqwest;
 use axum::body::Bytes;
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use ditto_testing::npm;
+use ditto_support::anvil;
+use ditto_support::proxy::{self, Upstream};
 use serde_json::{Value, json};
 
 pub const CHAIN: u64 = 31_337;
@@ -22,16 +21,9 @@ pub const GENESIS: u64 = 1_000_000;
 
 /// A chain that mines on demand.
 pub struct Anvil {
-    child: Child,
+    _process: anvil::Anvil,
     pub url: String,
     http: reqwest::Client,
-}
-
-impl Drop for Anvil {
-    fn drop(&mut self) {
-        self.child.kill().ok();
-        self.child.wait().ok();
-    }
 }
 
 impl Anvil {
@@ -47,24 +39,10 @@ impl Anvil {
 
     /// A chain with this id, whose first block is of this time.
     pub async fn start_on(chain: u64, time: u64, rules: &str) -> Self {
-        let port = ditto_runtime::ports::free_port().unwrap();
-        let (port_text, chain, time) = (port.to_string(), chain.to_string(), time.to_string());
-        let child = Command::new(npm::foundry("anvil").unwrap())
-            .args(["--port", &port_text, "--chain-id", &chain, "--timestamp", &time, "--hardfork", rules])
-            .args(["--accounts", "1", "--quiet"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("anvil: run npm ci");
+        let process =
+            anvil::Anvil::start(&format!("--chain-id {chain} --timestamp {time} --hardfork {rules} --accounts 1"));
         let http = reqwest::Client::builder().timeout(Duration::from_secs(30)).build().unwrap();
-        let anvil = Self { child, url: format!("http://127.0.0.1:{port}"), http };
-        for _ in 0..600 {
-            if anvil.try_ask("eth_chainId", json!([])).await.is_some() {
-                return anvil;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-        panic!("anvil does not answer at {}", anvil.url);
+        Self { url: process.url.clone(), http, _process: process }
     }
 
     async fn try_ask(&self, method: &str, params: Value) -> Option<Value> {
@@ -153,7 +131,6 @@ pub enum Mischief {
 
 #[derive(Default)]
 struct Shared {
-    upstream: String,
     mischief: Mutex<Mischief>,
     /// Number of HTTP requests after which the proxy behaves normally again; `None`: never.
     until: Mutex<Option<usize>>,
@@ -163,7 +140,6 @@ struct Shared {
     in_flight: AtomicUsize,
     most_in_flight: AtomicUsize,
     released: tokio::sync::Notify,
-    http: reqwest::Client,
 }
 
 /// A proxy on loopback. It ends with the test's runtime.
@@ -179,12 +155,11 @@ impl Proxy {
     }
 
     pub async fn start_at(upstream: &Anvil, port: u16) -> Self {
-        let listener = tokio::net::TcpListener::bind(("127.0.0.1", port)).await.unwrap();
-        let url = format!("http://{}", listener.local_addr().unwrap());
-        let shared = Arc::new(Shared { upstream: upstream.url.clone(), ..Shared::default() });
-        let router = axum::Router::new().fallback(handle).with_state(shared.clone());
-        tokio::spawn(async move { axum::serve(listener, router).await });
-        Self { shared, url }
+        let shared = Arc::<Shared>::default();
+        let state = shared.clone();
+        let proxy =
+            proxy::Proxy::start(&upstream.url, port, move |upstream, body| handle(state.clone(), upstream, body));
+        Self { shared, url: proxy.await.unwrap().detach() }
     }
 
     /// Misbehaves in this way from now on.
@@ -237,15 +212,15 @@ impl Proxy {
     }
 }
 
-async fn handle(State(shared): State<Arc<Shared>>, body: Bytes) -> Response {
+async fn handle(shared: Arc<Shared>, upstream: Upstream, body: Bytes) -> Response {
     let in_flight = shared.in_flight.fetch_add(1, Ordering::SeqCst) + 1;
     shared.most_in_flight.fetch_max(in_flight, Ordering::SeqCst);
-    let answer = answer(&shared, body).await;
+    let answer = answer(&shared, &upstream, body).await;
     shared.in_flight.fetch_sub(1, Ordering::SeqCst);
     answer
 }
 
-async fn answer(shared: &Shared, body: Bytes) -> Response {
+async fn answer(shared: &Shared, upstream: &Upstream, body: Bytes) -> Response {
     let asked: Vec<Value> = serde_json::from_slice(&body).expect("requests come as an array");
     shared.batches.lock().unwrap().push(asked.len());
     for request in &asked {
@@ -281,9 +256,7 @@ async fn answer(shared: &Shared, body: Bytes) -> Response {
         }
         _ => {}
     }
-    let request = shared.http.post(&shared.upstream).header("content-type", "application/json").body(body.to_vec());
-    let Ok(response) = request.send().await else { return StatusCode::BAD_GATEWAY.into_response() };
-    let reply = response.bytes().await.unwrap();
+    let Ok(reply) = upstream.forward(body).await else { return StatusCode::BAD_GATEWAY.into_response() };
     let reply: Vec<Value> = serde_json::from_slice(&reply).expect("anvil answers a batch with an array");
     let error = |id: &Value, code: i64, message: &str| json!({ "jsonrpc": "2.0", "id": id, "error": { "code": code, "message": message } });
     let method = |id: &Value| {

@@ -1,9 +1,6 @@
 //! Shared by the integration tests: a sandbox with the helper zygote, inputs, and readers.
 
-use std::{
-    sync::{Arc, Mutex, OnceLock},
-    time::{Duration, Instant},
-};
+use std::sync::{Arc, Mutex, OnceLock};
 
 use ditto_sandbox::{
     Edition, Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
@@ -93,11 +90,7 @@ pub fn threw(report: &Report) -> (String, Option<u32>) {
 }
 
 pub fn wait_until(mut done: impl FnMut() -> bool) {
-    let start = Instant::now();
-    while !done() {
-        assert!(start.elapsed() < Duration::from_secs(60), "the condition did not come true in time");
-        std::thread::sleep(Duration::from_millis(1));
-    }
+    ditto_support::wait::blocking("the test's condition", || done().then_some(()));
 }
 
 /// The sum of a metric's series for the sandboxes of this process, 0 when there is none. Call it once before the

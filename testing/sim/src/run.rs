@@ -134,6 +134,11 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
     }
     read_ledger(&processes, true);
     processes.iter_mut().enumerate().for_each(|(at, process)| kill(at, process));
+    report(setting, fixture.first_slot, &metrics)
+}
+
+/// Judges the finished world.
+fn report(setting: &Setting, first_slot: u64, metrics: &Metrics) -> anyhow::Result<Report> {
     let mut world = world::take().ok_or_else(|| anyhow::anyhow!("the world is gone"))?;
     if let Ok(path) = std::env::var("SIM_METRICS") {
         std::fs::write(path, metrics.render()).ok();
@@ -158,7 +163,7 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
     }
     let executions = world.compare_with_model();
     let executed = &world.chain.latest().state.executed;
-    let throughput = Throughput::of(executed, fixture.first_slot, setting.slots);
+    let throughput = Throughput::of(executed, first_slot, setting.slots);
     Ok(Report {
         digest: world.checker.digest.finish(),
         executed: executed.len(),

@@ -8,6 +8,7 @@ mod keys;
 mod mistakes;
 mod on_chain;
 mod rewards;
+mod snapshots;
 mod start;
 mod support;
 mod top;

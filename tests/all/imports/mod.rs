@@ -1,11 +1,15 @@
-//! A top-level module can be read alone only if imports form no cycle.
+//! A module or a file can be read alone only if imports form no cycle.
 //!
 //! Reads every path in the sources: `use` items, and paths such as `crate::clock::Slot` in code. Tests do not count,
 //! nor do `#[doc(hidden)] pub use` items, which keep old paths reachable.
 
+mod paths;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::fs;
 use std::path::Path;
+
+use paths::{paths, tokens};
 
 /// The directories of the workspace's crates.
 fn crates(root: &Path) -> Vec<String> {
@@ -32,7 +36,10 @@ fn imports_form_no_cycle() {
             let mut files = Vec::new();
             sources(&root.join(name).join("src"), &mut Vec::new(), &mut files);
             assert!(!files.is_empty(), "{name} has no sources");
-            cycles(&files).into_iter().map(move |cycle| format!("{name}:\n{cycle}"))
+            [cycles(&imports(&files)), cycles(&file_imports(&files))]
+                .concat()
+                .into_iter()
+                .map(move |cycle| format!("{name}:\n{cycle}"))
         })
         .collect();
     assert!(cycles.is_empty(), "these modules import each other in a cycle:\n\n{}", cycles.join("\n"));
@@ -51,6 +58,30 @@ fn no_stage_imports_another() {
         assert_eq!(others.map(|import| import.location.as_str()).collect::<Vec<_>>(), [""; 0], "in the stage {stage}");
     }
 }
+
+/// The layers of `ditto-author`, lowest first.
+const LAYERS: [&[&str]; 5] = [&["model"], &["chain"], &["trial"], &["send"], &["commands", "author_api"]];
+
+#[test]
+fn the_authors_layers_import_downwards_and_only_commands_print() {
+    let mut files = Vec::new();
+    sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/author/src"), &mut Vec::new(), &mut files);
+    let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
+    let found = imports(&files);
+    assert_eq!(found.keys().filter(|name| layer(name).is_none()).collect::<Vec<_>>(), ["released"]);
+    let upwards = found.iter().filter(|(name, _)| *name != "released").flat_map(|(name, imports)| {
+        imports.iter().filter(move |import| layer(&import.to).is_none_or(|to| Some(to) > layer(name)))
+    });
+    assert_eq!(upwards.map(|import| import.location.as_str()).collect::<Vec<_>>(), [""; 0]);
+
+    let prints = |file: &&Source| tokens(&file.text).iter().any(|(word, _)| PRINTS.contains(word));
+    let below =
+        without_tests(&files).into_iter().filter(|file| file.module.first().is_some_and(|top| top != "commands"));
+    assert_eq!(below.filter(prints).map(|file| file.name.as_str()).collect::<Vec<_>>(), [""; 0]);
+}
+
+const PRINTS: [&str; 4] = ["print", "println", "eprint", "eprintln"];
+const DEFINES: [&str; 8] = ["fn", "struct", "enum", "const", "static", "type", "trait", "mod"];
 
 /// A source file.
 struct Source {
@@ -103,8 +134,7 @@ fn sources(directory: &Path, module: &mut Vec<String>, found: &mut Vec<Source>) 
     }
 }
 
-/// What each top-level module imports of the others.
-fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
+fn without_tests(files: &[Source]) -> Vec<&Source> {
     let tests: BTreeSet<Vec<String>> = files
         .iter()
         .filter(|file| file.text.contains("cfg(test)"))
@@ -112,8 +142,48 @@ fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
             paths(&file.text, &[], "test").into_iter().map(|(name, ..)| [file.module.clone(), name].concat())
         })
         .collect();
-    let files: Vec<&Source> =
-        files.iter().filter(|file| !tests.iter().any(|test| file.module.starts_with(test))).collect();
+    files.iter().filter(|file| !tests.iter().any(|test| file.module.starts_with(test))).collect()
+}
+
+/// What each file imports of the others, by the file that defines an item. A file may use the items that its own directory's
+/// `mod.rs` defines, which are the directory's shared types.
+fn file_imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
+    let files = without_tests(files);
+    let modules: BTreeSet<&[String]> = files.iter().map(|file| file.module.as_slice()).collect();
+    let module_of = |path: &[String]| (0..=path.len()).rev().find(|end| modules.contains(&path[..*end])).unwrap();
+    let found: Vec<_> = files.iter().map(|file| paths(&file.text, &file.module, "crate")).collect();
+    // The names under which other files can reach what a file imports.
+    let mut names = BTreeMap::new();
+    for (file, found) in files.iter().zip(&found) {
+        let words = tokens(&file.text);
+        for (path, alias, _) in found.iter().filter(|(path, ..)| path[..module_of(path)] != file.module) {
+            let name = alias.as_ref().or(path.last()).unwrap();
+            let defines = words.windows(2).any(|pair| DEFINES.contains(&pair[0].0) && pair[1].0 == name);
+            if !defines {
+                names.insert([file.module.as_slice(), std::slice::from_ref(name)].concat(), path.clone());
+            }
+        }
+    }
+    let mut imports = BTreeMap::new();
+    for (file, found) in files.iter().zip(found) {
+        let own: &mut Vec<Import> = imports.entry(file.module.join("::")).or_default();
+        for (mut path, _, line) in found {
+            let location = format!("{}:{line}: {}", file.name, path.join("::"));
+            while let Some(origin) = path.get(..=module_of(&path)).and_then(|name| names.get(name)) {
+                path.clone_from(origin);
+            }
+            let to = &path[..module_of(&path)];
+            if !file.module.starts_with(to) {
+                own.push(Import { to: to.join("::"), location });
+            }
+        }
+    }
+    imports
+}
+
+/// What each top-level module imports of the others.
+fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
+    let files = without_tests(files);
     let modules: BTreeSet<&str> = files.iter().filter_map(|file| top_level(&file.module)).map(String::as_str).collect();
     let mut imports: BTreeMap<String, Vec<Import>> =
         modules.iter().map(|top| ((*top).to_owned(), Vec::new())).collect();
@@ -141,12 +211,11 @@ fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
 }
 
 /// The shortest cycle through every module that is in one, with the locations of its imports.
-fn cycles(files: &[Source]) -> Vec<String> {
-    let imports = imports(files);
+fn cycles(imports: &BTreeMap<String, Vec<Import>>) -> Vec<String> {
     let mut reports = BTreeSet::new();
     let mut cycles = Vec::new();
     for top in imports.keys() {
-        let Some(cycle) = cycle(top, &imports) else { continue };
+        let Some(cycle) = cycle(top, imports) else { continue };
         if reports.insert(cycle.iter().map(|import| &import.to).collect::<BTreeSet<_>>()) {
             let locations = cycle.iter().map(|import| format!("    {}\n", import.location));
             let names: String = cycle.iter().map(|import| format!(" → {}", import.to)).collect();
@@ -175,181 +244,6 @@ fn cycle<'a>(top: &str, imports: &'a BTreeMap<String, Vec<Import>>) -> Option<Ve
     None
 }
 
-type Token<'a> = (&'a str, usize);
-/// The segments of a path after `crate`, its alias, and its line.
-type Found = (Vec<String>, Option<String>, usize);
-
-/// The paths in a file: those from the crate's root, or those after the keyword `use`, or the files of test modules.
-fn paths(text: &str, module: &[String], from: &str) -> Vec<Found> {
-    let tokens = tokens(text);
-    let word = |at: usize| tokens.get(at).map_or("", |token| token.0);
-    let mut found = Vec::new();
-    // Modules inside the file, with the depth of their braces.
-    let (mut inner, mut depth) = (Vec::<(String, usize)>::new(), 0);
-    let mut at = 0;
-    while at < tokens.len() {
-        if word(at) == "#" && word(at + 1) == "[" {
-            let end = closing(&tokens, at + 1);
-            let attribute: Vec<&str> = (at..end).map(word).collect();
-            let is_test = attribute.contains(&"cfg") && attribute.contains(&"test") && !attribute.contains(&"not");
-            let is_old =
-                attribute == ["#", "[", "doc", "(", "hidden", ")"] && (word(end + 1), word(end + 2)) == ("pub", "use");
-            if from == "test" && is_test && word(end + 1) == "mod" && word(end + 3) == ";" {
-                found.push((vec![word(end + 2).to_owned()], None, 0));
-            }
-            at = if is_test || is_old { item_end(&tokens, end + 1) } else { end + 1 };
-            continue;
-        }
-        match word(at) {
-            "mod" if word(at + 2) == "{" => inner.push((word(at + 1).to_owned(), depth)),
-            "{" => depth += 1,
-            "}" => {
-                depth -= 1;
-                inner.pop_if(|(_, outside)| *outside == depth);
-            }
-            "use" if from == "use" => {
-                at = tree(&tokens, at + 1, &[], &mut found);
-                continue;
-            }
-            start @ ("crate" | "super")
-                if from == "crate" && word(at + 1) == "::" && (at == 0 || word(at - 1) != "::") =>
-            {
-                let mut base = Vec::new();
-                if start == "super" {
-                    base = module.iter().cloned().chain(inner.iter().map(|(name, _)| name.clone())).collect();
-                    base.pop();
-                }
-                at = tree(&tokens, at + 2, &base, &mut found);
-                continue;
-            }
-            _ => {}
-        }
-        at += 1;
-    }
-    found
-}
-
-/// Reads a path, with its groups in braces, and returns the index after it.
-fn tree(tokens: &[Token<'_>], mut at: usize, base: &[String], found: &mut Vec<Found>) -> usize {
-    let word = |at: usize| tokens.get(at).map_or("", |token| token.0);
-    let mut path = base.to_vec();
-    loop {
-        match word(at) {
-            "{" => {
-                at += 1;
-                while !matches!(word(at), "}" | "") {
-                    at = tree(tokens, at, &path, found);
-                    at += usize::from(word(at) == ",");
-                }
-                return at + 1;
-            }
-            "super" => drop(path.pop()),
-            segment => path.push(segment.to_owned()),
-        }
-        let line = tokens.get(at).map_or(0, |token| token.1);
-        at += 1;
-        let goes_on = word(at) == "::" && word(at + 1).starts_with(|c: char| c.is_alphanumeric() || "_{*".contains(c));
-        if !goes_on {
-            let alias = (word(at) == "as").then(|| word(at + 1).to_owned());
-            at += if alias.is_some() { 2 } else { 0 };
-            found.push((path, alias, line));
-            return at;
-        }
-        at += 1;
-    }
-}
-
-/// The index of the bracket that closes the one at `at`.
-fn closing(tokens: &[Token<'_>], mut at: usize) -> usize {
-    let mut depth = 0;
-    while let Some((word, _)) = tokens.get(at) {
-        match *word {
-            "(" | "[" | "{" => depth += 1,
-            ")" | "]" | "}" => depth -= 1,
-            _ => {}
-        }
-        if depth == 0 {
-            break;
-        }
-        at += 1;
-    }
-    at
-}
-
-/// The index after the item that begins at `at`.
-fn item_end(tokens: &[Token<'_>], mut at: usize) -> usize {
-    while let Some((word, _)) = tokens.get(at) {
-        match *word {
-            ";" => return at + 1,
-            "}" => return at,
-            "{" => {
-                let end = closing(tokens, at) + 1;
-                // `use a::{b, c};` goes on after its braces.
-                return end + usize::from(tokens.get(end).is_some_and(|token| token.0 == ";"));
-            }
-            "(" | "[" => at = closing(tokens, at) + 1,
-            _ => at += 1,
-        }
-    }
-    at
-}
-
-/// The words and signs of a source file with their lines, without comments and literals.
-fn tokens(text: &str) -> Vec<Token<'_>> {
-    let mut found = Vec::new();
-    let (mut rest, mut line) = (text, 1);
-    while let Some(first) = rest.chars().next() {
-        if first.is_whitespace() {
-            let next = rest.trim_start();
-            line += rest[..rest.len() - next.len()].matches('\n').count();
-            rest = next;
-            continue;
-        }
-        let word = rest.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(rest.len());
-        let raw = rest[word..].trim_start_matches('#');
-        let length = if rest.starts_with("//") {
-            rest.find('\n').unwrap_or(rest.len())
-        } else if rest.starts_with("/*") {
-            rest.find("*/").map_or(rest.len(), |end| end + 2)
-        } else if matches!(&rest[..word], "r" | "br" | "cr") && raw.starts_with('"') {
-            let hashes = &rest[word..rest.len() - raw.len()];
-            let begin = word + hashes.len() + 1;
-            let end = format!("\"{hashes}");
-            rest[begin..].find(&end).map_or(rest.len(), |at| begin + at + end.len())
-        } else if first == '"' {
-            quoted(rest, '"')
-        } else if first == '\'' {
-            // A character, or a lifetime.
-            let second = rest[1..].chars().next().unwrap_or(' ');
-            if second == '\\' || rest[1 + second.len_utf8()..].starts_with('\'') { quoted(rest, '\'') } else { 1 }
-        } else if word > 0 {
-            found.push((&rest[..word], line));
-            word
-        } else if rest.starts_with("::") {
-            found.push((&rest[..2], line));
-            2
-        } else {
-            found.push((&rest[..first.len_utf8()], line));
-            first.len_utf8()
-        };
-        line += rest[..length].matches('\n').count();
-        rest = &rest[length..];
-    }
-    found
-}
-
-/// The length of a literal in quotes, with its escapes.
-fn quoted(text: &str, quote: char) -> usize {
-    let mut escaped = false;
-    for (at, c) in text.char_indices().skip(1) {
-        if c == quote && !escaped {
-            return at + 1;
-        }
-        escaped = c == '\\' && !escaped;
-    }
-    text.len()
-}
-
 #[test]
 fn a_cycle_is_named_with_its_lines() {
     let file = |module: &str, text: &str| Source {
@@ -358,7 +252,7 @@ fn a_cycle_is_named_with_its_lines() {
         text: text.to_owned(),
     };
     let cycles_in = |files: &[(&str, &str)]| {
-        cycles(&files.iter().map(|(module, text)| file(module, text)).collect::<Vec<_>>()).join("")
+        cycles(&imports(&files.iter().map(|(module, text)| file(module, text)).collect::<Vec<_>>())).join("")
     };
     let found = cycles_in(&[
         ("", "pub use c::Name;"),
@@ -369,6 +263,15 @@ fn a_cycle_is_named_with_its_lines() {
     ]);
     assert!(found.contains("a → b → c → a\n    a.rs:3: b::X\n    b::inner.rs:1: c::g\n    c.rs:2: a\n"), "{found}");
     assert!(found.contains("c → d → c"), "the root leads on to its modules: {found}");
+
+    let inside = [
+        file("", ""),
+        file("a", "pub use x::X; struct Shared;"),
+        file("a::x", "use super::{Shared, y::f};"),
+        file("a::y", "use super::X;"),
+    ];
+    assert!(cycles(&file_imports(&inside)).concat().contains("a::x → a::y → a::x"));
+    assert_eq!(cycles(&file_imports(&inside[..3])), [""; 0]);
 
     let allowed = cycles_in(&[
         ("a", "use crate::b::X;\nuse super::a::Z;\n#[cfg(test)]\nfn f() { crate::probe::g() }"),

@@ -1,4 +1,4 @@
-// Makes a plan safe to execute late or twice: crates/author/src/workflow/revision.rs.
+// Makes a plan safe to execute late or twice: crates/author/src/chain/revision.rs.
 import { concat, encodeAbiParameters, encodeFunctionData, encodeFunctionResult, hexToBigInt, keccak256, parseAbiParameters, stringToHex, zeroAddress, zeroHash } from "viem";
 import { readContract } from "viem/actions";
 import { address } from "../fields.js";

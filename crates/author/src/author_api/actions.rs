@@ -13,13 +13,12 @@ use ditto_tx::Fees;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::workflow::owners::{self, getOwnersCall, optional};
-use crate::workflow::publish::operation::{self, call_from};
-use crate::workflow::publish::wallet::{Maker, Wallet, getThresholdCall};
-use crate::workflow::revision;
-use crate::workflow::watch::network::Network;
-use crate::workflow::watch::published;
-use crate::workflow::watch::session::{NEVER, Opening};
+use crate::chain::network::Network;
+use crate::chain::owners::{self, getOwnersCall, optional};
+use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
+use crate::chain::{published, revision};
+use crate::model::session::{NEVER, Opening};
+use crate::send::operation::{self, call_from};
 
 /// An operation's gas is rounded up to this, so that its hash stays the same while the owner signs.
 const GAS_STEP: u64 = 250_000;
@@ -49,7 +48,7 @@ enum Action {
 }
 
 #[derive(Deserialize)]
-pub(super) struct Request {
+pub(crate) struct Request {
     action: Action,
     pub account: Address,
     /// Without one, all sessions of the account are revoked.
@@ -62,7 +61,7 @@ pub(super) struct Request {
 
 #[derive(Serialize)]
 #[serde(tag = "step", rename_all = "snake_case")]
-pub(super) enum Step {
+pub(crate) enum Step {
     /// The chain has the wanted state.
     Done,
     /// The wallet signs this hash of an operation with `personal_sign`.
@@ -82,7 +81,7 @@ pub(super) enum Step {
 }
 
 /// The wallet's next step.
-pub(super) async fn next(network: &Network, request: &Request) -> anyhow::Result<Step> {
+pub(crate) async fn next(network: &Network, request: &Request) -> anyhow::Result<Step> {
     let (account, module) = (request.account, network.contracts.validator_module);
     // The wallet sends it now, under its nonce, so an earlier module's guard is left out.
     let last = |mut calls: Vec<Call>| calls.pop().map(|call| call.data);

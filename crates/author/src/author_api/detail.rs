@@ -6,23 +6,22 @@ use ditto_sandbox::Call;
 use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::options::for_script;
 
-use super::html::Text;
-use super::layout::{self, prose};
-use crate::workflow::amount::Amount;
-use crate::workflow::decoder::Decoder;
-use crate::workflow::publish::permits;
-use crate::workflow::units::{counted, date};
-use crate::workflow::watch::executions::{Ended, Execution};
-use crate::workflow::watch::moved::{self, Changes, Moved};
-use crate::workflow::watch::nearby::Nearby;
-use crate::workflow::watch::network::Network;
-use crate::workflow::watch::operator::Report;
-use crate::workflow::watch::permissions::Permissions;
-use crate::workflow::watch::published::{self, Found};
-use crate::workflow::watch::state::State;
-use crate::workflow::watch::status::{self, Status};
-use crate::workflow::watch::{attempt, list};
-use crate::workflow::{report, show};
+use crate::author_api::html::Text;
+use crate::author_api::layout::{self, prose};
+use crate::chain::executions::{Ended, Execution};
+use crate::chain::moved::{self, Changes, Moved};
+use crate::chain::nearby::Nearby;
+use crate::chain::network::Network;
+use crate::chain::operator::Report;
+use crate::chain::permissions::Permissions;
+use crate::chain::published::{self, Found};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::units::{counted, date};
+use crate::send::permits;
+use crate::trial::examination::Status;
+use crate::trial::{attempt, report};
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
@@ -30,15 +29,16 @@ const EXECUTIONS: usize = 10;
 const SCRIPT: usize = 20_000;
 
 /// The page, and the first due time on it.
-pub(super) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
-    let (mut status, known) = status::inspect_with_names(network, id, EXECUTIONS, &Nearby::nothing(), None).await?;
+pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
+    let (mut status, known) =
+        crate::trial::examination::inspect_with_names(network, id, EXECUTIONS, &Nearby::nothing(), None).await?;
     let (found, session) = (published::find(network, id).await?, (status.account, status.session_key));
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
     report.explain(network, id, session, &known).await;
     status.hindrances.extend(layout::stalled(&report.runs).filter(|_| status.state == State::Active));
     status.add_report(report);
     let mut permissions = Permissions::read(network, session, known).await?;
-    let code = attempt::code(network, &found).await.and_then(|code| attempt::text_or_calls(&code));
+    let code = attempt::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
 
     let mut history = Vec::new();
@@ -100,7 +100,7 @@ fn top(status: &Status) -> String {
 fn of_calls(calls: &[Call], known: &Decoder) -> String {
     layout::list(report::of_calls(calls, known).iter().map(|call| match &call.decoded {
         Some(words) if call.value.is_zero() => format!("<code>{}</code><br><small>of {}</small>", Text(words), call.to),
-        _ => Text(show::in_words(call)).to_string(),
+        _ => Text(crate::trial::report::in_words(call)).to_string(),
     }))
 }
 
@@ -132,7 +132,7 @@ fn facts(status: &Status) -> String {
     format!(
         "<dl><dt>Due<dd>{}<dt>Next<dd>{next}<dt>Executed<dd>{}<dt>Gas money<dd>{has}: {left}{}</dl>",
         Text(status.triggers.join(", and ")),
-        list::executed(status.executed, status.executed_earlier),
+        crate::trial::listing::executed(status.executed, status.executed_earlier),
         [saved, fired, follows].into_iter().flatten().collect::<String>()
     )
 }
@@ -163,7 +163,7 @@ fn may_do(status: &Status, found: &Found, permissions: &Permissions) -> String {
         until
     };
     if permissions.limits.rules.is_empty() {
-        let policy = found.policy.as_ref().map(attempt::policy).unwrap_or_default();
+        let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
         let calls = layout::list(policy.allow.iter().map(|allow| prose(&permits::allowed(allow, &permissions.known))));
         return format!(
             "<p>{until}, its policy allows these calls, with any arguments.</p>{calls}<p class=warn>Only the operators \

@@ -8,9 +8,9 @@ use alloy::primitives::Address;
 use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, workflowOfCall};
 use tokio::sync::Mutex;
 
-use crate::workflow::owners;
-use crate::workflow::watch::index::call_all;
-use crate::workflow::watch::network::Network;
+use crate::chain::index::call_all;
+use crate::chain::network::Network;
+use crate::chain::owners;
 
 /// Workflows or accounts that are read together.
 const CHUNK: usize = 128;
@@ -22,7 +22,7 @@ const BUDGET: Duration = Duration::from_secs(6);
 const OWNERS_TTL: Duration = Duration::from_secs(60);
 
 #[derive(Default)]
-pub(super) struct Directory(Mutex<Known>);
+pub(crate) struct Directory(Mutex<Known>);
 
 #[derive(Default)]
 struct Known {
@@ -39,7 +39,7 @@ struct Entry {
 
 impl Directory {
     /// The address itself, then the accounts and vaults that name it as an owner; and whether the search is complete.
-    pub(super) async fn of(
+    pub(crate) async fn of(
         &self,
         network: &Network,
         owner: Address,

@@ -4,15 +4,15 @@ use alloy::primitives::{Address, B256};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
 
-use super::html::Text;
-use crate::workflow::units::date;
-use crate::workflow::watch::state::State;
+use crate::author_api::html::Text;
+use crate::model::state::State;
+use crate::model::units::date;
 
 /// After this many runs in a row that reached no block, the delay is a problem.
 const STALLED: usize = 3;
 
 /// A document around a body that is HTML already.
-pub(super) fn whole(title: &str, body: &str) -> String {
+pub(crate) fn whole(title: &str, body: &str) -> String {
     format!(
         "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content=\"width=device-width, initial-scale=1\">\
          <title>{}</title><link rel=stylesheet href=\"/style.css\"><script type=module src=\"/wallet.js\"></script><body>\
@@ -24,7 +24,7 @@ pub(super) fn whole(title: &str, body: &str) -> String {
 }
 
 /// A message in which backticks mark code.
-pub(super) fn prose(text: &str) -> String {
+pub(crate) fn prose(text: &str) -> String {
     let part = |(index, part): (usize, &str)| match index % 2 {
         0 => Text(part).to_string(),
         _ => format!("<code>{}</code>", Text(part)),
@@ -33,12 +33,12 @@ pub(super) fn prose(text: &str) -> String {
 }
 
 /// A list of items that are HTML already.
-pub(super) fn list(items: impl IntoIterator<Item = String>) -> String {
+pub(crate) fn list(items: impl IntoIterator<Item = String>) -> String {
     items.into_iter().fold("<ul>".to_owned(), |list, item| list + "<li>" + &item + "</li>") + "</ul>"
 }
 
 /// The box at the top of a page, with items that are HTML already.
-pub(super) fn problems(items: Vec<String>) -> String {
+pub(crate) fn problems(items: Vec<String>) -> String {
     if items.is_empty() {
         String::new()
     } else {
@@ -47,18 +47,18 @@ pub(super) fn problems(items: Vec<String>) -> String {
 }
 
 /// Reports that the operator's latest runs reached no block.
-pub(super) fn stalled(runs: &[Run]) -> Option<String> {
+pub(crate) fn stalled(runs: &[Run]) -> Option<String> {
     let ended = runs.iter().filter(|run| !matches!(run.state.as_str(), "running" | "ready"));
     let lost: Vec<&Run> = ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")).collect();
     let last = lost.first().filter(|_| lost.len() >= STALLED)?;
     Some(format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?))
 }
 
-pub(super) fn title(id: WorkflowId, name: Option<&str>) -> String {
+pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> String {
     name.map_or_else(|| format!("Workflow {id}"), |name| format!("{} <small>#{id}</small>", Text(name)))
 }
 
-pub(super) fn badge(state: State, failing: bool) -> String {
+pub(crate) fn badge(state: State, failing: bool) -> String {
     let class = match state {
         _ if failing => "bad",
         State::Resting => "bad",
@@ -70,7 +70,7 @@ pub(super) fn badge(state: State, failing: bool) -> String {
 }
 
 /// The buttons for a workflow whose session is open.
-pub(super) fn buttons(account: Address, id: WorkflowId, state: State) -> String {
+pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> String {
     let button = |label: &str| {
         format!(
             "<button data-action={} data-account={account} data-workflow={id}>{label}</button>",
@@ -86,7 +86,7 @@ pub(super) fn buttons(account: Address, id: WorkflowId, state: State) -> String 
 }
 
 /// A transaction's hash, as a link where the chain's explorer is known.
-pub(super) fn transaction(chain: u64, hash: B256) -> String {
+pub(crate) fn transaction(chain: u64, hash: B256) -> String {
     let explorer = match chain {
         1 => "etherscan.io",
         10 => "optimistic.etherscan.io",
@@ -101,7 +101,7 @@ pub(super) fn transaction(chain: u64, hash: B256) -> String {
     format!("<a class=hash href=\"https://{explorer}/tx/{hash}\">{hash}</a>")
 }
 
-pub(super) fn run(run: &Run) -> String {
+pub(crate) fn run(run: &Run) -> String {
     let class = match run.state.as_str() {
         "executed" => "good",
         "refused" | "reverted" => "bad",

@@ -7,21 +7,21 @@ use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
 use ditto_workflow::history::recent::Recent;
 
-use super::directory::Directory;
-use super::html::Text;
-use super::layout::{self, badge, buttons, prose, title};
-use crate::workflow::amount::Amount;
-use crate::workflow::decoder::Decoder;
-use crate::workflow::publish::wallet::{Maker, Wallet};
-use crate::workflow::tokens::Units;
-use crate::workflow::units::date;
-use crate::workflow::watch::list::{self, Line};
-use crate::workflow::watch::nearby::Nearby;
-use crate::workflow::watch::network::Network;
-use crate::workflow::watch::operator::Report;
-use crate::workflow::watch::state::State;
-use crate::workflow::watch::vaults::{Vault, VaultRegistry, owned};
-use crate::workflow::watch::{governance, published};
+use crate::author_api::directory::Directory;
+use crate::author_api::html::Text;
+use crate::author_api::layout::{self, badge, buttons, prose, title};
+use crate::chain::nearby::Nearby;
+use crate::chain::network::Network;
+use crate::chain::operator::Report;
+use crate::chain::wallet::{Maker, Wallet};
+use crate::chain::{governance, published};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::tokens::Units;
+use crate::model::units::date;
+use crate::trial::listing::Line;
+use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
 /// Most accounts and vaults that are shown in full, and most further ones that are linked. Anybody can create accounts
 /// for an owner.
@@ -36,7 +36,7 @@ struct Account {
 }
 
 /// The page, and the first due time on it.
-pub(super) async fn page(
+pub(crate) async fn page(
     network: &Network,
     owner: Address,
     directory: &Directory,
@@ -76,7 +76,7 @@ pub(super) async fn page(
 
 async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
     let (Network { rpc, contracts, block, .. }, nearby) = (network, Nearby::nothing());
-    let mut lines = list::lines(network, address, &nearby).await?;
+    let mut lines = crate::trial::listing::lines(network, address, &nearby).await?;
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
     if lines.is_empty() && sessions.is_empty() {
         return Ok(None);
@@ -170,7 +170,7 @@ fn card(line: &Line, buttons: &str) -> String {
         name(line),
         badge(line.state, line.failing),
         Text(line.triggers.join(", and ")),
-        list::executed(line.executed, line.executed_earlier)
+        crate::trial::listing::executed(line.executed, line.executed_earlier)
     )
 }
 

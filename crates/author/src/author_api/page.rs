@@ -16,22 +16,22 @@ use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Json, Redirect, Response};
 use ditto_chain::{ChainConfig, ContractsConfig, Rpc, StoragePrice};
+use ditto_core::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::history::recent::Recent;
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::sync::Semaphore;
 
-use super::directory::Directory;
-use super::html::Text;
-use super::layout::whole;
-use super::server::Shown;
-use super::{actions, detail, overview};
-use crate::workflow::cost::Rules;
-use crate::workflow::nodes::{self, At};
-use crate::workflow::watch::network::Network;
-use ditto_core::terminal::with_causes;
+use crate::author_api::directory::Directory;
+use crate::author_api::html::Text;
+use crate::author_api::layout::whole;
+use crate::author_api::{actions, detail, overview};
+use crate::chain::block::Rules;
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, At};
 
 /// Maximum number of visitors for whom the chain is queried at the same time.
 const MAX_CONCURRENT: usize = 2;
@@ -233,7 +233,7 @@ pub async fn account(State(shown): State<Shown>, Path(account): Path<Address>) -
 }
 
 /// The next request to a wallet for an action. It is never cached: an outdated pause would reopen a revoked session.
-pub(super) async fn action(State(shown): State<Shown>, Json(request): Json<actions::Request>) -> Response {
+pub(crate) async fn action(State(shown): State<Shown>, Json(request): Json<actions::Request>) -> Response {
     let Some(pages) = &shown.pages else { return StatusCode::NOT_FOUND.into_response() };
     let step = tokio::time::timeout(MAX_WAIT, async {
         let _permit = pages.at_once.acquire().await?;
@@ -256,7 +256,7 @@ pub(super) async fn action(State(shown): State<Shown>, Json(request): Json<actio
     }
 }
 
-pub(super) async fn script() -> impl IntoResponse {
+pub(crate) async fn script() -> impl IntoResponse {
     (
         [(header::CONTENT_TYPE, "text/javascript; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")],
         include_str!("wallet.js"),
@@ -279,6 +279,15 @@ fn answer(status: StatusCode, page: String) -> Response {
         (header::REFERRER_POLICY, "no-referrer"),
     ];
     (status, headers, page).into_response()
+}
+
+/// The served data.
+#[derive(Clone)]
+pub struct Shown {
+    /// The last runs.
+    pub recent: Arc<Recent>,
+    /// The web page, if it is on.
+    pub pages: Option<Arc<Pages>>,
 }
 
 #[cfg(test)]

@@ -1,7 +1,6 @@
 //! The routes: `/workflows/ID/runs` for programs, and the optional web page.
 
 use std::net::SocketAddr;
-use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::{DefaultBodyLimit, Extension, Path, State};
@@ -14,20 +13,11 @@ use serde_json::json;
 use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
-use super::page::{self, Pages};
-use ditto_workflow::history::recent::Recent;
+use crate::author_api::page;
+pub use crate::author_api::page::Shown;
 
 /// Enough for two addresses and the signature of a contract wallet.
 const MAX_ACTION_BYTES: usize = 8 * 1024;
-
-/// The served data.
-#[derive(Clone)]
-pub struct Shown {
-    /// The last runs.
-    pub recent: Arc<Recent>,
-    /// The web page, if it is on.
-    pub pages: Option<Arc<Pages>>,
-}
 
 /// Serves until `stop`. Returns the address on which it listens.
 ///

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// Where calls at pins run, and how much state this process keeps for them. No value changes an answer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct EvmConfig {
     /// Where calls run.
@@ -16,7 +16,7 @@ pub struct EvmConfig {
 }
 
 /// Where a chain's calls run.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum CallsAt {
     /// In this process where it knows the chain's rules, and otherwise at the node.

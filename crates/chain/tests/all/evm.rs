@@ -72,13 +72,7 @@ async fn pin(heads: &Heads, seconds: u64) -> B256 {
 }
 
 async fn until(what: &str, holds: impl Fn() -> bool) {
-    for _ in 0..3_000 {
-        if holds() {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(20)).await;
-    }
-    panic!("{what}");
+    ditto_support::wait::eventually(what, async || holds()).await;
 }
 
 #[tokio::test]

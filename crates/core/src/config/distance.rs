@@ -4,27 +4,11 @@
 pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     candidates
         .into_iter()
-        .map(|candidate| (edits(word, candidate), candidate))
+        .map(|candidate| (strsim::levenshtein(word, candidate), candidate))
         // Up to a third of the letters may differ.
         .filter(|(edits, candidate)| *edits <= word.len().max(candidate.len()).div_ceil(3))
         .min()
         .map(|(_edits, candidate)| candidate)
-}
-
-/// Levenshtein distance.
-fn edits(a: &str, b: &str) -> usize {
-    let b: Vec<char> = b.chars().collect();
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for (i, x) in a.chars().enumerate() {
-        let mut diagonal = i;
-        row[0] = i + 1;
-        for (j, y) in b.iter().enumerate() {
-            let replaced = diagonal + usize::from(x != *y);
-            diagonal = row[j + 1];
-            row[j + 1] = replaced.min(diagonal + 1).min(row[j] + 1);
-        }
-    }
-    row[b.len()]
 }
 
 #[cfg(test)]
@@ -36,7 +20,5 @@ mod tests {
         assert_eq!(nearest("quue", ["queue", "workers", "overflow"]), Some("queue"));
         assert_eq!(nearest("slot-seconds", ["slot_seconds", "genesis_seconds"]), Some("slot_seconds"));
         assert_eq!(nearest("banana", ["queue", "workers", "overflow"]), None);
-        assert_eq!(edits("kitten", "sitting"), 3);
-        assert_eq!(edits("", "abc"), 3);
     }
 }

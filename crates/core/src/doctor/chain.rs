@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes, U64, address, bytes};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
 use futures::future::join_all;
 use serde::Deserialize;
 use serde_json::json;
 
-use super::finding::Findings;
-use super::network::to_write;
-use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
+use crate::doctor::finding::Findings;
 
 const SECTION: &str = "chains";
 /// The configured chains, by EIP-155 id.
@@ -316,3 +315,11 @@ async fn log_range(rpc: &Rpc, registry: Address, last: u64, wanted: u64) -> Resu
 // Released names.
 #[doc(hidden)]
 pub use StalledChains as StandStill;
+
+/// Says where in a configuration file a key has to be written, and how: `chains.1.batch` is `batch` in `[chains.1]`.
+pub(super) fn to_write(key: &str, value: &impl std::fmt::Display) -> String {
+    match key.rsplit_once('.') {
+        Some((table, name)) => format!("In `[{table}]`, write `{name} = {value}`"),
+        None => format!("At the top of the file, write `{key} = {value}`"),
+    }
+}

@@ -7,12 +7,11 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use rustix::fs::{statfs, statvfs};
-
-use super::finding::Findings;
-use crate::telemetry::disk;
 use ditto_p2p::{KeyFileError, known_peer_id};
 use ditto_runtime::owner;
+use rustix::fs::{statfs, statvfs};
+
+use crate::doctor::finding::Findings;
 
 const SECTION: &str = "disk";
 /// Below this, space should be freed soon.
@@ -119,7 +118,7 @@ fn room(findings: &mut Findings, there: &Path) {
         Ok(found) => {
             let free = found.f_bavail.saturating_mul(found.f_frsize);
             let detail = format!("{} MiB are free", free >> 20);
-            if free < disk::LITTLE {
+            if free < crate::telemetry::free_space::LITTLE {
                 findings.fail(
                     SECTION,
                     "room",
@@ -196,9 +195,11 @@ fn write(path: &Path) -> std::io::Result<Duration> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::super::finding::{Finding, Status};
-    use super::*;
+
     use std::os::unix::fs::PermissionsExt;
+
+    use super::*;
+    use crate::doctor::finding::{Finding, Status};
 
     fn examined(path: &Path) -> Vec<Finding> {
         let mut findings = Findings::default();

@@ -3,16 +3,16 @@
 //!
 //! Nodes compare only a hash of their rules when they connect, so no message shows which rule differs.
 
-use serde_json::Value;
-
-use super::chain::Chains;
-use super::finding::Findings;
-use crate::config::presets::Preset;
-use crate::config::{ConfigError, Difference, Origin};
-use crate::onchain_config::{Announcement, AnnouncementError, beyond_defaults};
 use ditto_chain::ChainConfig;
 use ditto_p2p::{OthersRules, P2pConfig, rules_of_bootstrap};
 use ditto_protocol::network::NetworkConfig;
+use serde_json::Value;
+
+use crate::config::presets::Preset;
+use crate::config::{ConfigError, Difference, Origin};
+use crate::doctor::chain::{Chains, to_write};
+use crate::doctor::finding::Findings;
+use crate::onchain_config::{Announcement, AnnouncementError, beyond_defaults};
 
 const SECTION: &str = "network";
 /// The key of the block at which a node starts to read the registry.
@@ -220,14 +220,6 @@ pub fn remedy(difference: &Difference) -> String {
     format!("{}, as the network has it.", to_write(&difference.key, &difference.told))
 }
 
-/// Says where in a configuration file a key has to be written, and how: `chains.1.batch` is `batch` in `[chains.1]`.
-pub(super) fn to_write(key: &str, value: &impl std::fmt::Display) -> String {
-    match key.rsplit_once('.') {
-        Some((table, name)) => format!("In `[{table}]`, write `{name} = {value}`"),
-        None => format!("At the top of the file, write `{key} = {value}`"),
-    }
-}
-
 fn plain(value: &Value) -> String {
     match value {
         Value::Null => "not set".to_owned(),
@@ -339,11 +331,12 @@ pub use describe_unconfirmed as untold;
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+
     use alloy::primitives::Address;
     use serde_json::json;
 
-    use super::super::finding::Status;
     use super::*;
+    use crate::doctor::finding::Status;
 
     fn rules(more: &[(&str, u64)]) -> NetworkConfig {
         let mut rules = json!({ "name": "x", "target_chain": 1, "genesis_seconds": 1, "slot_seconds": 2, "aggregator": Address::ZERO });

@@ -10,13 +10,10 @@ use icu_normalizer::DecomposingNormalizerBorrowed;
 use parking_lot::Mutex;
 use zeroize::Zeroizing;
 
-use super::source::PASSWORD;
-use super::{SecretError, SecretSource};
-
-/// The credential that systemd passes to the service: `LoadCredential=keystore-password:…`.
-pub const CREDENTIAL: &str = "keystore-password";
-/// Shorter passwords can be guessed, however much work each guess costs.
-const MIN_LENGTH: usize = 8;
+pub use crate::keystore::source::{CREDENTIAL, PasswordError};
+use crate::keystore::source::{MIN_LENGTH, PASSWORD, bare};
+use crate::keystore::{KeyKind, SecretError, SecretSource, is_keystore, open};
+use crate::secret::Secret;
 
 /// A password.
 #[derive(Clone)]
@@ -25,34 +22,6 @@ pub struct Password(Zeroizing<String>);
 /// The password that last opened a keystore, from the terminal or the command line. Operators often use one password
 /// for all keystores, so the command does not ask for it again.
 static OPENED: Mutex<Option<Password>> = Mutex::new(None);
-
-/// Why there is no password.
-#[derive(Debug, thiserror::Error)]
-pub enum PasswordError {
-    /// There is no file, credential or terminal, or the file is empty.
-    #[error(
-        "the password of {for_what} is needed: name a file that holds it ({how}), pass it as systemd's credential \
-         `{CREDENTIAL}`, or run this in a terminal and type it"
-    )]
-    Nowhere {
-        /// The key that the password is for.
-        for_what: String,
-        /// How to name a file with the password.
-        how: String,
-    },
-    /// The file cannot be read.
-    #[error(transparent)]
-    File(#[from] SecretError),
-    /// The terminal cannot be read.
-    #[error("the password cannot be read from the terminal: {0}")]
-    Terminal(std::io::Error),
-    /// The two typed passwords differ.
-    #[error("the two passwords are not the same")]
-    Differ,
-    /// Too short for a new keystore.
-    #[error("the password has {0} characters; choose at least {MIN_LENGTH}")]
-    Short(usize),
-}
 
 /// Where a password comes from.
 #[derive(Clone, Debug, Default)]
@@ -165,4 +134,39 @@ impl PasswordSource {
 
 fn read(file: &Path) -> Result<Password, PasswordError> {
     Ok(Password(SecretSource::file(file).load_text(PASSWORD)?))
+}
+
+impl SecretSource {
+    /// Returns the location of the secret, the curve that a keystore states, and the secret.
+    pub(crate) fn open(&self, field: &str) -> Result<(String, Option<KeyKind>, Secret), SecretError> {
+        let (origin, text) = self.read(field)?;
+        if !is_keystore(&text) {
+            return bare(field, &origin, &text).map(|secret| (origin, None, secret));
+        }
+        let named = match field {
+            // The usual flag names the password of the new keystore.
+            "--from" => "`--from-password-file FILE`".to_owned(),
+            flag if flag.starts_with("--") => "`--password-file FILE`".to_owned(),
+            key => format!("`{key}.password_file`"),
+        };
+        let source = PasswordSource { file: self.password_file.clone(), named };
+        let given = source.is_given();
+        let known = if given { None } else { remembered() };
+        if let Some(Ok((kind, secret))) = known.map(|password| open(&text, &password)) {
+            return Ok((origin, Some(kind), secret));
+        }
+        let password = source
+            .existing(&origin)
+            .map_err(|cause| SecretError::Password { field: field.to_owned(), cause: Box::new(cause) })?;
+        match open(&text, &password) {
+            Ok((kind, secret)) => {
+                // A password from a service's own file applies to that key only.
+                if !given || field.starts_with("--") {
+                    remember(&password);
+                }
+                Ok((origin, Some(kind), secret))
+            }
+            Err(cause) => Err(SecretError::Keystore { field: field.to_owned(), place: origin, cause }),
+        }
+    }
 }

@@ -13,8 +13,8 @@ use tracing::dispatcher::get_default;
 use tracing::subscriber::NoSubscriber;
 use zeroize::Zeroizing;
 
-use super::{KeyKind, KeystoreError, PasswordError, PasswordSource, is_keystore, open, password, public_of};
 use crate::exposed::{is_key, shown, typed};
+use crate::keystore::{KeyKind, KeystoreError, is_keystore, public_of};
 use crate::secret::Secret;
 use crate::text;
 
@@ -27,7 +27,7 @@ pub(super) const PASSWORD: &str = "password file";
 const NOT_SHOWN: &str = "[not shown, as it may be the secret itself]";
 
 /// The location of a secret. If both are given and the environment variable is set, it has priority over the file.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct SecretSource {
     /// Name of the environment variable with the secret, for example `OPERATOR_PRIVATE_KEY`.
@@ -210,39 +210,6 @@ impl SecretSource {
         }
     }
 
-    /// Returns the location of the secret, the curve that a keystore states, and the secret.
-    fn open(&self, field: &str) -> Result<(String, Option<KeyKind>, Secret), SecretError> {
-        let (origin, text) = self.read(field)?;
-        if !is_keystore(&text) {
-            return bare(field, &origin, &text).map(|secret| (origin, None, secret));
-        }
-        let named = match field {
-            // The usual flag names the password of the new keystore.
-            "--from" => "`--from-password-file FILE`".to_owned(),
-            flag if flag.starts_with("--") => "`--password-file FILE`".to_owned(),
-            key => format!("`{key}.password_file`"),
-        };
-        let source = PasswordSource { file: self.password_file.clone(), named };
-        let given = source.is_given();
-        let known = if given { None } else { password::remembered() };
-        if let Some(Ok((kind, secret))) = known.map(|password| open(&text, &password)) {
-            return Ok((origin, Some(kind), secret));
-        }
-        let password = source
-            .existing(&origin)
-            .map_err(|cause| SecretError::Password { field: field.to_owned(), cause: Box::new(cause) })?;
-        match open(&text, &password) {
-            Ok((kind, secret)) => {
-                // A password from a service's own file applies to that key only.
-                if !given || field.starts_with("--") {
-                    password::remember(&password);
-                }
-                Ok((origin, Some(kind), secret))
-            }
-            Err(cause) => Err(SecretError::Keystore { field: field.to_owned(), place: origin, cause }),
-        }
-    }
-
     /// How the secret is stored; `None` when the file cannot be read.
     #[must_use]
     pub fn kept(&self) -> Option<SecretStorage> {
@@ -261,7 +228,7 @@ impl SecretSource {
         self.read(field).map(|(_origin, text)| text)
     }
 
-    fn read(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
+    pub(crate) fn read(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
         let field = || field.to_owned();
         self.env.iter().for_each(|name| typed(name));
         if let Some(value) = self.env.as_ref().and_then(std::env::var_os) {
@@ -345,7 +312,7 @@ fn is_missing(path: &Path) -> bool {
 }
 
 /// Decodes a bare key in hexadecimal.
-fn bare(field: &str, origin: &str, text: &str) -> Result<Secret, SecretError> {
+pub(crate) fn bare(field: &str, origin: &str, text: &str) -> Result<Secret, SecretError> {
     let not_a_key = |found| SecretError::NotAKey { field: field.to_owned(), place: origin.to_owned(), found };
     let digits = text.strip_prefix("0x").unwrap_or(text);
     match digits.len() {
@@ -371,6 +338,40 @@ fn is_credential(path: &Path) -> bool {
 
 fn trimmed(text: &Zeroizing<String>) -> Zeroizing<String> {
     Zeroizing::new(text.trim().to_owned())
+}
+
+/// The credential that systemd passes to the service: `LoadCredential=keystore-password:…`.
+pub const CREDENTIAL: &str = "keystore-password";
+
+/// Shorter passwords can be guessed, however much work each guess costs.
+pub(crate) const MIN_LENGTH: usize = 8;
+
+/// Why there is no password.
+#[derive(Debug, thiserror::Error)]
+pub enum PasswordError {
+    /// There is no file, credential or terminal, or the file is empty.
+    #[error(
+        "the password of {for_what} is needed: name a file that holds it ({how}), pass it as systemd's credential \
+         `{CREDENTIAL}`, or run this in a terminal and type it"
+    )]
+    Nowhere {
+        /// The key that the password is for.
+        for_what: String,
+        /// How to name a file with the password.
+        how: String,
+    },
+    /// The file cannot be read.
+    #[error(transparent)]
+    File(#[from] SecretError),
+    /// The terminal cannot be read.
+    #[error("the password cannot be read from the terminal: {0}")]
+    Terminal(std::io::Error),
+    /// The two typed passwords differ.
+    #[error("the two passwords are not the same")]
+    Differ,
+    /// Too short for a new keystore.
+    #[error("the password has {0} characters; choose at least {MIN_LENGTH}")]
+    Short(usize),
 }
 
 #[cfg(test)]
@@ -432,7 +433,10 @@ mod tests {
 
     #[test]
     fn a_keystore_is_opened_with_the_password_of_its_file() {
-        use crate::keystore::{Cost, Password, generate, seal};
+        use crate::keystore::Cost;
+        use crate::keystore::Password;
+        use crate::keystore::generate;
+        use crate::keystore::seal;
         let secret = generate(KeyKind::Bls).unwrap();
         let json = seal(KeyKind::Bls, &secret, &Password::new("correct horse"), Cost::Light).unwrap();
         let (dir, mut source) = file(&json, 0o600);

@@ -5,6 +5,8 @@
 
 /// Released module paths, and the present ones.
 const MOVED: &[(&str, &str)] = &[
+    ("ditto_author::workflow", "ditto_author::trial"),
+    ("ditto_author::workflow::run", "ditto_author::trial::simulation"),
     ("ditto_core::admission", "ditto_p2p::admission"),
     ("ditto_core::chain", "ditto_chain"),
     ("ditto_core::owner", "ditto_runtime::owner"),

@@ -15,6 +15,7 @@ pub mod catalog;
 mod config;
 pub mod disk;
 mod error;
+pub(crate) mod free_space;
 mod http;
 pub mod kernel_clock;
 pub mod log;
@@ -27,8 +28,9 @@ pub mod spans;
 pub mod status;
 pub mod supervisor;
 
-pub use config::{LogConfig, LogFormat, TelemetryConfig};
 pub use ditto_runtime::health::{Check, Readiness, STARTING};
-pub use error::TelemetryError;
-pub use http::{Serving, StatusFn, serve};
-pub use recorder::{Metrics, describe, measured};
+
+pub use self::config::{LogConfig, LogFormat, TelemetryConfig};
+pub use self::error::TelemetryError;
+pub use self::http::{Serving, StatusFn, serve};
+pub use self::recorder::{Metrics, describe, measured};

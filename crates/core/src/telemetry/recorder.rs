@@ -6,7 +6,7 @@ use metrics::{Unit, describe_gauge, gauge};
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 use parking_lot::Mutex;
 
-use super::{TelemetryError, disk, kernel_clock, lossy, process};
+use crate::telemetry::{TelemetryError, kernel_clock, lossy, process};
 
 /// Seconds: from half a millisecond (waiting in a queue) to ten seconds (a slot or more).
 const SECONDS: [f64; 14] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
@@ -55,7 +55,7 @@ pub fn measured(name: &str, labels: &[(&str, &str)]) -> f64 {
 pub fn describe() {
     process::describe();
     kernel_clock::describe();
-    disk::describe();
+    crate::telemetry::free_space::describe();
     lossy::describe();
     ditto_runtime::health::describe();
     describe_gauge!("ditto_build_info", Unit::Count, "Always 1; the labels say what is running.");
@@ -102,7 +102,7 @@ impl Metrics {
     pub fn render(&self) -> String {
         process::measure();
         kernel_clock::measure();
-        disk::measure();
+        crate::telemetry::free_space::measure();
         let cpu = process::CPU_SECONDS;
         self.0.render().replacen(&format!("# TYPE {cpu} gauge"), &format!("# TYPE {cpu} counter"), 1)
     }

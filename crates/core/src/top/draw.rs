@@ -6,6 +6,7 @@ use std::time::Instant;
 use anstyle::{AnsiColor, Style};
 use serde::Deserialize;
 use serde_json::{Map, Value};
+use textwrap::core::display_width as columns;
 
 use crate::telemetry::status::{
     ChainStatus, CheckStatus, Done, ExecutorStatus, IncomeStatus, StageStatus, StakeStatus, Status, WorkflowsStatus,
@@ -373,12 +374,6 @@ fn span(seconds: u64) -> String {
 /// Removes terminal control characters from foreign text.
 fn safe(text: &str) -> String {
     text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).collect()
-}
-
-/// The width of a text, without escape sequences.
-fn columns(text: &str) -> usize {
-    let mut escaped = false;
-    text.chars().filter(|c| visible(*c, &mut escaped)).count()
 }
 
 fn visible(c: char, escaped: &mut bool) -> bool {

@@ -1,8 +1,5 @@
 //! The attester's and the aggregator's commands against a stand-in for Othentic's contracts on anvil.
 
-use std::process::{Child, Command, Stdio};
-use std::time::Duration;
-
 use alloy::hex;
 use alloy::primitives::{Address, B256, U256};
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
@@ -10,10 +7,11 @@ use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_othentic::bls::SecretKey;
 use ditto_othentic::message::Task;
-use ditto_testing::npm;
+use ditto_support::anvil::Anvil;
 use serde_json::{Value, json};
 
-use self::stand_in::DevnetOthentic::{self, DevnetOthenticInstance};
+use self::stand_in::DevnetOthentic;
+use self::stand_in::DevnetOthentic::DevnetOthenticInstance;
 use crate::support::{Home, assert_contains};
 
 mod stand_in {
@@ -28,15 +26,6 @@ const CHAIN: u64 = 31_337;
 /// Of operators 1 to 5. Approval needs 66, and rejection 33.
 const POWERS: [u64; 5] = [30, 20, 16, 19, 15];
 const DEPLOYER: Address = Address::repeat_byte(0xde);
-
-struct Anvil(Child);
-
-impl Drop for Anvil {
-    fn drop(&mut self) {
-        self.0.kill().ok();
-        self.0.wait().ok();
-    }
-}
 
 struct Network {
     _anvil: Anvil,
@@ -56,18 +45,10 @@ fn task(proof: &str, definition: u16) -> Task {
 impl Network {
     /// Registers five operators with the keys and proofs that the `key` command prints.
     async fn start() -> Self {
-        let port = ditto_runtime::ports::free_port().unwrap().to_string();
-        let mut anvil = Command::new(npm::foundry("anvil").unwrap());
-        anvil.args(["--port", &port, "--accounts", "1", "--auto-impersonate", "--quiet"]).stdout(Stdio::null());
-        let (anvil, url) = (Anvil(anvil.spawn().unwrap()), format!("http://127.0.0.1:{port}"));
+        let anvil = Anvil::start("--accounts 1 --auto-impersonate");
+        let url = anvil.url.clone();
         let provider = ProviderBuilder::default().connect_http(url.parse().unwrap());
         let provider = DynProvider::new(provider);
-        for _ in 0..1_200 {
-            if provider.get_chain_id().await.is_ok() {
-                break;
-            }
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
         for account in [DEPLOYER, signer(1).address()] {
             provider.raw_request::<_, Value>("anvil_setBalance".into(), (account, U256::from(u64::MAX))).await.unwrap();
         }

@@ -1,9 +1,8 @@
 //! Consensus keys.
 
-use blst::BLST_ERROR;
-use blst::min_sig as blst_sig;
+use blst::{BLST_ERROR, min_sig as blst_sig};
 
-use super::{Purpose, Signature, eip2537};
+use crate::bls::eip2537;
 
 /// Why bytes are not a valid key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -22,7 +21,7 @@ pub enum KeyError {
 /// A secret consensus key. It cannot move funds. blst wipes it on drop, and `Debug` never prints it.
 #[derive(Clone)]
 pub struct SecretKey {
-    secret: blst_sig::SecretKey,
+    pub(crate) secret: blst_sig::SecretKey,
     /// Kept, because computing it takes longer than signing.
     public: PublicKey,
 }
@@ -58,11 +57,6 @@ impl SecretKey {
     #[must_use]
     pub fn public(&self) -> PublicKey {
         self.public
-    }
-
-    #[must_use]
-    pub fn sign(&self, digest: &[u8; 32], purpose: Purpose) -> Signature {
-        Signature::from_point(self.secret.sign(digest, purpose.tag(), &[]))
     }
 }
 

@@ -2,7 +2,8 @@
 
 use blst::{MultiPoint, Pairing, blst_fp12, blst_p1, blst_p1_affine, blst_p2, blst_p2_affine, min_sig as blst_sig};
 
-use super::{KeySum, Message, PublicKey, Purpose, eip2537};
+use crate::bls::keys::SecretKey;
+use crate::bls::{KeySum, Message, PublicKey, Purpose, eip2537};
 
 /// A signature that is not yet checked. The point is on the curve; the check of the sum that contains it also
 /// checks the subgroup, once for all.
@@ -135,5 +136,12 @@ impl SignatureSum {
         Pairing::aggregated(&mut signed, &point);
         let sound = blst_fp12::finalverify(&blst_fp12::miller_loop(&key, &message.0), &signed);
         sound.then_some(Signature(signature))
+    }
+}
+
+impl SecretKey {
+    #[must_use]
+    pub fn sign(&self, digest: &[u8; 32], purpose: Purpose) -> Signature {
+        Signature::from_point(self.secret.sign(digest, purpose.tag(), &[]))
     }
 }

@@ -16,9 +16,10 @@ use crate::clock::Slot;
 pub type Changes = BTreeMap<Slot, Change>;
 
 /// New values for the [`NetworkConfig`] fields of the same names.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Change {
+    #[schemars(with = "Option<String>")]
     pub aggregator: Option<Address>,
     pub ranks: Option<usize>,
     pub fallback_delay_ms: Option<u64>,
@@ -36,7 +37,7 @@ pub struct Change {
 }
 
 /// A new value for a chain's table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct ChainChange {
     pub pin_lag_seconds: u64,

@@ -26,7 +26,7 @@ use crate::threads;
 const REOPEN_BACKOFF: Duration = Duration::from_secs(10);
 
 /// Limits of a writer.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct WriterConfig {
     /// Most waiting changes. Further callers wait for room.

@@ -3,47 +3,18 @@
 
 use std::path::Path;
 
-use oxc::{
-    allocator::Allocator,
-    ast::AstKind,
-    codegen::{Codegen, CodegenOptions, CommentOptions},
-    parser::Parser,
-    semantic::SemanticBuilder,
-    span::{SourceType, Span},
-    transformer::{TransformOptions, Transformer},
-};
+use oxc::allocator::Allocator;
+use oxc::ast::AstKind;
+use oxc::codegen::{Codegen, CodegenOptions, CommentOptions};
+use oxc::parser::Parser;
+use oxc::semantic::SemanticBuilder;
+use oxc::span::{SourceType, Span};
+use oxc::transformer::{TransformOptions, Transformer};
 
-use thiserror::Error;
-
-use super::{WORKFLOW_FILE, holdings, imports, nesting};
-use crate::{edition::Edition, outcome::Outcome};
-
-/// Why a source does not compile. Positions are byte offsets in the source.
-#[derive(Debug, Error, PartialEq, Eq)]
-pub(super) enum CompileError {
-    #[error("the source nests too deep")]
-    TooDeep,
-    #[error("SyntaxError: {message}")]
-    Syntax { message: String, start: Option<u32> },
-    #[error("\"{specifier}\" cannot be imported")]
-    ForbiddenImport { specifier: String },
-    #[error("\"{package}\" has no export named \"{name}\": {hint}")]
-    MissingExport { package: String, name: String, hint: String, start: u32 },
-}
-
-impl CompileError {
-    /// The outcome of every run of the source.
-    fn outcome(self, source: &str) -> Outcome {
-        let message = self.to_string();
-        let start = match self {
-            CompileError::TooDeep => return Outcome::CodeTooLarge,
-            CompileError::ForbiddenImport { specifier } => return Outcome::ForbiddenImport { specifier },
-            CompileError::Syntax { start, .. } => start,
-            CompileError::MissingExport { start, .. } => Some(start),
-        };
-        Outcome::Threw { message, line: start.map(|start| line_of(source, start as usize)) }
-    }
-}
+use crate::edition::Edition;
+use crate::engine::compile_error::{CompileError, line_of};
+use crate::engine::{WORKFLOW_FILE, holdings, imports, nesting};
+use crate::outcome::Outcome;
 
 /// A compiled source.
 pub(super) struct Compiled {
@@ -161,11 +132,6 @@ fn generate(edition: Edition, source: &str, look: Option<Look<'_>>) -> Result<Co
 
 fn refused(message: &str, start: Option<u32>) -> CompileError {
     CompileError::Syntax { message: message.to_string(), start }
-}
-
-fn line_of(source: &str, offset: usize) -> u32 {
-    let before = source.as_bytes().get(..offset).unwrap_or(source.as_bytes());
-    1 + u32::try_from(before.iter().filter(|byte| **byte == b'\n').count()).unwrap_or(u32::MAX - 1)
 }
 
 /// The operand of a dynamic import as its author wrote it, without the quotes.

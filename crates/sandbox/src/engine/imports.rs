@@ -1,20 +1,15 @@
 //! Checks a module's imports before it runs: only known packages, and only names that they export. A missing name
 //! gets an error of its own, not a syntax error, with the name that was probably meant or what to do instead.
 
-use oxc::{
-    ast::{
-        AstKind,
-        ast::{
-            BindingPattern, Expression, ImportDeclarationSpecifier, ImportOrExportKind, Program, Statement,
-            VariableDeclarator,
-        },
-    },
-    semantic::Semantic,
+use oxc::ast::AstKind;
+use oxc::ast::ast::{
+    BindingPattern, Expression, ImportDeclarationSpecifier, ImportOrExportKind, Program, Statement, VariableDeclarator,
 };
+use oxc::semantic::Semantic;
 
-use super::compile::CompileError;
-use super::sdk::Sdk;
 use crate::edition::Edition;
+use crate::engine::compile_error::CompileError;
+use crate::engine::sdk::Sdk;
 
 /// Least similarity between a missing name and a suggested one: 1 is equal, 0 has nothing in common.
 const LIKE: f64 = 0.75;

@@ -8,6 +8,7 @@
 
 mod abi;
 mod compile;
+mod compile_error;
 mod ens;
 mod floats;
 pub(crate) mod fuzz_api;
@@ -19,15 +20,16 @@ mod lines;
 mod nesting;
 mod observed;
 mod ops;
+mod port;
 mod program_text;
 mod runtime;
 pub(crate) mod sdk;
 mod stack;
 mod state;
 
+pub(crate) use self::port::{Answer, Port};
+pub(crate) use self::runtime::{Compiled, Engine, EngineError};
 use crate::edition::Edition;
-
-pub(crate) use runtime::{Answer, Compiled, Engine, EngineError, Port};
 
 /// Compiles TypeScript with the newest edition, or returns how every run of it would end: a syntax error, a
 /// forbidden import, a missing export. `nesting` is [`crate::Limits::code_nesting`]. For authors' tools only: it

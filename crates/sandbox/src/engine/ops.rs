@@ -6,13 +6,12 @@ use std::cell::{Cell, RefCell};
 
 use deno_core::{op2, v8};
 
-use super::{abi, compile, ens, lines, observed, runtime::Port, state};
-use crate::{
-    edition::Edition,
-    limits::Limits,
-    message::JobHead,
-    outcome::{Call, Outcome},
-};
+use crate::edition::Edition;
+use crate::engine::port::Port;
+use crate::engine::{abi, compile, ens, lines, observed, state};
+use crate::limits::Limits;
+use crate::message::JobHead;
+use crate::outcome::{Call, Outcome};
 
 /// The state of a run, set when the child has its job.
 struct Running {
@@ -156,7 +155,7 @@ pub(super) fn threw(edition: Edition, source: &str, message: String, position: O
 }
 
 /// The next answer of a read, in the order of the requests; `None` when no read is pending.
-pub(super) fn next_answer() -> Option<super::Answer> {
+pub(super) fn next_answer() -> Option<crate::engine::Answer> {
     with(|running| running.port.next_answer()).flatten()
 }
 

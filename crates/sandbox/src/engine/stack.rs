@@ -8,8 +8,9 @@
 //!
 //! The last pages of the stack are zero when a run starts. Deep calls leave traces there.
 
-use super::runtime::{Answer, Port};
-use crate::{message::JobHead, outcome::Outcome};
+use crate::engine::port::{Answer, Port};
+use crate::message::JobHead;
+use crate::outcome::Outcome;
 
 /// x86_64 has one page size.
 const PAGE: usize = 4096;

@@ -11,7 +11,8 @@ use ditto_protocol::proposal::{BatchId, Malformed, ProposedBatch};
 use ditto_protocol::task::TaskHashes;
 
 /// Why a batch is refused. The label counts it.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum ProposalRejection {
     /// It is inconsistent.
     #[error(transparent)]
@@ -40,15 +41,7 @@ pub enum ProposalRejection {
 impl ProposalRejection {
     #[must_use]
     pub fn label(&self) -> &'static str {
-        match self {
-            Self::Malformed(_) => "malformed",
-            Self::OtherNetwork => "other_network",
-            Self::UnknownSet(_) => "unknown_set",
-            Self::NotElected { .. } => "not_elected",
-            Self::Early(_) => "early",
-            Self::Late(_) => "late",
-            Self::Limits => "limits",
-        }
+        self.into()
     }
 
     /// The gossip verdict. Penalise the forwarder only for batches that every operator would reject at any time.

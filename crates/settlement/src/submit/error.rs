@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::{Address, U256};
 use ditto_chain::RpcError;
 
-use super::NoTurn;
 use crate::ledger::LedgerError;
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -189,4 +188,15 @@ impl From<LedgerError> for SubmitError {
     fn from(error: LedgerError) -> Self {
         Self::Ledger(error.to_string())
     }
+}
+
+/// Why a node has no turn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NoTurn {
+    /// The contract would refuse its submission.
+    #[error("this operator is not a member of the batch's operator set")]
+    NoMember,
+    /// Two processes would use the same nonces for different transactions.
+    #[error("another process uses this operator's delegated signer: give it another one, or end it")]
+    KeyInUse,
 }

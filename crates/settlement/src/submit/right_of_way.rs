@@ -15,10 +15,11 @@ use ditto_protocol::clock::SlotSchedule;
 use serde_json::json;
 use tokio::sync::{OnceCell, watch};
 
-use super::SubmitError;
 use crate::batch::Batch;
 use crate::config::StandbyConfig;
 use crate::governance::Governance;
+use crate::submit::SubmitError;
+pub use crate::submit::error::NoTurn;
 
 /// When this node may submit.
 #[derive(Clone, Debug)]
@@ -100,17 +101,6 @@ impl RightOfWay {
     }
 }
 
-/// Why a node has no turn.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoTurn {
-    /// The contract would refuse its submission.
-    #[error("this operator is not a member of the batch's operator set")]
-    NoMember,
-    /// Two processes would use the same nonces for different transactions.
-    #[error("another process uses this operator's delegated signer: give it another one, or end it")]
-    KeyInUse,
-}
-
 /// The second of the chain's time from which on a node may submit a batch of `slot`.
 ///
 /// # Errors
@@ -129,10 +119,12 @@ pub fn not_before(
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
-    use super::*;
-    use crate::testing::*;
+
     use ditto_p2p::Keypair;
     use ditto_p2p::admission::AcceptedSets;
+
+    use super::*;
+    use crate::testing::*;
 
     #[test]
     fn operators_submit_after_standby_processes_and_never_with_a_key_in_use() {

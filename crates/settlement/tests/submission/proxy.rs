@@ -2,13 +2,11 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
-use alloy::transports::http::reqwest;
 use axum::body::Bytes;
-use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use ditto_support::proxy::{self, Upstream};
 use serde_json::{Value, json};
 
 /// How the proxy misbehaves.
@@ -49,24 +47,14 @@ pub struct Proxy {
     pub url: String,
     fault: Arc<Mutex<Fault>>,
     refused: Arc<AtomicUsize>,
-    upstream: String,
-    http: reqwest::Client,
 }
 
 impl Proxy {
     pub async fn start(upstream: &str) -> Self {
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let url = format!("http://{}", listener.local_addr().unwrap());
-        let proxy = Self {
-            url,
-            fault: Arc::new(Mutex::new(Fault::None)),
-            refused: Arc::default(),
-            upstream: upstream.to_owned(),
-            http: reqwest::Client::new(),
-        };
-        let router = axum::Router::new().fallback(answer).with_state(proxy.clone());
-        tokio::spawn(async move { axum::serve(listener, router).await });
-        proxy
+        let state = Self { url: String::new(), fault: Arc::new(Mutex::new(Fault::None)), refused: Arc::default() };
+        let shared = state.clone();
+        let proxy = proxy::Proxy::start(upstream, 0, move |upstream, body| answer(shared.clone(), upstream, body));
+        Self { url: proxy.await.unwrap().detach(), ..state }
     }
 
     /// Number of refused requests.
@@ -79,7 +67,7 @@ impl Proxy {
     }
 }
 
-async fn answer(State(proxy): State<Proxy>, body: Bytes) -> Response {
+async fn answer(proxy: Proxy, upstream: Upstream, body: Bytes) -> Response {
     let fault = proxy.fault.lock().unwrap().clone();
     let sends = body.windows(22).any(|word| word == b"eth_sendRawTransaction");
     let refuses = match fault {
@@ -119,12 +107,7 @@ async fn answer(State(proxy): State<Proxy>, body: Bytes) -> Response {
         | Fault::FindsLargeTransactionsTooDear
         | Fault::TakesOnlySingleTransactions => body,
     };
-    let request = proxy.http.post(&proxy.upstream).header("content-type", "application/json").body(body);
-    let Ok(Ok(answer)) =
-        tokio::time::timeout(Duration::from_secs(30), async { request.send().await?.bytes().await }).await
-    else {
-        return StatusCode::BAD_GATEWAY.into_response();
-    };
+    let Ok(answer) = upstream.forward(body).await else { return StatusCode::BAD_GATEWAY.into_response() };
     if sends && fault == Fault::LosesTheAnswerToTransactions {
         return std::future::pending().await;
     }

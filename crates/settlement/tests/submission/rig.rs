@@ -216,15 +216,10 @@ impl Rig {
     }
 
     pub async fn until(&self, what: &str, holds: impl Fn() -> bool) {
-        let deadline = tokio::time::Instant::now() + PATIENCE;
-        while !holds() {
-            if tokio::time::Instant::now() >= deadline {
-                let tasks: Vec<_> = self.ledger.tasks().unwrap().into_iter().map(|task| task.state).collect();
-                let left: Vec<_> =
-                    self.ledger.unfinished().unwrap().into_iter().map(|l| (l.submission, l.notes)).collect();
-                panic!("never: {what}. Tasks: {tasks:?}. Left: {left:?}");
-            }
-            tokio::time::sleep(Duration::from_millis(20)).await;
+        if ditto_support::wait::within_patience(async || holds().then_some(())).await.is_none() {
+            let tasks: Vec<_> = self.ledger.tasks().unwrap().into_iter().map(|task| task.state).collect();
+            let left: Vec<_> = self.ledger.unfinished().unwrap().into_iter().map(|l| (l.submission, l.notes)).collect();
+            panic!("never: {what}. Tasks: {tasks:?}. Left: {left:?}");
         }
     }
 

@@ -10,12 +10,11 @@ use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
 use serde::Deserialize;
 
-use super::certified::event;
-use super::reading::Reading;
-use super::{Earned, Sums, Tree};
+use crate::ReadError;
 use crate::bindings::handler::InternalTaskHandler::RewardsRoot;
 use crate::bindings::treasury::Rewards::{EpochCertified, epochEndCall, epochSecondsCall, lastCertifiedCall};
-use crate::{ReadError, finalized_at};
+use crate::rewards::certified::event;
+use crate::rewards::{Earned, Sums, Tree};
 
 /// Most epochs in one root. Later ones come with the next, so a network that was not paid for long catches up in steps.
 const EPOCHS: u64 = 16;
@@ -126,42 +125,8 @@ impl RewardsReader {
         Ok((last > certified).then_some(last))
     }
 
-    /// Everything that was earned in epochs that were over at a Unix time, whose block the chain must have finalized;
-    /// `None` when it is certified. The message is valid until `valid_until`.
-    ///
-    /// # Errors
-    /// When the chain has not finalized so much, or there is no answer.
-    pub async fn next(&self, over_by: u64, valid_until: u64) -> Result<Option<Certifiable>, ReadError> {
-        let epochs = self.epochs().await?;
-        let RewardsState { epoch: certified, last_block: before, mut sums } = self.standing().await?;
-        let last = last_due(epochs, over_by, certified);
-        let mut last_block = before;
-        for epoch in certified + 1..=last {
-            let end = finalized_at(self.chain.rpc(), epochs.last_second(epoch)).await?;
-            // An epoch without blocks has no earnings.
-            if end.number > last_block {
-                let end = BlockNumHash { number: end.number, hash: end.hash };
-                let reading = Reading { books: self, epochs, epoch, end, now: self.latest().await?.hash };
-                reading.earnings(last_block + 1).await?.close(&mut sums);
-                last_block = end.number;
-            }
-        }
-        if last_block == before {
-            return Ok(None);
-        }
-        let earned = sums.list();
-        let root = RewardsRoot {
-            rewards: self.rewards,
-            epoch: last,
-            lastBlock: last_block,
-            root: Tree::new(&earned).root(),
-            validUntil: valid_until,
-        };
-        Ok(Some(Certifiable { root, earned }))
-    }
-
     /// The latest block. The values read at it are fixed since the epoch's end, and nodes do not keep old states.
-    async fn latest(&self) -> Result<BlockNumHash, RpcError> {
+    pub(crate) async fn latest(&self) -> Result<BlockNumHash, RpcError> {
         let request = Request::latest_block();
         let block: Latest = self.chain.rpc().ask_for(request).await?;
         Ok(BlockNumHash { number: block.number.to(), hash: block.hash })
@@ -181,7 +146,7 @@ impl RewardsReader {
 }
 
 /// The last epoch of the next root.
-fn last_due(epochs: Epochs, over_by: u64, certified: u64) -> u64 {
+pub(crate) fn last_due(epochs: Epochs, over_by: u64, certified: u64) -> u64 {
     epochs.at(over_by).saturating_sub(1).min(certified + EPOCHS)
 }
 

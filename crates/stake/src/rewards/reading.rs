@@ -13,12 +13,13 @@ use ditto_protocol::consent::Proposal;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
-use super::books::{Epochs, RewardsReader};
-use super::certified::event;
-use super::{CertificateLocation, Epoch, Exposure, Rates, Submission};
-use crate::ReadError;
+use crate::bindings::handler::InternalTaskHandler::RewardsRoot;
 use crate::bindings::treasury::Rewards::{Exposed, maxGasRewardedCall, ratesOfCall};
 use crate::reads::{Transaction, batched, known};
+use crate::rewards::books::{Certifiable, Epochs, RewardsReader, RewardsState, last_due};
+use crate::rewards::certified::event;
+use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission, Tree};
+use crate::{ReadError, finalized_at};
 
 /// Requests for logs at once, each of as many blocks as endpoints give
 /// ([`ditto_chain::RpcLimits::log_blocks`]).
@@ -145,5 +146,41 @@ impl Reading<'_> {
     async fn rates(&self, id: u16, epoch: u64) -> Result<Rates, RpcError> {
         let call = ratesOfCall { taskDefinitionId: id, epoch };
         Ok(self.books.chain.rpc().call(self.books.rewards, &call, self.now).await?.into())
+    }
+}
+
+impl RewardsReader {
+    /// Everything that was earned in epochs that were over at a Unix time, whose block the chain must have finalized;
+    /// `None` when it is certified. The message is valid until `valid_until`.
+    ///
+    /// # Errors
+    /// When the chain has not finalized so much, or there is no answer.
+    pub async fn next(&self, over_by: u64, valid_until: u64) -> Result<Option<Certifiable>, ReadError> {
+        let epochs = self.epochs().await?;
+        let RewardsState { epoch: certified, last_block: before, mut sums } = self.standing().await?;
+        let last = last_due(epochs, over_by, certified);
+        let mut last_block = before;
+        for epoch in certified + 1..=last {
+            let end = finalized_at(self.chain.rpc(), epochs.last_second(epoch)).await?;
+            // An epoch without blocks has no earnings.
+            if end.number > last_block {
+                let end = BlockNumHash { number: end.number, hash: end.hash };
+                let reading = Reading { books: self, epochs, epoch, end, now: self.latest().await?.hash };
+                reading.earnings(last_block + 1).await?.close(&mut sums);
+                last_block = end.number;
+            }
+        }
+        if last_block == before {
+            return Ok(None);
+        }
+        let earned = sums.list();
+        let root = RewardsRoot {
+            rewards: self.rewards,
+            epoch: last,
+            lastBlock: last_block,
+            root: Tree::new(&earned).root(),
+            validUntil: valid_until,
+        };
+        Ok(Some(Certifiable { root, earned }))
     }
 }

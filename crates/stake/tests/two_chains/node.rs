@@ -1,50 +1,26 @@
 //! One chain: anvil, on which any account can send.
 
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
-use std::time::Duration;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::{ChainConfig, Request, Rpc};
-use ditto_testing::npm;
+use ditto_support::anvil::Anvil;
+use ditto_support::wait::within_patience;
 use serde_json::{Value, json};
 
 pub struct Node {
-    child: Child,
+    _anvil: Anvil,
     pub chain: u64,
     pub url: String,
     pub rpc: Arc<Rpc>,
 }
 
-impl Drop for Node {
-    fn drop(&mut self) {
-        self.child.kill().ok();
-        self.child.wait().ok();
-    }
-}
-
 impl Node {
     pub async fn start(chain: u64) -> Self {
-        let port = ditto_runtime::ports::free_port().unwrap();
-        let (port_text, chain_text) = (port.to_string(), chain.to_string());
-        let child = Command::new(npm::foundry("anvil").unwrap())
-            .args(["--port", &port_text, "--chain-id", &chain_text, "--hardfork", "prague", "--slots-in-an-epoch", "1"])
-            .args(["--gas-limit", "60000000", "--accounts", "1", "--auto-impersonate", "--quiet"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("anvil: run npm ci");
-        let url = format!("http://127.0.0.1:{port}");
-        let rpc = connect(chain, &url);
-        let node = Self { child, chain, url, rpc };
-        let mut left = 600;
-        while let Err(error) = node.rpc.ask(Request::new("eth_chainId", &json!([]))).await {
-            left -= 1;
-            assert!(left > 0, "anvil does not answer: {error}");
-            tokio::time::sleep(Duration::from_millis(50)).await;
-        }
-        node
+        let flags = "--hardfork prague --slots-in-an-epoch 1 --gas-limit 60000000 --accounts 1 --auto-impersonate";
+        let anvil = Anvil::start(&format!("--chain-id {chain} {flags}"));
+        Self { chain, url: anvil.url.clone(), rpc: connect(chain, &anvil.url), _anvil: anvil }
     }
 
     pub async fn ask(&self, method: &'static str, params: Value) -> Value {
@@ -56,14 +32,9 @@ impl Node {
     async fn transact(&self, transaction: Value) -> Value {
         let hash = self.ask("eth_sendTransaction", json!([transaction])).await;
         // It is mined immediately, but the answer may arrive before the block.
-        for _ in 0..12_000 {
-            let receipt = self.ask("eth_getTransactionReceipt", json!([hash])).await;
-            if !receipt.is_null() {
-                return receipt;
-            }
-            tokio::time::sleep(Duration::from_millis(5)).await;
-        }
-        panic!("not mined: {hash}");
+        let receipt =
+            async || Some(self.ask("eth_getTransactionReceipt", json!([hash])).await).filter(Value::is_object);
+        within_patience(receipt).await.expect("it is mined")
     }
 
     /// Sends prepared data; whether it succeeded.

@@ -15,7 +15,7 @@ const MAX_NAME: usize = 32;
 const DEFAULT_EVERY_SECONDS: u64 = 10;
 
 /// Who must sign a feed's values.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(try_from = "Table", into = "Table")]
 pub enum Source {
     /// One key signs text, by EIP-712.
@@ -23,14 +23,17 @@ pub enum Source {
     Pyth(Pyth),
 }
 
-#[derive(Default, PartialEq, Serialize, Deserialize)]
+#[derive(Default, PartialEq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct Table {
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
     signer: Option<Address>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
     pyth: Option<B256>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<String>")]
     signers: Vec<Address>,
     #[serde(skip_serializing_if = "Option::is_none")]
     threshold: Option<u8>,

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// Limits of the read cache. They never change a run's result.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct ReadsConfig {
     /// Most bytes of cached answers, over all slots and chains. The least recently used ones are removed first.

@@ -3,23 +3,11 @@
 //! A crossing is *armed* until its workflow acts. When the value has returned, an operation without calls arms it again.
 //! So the workflow's executions are its whole memory, and all operators agree on it.
 
-use alloy::primitives::B256;
 use ditto_protocol::clock::Slot;
-use serde::{Deserialize, Serialize};
 
-use super::Workflow;
-use super::triggers::{Comparison, Condition, Trigger};
-
-/// The option `crossing`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CrossingOption {
-    /// The index of the condition among the triggers.
-    pub trigger: u8,
-    /// The value that the result must reach again. Default: any for which the condition is false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub rearm_at: Option<B256>,
-}
+use crate::registry::Workflow;
+pub use crate::registry::options::CrossingOption;
+use crate::registry::triggers::{Comparison, Condition, Trigger};
 
 /// A checked crossing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,6 +31,22 @@ pub enum CrossingError {
     Unordered,
     #[error("the condition still holds at `rearm_at`: choose a value on the other side of the threshold")]
     WrongSide,
+}
+
+impl Workflow {
+    /// Its crossing, if it has one.
+    #[must_use]
+    pub fn crossing(&self) -> Option<Crossing> {
+        self.options.as_ref().ok()?.crossing.as_ref()?.resolve(self.triggers()).ok()
+    }
+
+    /// Whether its crossing is armed, given the slots of its last success with calls, and of its last one of any kind.
+    #[must_use]
+    pub fn is_armed(&self, acted: Option<Slot>, last: Option<Slot>) -> bool {
+        // A success that is only known as a count may belong to the present crossing.
+        let has_acted = acted.is_some() || self.options.as_ref().is_ok_and(|options| options.earlier.count > 0);
+        !has_acted || last > acted
+    }
 }
 
 impl CrossingOption {
@@ -79,29 +83,13 @@ impl CrossingOption {
     }
 }
 
-impl Workflow {
-    /// Its crossing, if it has one.
-    #[must_use]
-    pub fn crossing(&self) -> Option<Crossing> {
-        self.options.as_ref().ok()?.crossing.as_ref()?.resolve(self.triggers()).ok()
-    }
-
-    /// Whether its crossing is armed, given the slots of its last success with calls, and of its last one of any kind.
-    #[must_use]
-    pub fn is_armed(&self, acted: Option<Slot>, last: Option<Slot>) -> bool {
-        // A success that is only known as a count may belong to the present crossing.
-        let has_acted = acted.is_some() || self.options.as_ref().is_ok_and(|options| options.earlier.count > 0);
-        !has_acted || last > acted
-    }
-}
-
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
-    use alloy::primitives::{Address, Bytes, I256};
+    use alloy::primitives::{Address, B256, Bytes, I256};
 
-    use super::super::triggers::Reading;
     use super::*;
+    use crate::registry::triggers::Reading;
 
     fn word(number: i64) -> B256 {
         I256::try_from(number).unwrap().into_raw().into()

@@ -1,20 +1,16 @@
 //! An RPC node that keeps transactions in a limited pool, and forwards all other requests.
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::{Address, B256, Bytes};
-use axum::extract::{DefaultBodyLimit, State};
-use axum::http::{StatusCode, header};
-use axum::routing::post;
-use axum::{Router, body};
+use axum::body;
+use axum::http::StatusCode;
+use ditto_support::proxy::{Proxy, Upstream};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-use tokio::net::TcpListener;
-use tokio_util::task::AbortOnDropHandle;
 
 const SEND: &str = "eth_sendRawTransaction";
 
@@ -24,7 +20,7 @@ pub struct Pool {
     /// Its URL.
     pub url: String,
     pub(super) content: Arc<Mutex<Content>>,
-    _server: AbortOnDropHandle<std::io::Result<()>>,
+    _server: Proxy,
 }
 
 #[derive(Debug, Default)]
@@ -74,28 +70,21 @@ impl Pool {
     /// # Errors
     /// When it cannot listen.
     pub async fn start(real: &str, limit: usize) -> anyhow::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, ditto_runtime::ports::free_port()?)).await?;
-        let url = format!("http://{}", listener.local_addr()?);
         let content = Arc::new(Mutex::new(Content { limit, ..Content::default() }));
-        let state = (reqwest::Client::new(), real.to_owned(), content.clone());
-        let router = Router::new().route("/", post(answer)).layer(DefaultBodyLimit::max(64 << 20)).with_state(state);
-        let server = tokio::spawn(async move { axum::serve(listener, router).await });
-        Ok(Self { url, content, _server: AbortOnDropHandle::new(server) })
+        let (pooled, port) = (content.clone(), ditto_runtime::ports::free_port()?);
+        let server = Proxy::start(real, port, move |node, body| answer(pooled.clone(), node, body)).await?;
+        Ok(Self { url: server.url.clone(), content, _server: server })
     }
 }
 
-async fn answer(
-    State((http, real, content)): State<(reqwest::Client, String, Arc<Mutex<Content>>)>,
-    body: String,
-) -> Result<body::Bytes, StatusCode> {
+async fn answer(content: Arc<Mutex<Content>>, node: Upstream, body: body::Bytes) -> Result<body::Bytes, StatusCode> {
     // Nodes never batch transactions with other requests.
-    if body.contains(SEND) {
-        let answer = match serde_json::from_str(&body).map_err(|_| StatusCode::BAD_REQUEST)? {
+    if String::from_utf8_lossy(&body).contains(SEND) {
+        let answer = match serde_json::from_slice(&body).map_err(|_| StatusCode::BAD_REQUEST)? {
             Value::Array(requests) => requests.iter().map(|request| content.lock().answer(request)).collect(),
             request => content.lock().answer(&request),
         };
         return Ok(answer.to_string().into());
     }
-    let request = http.post(real).header(header::CONTENT_TYPE.as_str(), "application/json").body(body);
-    async { request.send().await?.bytes().await }.await.map_err(|_| StatusCode::BAD_GATEWAY)
+    node.forward(body).await
 }

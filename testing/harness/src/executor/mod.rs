@@ -3,7 +3,6 @@
 pub mod turns;
 
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -24,8 +23,8 @@ use ditto_executor::turn::Turn;
 use ditto_executor::verdict::{self, Idle};
 use ditto_runtime::stage::Pipeline;
 use ditto_settlement::tx::{Account, Broadcast};
+use ditto_support::{anvil, wait};
 use ditto_testing::entry_point::{self, RecurringCall};
-use ditto_testing::npm;
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -38,16 +37,9 @@ const RESTAKING: Address = address!("0000000000000000000000000000000000000e15");
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub struct Anvil {
-    child: Child,
+    _process: anvil::Anvil,
     pub url: String,
     rpc: Rpc,
-}
-
-impl Drop for Anvil {
-    fn drop(&mut self) {
-        self.child.kill().ok();
-        self.child.wait().ok();
-    }
 }
 
 fn chain_config(url: &str) -> ChainConfig {
@@ -56,24 +48,10 @@ fn chain_config(url: &str) -> ChainConfig {
 
 impl Anvil {
     /// Starts an anvil that mines only on demand.
-    async fn start() -> Self {
-        let port = ditto_runtime::ports::free_port().unwrap();
-        let child = Command::new(npm::foundry("anvil").unwrap())
-            .args(["--port", &port.to_string(), "--hardfork", "prague", "--gas-limit", "60000000", "--no-mining"])
-            .args(["--accounts", "1", "--quiet"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("anvil: run npm ci");
-        let url = format!("http://127.0.0.1:{port}");
-        let anvil = Self { child, rpc: Rpc::new(CHAIN, &chain_config(&url)).unwrap(), url };
-        let started = Instant::now();
-        while anvil.rpc.ask(Request::new("eth_chainId", &json!([]))).await.is_err() {
-            assert!(started.elapsed() < PATIENCE, "anvil does not answer");
-            tokio::time::sleep(Duration::from_millis(30)).await;
-        }
-        anvil.ask::<Value>("anvil_autoImpersonateAccount", json!([true])).await;
-        anvil
+    fn start() -> Self {
+        let process =
+            anvil::Anvil::start("--hardfork prague --gas-limit 60000000 --no-mining --accounts 1 --auto-impersonate");
+        Self { rpc: Rpc::new(CHAIN, &chain_config(&process.url)).unwrap(), url: process.url.clone(), _process: process }
     }
 
     pub async fn ask<T: serde::de::DeserializeOwned>(&self, method: &'static str, params: Value) -> T {
@@ -125,7 +103,7 @@ pub struct Fixture {
 impl Fixture {
     /// Deploys everything, with this many executors of equal stake.
     pub async fn new(executors: u8) -> Self {
-        let anvil = Anvil::start().await;
+        let anvil = Anvil::start();
         anvil.set_balance(OWNER, U256::from(GWEI) * U256::from(GWEI) * U256::from(1_000_000)).await;
         // Answers `operatorSaltIsSpent` with false, and every other question with [1e18]: one strategy with one share.
         let code = "0x5f3560e01c63374823b514156020025f526001602052670de0b6b3a764000060405260605ff3";
@@ -306,12 +284,8 @@ impl Fixture {
     }
 
     /// Waits, without making blocks.
-    pub async fn wait_until(&self, what: &str, mut holds: impl AsyncFnMut() -> bool) {
-        let started = Instant::now();
-        while !holds().await {
-            assert!(started.elapsed() < PATIENCE, "waited in vain until {what}");
-            tokio::time::sleep(Duration::from_millis(10)).await;
-        }
+    pub async fn wait_until(&self, what: &str, holds: impl AsyncFnMut() -> bool) {
+        wait::eventually(what, holds).await;
     }
 }
 

@@ -1,6 +1,5 @@
 //! A target chain (anvil) with Ditto's contracts, four registered operators and a few smart accounts.
 
-use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -18,6 +17,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{ProposedBatch, hash_batch, hash_batches, hash_pins};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Task};
 use ditto_protocol::userop::{UserOperation, nonce_key};
+use ditto_support::anvil;
 use ditto_testing::npm;
 use serde_json::json;
 
@@ -44,28 +44,15 @@ pub fn now_ms() -> u64 {
 }
 
 pub struct Anvil {
-    child: Child,
+    _process: anvil::Anvil,
     pub url: String,
-}
-
-impl Drop for Anvil {
-    fn drop(&mut self) {
-        self.child.kill().ok();
-        self.child.wait().ok();
-    }
 }
 
 impl Anvil {
     pub fn start(port: u16) -> Self {
-        let port_text = port.to_string();
-        let child = Command::new(npm::foundry("anvil").unwrap())
-            .args(["--port", &port_text, "--hardfork", "prague", "--slots-in-an-epoch", "1", "--gas-limit", "60000000"])
-            .args(["--accounts", "2", "--quiet"])
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .spawn()
-            .expect("anvil: run npm ci");
-        Self { child, url: format!("http://127.0.0.1:{port}") }
+        let process =
+            anvil::Anvil::start_at(port, "--hardfork prague --slots-in-an-epoch 1 --gas-limit 60000000 --accounts 2");
+        Self { url: process.url.clone(), _process: process }
     }
 }
 

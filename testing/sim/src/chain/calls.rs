@@ -52,6 +52,9 @@ impl Chain {
         data: &[u8],
         overridden: bool,
     ) -> Result<Bytes, Bytes> {
+        if overridden && let Some(returned) = self.call_injected(block, to, data)? {
+            return Ok(returned.into());
+        }
         let (contracts, state) = (self.terms.contracts, &block.state);
         let returned = match selector(data) {
             Center::taskDefinitionCall::SELECTOR => {
@@ -90,74 +93,10 @@ impl Chain {
                 self.submit(&mut after, (block.number + 1, block.time + 1), from, data)?;
                 Vec::new()
             }
-            SubmitProbe::probeCall::SELECTOR if overridden => {
-                let call = decoded::<SubmitProbe::probeCall>(data)?;
-                let name = (call.proposal, call.index);
-                let done = |state: &State| state.done.get(&name).copied().unwrap_or_default();
-                let (before, mut after) = (done(state), State::clone(state));
-                let went = self.submit(&mut after, (block.number + 1, block.time + 1), to, &call.submission);
-                let (gas_used, earned) = market::bill(&call.submission, went.as_deref().unwrap_or_default());
-                SubmitProbe::probeCall::abi_encode_returns(&SubmitProbe::Outcome {
-                    ok: went.is_ok(),
-                    gasUsed: U256::from(gas_used.saturating_sub(intrinsic_gas(&call.submission))),
-                    before,
-                    afterwards: if went.is_ok() { done(&after) } else { before },
-                    earned: U256::from(earned),
-                    reason: went.err().unwrap_or_default(),
-                })
-            }
-            DryRun::fundsCall::SELECTOR if overridden => {
-                let call = decoded::<DryRun::fundsCall>(data)?;
-                let held = |of: &Address| DryRun::Funds { deposit: state.deposit(*of), balance: U256::ZERO };
-                DryRun::fundsCall::abi_encode_returns(&call.accounts.iter().map(held).collect())
-            }
             balanceOfCall::SELECTOR => state.deposit(decoded::<balanceOfCall>(data)?.account).abi_encode(),
             Module::sessionOfCall::SELECTOR => {
                 let Module::sessionOfCall { account, sessionKey: key } = decoded(data)?;
                 (key, state.opens(account), 0_u64, (self.terms.policy)(key)).abi_encode()
-            }
-            DryRun::standingCall::SELECTOR if overridden => {
-                let call = decoded::<DryRun::standingCall>(data)?;
-                let standing = |question: &DryRun::Question| {
-                    let key: U256 = U256::from(question.nonceKey);
-                    let next = state.lanes.get(&(question.account, key)).copied().unwrap_or_default();
-                    let session = DryRun::Session {
-                        sessionKey: question.sessionKey,
-                        validAfter: U48::from(state.opens(question.account)),
-                        validUntil: U48::ZERO,
-                        policyHash: (self.terms.policy)(question.sessionKey),
-                    };
-                    DryRun::Standing { known: true, session, nonce: (key << 64) | U256::from(next) }
-                };
-                DryRun::standingCall::abi_encode_returns(&call.questions.iter().map(standing).collect())
-            }
-            DryRun::dryRunCall::SELECTOR if overridden => {
-                let call = decoded::<DryRun::dryRunCall>(data)?;
-                let tried = |certified: &DryRun::Certified| {
-                    let op = Center::PackedUserOperation {
-                        sender: certified.op.sender,
-                        nonce: certified.op.nonce,
-                        initCode: certified.op.initCode.clone(),
-                        callData: certified.op.callData.clone(),
-                        accountGasLimits: certified.op.accountGasLimits,
-                        preVerificationGas: certified.op.preVerificationGas,
-                        gasFees: certified.op.gasFees,
-                        paymasterAndData: certified.op.paymasterAndData.clone(),
-                        signature: certified.op.signature.clone(),
-                    };
-                    let reason = refused(state, &op, block.time).map(dry_run_reason);
-                    DryRun::Tried {
-                        ok: reason.is_none(),
-                        gasUsed: U256::from(market::OPERATION_GAS),
-                        reason: reason.unwrap_or_default(),
-                    }
-                };
-                DryRun::dryRunCall::abi_encode_returns(&call.operations.iter().map(tried).collect())
-            }
-            CallMeter::meterCall::SELECTOR if overridden => {
-                let call = decoded::<CallMeter::meterCall>(data)?;
-                let tried = |_| CallMeter::Tried { ok: true, gasUsed: U256::from(GAS), reason: Bytes::new() };
-                CallMeter::meterCall::abi_encode_returns(&call.executions.iter().map(tried).collect())
             }
             WorkflowRegistry::codeOfCall::SELECTOR | WorkflowRegistry::policyOfCall::SELECTOR
                 if to == contracts.registry =>
@@ -214,6 +153,78 @@ impl Chain {
             _ => return Err(Bytes::new()),
         };
         Ok(returned.into())
+    }
+
+    /// Answers a call of the code that a node injects by a state override; `None` for another function.
+    fn call_injected(&mut self, block: &Block, to: Address, data: &[u8]) -> Result<Option<Vec<u8>>, Bytes> {
+        let state = &block.state;
+        Ok(Some(match selector(data) {
+            SubmitProbe::probeCall::SELECTOR => {
+                let call = decoded::<SubmitProbe::probeCall>(data)?;
+                let name = (call.proposal, call.index);
+                let done = |state: &State| state.done.get(&name).copied().unwrap_or_default();
+                let (before, mut after) = (done(state), State::clone(state));
+                let went = self.submit(&mut after, (block.number + 1, block.time + 1), to, &call.submission);
+                let (gas_used, earned) = market::bill(&call.submission, went.as_deref().unwrap_or_default());
+                SubmitProbe::probeCall::abi_encode_returns(&SubmitProbe::Outcome {
+                    ok: went.is_ok(),
+                    gasUsed: U256::from(gas_used.saturating_sub(intrinsic_gas(&call.submission))),
+                    before,
+                    afterwards: if went.is_ok() { done(&after) } else { before },
+                    earned: U256::from(earned),
+                    reason: went.err().unwrap_or_default(),
+                })
+            }
+            DryRun::fundsCall::SELECTOR => {
+                let call = decoded::<DryRun::fundsCall>(data)?;
+                let held = |of: &Address| DryRun::Funds { deposit: state.deposit(*of), balance: U256::ZERO };
+                DryRun::fundsCall::abi_encode_returns(&call.accounts.iter().map(held).collect())
+            }
+            DryRun::standingCall::SELECTOR => {
+                let call = decoded::<DryRun::standingCall>(data)?;
+                let standing = |question: &DryRun::Question| {
+                    let key: U256 = U256::from(question.nonceKey);
+                    let next = state.lanes.get(&(question.account, key)).copied().unwrap_or_default();
+                    let session = DryRun::Session {
+                        sessionKey: question.sessionKey,
+                        validAfter: U48::from(state.opens(question.account)),
+                        validUntil: U48::ZERO,
+                        policyHash: (self.terms.policy)(question.sessionKey),
+                    };
+                    DryRun::Standing { known: true, session, nonce: (key << 64) | U256::from(next) }
+                };
+                DryRun::standingCall::abi_encode_returns(&call.questions.iter().map(standing).collect())
+            }
+            DryRun::dryRunCall::SELECTOR => {
+                let call = decoded::<DryRun::dryRunCall>(data)?;
+                let tried = |certified: &DryRun::Certified| {
+                    let op = Center::PackedUserOperation {
+                        sender: certified.op.sender,
+                        nonce: certified.op.nonce,
+                        initCode: certified.op.initCode.clone(),
+                        callData: certified.op.callData.clone(),
+                        accountGasLimits: certified.op.accountGasLimits,
+                        preVerificationGas: certified.op.preVerificationGas,
+                        gasFees: certified.op.gasFees,
+                        paymasterAndData: certified.op.paymasterAndData.clone(),
+                        signature: certified.op.signature.clone(),
+                    };
+                    let reason = refused(state, &op, block.time).map(dry_run_reason);
+                    DryRun::Tried {
+                        ok: reason.is_none(),
+                        gasUsed: U256::from(market::OPERATION_GAS),
+                        reason: reason.unwrap_or_default(),
+                    }
+                };
+                DryRun::dryRunCall::abi_encode_returns(&call.operations.iter().map(tried).collect())
+            }
+            CallMeter::meterCall::SELECTOR => {
+                let call = decoded::<CallMeter::meterCall>(data)?;
+                let tried = |_| CallMeter::Tried { ok: true, gasUsed: U256::from(GAS), reason: Bytes::new() };
+                CallMeter::meterCall::abi_encode_returns(&call.executions.iter().map(tried).collect())
+            }
+            _ => return Ok(None),
+        }))
     }
 
     fn operators(&self, block: &Block, data: &[u8]) -> Result<Bytes, Bytes> {

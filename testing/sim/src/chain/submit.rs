@@ -16,6 +16,8 @@ use ditto_workflow::policy::account::empty_batch;
 use super::state::Executed;
 use super::watched::{REFUSER, SELECTIVE, SPONSOR};
 use super::{Chain, State, market, operation};
+use crate::chain::electorate::Quorum;
+use crate::chain::state::Set;
 
 /// Calls with this last byte revert.
 pub const REVERTS: u8 = 0xbd;
@@ -30,6 +32,12 @@ pub struct Certificate {
 }
 
 type Written = Vec<(Address, LogData)>;
+/// An operation's position in its batch, the operation, its hash, its consent's hash, and its occurrence.
+type Approved<'a> = (usize, &'a Center::PackedUserOperation, B256, B256, U256);
+
+fn revert(error: Vec<u8>) -> Bytes {
+    error.into()
+}
 
 /// An operation's hash, as the EntryPoint computes it.
 pub(super) fn hash(op: &Center::PackedUserOperation, entry_point: Address, chain: u64) -> B256 {
@@ -96,7 +104,6 @@ impl Chain {
         from: Address,
         data: &[u8],
     ) -> Result<Written, Bytes> {
-        let revert = |error: Vec<u8>| Bytes::from(error);
         let call = Center::submitCall::abi_decode(data).map_err(|_| Bytes::new())?;
         let (header, batch) = (&call.proposal, &call.batch);
         let proposal = Proposal {
@@ -121,6 +128,85 @@ impl Chain {
         let unknown = || revert(Center::SetNotAccepted { setId: header.setId }.abi_encode());
         let set = state.set(header.setId).filter(|_| state.accepts(header.setId, time, self.terms.grace));
         let set = set.ok_or_else(unknown)?;
+        self.check_senders(state, set, &call, digest, (from, time))?;
+        let (statement, mut operations) = self.signed_content(&call, digest)?;
+
+        // Checks the signers and their power.
+        let message = statement.eip712_signing_hash(&domain.eip712());
+        let key = keccak256([message.as_slice(), &call.certificate.signers].concat());
+        let certificate = self.certificates.entry(key).or_insert_with(|| {
+            let bits = &call.certificate.signers;
+            let signs = |at: &usize| bits.get(at / 8).is_some_and(|byte| byte >> (at % 8) & 1 == 1);
+            let signers: Vec<usize> = (0..set.members.len()).filter(signs).collect();
+            let words: Vec<u8> = call.certificate.signature.iter().flat_map(|word| word.0).collect();
+            // Each coordinate is padded to 64 bytes.
+            let plain: [u8; 96] = [&words[16..64], &words[80..128]].concat().try_into().ok()?;
+            let signature = Signature::from_bytes(&plain)?;
+            let keys = KeySum::of(signers.iter().map(|at| &set.members[*at].key));
+            SignatureSum::of(std::iter::once(&signature), &keys).verified(&message.0, Purpose::Vote)?;
+            Some(Certificate { signers })
+        });
+        let invalid = || revert(OBLS::SignatureInvalid {}.abi_encode());
+        let Certificate { signers } = certificate.clone().ok_or_else(invalid)?;
+        let quorum = state.count((header.setId, set), header.slot, &signers, &self.terms);
+        if quorum.entitled < signers.len() {
+            let (signers, entitled) = (U256::from(signers.len()), U256::from(quorum.entitled));
+            return Err(revert(OBLS::SignersNotEntitled { signers, entitled }.abi_encode()));
+        }
+        let signed = quorum.signed();
+        let reached = if operations.is_empty() { 3 * signed >= quorum.whole } else { quorum.approves(signed) };
+        if !reached || signed == 0 {
+            let (signed, total) = (U256::from(signed), U256::from(quorum.whole));
+            return Err(revert(Center::QuorumNotReached { signedPower: signed, totalPower: total }.abi_encode()));
+        }
+
+        let name = (digest, batch.index);
+        let before = state.done.get(&name).copied().unwrap_or_default();
+        let mut settled = before;
+        let already = || revert(Center::AlreadyDone { proposal: digest, index: batch.index }.abi_encode());
+        operations.retain(|(position, ..)| !before.bit(*position));
+        let (mut written, failed) = self.execute(state, &operations, (name, header.slot, &quorum), time, &mut settled);
+        if !batch.approved.is_empty() && settled == before {
+            return Err(match failed {
+                Some((consent, reason)) => revert(Center::NothingExecuted { consent, reason }.abi_encode()),
+                None => already(),
+            });
+        }
+        let others = batch.verdicts.iter().enumerate().filter(|(_, verdict)| **verdict != 0);
+        for ((position, verdict), refused) in others.zip(&batch.refused) {
+            if *verdict != 255 && !before.bit(position) {
+                let event = Center::TaskRejected { proposal: digest, userOpHash: refused.userOpHash, reason: *verdict };
+                written.push((self.terms.contracts.attestation_center, event.encode_log_data()));
+                settled.set_bit(position, true);
+            }
+        }
+        if settled == before {
+            return Err(already());
+        }
+        state.done.insert(name, settled);
+        let handed_over = operations.iter().fold(U256::ZERO, |bits, (position, ..)| bits | (U256::ONE << *position));
+        let event = Center::BatchCertified {
+            proposal: digest,
+            index: batch.index,
+            slot: header.slot,
+            setId: header.setId,
+            signers: call.certificate.signers.clone(),
+            handedOver: handed_over & settled,
+        };
+        written.push((self.terms.contracts.attestation_center, event.encode_log_data()));
+        Ok(written)
+    }
+
+    /// Checks the performer's signature, and that `from` may submit at this time.
+    fn check_senders(
+        &mut self,
+        state: &State,
+        set: &Set,
+        call: &Center::submitCall,
+        digest: B256,
+        (from, time): (Address, u64),
+    ) -> Result<(), Bytes> {
+        let header = &call.proposal;
         let member = |signer: Address| {
             set.members.iter().any(|member| member.signer == signer && !state.is_jailed(member.controller))
         };
@@ -142,7 +228,16 @@ impl Chain {
             return Err(revert(Center::NotAggregator { caller: from, aggregator, deadline }.abi_encode()));
         }
 
-        // Recomputes the signed content from the operations.
+        Ok(())
+    }
+
+    /// Recomputes the signed content from the operations.
+    fn signed_content<'a>(
+        &self,
+        call: &'a Center::submitCall,
+        digest: B256,
+    ) -> Result<(VerdictBatch, Vec<Approved<'a>>), Bytes> {
+        let (header, batch, domain) = (&call.proposal, &call.batch, self.terms.domain);
         let (mut approved, mut refused_ops) = (batch.approved.iter(), batch.refused.iter());
         let (mut hashes, mut operations) = (Vec::new(), Vec::new());
         let mut statement = VerdictBatch { proposal: digest, approved: Vec::new(), rejected: Vec::new() };
@@ -183,42 +278,20 @@ impl Chain {
             return Err(revert(Center::BatchMismatch { expected: header.tasks, computed }.abi_encode()));
         }
 
-        // Checks the signers and their power.
-        let message = statement.eip712_signing_hash(&domain.eip712());
-        let key = keccak256([message.as_slice(), &call.certificate.signers].concat());
-        let certificate = self.certificates.entry(key).or_insert_with(|| {
-            let bits = &call.certificate.signers;
-            let signs = |at: &usize| bits.get(at / 8).is_some_and(|byte| byte >> (at % 8) & 1 == 1);
-            let signers: Vec<usize> = (0..set.members.len()).filter(signs).collect();
-            let words: Vec<u8> = call.certificate.signature.iter().flat_map(|word| word.0).collect();
-            // Each coordinate is padded to 64 bytes.
-            let plain: [u8; 96] = [&words[16..64], &words[80..128]].concat().try_into().ok()?;
-            let signature = Signature::from_bytes(&plain)?;
-            let keys = KeySum::of(signers.iter().map(|at| &set.members[*at].key));
-            SignatureSum::of(std::iter::once(&signature), &keys).verified(&message.0, Purpose::Vote)?;
-            Some(Certificate { signers })
-        });
-        let invalid = || revert(OBLS::SignatureInvalid {}.abi_encode());
-        let Certificate { signers } = certificate.clone().ok_or_else(invalid)?;
-        let quorum = state.count((header.setId, set), header.slot, &signers, &self.terms);
-        if quorum.entitled < signers.len() {
-            let (signers, entitled) = (U256::from(signers.len()), U256::from(quorum.entitled));
-            return Err(revert(OBLS::SignersNotEntitled { signers, entitled }.abi_encode()));
-        }
-        let signed = quorum.signed();
-        let reached = if operations.is_empty() { 3 * signed >= quorum.whole } else { quorum.approves(signed) };
-        if !reached || signed == 0 {
-            let (signed, total) = (U256::from(signed), U256::from(quorum.whole));
-            return Err(revert(Center::QuorumNotReached { signedPower: signed, totalPower: total }.abi_encode()));
-        }
+        Ok((statement, operations))
+    }
 
-        let name = (digest, batch.index);
-        let before = state.done.get(&name).copied().unwrap_or_default();
-        let mut settled = before;
-        let already = || revert(Center::AlreadyDone { proposal: digest, index: batch.index }.abi_encode());
-        operations.retain(|(position, ..)| !before.bit(*position));
-        let (mut written, mut failed, mut went) = (Vec::new(), None, false);
-        for (position, op, hash, consent, occurrence) in &operations {
+    /// Hands operations to the EntryPoint, and marks the executed ones in `settled`. Also returns the first failure.
+    fn execute(
+        &self,
+        state: &mut State,
+        operations: &[Approved<'_>],
+        (name, slot, quorum): ((B256, u16), u64, &Quorum),
+        time: u64,
+        settled: &mut U256,
+    ) -> (Written, Option<(B256, Bytes)>) {
+        let (mut written, mut failed) = (Vec::new(), None);
+        for (position, op, hash, consent, occurrence) in operations {
             let Some(reason) = refused(state, op, time) else {
                 let (calls, cursor) = operation::read(&op.callData);
                 if self.terms.logs_cursors && !cursor.is_empty() {
@@ -238,7 +311,7 @@ impl Chain {
                     time,
                     success,
                     batch: name,
-                    slot: header.slot,
+                    slot,
                     quorum: quorum.clone(),
                 });
                 let event = EntryPoint::UserOperationEvent {
@@ -250,9 +323,8 @@ impl Chain {
                     actualGasCost: market::payment(op, self.base_fee),
                     actualGasUsed: U256::from(100_000),
                 };
-                written.push((domain.entry_point, event.encode_log_data()));
+                written.push((self.terms.domain.entry_point, event.encode_log_data()));
                 settled.set_bit(*position, true);
-                went = true;
                 continue;
             };
             let hook = self.terms.contracts.hook;
@@ -265,34 +337,6 @@ impl Chain {
                 written.push((hook, DittoHook::OperationFailed { consent: *consent, reason }.encode_log_data()));
             }
         }
-        if !batch.approved.is_empty() && !went {
-            return Err(match failed {
-                Some((consent, reason)) => revert(Center::NothingExecuted { consent, reason }.abi_encode()),
-                None => already(),
-            });
-        }
-        let others = batch.verdicts.iter().enumerate().filter(|(_, verdict)| **verdict != 0);
-        for ((position, verdict), refused) in others.zip(&batch.refused) {
-            if *verdict != 255 && !before.bit(position) {
-                let event = Center::TaskRejected { proposal: digest, userOpHash: refused.userOpHash, reason: *verdict };
-                written.push((self.terms.contracts.attestation_center, event.encode_log_data()));
-                settled.set_bit(position, true);
-            }
-        }
-        if settled == before {
-            return Err(already());
-        }
-        state.done.insert(name, settled);
-        let handed_over = operations.iter().fold(U256::ZERO, |bits, (position, ..)| bits | (U256::ONE << *position));
-        let event = Center::BatchCertified {
-            proposal: digest,
-            index: batch.index,
-            slot: header.slot,
-            setId: header.setId,
-            signers: call.certificate.signers.clone(),
-            handedOver: handed_over & settled,
-        };
-        written.push((self.terms.contracts.attestation_center, event.encode_log_data()));
-        Ok(written)
+        (written, failed)
     }
 }

@@ -54,13 +54,7 @@ pub fn series(stage: &str) -> BTreeSet<String> {
 }
 
 pub async fn eventually(what: &str, holds: impl Fn() -> bool) {
-    for _ in 0..500 {
-        if holds() {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
-    }
-    panic!("never: {what}");
+    ditto_support::wait::eventually(what, async || holds()).await;
 }
 
 /// Handles an item only when the gate opens.

@@ -1,0 +1,312 @@
+//! The status of published workflows, with their sessions, funds and executions. `list`, `status`, `watch`, `publish`
+//! and the web page for authors all use it, so that they agree.
+
+use alloy::primitives::{Address, U256};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Region, WorkflowId};
+use ditto_workflow::registry::due_slots::Done;
+use futures::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+
+use crate::chain::executions::{Ended, Execution, Operations, occurrences, occurrences_in};
+use crate::chain::index::Publication;
+use crate::chain::network::Network;
+use crate::chain::published::{self, Found, Past};
+use crate::chain::{cost, recent};
+use crate::model::decoder::Decoder;
+use crate::model::due;
+use crate::model::state::State;
+use crate::model::units::date;
+
+/// The number of consecutive reverted operations after which a workflow is suspended in the second edition.
+const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
+/// The number of latest operations that are checked for a workflow with a `count`, because reverted ones do not
+/// count.
+const COUNTED: usize = 100;
+/// The number of an account's workflows that are read at the same time.
+const CONCURRENCY: usize = 8;
+
+/// A time at which a workflow is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Next {
+    /// `None` if the network's slots are unknown.
+    pub slot: Option<Slot>,
+    /// Unix seconds.
+    pub at: i64,
+}
+
+impl Next {
+    /// The time, and the slot if it is known.
+    #[must_use]
+    pub fn in_words(&self) -> String {
+        let time = date(self.at.unsigned_abs());
+        self.slot.map_or_else(|| time.clone(), |slot| format!("{time} (slot {slot})"))
+    }
+}
+
+/// The state of a workflow.
+pub struct WorkflowStatus {
+    /// The workflow with its session, policy and funds.
+    pub found: Found,
+    /// Its state.
+    pub state: State,
+    /// The number of its executions.
+    pub executed: u64,
+    /// The latest of them, newest first.
+    pub executions: Vec<Execution>,
+    /// The number of executions by the versions that it continues, and in earlier deployments.
+    pub executed_earlier: u64,
+    /// The latest of them, newest first.
+    pub earlier: Vec<Execution>,
+    /// The problems that prevent it from running.
+    pub hindrances: Vec<String>,
+    /// The successes, also of earlier versions.
+    done: Done,
+    /// The operations of all versions that count towards no limit.
+    pub(crate) uncounted: Uncounted,
+    /// The cost of a run, estimated from the latest ones.
+    pub run_wei: U256,
+    /// The funds that a run needs at its start.
+    prefund: U256,
+}
+
+/// Operations that only saved state, re-armed a crossing or discarded events.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Uncounted {
+    pub count: u64,
+    pub last: Option<Slot>,
+}
+
+impl WorkflowStatus {
+    /// Whether its crossing can fire; `None` without one.
+    pub(crate) fn is_armed(&self) -> Option<bool> {
+        let workflow = self.found.for_operators();
+        workflow.has_crossing().then(|| workflow.is_armed(self.done.last, self.uncounted.last))
+    }
+
+    /// The next scheduled due times, at most `count`. Call this just before displaying them, because some may pass in
+    /// the meantime.
+    #[must_use]
+    pub fn next(&self, network: &Network, count: usize) -> Vec<Next> {
+        if !self.state.goes_on() {
+            return Vec::new();
+        }
+        let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
+        let next = due::next_of(&self.found.for_operators(), operators, self.done, due::now(), count);
+        let next = next.unwrap_or_default().into_iter();
+        next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
+    }
+
+    /// The successes that count for `count`, also those of earlier versions.
+    #[must_use]
+    pub fn counted(&self) -> u64 {
+        self.done.successes
+    }
+
+    /// The slot of the last of these successes.
+    pub(crate) fn last_success(&self) -> Option<Slot> {
+        self.done.last
+    }
+
+    /// The latest execution of any version.
+    #[must_use]
+    pub fn latest(&self) -> Option<&Execution> {
+        self.executions.first().into_iter().chain(self.earlier.first()).max_by_key(|execution| execution.slot)
+    }
+
+    /// The number of runs that the account, or its paymaster, can still pay for.
+    #[must_use]
+    pub fn runs_left(&self) -> Option<U256> {
+        (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, self.prefund))
+    }
+}
+
+/// Reads a workflow, with this many of its latest executions.
+///
+/// # Errors
+/// When no workflow has this id, or the endpoint does not respond.
+pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+    let found = published::find(network, id).await?;
+    at(network, found, last, known).await
+}
+
+/// Reads the remaining state of a workflow that is already loaded.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+    let account = found.workflow.account;
+    let acted = ExecutionHistory::of(network, &found).await?;
+    let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
+    Ok(evaluate(network, found, acted, operations.as_ref(), last, known))
+}
+
+/// Reads an account's publications, in order.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn all(
+    network: &Network,
+    account: Address,
+    published: Vec<Publication>,
+    last: usize,
+    known: &Decoder,
+) -> anyhow::Result<Vec<WorkflowStatus>> {
+    let look = |publication: Publication| async move {
+        let Publication { id, workflow, block, cancelled } = publication;
+        let published_at = recent::block(network, block).await;
+        let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
+        let acted = ExecutionHistory::of(network, &found).await?;
+        anyhow::Ok((found, acted))
+    };
+    let looked: Vec<(Found, ExecutionHistory)> =
+        stream::iter(published).map(look).buffered(CONCURRENCY).try_collect().await?;
+    let both = looked.iter().map(|(found, acted)| (found, acted));
+    let operations = operations(network, account, both, last).await?;
+    let status =
+        looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, operations.as_ref(), last, known));
+    Ok(status.collect())
+}
+
+/// The executions of a workflow, including replaced versions.
+#[derive(Debug, Default)]
+struct ExecutionHistory {
+    /// Oldest first.
+    occurrences: Vec<Occurrence>,
+    /// The executions in an earlier deployment of the contracts.
+    elsewhere: u64,
+    uncounted: Uncounted,
+}
+
+impl ExecutionHistory {
+    async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
+        let Some(schedule) = network.schedule else { return Ok(Self::default()) };
+        let slot_at = |seconds: u64| schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default();
+        let (account, now) = (found.workflow.account, slot_at(network.block.timestamp));
+        let options = found.options();
+        // In the first edition, versions do not continue each other.
+        let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
+        let has_discards =
+            network.block.rules.edition.rules().discards && found.for_operators().publication().has_discards;
+        let mut versions: Vec<_> = replaces.into_iter().map(|earlier| (earlier, 0)).collect();
+        versions.push((found.id, slot_at(found.window().0)));
+        let (mut acted, mut uncounted) = (Vec::new(), Uncounted::default());
+        for (id, first) in versions {
+            acted.extend(occurrences(network, account, id, (first, now)).await?);
+            if has_discards {
+                let discards = occurrences_in(&[Region::Discards], network, account, id, (first, now)).await?;
+                uncounted.count += discards.len() as u64;
+                uncounted.last = uncounted.last.max(discards.last().map(|last| last.slot));
+            }
+        }
+        acted.sort_unstable_by_key(|occurrence| occurrence.slot);
+        let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
+        Ok(Self { occurrences: acted, elsewhere, uncounted })
+    }
+
+    /// The latest executions, whose results are read.
+    fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
+        let counts = network.is_in_second_edition() && found.limit().count > 0;
+        let looked_into = shown.max(if counts { COUNTED } else { MAX_REVERTS });
+        &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
+    }
+}
+
+/// The operations with the latest executions of these workflows; empty if there are none.
+async fn operations<'a>(
+    network: &Network,
+    account: Address,
+    of: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
+    shown: usize,
+) -> anyhow::Result<Option<Operations>> {
+    let first = of.filter_map(|(found, acted)| acted.last(network, found, shown).first().map(|first| first.slot)).min();
+    let Some((schedule, first)) = network.schedule.zip(first) else { return Ok(None) };
+    Operations::since(network, account, schedule.start_seconds(first)).await.map(Some)
+}
+
+fn evaluate(
+    network: &Network,
+    found: Found,
+    acted: ExecutionHistory,
+    operations: Option<&Operations>,
+    shown: usize,
+    known: &Decoder,
+) -> WorkflowStatus {
+    let ending = |occurrence: &Occurrence| {
+        Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
+    };
+    let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(ending).collect();
+    let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
+    let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
+    let run_wei = paid.unwrap_or_else(|| cost::of_run(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
+    let own = |execution: &Execution| execution.workflow == found.id;
+    let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
+    let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
+    let mut past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
+    // Any success ends a series of reverts.
+    past.rests &= acted.uncounted.last < looked_into.get(MAX_REVERTS - 1).map(|first| first.slot);
+    let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
+    executions.truncate(shown);
+    earlier.truncate(shown);
+    let state = found.state(past, network.block.timestamp);
+    let blockers = found.hindrances(network, past);
+    let done = Done { successes: past.counted, last: past.last };
+    let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
+    WorkflowStatus {
+        found,
+        state,
+        executed,
+        executions,
+        executed_earlier,
+        earlier,
+        hindrances: blockers,
+        done,
+        uncounted: acted.uncounted,
+        run_wei,
+        prefund,
+    }
+}
+
+/// The executions that decide whether a workflow continues. In the second edition, only successful ones count, and an
+/// edit that follows reverted ones is tried again.
+fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], second_edition: bool) -> Past {
+    let reverted = |execution: &&Execution| second_edition && execution.ended == Ended::Reverted;
+    let is_own = |execution: &&Execution| execution.workflow == id;
+    let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
+    let earlier = earlier.saturating_sub(failed(false));
+    let last_own: Vec<&Execution> = executions.iter().filter(is_own).take(MAX_REVERTS).collect();
+    Past {
+        counted: own.saturating_sub(failed(true)).saturating_add(earlier),
+        earlier,
+        last: executions.iter().find(|execution| !reverted(execution)).map(|execution| execution.slot),
+        rests: last_own.len() >= MAX_REVERTS && last_own.iter().all(reverted),
+    }
+}
+
+// Released names.
+#[doc(hidden)]
+pub use WorkflowStatus as Standing;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
+        let (reason, transaction, at, cost_wei) = (None, None, None, None);
+        Execution { workflow, slot, due: 0, ended, reason, transaction, at, cost_wei }
+    }
+
+    #[test]
+    fn reverted_executions_do_not_count_and_retries_are_limited() {
+        let mixed =
+            [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
+        let text = past(4, (10, 2), &mixed, true);
+        assert_eq!((text.counted, text.earlier, text.last, text.rests), (11, 2, Some(7), false));
+        let first = past(4, (12, 0), &mixed, false);
+        assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
+        let failing: Vec<_> = (0..5).map(|slot| execution(4, slot, Ended::Reverted)).collect();
+        assert!(past(4, (5, 0), &failing, true).rests && !past(4, (5, 0), &failing[1..], true).rests);
+        assert!(!past(4, (5, 0), &failing, false).rests);
+        assert!(!past(6, (0, 5), &failing, true).rests, "an edit is tried again");
+    }
+}

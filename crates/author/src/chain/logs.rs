@@ -1,0 +1,53 @@
+//! Searches a contract's logs over many blocks, with the chain's log reader ([`Rpc::newest_logs`]).
+
+use alloy::rpc::types::{Filter, Log};
+use ditto_chain::{LogFilter, Rpc, RpcError};
+use serde::Deserialize;
+use serde_json::Value;
+
+/// Logs, and how far back the search reached.
+pub struct Found {
+    /// The logs, the oldest first.
+    pub logs: Vec<Log>,
+    /// The first block that was searched.
+    pub from: u64,
+}
+
+/// Reads the logs of a filter in the form of `eth_getLogs`: at once if the endpoint allows it, otherwise the newest
+/// `pages` pages.
+///
+/// # Errors
+/// When the endpoint does not return them.
+pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), pages: usize) -> Result<Found, RpcError> {
+    let filter = parse(filter, from, to).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
+    let (from, logs) = rpc.newest_logs(rpc.log_anchor(to).await?, &filter, pages).await?;
+    Ok(Found { logs, from })
+}
+
+fn parse(filter: &Value, from: u64, to: u64) -> Result<LogFilter, serde_json::Error> {
+    let Filter { address, topics, .. } = Filter::deserialize(filter)?;
+    let mut topics: Vec<Vec<_>> = topics.iter().map(|topic| topic.iter().copied().collect()).collect();
+    // Nodes return only logs that have as many topics as the filter.
+    topics.truncate(filter["topics"].as_array().map_or(0, Vec::len));
+    Ok(LogFilter { address: address.iter().copied().collect(), topics, from, to })
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::{Address, B256};
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn single_values_lists_and_wildcards_are_parsed() {
+        let (address, one, two) = (Address::repeat_byte(1), B256::repeat_byte(2), B256::repeat_byte(3));
+        let parsed = parse(&json!({ "address": address, "topics": [[one], null, two] }), 4, 5).unwrap();
+        let topics = vec![vec![one], vec![], vec![two]];
+        assert_eq!(parsed, LogFilter { address: vec![address], topics, from: 4, to: 5 });
+        let parsed = parse(&json!({ "topics": [one] }), 0, 0).unwrap();
+        assert_eq!(parsed, LogFilter { topics: vec![vec![one]], ..LogFilter::default() });
+    }
+}

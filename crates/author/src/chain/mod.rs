@@ -1,0 +1,34 @@
+//! Reads networks, accounts and published workflows from nodes and operators. Nothing here runs a script or sends a transaction.
+
+pub(crate) mod block;
+pub(crate) mod chosen;
+pub(crate) mod cost;
+pub(crate) mod curators;
+pub(crate) mod executions;
+pub(crate) mod feeds;
+pub(crate) mod following;
+pub(crate) mod governance;
+pub(crate) mod holding;
+pub(crate) mod index;
+pub(crate) mod inspect;
+pub(crate) mod logs;
+pub(crate) mod moved;
+pub(crate) mod nearby;
+pub(crate) mod network;
+pub(crate) mod nodes;
+pub(crate) mod numbering;
+pub(crate) mod operator;
+pub(crate) mod outdated;
+pub(crate) mod owners;
+pub(crate) mod permissions;
+pub(crate) mod published;
+pub(crate) mod recent;
+pub(crate) mod rehearsal;
+pub(crate) mod repeated;
+pub(crate) mod residence;
+pub(crate) mod revision;
+pub(crate) mod saved_state;
+pub(crate) mod sdk;
+pub(crate) mod sponsor;
+pub(crate) mod wallet;
+pub(crate) mod webhook;

@@ -1,0 +1,176 @@
+//! Keeps a budget's number across edits.
+//!
+//! The module records a day's spending by session and budget number, even after the session is revoked. A budget that
+//! changed its number would start from zero, or inherit what another asset has spent.
+
+use alloy::primitives::{Address, FixedBytes, U256};
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, Limits, SessionLimited, spentOfCall};
+use ditto_chain::{Rpc, RpcError};
+use futures::future::try_join_all;
+use serde_json::json;
+
+use crate::chain::block::Block;
+use crate::chain::index::MAX_REQUESTS;
+use crate::chain::logs::logs;
+use crate::chain::network::Network;
+use crate::model::limits::encoded::MAX_BUDGETS;
+
+const DAY: u64 = 86_400;
+
+/// What a budget limits: target, function and the argument with the amount.
+type Subject = (Address, FixedBytes<4>, u16);
+
+/// The past of one budget number.
+#[derive(Clone, Copy, Debug, Default)]
+struct Counter {
+    /// The daily budget that had the number last.
+    subject: Option<Subject>,
+    /// Whether it has spending today.
+    spent: bool,
+}
+
+/// Today's spending under the first `budgets` numbers.
+pub(crate) async fn spent_today(
+    rpc: &Rpc,
+    module: Address,
+    block: &Block,
+    (account, session_key): (Address, Address),
+    budgets: usize,
+) -> Result<Vec<U256>, RpcError> {
+    let read = |budget| async move {
+        let spent = rpc.call(module, &spentOfCall { account, sessionKey: session_key, budget }, block.hash).await?;
+        Ok(if spent.day >= U256::from(block.timestamp / DAY) { spent.amount } else { U256::ZERO })
+    };
+    try_join_all((1..=u8::MAX).take(budgets).map(read)).await
+}
+
+/// Renumbers the budgets of `wanted` for a session that has the limits `current`. Returns a warning if today's
+/// spending cannot be carried over exactly.
+pub(crate) async fn keep(
+    network: &Network,
+    session: (Address, Address),
+    current: &Limits,
+    wanted: &mut Limits,
+) -> Result<Option<String>, RpcError> {
+    if (0..MAX_BUDGETS).all(|index| subject(wanted, index).is_none()) {
+        return Ok(None);
+    }
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let spent = spent_today(rpc, contracts.validator_module, block, session, MAX_BUDGETS).await?;
+    let mut counters: [Counter; MAX_BUDGETS] =
+        std::array::from_fn(|index| Counter { subject: subject(current, index), spent: !spent[index].is_zero() });
+    // Their budgets were removed today, or the session was revoked.
+    let is_orphan = |counter: &Counter| counter.spent && counter.subject.is_none();
+    if counters.iter().any(is_orphan) {
+        let topics = [SessionLimited::SIGNATURE_HASH, session.0.into_word(), session.1.into_word()];
+        let filter = json!({ "address": contracts.validator_module, "topics": topics });
+        // Counters that stay unexplained cause the warning.
+        let found = logs(rpc, &filter, (*first_block, block.number), MAX_REQUESTS)
+            .await
+            .map(|found| found.logs)
+            .unwrap_or_default();
+        for event in found.iter().rev().filter_map(|log| SessionLimited::decode_log(&log.inner).ok()) {
+            for (index, counter) in counters.iter_mut().enumerate().filter(|(_, counter)| is_orphan(counter)) {
+                counter.subject = subject(&event.limits, index);
+            }
+        }
+    }
+    let is_exact = renumber(wanted, &counters);
+    Ok((!is_exact).then(|| {
+        "today's spending cannot be matched with the budgets: until 00:00 UTC, a new budget may count another one's"
+            .to_owned()
+    }))
+}
+
+/// The subject of a daily budget. Other budgets record nothing, so their numbers do not matter.
+fn subject(limits: &Limits, index: usize) -> Option<Subject> {
+    limits.budgets.get(index).filter(|budget| !budget.maxPerDay.is_zero())?;
+    let rule = limits.rules.iter().find(|rule| usize::from(rule.budget) == index + 1)?;
+    Some((rule.target, rule.selector, rule.amountArgument))
+}
+
+/// Returns whether every budget has exactly its own spending.
+fn renumber(limits: &mut Limits, counters: &[Counter; MAX_BUDGETS]) -> bool {
+    let subjects: Vec<Option<Subject>> = (0..limits.budgets.len()).map(|index| subject(limits, index)).collect();
+    let kept = |subject: &Option<Subject>| {
+        counters.iter().position(|counter| subject.is_some() && counter.subject == *subject)
+    };
+    let mut positions: Vec<Option<usize>> = subjects.iter().map(kept).collect();
+    let mut new: Vec<usize> = (0..subjects.len()).filter(|index| positions[*index].is_none()).collect();
+    new.sort_by_key(|index| subjects[*index].is_none());
+    let mut is_exact = true;
+    for index in new {
+        let is_daily = subjects[index].is_some();
+        let rank = |position: &usize| match counters[*position] {
+            _ if !is_daily => 0,
+            // Unexplained spending may be its own, and paying late is better than paying twice.
+            Counter { subject: None, spent: true } => 0,
+            Counter { subject: None, spent: false } => 1,
+            // The old budget may still be spent before the edit is mined.
+            Counter { subject: Some(_), spent: false } => 2,
+            Counter { subject: Some(_), spent: true } => 3,
+        };
+        positions[index] = (0..MAX_BUDGETS).filter(|position| !positions.contains(&Some(*position))).min_by_key(rank);
+        is_exact &= !(is_daily && positions[index].is_some_and(|position| counters[position].spent));
+    }
+    let positions: Vec<usize> = positions.into_iter().flatten().collect();
+    let unused = Budget { maxPerOperation: U256::ZERO, maxPerDay: U256::ZERO };
+    let mut budgets = vec![unused; positions.iter().max().map_or(0, |last| last + 1)];
+    for (budget, position) in limits.budgets.drain(..).zip(&positions) {
+        budgets[*position] = budget;
+    }
+    limits.budgets = budgets;
+    for rule in limits.rules.iter_mut().filter(|rule| rule.budget != 0) {
+        // At most 8.
+        rule.budget = positions[usize::from(rule.budget) - 1] as u8 + 1;
+    }
+    is_exact
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::model::limits::encoded::fee_rule;
+
+    /// One budget for each token, in this order. Token 0 has no daily limit.
+    fn limits(tokens: &[u8]) -> Limits {
+        let rules = tokens.iter().zip(1..).map(|(token, number)| CallRule {
+            target: Address::with_last_byte(*token),
+            ..fee_rule(U256::ZERO, number)
+        });
+        let budgets = tokens.iter().map(|token| Budget { maxPerOperation: U256::ONE, maxPerDay: U256::from(*token) });
+        Limits { rules: rules.collect(), budgets: budgets.collect() }
+    }
+
+    fn all_spent(limits: &Limits) -> [Counter; MAX_BUDGETS] {
+        std::array::from_fn(|index| subject(limits, index)).map(|subject| Counter { subject, spent: subject.is_some() })
+    }
+
+    fn tokens() -> impl Strategy<Value = Vec<u8>> {
+        prop::sample::subsequence((0..8).collect::<Vec<u8>>(), 1..=8).prop_shuffle()
+    }
+
+    proptest! {
+        #[test]
+        fn spending_stays_with_its_token(before in tokens(), after in tokens()) {
+            let (old, mut new, mut again) = (limits(&before), limits(&after), limits(&after));
+            assert!(renumber(&mut new, &all_spent(&old)));
+            for (rule, token) in new.rules.iter().zip(&after).filter(|(_, token)| **token != 0) {
+                let index = usize::from(rule.budget) - 1;
+                assert_eq!(new.budgets[index].maxPerDay, U256::from(*token));
+                assert_eq!(subject(&old, index), subject(&new, index).filter(|_| before.contains(token)));
+            }
+            renumber(&mut again, &all_spent(&new));
+            assert_eq!(again, new, "publishing again changes nothing");
+        }
+    }
+
+    #[test]
+    fn inherited_spending_is_reported() {
+        assert!(!renumber(&mut limits(&[9]), &all_spent(&limits(&[1, 2, 3, 4, 5, 6, 7, 8]))));
+    }
+}

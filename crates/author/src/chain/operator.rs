@@ -1,0 +1,151 @@
+//! Asks an operator with reports for authors about a workflow's latest runs. The chain does not show why a run was
+//! not executed.
+
+use std::time::Duration;
+
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolCall;
+use alloy::transports::http::reqwest;
+use anyhow::{Context, bail};
+use ditto_chain::Request;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
+use ditto_protocol::task::{Share, WorkflowId};
+use ditto_workflow::history::recent::Run;
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::chain::network::Network;
+use crate::chain::permissions::Permissions;
+use crate::model::decoder::Decoder;
+
+/// The longest time for the request.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// The largest accepted answer: eight runs, each with a reason.
+const MOST: usize = 64 * 1024;
+
+/// An operator's report on a workflow.
+#[derive(Deserialize)]
+pub(crate) struct Report {
+    /// The latest runs, newest first.
+    pub runs: Vec<Run>,
+    /// The names of its readiness checks that fail. Released operators do not report them.
+    #[serde(default)]
+    pub failing_checks: Vec<String>,
+}
+
+impl Report {
+    /// Adds what only the chain and the code show: names, token units, and which operations were no executions.
+    pub(crate) async fn explain(
+        &mut self,
+        network: &Network,
+        id: WorkflowId,
+        session: (Address, Address),
+        known: &Decoder,
+    ) {
+        let is_budget = self.runs.iter().filter_map(|run| run.reason.as_ref()).any(|reason| reason.contains("Budget"));
+        let permissions = if is_budget { Permissions::read(network, session, known.clone()).await.ok() } else { None };
+        for run in &mut self.runs {
+            let named = run.reason.as_ref().map(|reason| known.with_names(reason));
+            run.reason = named.map(|text| permissions.as_ref().map_or_else(|| text.clone(), |of| of.with_units(&text)));
+            if run.state == "executed" && is_uncounted(network, session.0, id, run).await == Some(true) {
+                run.state = "nothing_to_do".into();
+                run.reason = Some(
+                    "its operation only discarded events, saved state or re-armed a crossing, which is no execution"
+                        .into(),
+                );
+            }
+        }
+    }
+
+    /// The reasons for which this operator does not execute the workflow.
+    pub(crate) fn problems(&self) -> Vec<String> {
+        let checks = self
+            .failing_checks
+            .iter()
+            .map(|check| format!("the operator is not ready: its check `{check}` fails{}", meaning(check)));
+        // An attempt that is still in progress does not show that the previous one's problem is over.
+        let last = self.runs.iter().find(|run| !matches!(run.state.as_str(), "running" | "not_run"));
+        let refused = last.filter(|run| matches!(run.state.as_str(), "refused" | "deferred")).map(|run| {
+            format!(
+                "the operator {} its last run: {}",
+                run.state,
+                run.reason.as_deref().unwrap_or("no reason is recorded")
+            )
+        });
+        // Text from the network must not control the terminal.
+        checks.chain(refused).map(|text| text.replace(char::is_control, " ")).collect()
+    }
+}
+
+/// Whether the run's operation spent a number that does not count. The report may be newer than the network's block.
+async fn is_uncounted(network: &Network, account: Address, id: WorkflowId, run: &Run) -> Option<bool> {
+    let number = |share: Share| (U256::from(id) << 64) | U256::from(share.code(run.slot));
+    let call =
+        spentCall { accounts: vec![account; 2], sessionNonces: [Share::Discarded, Share::Idle].map(number).into() };
+    let request =
+        json!([{ "to": network.contracts.validator_module, "data": Bytes::from(call.abi_encode()) }, "latest"]);
+    let answer: Bytes = network.rpc.ask_for(Request::new("eth_call", &request)).await.ok()?;
+    Some(spentCall::abi_decode_returns(&answer).ok()?.contains(&true))
+}
+
+/// Operators publish only the names of checks, because their reasons can contain private addresses.
+fn meaning(check: &str) -> &'static str {
+    match check {
+        "chain" => " (it cannot follow a chain, or does not have all published workflows)",
+        "triggers" => " (it cannot evaluate events or conditions)",
+        "trials" => " (all of its dry runs fail)",
+        "rpc" | "endpoints" => " (its endpoints do not work)",
+        "peers" | "alone" => " (it does not reach other operators)",
+        "load" => " (it is overloaded)",
+        _ => "",
+    }
+}
+
+/// Requests the latest runs, newest first.
+///
+/// # Errors
+/// When the operator does not answer, or has no reports for authors.
+pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
+    Ok(report(url, workflow).await?.runs)
+}
+
+pub(crate) async fn report(url: &str, workflow: WorkflowId) -> anyhow::Result<Report> {
+    let base: reqwest::Url = url.parse().ok().context("--operator: write an http(s) URL")?;
+    let whole = format!("{}/workflows/{workflow}/runs", base.as_str().trim_end_matches('/'));
+    let client = ditto_chain::http::client(&base, TIMEOUT)?;
+    let answer = client.get(whole).send().await.map_err(|error| anyhow::anyhow!("{}", error.without_url()));
+    let answer = answer.with_context(|| format!("--operator: {base} does not answer"))?;
+    if !answer.status().is_success() {
+        bail!("--operator: {base} answers {}: are its reports for authors on (`authors.listen`)?", answer.status());
+    }
+    let body = answer.bytes().await.ok().filter(|body| body.len() <= MOST);
+    let response: Option<Report> = body.and_then(|body| serde_json::from_slice(&body).ok());
+    response.with_context(|| format!("--operator: {base} answers something else: is it an operator?"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn problems(states: &[&str], checks: &[&str]) -> Vec<String> {
+        let run =
+            |state: &&str| Run { slot: 1, attempt: 1, at: 1, state: (*state).into(), reason: Some("policy".into()) };
+        Report {
+            runs: states.iter().map(run).collect(),
+            failing_checks: checks.iter().map(|check| (*check).into()).collect(),
+        }
+        .problems()
+    }
+
+    #[test]
+    fn a_refusal_counts_until_a_later_run_works() {
+        assert_eq!(problems(&["running", "refused"], &[]), ["the operator refused its last run: policy"]);
+        assert!(problems(&["executed", "refused"], &[]).is_empty());
+    }
+
+    #[test]
+    fn failing_checks_are_explained_without_control_characters() {
+        let found = problems(&[], &["chain", "\x1b[2J"]);
+        assert!(found[0].contains("all published workflows") && !found[1].contains('\x1b'), "{found:?}");
+    }
+}

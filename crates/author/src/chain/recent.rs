@@ -1,0 +1,50 @@
+//! Finds out when a workflow was published or cancelled, if that was in the last minutes. Earlier times make no
+//! difference: no operation from before can be in flight any more.
+
+use alloy::primitives::{B256, U256};
+use ditto_chain::{Request, Rpc};
+use ditto_protocol::task::WorkflowId;
+use serde_json::json;
+
+use crate::chain::block::Block;
+use crate::chain::index;
+use crate::chain::logs::logs;
+use crate::chain::network::Network;
+
+/// Blocks that are searched: 500 seconds on the fastest chains, several times as long as an operation is valid.
+const BLOCKS: u64 = 2_000;
+/// Maximum number of requests for the blocks.
+pub(crate) const MAX_REQUESTS: usize = 16;
+
+/// The time of a workflow's last event of this kind in the registry, in Unix seconds, if it is recent.
+pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
+    let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
+    let found = logs(rpc, &filter, (from, block.number), MAX_REQUESTS).await.ok()?;
+    let last = found.logs.last()?;
+    match last.block_timestamp {
+        Some(time) if time != 0 => Some(time),
+        _ => time_of(rpc, last.block_number?).await,
+    }
+}
+
+/// When a workflow was published, in Unix seconds, if the endpoint has its event.
+pub(crate) async fn published_exactly(network: &Network, id: WorkflowId) -> Option<u64> {
+    let events = index::publication_logs(network, id, index::MAX_REQUESTS).await.ok()?;
+    time_of(&network.rpc, events.logs.first()?.block_number?).await
+}
+
+/// The time of a block, in Unix seconds, if it is recent.
+pub async fn block(network: &Network, number: u64) -> Option<u64> {
+    if number.saturating_add(BLOCKS) < network.block.number {
+        return None;
+    }
+    time_of(&network.rpc, number).await
+}
+
+/// The time of a block, in Unix seconds.
+pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
+    let request = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
+    rpc.ask_for::<Option<Block>>(request).await.ok().flatten().map(|block| block.timestamp)
+}

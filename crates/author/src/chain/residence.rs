@@ -1,0 +1,43 @@
+//! Which network executes for an account. A successor shares the registry, so both networks list the same workflows.
+
+use alloy::primitives::Address;
+use ditto_chain::RpcError;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, predecessorCall};
+
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Residence {
+    Here,
+    /// It uses this module, of the network that this one succeeds.
+    Predecessor(Address),
+    /// It has moved to a successor, or uses no module.
+    Elsewhere,
+}
+
+impl Residence {
+    pub(crate) async fn of(network: &Network, account: Address) -> Result<Self, RpcError> {
+        let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+        let uses = async |module| rpc.call(module, &isInitializedCall { account }, block).await;
+        let old = optional(rpc.call(module, &predecessorCall {}, block).await)?.unwrap_or_default();
+        if !old.is_zero() && uses(old).await? {
+            return Ok(Self::Predecessor(old));
+        }
+        Ok(if uses(module).await? { Self::Here } else { Self::Elsewhere })
+    }
+
+    /// Why this network's sessions do not show whether the account's workflows run.
+    pub(crate) fn warning(self) -> Option<&'static str> {
+        match self {
+            Self::Here => None,
+            Self::Predecessor(_) => {
+                Some("the account has not moved here, so its workflows run on the preceding network: name that one")
+            }
+            Self::Elsewhere => Some(
+                "the account does not use this network's module. If it has moved to a successor, its workflows run there: \
+                 name that network",
+            ),
+        }
+    }
+}

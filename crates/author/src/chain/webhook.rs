@@ -1,0 +1,81 @@
+//! Posts the messages of `workflow watch` to a webhook.
+
+use std::time::Duration;
+
+use alloy::transports::http::reqwest::{self, StatusCode};
+use anyhow::{Context, bail};
+use ditto_chain::RpcUrl;
+use serde_json::{Value, json};
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// Discord accepts 2,000 characters, the least of the usual chat services.
+const MAX_CHARS: usize = 2_000;
+
+const NOTICE: &str = "The webhook rejected a message of `workflow watch`. The command's output has its text.";
+
+/// Why a message was not delivered.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum Undelivered {
+    /// The webhook refuses this message, and would refuse it again.
+    #[error("{0}")]
+    Rejected(String),
+    /// The webhook accepts no messages now.
+    #[error("{0}")]
+    Unavailable(String),
+}
+
+pub(crate) struct Webhook {
+    url: reqwest::Url,
+    client: reqwest::Client,
+}
+
+impl Webhook {
+    pub(crate) fn new(url: &str) -> anyhow::Result<Self> {
+        // Most services have a password in the path, so the path is never shown.
+        let parsed: reqwest::Url = url.parse().ok().context("--webhook: not a URL")?;
+        if !matches!(parsed.scheme(), "http" | "https") {
+            bail!("--webhook: write an http(s) URL");
+        }
+        let client = ditto_chain::http::client(&parsed, TIMEOUT)?;
+        Ok(Self { url: parsed, client })
+    }
+
+    /// Posts `fields` with the text. A rejected text is replaced by a notice, because sending it again would hold back
+    /// all later messages. A webhook that rejects the notice too is misconfigured, and the message is not lost.
+    pub(crate) async fn send(&self, text: &str, fields: Value) -> Result<(), Undelivered> {
+        match self.post(text, fields.clone()).await {
+            Err(Undelivered::Rejected(_)) => self.post(NOTICE, fields).await,
+            result => result,
+        }
+    }
+
+    async fn post(&self, text: &str, mut fields: Value) -> Result<(), Undelivered> {
+        let text = json!(shortened(text));
+        (fields["text"], fields["content"]) = (text.clone(), text);
+        let sent =
+            self.client.post(self.url.clone()).header("content-type", "application/json").body(fields.to_string());
+        let shown = RpcUrl::from(self.url.as_str()).redacted();
+        let answer =
+            sent.send().await.map_err(|error| Undelivered::Unavailable(format!("{shown}: {}", error.without_url())))?;
+        match answer.status() {
+            status if status.is_success() => Ok(()),
+            status @ (StatusCode::BAD_REQUEST | StatusCode::PAYLOAD_TOO_LARGE | StatusCode::UNPROCESSABLE_ENTITY) => {
+                Err(Undelivered::Rejected(format!("{shown} answers {status}")))
+            }
+            status => Err(Undelivered::Unavailable(format!("{shown} answers {status}"))),
+        }
+    }
+}
+
+/// Counts UTF-16 units, as the strictest services do.
+fn shortened(text: &str) -> String {
+    if text.encode_utf16().count() <= MAX_CHARS {
+        return text.to_owned();
+    }
+    let mut units = 0;
+    let fits = |char: &char| {
+        units += char.len_utf16();
+        units < MAX_CHARS
+    };
+    text.chars().take_while(fits).chain(['…']).collect()
+}

@@ -1,0 +1,247 @@
+//! `workflow account new`. An account's address follows from its owner and a salt, so a repetition finds the same one.
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::sol_types::SolCall;
+use anstream::println;
+use anyhow::{Context, bail, ensure};
+use clap::Args;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::internal::released;
+use ditto_chain::{Request, Rpc, at};
+use ditto_core::onchain_config::Announcement;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_tx::sender::{Intent, Sender};
+use serde_json::json;
+
+use crate::chain::network::Network;
+use crate::chain::repeated;
+use crate::commands::addresses::recipient;
+use crate::commands::sending::{OwnerFlags, confirmed};
+use crate::model::amount::{Amount, with_unit};
+use crate::send::owner;
+
+alloy::sol! {
+    struct Session { address sessionKey; uint48 validAfter; uint48 validUntil; bytes32 policyHash; }
+    function createAccount(address owner, address module, Session[] sessions, bytes32 salt) returns (address);
+    function accountOf(address owner, address module, Session[] sessions, bytes32 salt) view returns (address);
+}
+
+#[derive(Args)]
+pub struct NewOptions {
+    /// The account's owner, such as a hardware wallet or a Safe; the key then only pays. Default: the key's address
+    #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
+    pub owner: Option<Address>,
+    /// Another number gives the same owner another account
+    #[arg(long, default_value_t = 0, value_name = "NUMBER")]
+    pub salt: u64,
+    /// The DittoAccountFactory. Default: the one in the network's announcement
+    #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
+    pub factory: Option<Address>,
+    /// Deposit this much at the EntryPoint for the account's gas, such as "0.05 ether"
+    #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
+    pub deposit: Option<Amount>,
+    /// Send the account ether for its workflows, until it has this much
+    #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
+    pub balance: Option<Amount>,
+    /// Deposit although this command deposited the same amount in the last 20 hours
+    #[arg(long, requires = "deposit")]
+    pub again: bool,
+    #[command(flatten)]
+    pub flags: OwnerFlags,
+}
+
+/// The values that determine a DittoAccount and its address.
+#[derive(Clone, Debug)]
+pub struct NewAccount {
+    pub factory: Address,
+    pub owner: Address,
+    /// The validator module to install.
+    pub module: Address,
+    /// Sessions that are open from the start, without limits on the chain.
+    pub sessions: Vec<DittoValidatorModule::Session>,
+    pub salt: B256,
+}
+
+impl NewAccount {
+    /// The transaction that creates the account. Anybody can send it, also more than once.
+    #[must_use]
+    pub fn intent(&self) -> Intent {
+        let what = format!("create an account of {}", self.owner);
+        Intent {
+            what,
+            to: self.factory,
+            value: U256::ZERO,
+            data: createAccountCall::new(self.arguments()).abi_encode().into(),
+        }
+    }
+
+    /// The account's address, whether or not it exists.
+    ///
+    /// # Errors
+    /// When the factory does not answer.
+    pub async fn address(&self, rpc: &Rpc, block: B256) -> anyhow::Result<Address> {
+        let address = rpc.call(self.factory, &accountOfCall::new(self.arguments()), block).await;
+        address.with_context(|| format!("{} does not answer as a DittoAccountFactory", self.factory))
+    }
+
+    fn arguments(&self) -> (Address, Address, Vec<Session>, B256) {
+        let sessions = self.sessions.iter().map(|session| Session {
+            sessionKey: session.sessionKey,
+            validAfter: session.validAfter,
+            validUntil: session.validUntil,
+            policyHash: session.policyHash,
+        });
+        (self.owner, self.module, sessions.collect(), self.salt)
+    }
+}
+
+pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let key = owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
+    let owner = options
+        .owner
+        .or(key.as_ref().map(|key| key.address()))
+        .context("without a key, name the account's owner: `--owner ADDRESS`")?;
+    let network = flags.network.open().await?;
+    let Network { rpc, block, .. } = &network;
+    let sender = match key {
+        Some(key) => Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?),
+        None => None,
+    };
+    let (account, steps, already) = plan(&network, options, owner).await?;
+    if !flags.json {
+        println!("{BOLD}account {account}{BOLD:#} of {owner}, on chain {}\n", rpc.chain());
+        already.iter().for_each(|item| println!("  {GOOD}have{GOOD:#}  {item}"));
+        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
+    }
+    flags.signing.write(rpc, owner, &steps, flags.json).await?;
+    let transactions = match sender.filter(|_| !steps.is_empty()) {
+        Some(sender) => send(&sender, &steps, flags).await?,
+        None => Vec::new(),
+    };
+    if flags.json {
+        let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
+        let report = json!({
+            "account": account, "owner": owner, "already": already, "steps": steps, "transactions": transactions,
+        });
+        println!("{report:#}");
+    } else if flags.dry_run {
+        println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
+    } else {
+        println!("\n{DIM}in workflow.toml:{DIM:#} account = \"{account}\"");
+    }
+    Ok(())
+}
+
+/// The account's address, the missing transactions, and what exists already.
+async fn plan(
+    network: &Network,
+    options: &NewOptions,
+    owner: Address,
+) -> anyhow::Result<(Address, Vec<Intent>, Vec<String>)> {
+    let Network { rpc, contracts, block, .. } = network;
+    let factory = match options.factory {
+        Some(factory) => factory,
+        None => {
+            let announced = Announcement::at(rpc, contracts.attestation_center, block.hash).await?.addresses();
+            let factory = announced
+                .account_factory
+                .context("the network announces no account factory: name one with `--factory ADDRESS`")?;
+            ensure!(
+                is_released(network, factory).await?,
+                "the announced account factory {factory} does not have the code of any release, so its accounts may not be \
+                 yours. Name one that you trust with `--factory ADDRESS`"
+            );
+            factory
+        }
+    };
+    let new = NewAccount {
+        factory,
+        owner,
+        module: contracts.validator_module,
+        sessions: Vec::new(),
+        salt: U256::from(options.salt).into(),
+    };
+    let account = new.address(rpc, block.hash).await?;
+    let (mut steps, mut already) = (Vec::new(), Vec::new());
+    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(block.hash)]))).await?;
+    if code.is_empty() {
+        steps.push(new.intent());
+    } else if let Some(other) = owner::of(rpc, account, block.hash).await.filter(|current| *current != owner) {
+        bail!("account {account} now belongs to {other}: choose another `--salt`");
+    } else {
+        already.push("the account; another `--salt` creates another one".to_owned());
+    }
+    if let Some(amount) = options.deposit.filter(|amount| !amount.0.is_zero()) {
+        let deposit = repeated::deposit(contracts.entry_point, account, amount, factory);
+        let earlier = if options.again { None } else { repeated::earlier_deposit(network, account, &deposit).await? };
+        match earlier {
+            Some(hash) => already.push(format!("the deposit, from transaction {hash}; `--again` makes another one")),
+            None => steps.push(deposit),
+        }
+    }
+    if let Some(wanted) = options.balance {
+        let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
+        match wanted.0.saturating_sub(balance) {
+            U256::ZERO => already.push(format!("a balance of {}", Amount(balance))),
+            value => {
+                let what = format!("send {} to the account", Amount(value));
+                steps.push(Intent { what, to: account, value, data: Bytes::new() });
+            }
+        }
+    }
+    Ok((account, steps, already))
+}
+
+/// Whether a factory, and the account that it clones, have a release's code. Each has one immutable, and no storage that
+/// matters.
+async fn is_released(network: &Network, factory: Address) -> anyhow::Result<bool> {
+    let immutable = async |name, address| {
+        let mut values = released(&network.rpc, name, address, network.block.hash).await?.unwrap_or_default();
+        values.dedup();
+        anyhow::Ok(<[B256; 1]>::try_from(values).ok().map(|[value]| Address::from_word(value)))
+    };
+    let Some(implementation) = immutable("DittoAccountFactory", factory).await? else { return Ok(false) };
+    Ok(immutable("DittoAccount", implementation).await? == Some(network.contracts.entry_point))
+}
+
+/// Shows the cost, and sends the transactions unless this is a dry run.
+async fn send(sender: &Sender, steps: &[Intent], flags: &OwnerFlags) -> anyhow::Result<Vec<B256>> {
+    let (address, balance) = (sender.address(), sender.balance().await?);
+    let afford = |cost| {
+        ensure!(
+            cost <= balance,
+            "{address} has {}, and needs {}: send it ether",
+            Amount(balance),
+            Amount(cost).rounded()
+        );
+        Ok(())
+    };
+    let value: U256 = steps.iter().map(|step| step.value).sum();
+    // Otherwise the estimate fails with the endpoint's own message.
+    afford(value)?;
+    let mut limits = Vec::new();
+    for step in steps {
+        limits.push(sender.estimate(step).await.with_context(|| format!("{}: it would fail", step.what))?);
+    }
+    let cost = value + U256::from(limits.iter().sum::<u64>()) * U256::from(sender.fees().max);
+    afford(cost)?;
+    if !flags.json {
+        println!("\n  {DIM}{address} pays at most {}{DIM:#}", Amount(cost).rounded());
+    }
+    let mut hashes = Vec::new();
+    if flags.dry_run {
+        return Ok(hashes);
+    }
+    ensure!(flags.yes || flags.json || confirmed()?, "nothing was sent");
+    for (step, gas) in steps.iter().zip(limits) {
+        // A transfer costs more once the account has code.
+        let gas = sender.estimate(step).await.map_or(gas, |now| now.max(gas));
+        let hash = sender.send(step, gas).await?.transaction_hash;
+        if !flags.json {
+            println!("  {GOOD}done{GOOD:#}  {}  {hash}", step.what);
+        }
+        hashes.push(hash);
+    }
+    Ok(hashes)
+}

@@ -1,0 +1,185 @@
+//! `workflow account prepare`: installs the validator module in a wallet that exists. It opens no session, so operators
+//! can do nothing until a workflow is published.
+
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::{SolCall, SolValue};
+use anstream::println;
+use anyhow::{Context, bail, ensure};
+use clap::Args;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_sandbox::Call;
+use ditto_tx::sender::Intent;
+use ditto_workflow::policy::account::executeCall;
+use serde_json::json;
+
+use crate::chain::network::Network;
+use crate::chain::wallet::{Maker, Wallet};
+use crate::commands::account::delegation::{self, Delegation};
+use crate::commands::addresses::recipient;
+use crate::commands::export::Origin;
+use crate::commands::sending::OwnerFlags;
+use crate::model::units::counted;
+use crate::send::modules::{install, is_installed};
+use crate::send::sessions::Move;
+use crate::send::{owner, safe};
+
+#[derive(Args)]
+pub struct PrepareOptions {
+    /// The wallet's address. Default: the account of the workflow in the current directory
+    #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
+    pub account: Option<Address>,
+    /// Replace a plain wallet's present delegate, or a Safe's custom fallback handler
+    #[arg(long)]
+    pub replace: bool,
+    /// The Safe7579 adapter for a Safe. It gets full control of the Safe
+    #[arg(long, value_name = "ADDRESS", value_parser = recipient, default_value_t = safe::ADAPTER)]
+    pub adapter: Address,
+    #[command(flatten)]
+    pub flags: OwnerFlags,
+}
+
+pub(crate) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let network = flags.network.open().await?;
+    let Network { rpc, contracts, block, .. } = &network;
+    let account = options.account.or(network.account).context("name the wallet with `--account ADDRESS`")?;
+    let wallet = Wallet::of(rpc, account, block.hash).await?;
+    let supported = wallet.check(contracts.entry_point, block.rules.edition);
+    if let Some(sessions) = Move::plan(&network, account).await? {
+        supported?;
+        return move_here(&network, options, (account, &wallet), sessions).await;
+    }
+    if wallet.maker == Maker::Safe {
+        supported?;
+        let (steps, warnings) = safe::plan(&network, account, options.adapter, options.replace).await?;
+        return for_safe(&network, flags, account, &steps, &warnings).await;
+    }
+    if !wallet.has_code || (wallet.delegate.is_some() && options.replace) {
+        return for_plain_wallet(&network, flags, account, &wallet).await;
+    }
+    supported?;
+    if !wallet.is_modular {
+        let what =
+            wallet.delegate.map_or_else(|| "is".to_owned(), |delegate| format!("delegates to {delegate}, which is"));
+        bail!("--account: {account} {what} neither a Safe nor an ERC-7579 account. {}", wallet.alternative());
+    }
+    if is_installed(&network, account).await? {
+        return prepared(flags, account);
+    }
+    // A delegation stays although the call in its transaction failed.
+    if wallet.delegate == Some(delegation::delegate(contracts.entry_point)?.0) {
+        return for_plain_wallet(&network, flags, account, &wallet).await;
+    }
+    let calls = vec![installation(&network, account, &wallet)];
+    crate::commands::sending::send(&network, flags, account, "install the DittoValidatorModule", calls, &next(account))
+        .await
+}
+
+fn installation(network: &Network, account: Address, wallet: &Wallet) -> Call {
+    let data = if wallet.maker == Maker::Kernel { of_kernel() } else { Bytes::new() };
+    Call { to: account.into(), value: [0; 32], data: install(network.contracts.validator_module, data) }
+}
+
+async fn move_here(
+    network: &Network,
+    options: &PrepareOptions,
+    (account, wallet): (Address, &Wallet),
+    sessions: Move,
+) -> anyhow::Result<()> {
+    let mut calls = vec![sessions.guard];
+    if wallet.maker == Maker::Safe {
+        let (steps, _) = safe::plan(network, account, options.adapter, options.replace).await?;
+        calls.extend(steps.into_iter().map(|step| Call { to: step.to.into(), value: [0; 32], data: step.data.into() }));
+    } else if !is_installed(network, account).await? {
+        calls.push(installation(network, account, wallet));
+    }
+    calls.extend(sessions.calls);
+    let what = format!("move {} from the earlier network", counted(sessions.sessions, "session"));
+    let table = toml::to_string(&network.contracts)?;
+    let next = format!("Its workflows continue here. Give each workflow.toml these contracts:\n{table}");
+    crate::commands::sending::send(network, &options.flags, account, &what, calls, &next).await
+}
+
+/// Kernel's installation data: no hook, no data for validator and hook, and the function that the validator may use.
+fn of_kernel() -> Bytes {
+    let rest = (Bytes::new(), Bytes::new(), Bytes::from(executeCall::SELECTOR)).abi_encode_params();
+    [Address::ZERO.as_slice(), &rest].concat().into()
+}
+
+async fn for_safe(
+    network: &Network,
+    flags: &OwnerFlags,
+    safe: Address,
+    steps: &[Intent],
+    warnings: &[String],
+) -> anyhow::Result<()> {
+    if steps.is_empty() {
+        return prepared(flags, safe);
+    }
+    ensure!(
+        flags.dry_run || flags.signing.file().is_some(),
+        "nothing was sent: {safe} is a Safe, so its owners sign. Pass `--safe-file FILE`, and load that file in Safe's \
+         Transaction Builder"
+    );
+    show(network, flags, safe, steps, warnings);
+    flags.signing.write(&network.rpc, safe, steps, flags.json).await?;
+    report(flags, safe, steps, warnings, None);
+    Ok(())
+}
+
+async fn for_plain_wallet(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    wallet: &Wallet,
+) -> anyhow::Result<()> {
+    let chain = network.rpc.chain();
+    ensure!(flags.signing.safe_file.is_none(), "--safe-file: there is no Safe at {account} on chain {chain}");
+    let key = owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?;
+    if let Some(other) = key.as_ref().map(|key| key.address()).filter(|other| *other != account) {
+        bail!(
+            "--key: it belongs to {other}, and only its own key can prepare the plain wallet {account}. If that is a \
+             smart account, it is not deployed on chain {chain} yet: make its first transaction with its own app"
+        );
+    }
+    let Some(plan) = Delegation::plan(network, account, wallet).await? else { return prepared(flags, account) };
+    show(network, flags, account, &plan.steps, &plan.warnings);
+    let origin = Origin { from: account, nonce: None, delegate: Some(plan.delegate) };
+    flags.signing.write_as(&network.rpc, origin, &plan.steps, flags.json).await?;
+    let transaction = match key {
+        Some(key) => plan.send(network, key, flags).await?,
+        None => None,
+    };
+    report(flags, account, &plan.steps, &plan.warnings, transaction);
+    Ok(())
+}
+
+fn prepared(flags: &OwnerFlags, account: Address) -> anyhow::Result<()> {
+    crate::commands::sending::nothing(flags, &format!("{account} is prepared already"), account)
+}
+
+fn next(account: Address) -> String {
+    format!("in workflow.toml: account = \"{account}\"")
+}
+
+fn show(network: &Network, flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[String]) {
+    if !flags.json {
+        println!("{BOLD}prepare {account}{BOLD:#} on chain {}\n", network.rpc.chain());
+        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
+        warnings.iter().for_each(|warning| println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8)));
+    }
+}
+
+fn report(flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[String], transaction: Option<B256>) {
+    if flags.json {
+        let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
+        println!(
+            "{:#}",
+            json!({ "account": account, "steps": steps, "warnings": warnings, "transaction": transaction })
+        );
+    } else if flags.dry_run {
+        println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
+    } else if let Some(hash) = transaction {
+        println!("\n{GOOD}done{GOOD:#}  {hash}\n{}", next(account));
+    }
+}

@@ -1,0 +1,33 @@
+//! `workflow network`: describes a network for the functions of `@ditto/workflow/actions`.
+
+use anstream::println;
+use anyhow::{Context, ensure};
+use serde_json::json;
+
+use crate::chain::network::NetworkFlags;
+
+/// Prints the description. It has no endpoints, because dapps publish it.
+pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
+    let network = flags.open().await?;
+    ensure!(network.is_in_second_edition(), "the npm package does not support networks of the first edition");
+    let pace =
+        network.pace().context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
+    let (contracts, rules) = (network.contracts, network.block.rules);
+    let description = json!({
+        "chainId": network.rpc.chain(),
+        // The fourth edition publishes like the third, and the released package refuses a higher number.
+        "edition": rules.edition.min(ditto_protocol::network::Edition::Three) as u8 + 1,
+        "registry": contracts.registry,
+        "validatorModule": contracts.validator_module,
+        "entryPoint": contracts.entry_point,
+        "hook": contracts.hook,
+        "firstBlock": network.first_block,
+        "genesisSeconds": pace.schedule.genesis_seconds,
+        "slotSeconds": pace.schedule.slot_seconds,
+        "pinLagSeconds": pace.pin_lag,
+        "inFlightSeconds": network.under_way_seconds(),
+        "verificationGas": rules.terms.verification_gas,
+    });
+    println!("{description:#}");
+    Ok(())
+}

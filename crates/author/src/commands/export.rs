@@ -1,0 +1,157 @@
+//! Writes a command's transactions to a file, for a wallet that keeps its key.
+
+use std::path::Path;
+
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolError;
+use anstream::println;
+use anyhow::{Context, ensure};
+use ditto_chain::{Request, Rpc, RpcError};
+use ditto_sandbox::Call;
+use ditto_tx::safe::Batch;
+use ditto_tx::sender::Intent;
+use serde_json::{Value, json};
+
+use crate::chain::rehearsal::{self, SentCall};
+use crate::model::decoder::Decoder;
+use crate::model::units::counted;
+use crate::send::options::SigningFlags;
+
+mod registry {
+    alloy::sol! {
+        /// Of a module registry (ERC-7484).
+        error InsufficientAttestations();
+    }
+}
+
+/// The sender of a file's transactions.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Origin {
+    pub from: Address,
+    /// That of the first transaction.
+    pub nonce: Option<U256>,
+    /// The last transaction asks the wallet to authorize it (EIP-7702).
+    pub delegate: Option<Address>,
+}
+
+/// Runs the calls in order, as the Safe, so that its owners sign nothing that reverts.
+pub(crate) async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
+    let head: alloy::rpc::types::Header = rpc.ask_for(Request::latest_block()).await?;
+    let sent = |call: &Intent| SentCall {
+        from,
+        call: Call { to: call.to.into(), value: call.value.to_be_bytes(), data: call.data.to_vec() },
+    };
+    let sent: Vec<_> = calls.iter().map(sent).collect();
+    let results = rehearsal::simulate(rpc, head.hash, head.timestamp + 1, &sent).await.unwrap_or_else(|error| {
+        anstream::eprintln!("warning: the file's transactions were not simulated: {error}");
+        Vec::new()
+    });
+    let Some((call, result)) = calls.iter().zip(results).find(|(_, result)| !result.works()) else { return Ok(()) };
+    let reason = result.reason();
+    let reason = if reason.starts_with(&registry::InsufficientAttestations::SELECTOR) {
+        format!(
+            "the Safe's module registry has no attestation of this module. Get one from its attesters, change the \
+             registry with the adapter's `setRegistry`, or use `workflow account new --owner {from}`"
+        )
+    } else {
+        Decoder::standard().revert(&reason)
+    };
+    anyhow::bail!("{}: it would revert: {reason}", call.what)
+}
+
+/// The sender's next nonce, unless it is a contract. A pending transaction is not counted: it may be an earlier copy.
+pub(crate) async fn next_nonce(rpc: &Rpc, from: Address) -> Result<Option<U256>, RpcError> {
+    let params = json!([from, "latest"]);
+    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &params)).await?;
+    // An EIP-7702 delegation is the only code with this prefix.
+    if !code.is_empty() && !code.starts_with(&[0xef, 0x01]) {
+        return Ok(None);
+    }
+    rpc.ask_for(Request::new("eth_getTransactionCount", &params)).await.map(Some)
+}
+
+pub(crate) fn write_unsigned(
+    path: &Path,
+    chain: u64,
+    Origin { from, nonce, delegate }: Origin,
+    calls: &[Intent],
+) -> anyhow::Result<()> {
+    // A mistyped path may be a keystore's.
+    if path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
+        ensure!(has_transactions(path), "the file exists, and has other content");
+    }
+    let transaction = |call: &Intent| json!({ "chainId": U256::from(chain), "from": from, "to": call.to, "value": call.value, "data": call.data });
+    let mut transactions: Vec<Value> = calls.iter().map(transaction).collect();
+    if let Some(first) = nonce {
+        for (index, transaction) in transactions.iter_mut().enumerate() {
+            transaction["nonce"] = json!(first + U256::from(index));
+        }
+    }
+    if let Some((last, delegate)) = transactions.last_mut().zip(delegate) {
+        last["type"] = json!("0x4");
+        last["authorizationList"] = json!([{ "chainId": U256::from(chain), "address": delegate }]);
+    }
+    let file = json!({ "transactions": transactions });
+    Ok(std::fs::write(path, format!("{file:#}\n"))?)
+}
+
+pub(crate) fn has_transactions(path: &Path) -> bool {
+    let read = |file| serde_json::from_reader::<_, Value>(std::io::BufReader::new(file)).ok();
+    std::fs::File::open(path).ok().and_then(read).is_some_and(|content| content["transactions"].is_array())
+}
+
+impl SigningFlags {
+    /// Removes the file of an earlier command when there is nothing to write, so that it is not sent by mistake.
+    pub(crate) fn discard(&self) -> anyhow::Result<()> {
+        let Some(path) = self.file().filter(|path| path.is_file() && has_transactions(path)) else { return Ok(()) };
+        std::fs::remove_file(path).with_context(|| format!("cannot remove the outdated {}", path.display()))
+    }
+
+    /// Writes the transactions, which `from` must send in this order. Those of `pause` and `revoke` can be kept for an emergency.
+    pub(crate) async fn write(&self, rpc: &Rpc, from: Address, calls: &[Intent], quiet: bool) -> anyhow::Result<()> {
+        self.write_as(rpc, Origin { from, ..Origin::default() }, calls, quiet).await
+    }
+
+    /// As [`Self::write`], with nonces, for transactions whose repetition would publish or pay twice.
+    pub(crate) async fn write_once(
+        &self,
+        rpc: &Rpc,
+        from: Address,
+        calls: &[Intent],
+        quiet: bool,
+    ) -> anyhow::Result<()> {
+        let nonce = if self.unsigned.is_some() { next_nonce(rpc, from).await? } else { None };
+        self.write_as(rpc, Origin { from, nonce, delegate: None }, calls, quiet).await
+    }
+
+    pub(crate) async fn write_as(
+        &self,
+        rpc: &Rpc,
+        origin: Origin,
+        calls: &[Intent],
+        quiet: bool,
+    ) -> anyhow::Result<()> {
+        let Some(path) = self.file() else { return Ok(()) };
+        let (chain, from) = (rpc.chain(), origin.from);
+        if self.safe_file.is_some() {
+            simulate(rpc, from, calls).await.with_context(|| format!("{} was not written", path.display()))?;
+        }
+        let written = match self.safe_file {
+            Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
+            None => write_unsigned(path, chain, origin, calls),
+        };
+        written.with_context(|| format!("cannot write {}", path.display()))?;
+        if !quiet {
+            println!(
+                "\nwrote {} to {}. Nothing changes until {from} sends them, once and in this order:",
+                counted(calls.len(), "transaction"),
+                path.display()
+            );
+            calls.iter().for_each(|call| println!("  {}", call.what));
+            if origin.nonce.is_some() {
+                println!("If another transaction takes their nonces first, repeat this command.");
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,191 @@
+//! `workflow feed`: signs what an API or a webhook delivers, or fetches Pyth's prices, and hands the values to operators.
+
+pub(crate) mod courier;
+pub(crate) mod webhook;
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::primitives::{Address, B256};
+use alloy::signers::local::PrivateKeySigner;
+use alloy::transports::http::reqwest::Url;
+use alloy::transports::http::reqwest::header::HeaderMap;
+use anyhow::{Context, bail, ensure};
+use clap::{ArgGroup, Args};
+use ditto_core::keystore::KeyKind;
+use ditto_core::secret::SecretSource;
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_workflow::feeds::Source;
+use ditto_workflow::feeds::pyth::Pyth;
+use ditto_workflow::feeds::signed::MAX_PERIOD_SECONDS;
+
+use self::courier::{Courier, LEAD, Signer, warn};
+use crate::chain::feeds::client::{Endpoint, Operator};
+use crate::chain::feeds::{PERIOD, named, pyth_update, text_of};
+use crate::model::due::now;
+use crate::model::project::Project;
+
+/// The variable that holds the key when no file is named.
+const KEY_VARIABLE: &str = "FEED_PRIVATE_KEY";
+/// Seconds that an API may take without causing a gap between two periods.
+const FETCH: u64 = 3;
+/// Seconds after its time at which a price is requested. In Pyth's examples, Hermes has the proof after two.
+const HERMES_LAG: u64 = 3;
+/// The first and the longest pause after a failure, in seconds.
+const RETRY: (u64, u64) = (1, 16);
+
+#[derive(Args)]
+#[command(group(ArgGroup::new("from").required(true).args(["value", "url", "listen"])))]
+pub struct FeedOptions {
+    /// The feed's name in workflow.toml
+    pub name: String,
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// An operator's server for authors. It passes values on to the other operators. Repeatable
+    #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL", required = true)]
+    pub operator: Vec<String>,
+    /// Deliver this one value, and exit
+    #[arg(long, value_name = "TEXT|@FILE", allow_negative_numbers = true)]
+    pub value: Option<String>,
+    /// Keep fetching values from this API, once in each period. For Pyth: the base URL of Hermes
+    #[arg(long, value_name = "URL|@FILE")]
+    pub url: Option<String>,
+    /// A header for --url, such as "Authorization: Bearer …". Other users cannot see a secret in a file. Repeatable
+    #[arg(long, value_name = "NAME: VALUE|@FILE", conflicts_with_all = ["value", "listen"])]
+    pub header: Vec<String>,
+    /// Sign every message that is posted to this address with the secret in FEED_WEBHOOK_TOKEN
+    #[arg(long, value_name = "IP:PORT")]
+    pub listen: Option<SocketAddr>,
+    /// Sign only this part of a JSON message, such as /data/0/price
+    #[arg(long)]
+    pub pointer: Option<String>,
+    /// Seconds for which each value applies; the next one waits until then. Default: 60
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..=MAX_PERIOD_SECONDS))]
+    pub period: Option<u64>,
+    /// File with the key of the feed's signer: a keystore or 64 hexadecimal digits, mode 600. Default: the variable
+    /// FEED_PRIVATE_KEY
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    /// File with the keystore's password
+    #[arg(long, value_name = "FILE")]
+    pub password_file: Option<PathBuf>,
+}
+
+/// Delivers one value, or values until the process is stopped.
+///
+/// # Errors
+/// When the options are wrong, or the one value is not delivered.
+pub async fn run(options: &FeedOptions) -> anyhow::Result<()> {
+    let project = Project::open(&options.path, &[])?;
+    let feed = named(&project.manifest, &options.name)?;
+    let courier = Arc::new(Courier {
+        name: options.name.clone(),
+        source: feed.source.clone(),
+        chain_id: project.manifest.target_chain,
+        operators: options.operator.iter().map(|url| Operator::new(url, feed)).collect::<Result<_, _>>()?,
+        open: Default::default(),
+    });
+    let repeating = courier.clone();
+    tokio::spawn(async move { repeating.repeat().await });
+    let api = options.url.as_ref().map(|url| Api::new(url, &options.header)).transpose()?;
+    let given = text_of(options.value.as_deref().unwrap_or_default()).context("--value")?;
+    match feed.source {
+        Source::Signer(address) => {
+            let signer = signer(options, &project, *address)?;
+            match (api, options.listen) {
+                (Some(api), _) => poll(async || sign_answer(&api, &courier, &signer).await).await,
+                (None, Some(listen)) => webhook::serve(listen, courier, signer).await,
+                (None, None) => {
+                    let value = signer.sign(&courier, signer.select(&given)?).await?;
+                    courier.deliver(&value).await.context("the value is signed, but no operator has confirmed it")
+                }
+            }
+        }
+        Source::Pyth(pyth) => {
+            let FeedOptions { listen: None, pointer: None, period: None, key: None, .. } = options else {
+                bail!(
+                    "Pyth signs this feed, and `every_seconds` is its period: leave out --listen, --pointer, --period and --key"
+                );
+            };
+            match api {
+                Some(api) => poll(async || relay_price(&api, &courier, pyth).await).await,
+                None => courier.deliver(&pyth_update(feed, courier.chain_id, &given).context("--value")?).await,
+            }
+        }
+    }
+}
+
+fn signer(options: &FeedOptions, project: &Project, address: Address) -> anyhow::Result<Signer> {
+    let source = match &options.key {
+        Some(file) => SecretSource::file(file),
+        None if std::env::var_os(KEY_VARIABLE).is_some() => SecretSource::env(KEY_VARIABLE),
+        None => bail!("the key of {address} is needed: name its file with `--key FILE`, or put it into {KEY_VARIABLE}"),
+    };
+    let secret =
+        SecretSource { password_file: options.password_file.clone(), ..source }.load_key("--key", KeyKind::Ecdsa)?;
+    let key = PrivateKeySigner::from_bytes(&B256::from(*secret.expose())).ok().context("--key: not a secp256k1 key")?;
+    let (name, period) = (&options.name, options.period.unwrap_or(PERIOD));
+    ensure!(key.address() == address, "--key: it belongs to {}, but `feeds.{name}.signer` is {address}", key.address());
+    let slot = project.manifest.network.map_or(0, |schedule| schedule.slot_seconds);
+    ensure!(period >= slot, "--period: a value could fall between two slots: write at least {slot}");
+    let record = project.dir.join(format!(".feed-{name}-{}-{address:x}", project.manifest.target_chain));
+    Ok(Signer { key, period, record, pointer: options.pointer.clone() })
+}
+
+/// Repeats a step, which returns the Unix time of the next one.
+async fn poll(step: impl AsyncFn() -> anyhow::Result<u64>) -> anyhow::Result<()> {
+    let mut pause = RETRY.0;
+    loop {
+        let next = step().await.map_err(warn).ok();
+        let left = next.map(|next| next.saturating_mul(1_000).saturating_sub(SystemClock.now_ms()));
+        tokio::time::sleep(left.map_or(Duration::from_secs(pause), Duration::from_millis)).await;
+        pause = if next.is_some() { RETRY.0 } else { RETRY.1.min(2 * pause) };
+    }
+}
+
+async fn sign_answer(api: &Api, courier: &Courier, signer: &Signer) -> anyhow::Result<u64> {
+    // After a restart, an answer would be old by the time of the next free period.
+    let next = courier.covered_until().await?.max(signer.recorded()).saturating_sub(LEAD + FETCH);
+    if next > now() {
+        return Ok(next);
+    }
+    let value = signer.sign(courier, signer.select(&api.get(api.endpoint.url.clone()).await?)?).await?;
+    courier.deliver(&value).await.unwrap_or_else(warn);
+    Ok(value.until - LEAD - FETCH)
+}
+
+async fn relay_price(hermes: &Api, courier: &Courier, pyth: &Pyth) -> anyhow::Result<u64> {
+    let time = (SystemClock.now_ms() / 1_000 - HERMES_LAG) / pyth.every_seconds * pyth.every_seconds;
+    let mut url = hermes.endpoint.below(&format!("v2/updates/price/{time}"));
+    url.query_pairs_mut().append_pair("ids[]", &format!("{:x}", pyth.id));
+    let value = pyth_update(courier.feed(), courier.chain_id, &hermes.get(url).await?).context("--url")?;
+    courier.deliver(&value).await.unwrap_or_else(warn);
+    Ok(time + pyth.every_seconds + HERMES_LAG)
+}
+
+struct Api {
+    endpoint: Endpoint,
+    headers: HeaderMap,
+}
+
+impl Api {
+    fn new(url: &str, headers: &[String]) -> anyhow::Result<Self> {
+        let texts = headers.iter().map(|header| text_of(header)).collect::<Result<Vec<_>, _>>().context("--header")?;
+        let header = |line: &str| {
+            let (name, value) = line.split_once(':')?;
+            Some((name.trim().parse().ok()?, value.trim().parse().ok()?))
+        };
+        let headers: Option<HeaderMap> = texts.iter().flat_map(|text| text.lines()).map(header).collect();
+        let mut headers = headers.context("--header: write NAME: VALUE")?;
+        // Some APIs refuse requests without it.
+        headers.entry("user-agent").or_insert("ditto-operator".parse()?);
+        Ok(Self { endpoint: Endpoint::new("--url", &text_of(url).context("--url")?)?, headers })
+    }
+
+    async fn get(&self, url: Url) -> anyhow::Result<String> {
+        self.endpoint.text(self.endpoint.client.get(url).headers(self.headers.clone()), false).await.context("--url")
+    }
+}

@@ -1,0 +1,178 @@
+//! `workflow import upkeep ADDRESS`: creates a workflow that replaces Chainlink Automation for an unchanged contract.
+//!
+//! The contract itself decides whether there is something to do (`checkUpkeep`, or `checkLog` for a log), and does it
+//! in `performUpkeep`. The workflow calls the first, and then sends the second.
+
+use alloy::primitives::{Address, Bytes, hex};
+use anstream::println;
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::{ChainConfig, Request, Rpc};
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use serde_json::json;
+
+use crate::chain::nodes::{self, RpcFlag};
+use crate::commands::import::ImportOptions;
+use crate::commands::scaffold::{self, Network};
+use crate::model::project::Project;
+use crate::model::publication;
+
+const CONDITIONAL: &str = include_str!("../template/upkeep.ts");
+const LOGS: &str = include_str!("../template/upkeep-log.ts");
+const TABLE: &str = include_str!("../template/upkeep.toml");
+/// The selectors to look for in the contract's code: `performUpkeep(bytes)`, `checkUpkeep(bytes)`, and `checkLog` of
+/// ILogAutomation.
+const PERFORM: [u8; 4] = hex!("4585e33b");
+const CHECK: [u8; 4] = hex!("6e04ff0d");
+const CHECK_LOG: [u8; 4] = hex!("40691db4");
+
+/// The upkeep's registration.
+#[derive(Args, Debug, Default)]
+pub struct UpkeepFlags {
+    /// With `upkeep`: the `checkData` that it was registered with
+    #[arg(long, value_name = "HEX")]
+    pub check_data: Option<Bytes>,
+    /// With `upkeep` and a log trigger: the contract that emits the logs. Default: the upkeep itself
+    #[arg(long, value_name = "ADDRESS", requires = "event")]
+    pub log_of: Option<Address>,
+    /// With `upkeep` and a log trigger: the event, such as "Transfer(address indexed from, address indexed to, uint256
+    /// value)"
+    #[arg(long, value_name = "SIGNATURE")]
+    pub event: Option<String>,
+    /// With `upkeep`: node of the contract's chain, to check the contract
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+}
+
+impl UpkeepFlags {
+    /// Whether any option is set.
+    #[must_use]
+    pub fn are_given(&self) -> bool {
+        self.check_data.is_some() || self.log_of.is_some() || self.event.is_some() || !self.rpc.is_empty()
+    }
+}
+
+/// The check function in a contract's code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Found {
+    /// `checkUpkeep`.
+    Conditional,
+    /// `checkLog` alone.
+    Logs,
+    /// Neither. The contract may be behind a proxy, whose code does not show it.
+    Unknown,
+    /// There is no code.
+    Nothing,
+}
+
+/// Creates the workflow, and prints the next steps.
+pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::Result<bool> {
+    let UpkeepFlags { check_data, log_of, event, rpc } = &options.upkeep;
+    let network = options.network.as_deref().map(scaffold::network).transpose()?.unwrap_or_else(Network::local);
+    let mut warnings = Vec::new();
+    match look(&network, rpc, contract).await {
+        Ok(Found::Logs) if event.is_none() => bail!(
+            "{contract} waits for logs (`checkLog`). Name them as its upkeep was registered: `--event SIGNATURE` \
+             and, if another contract emits them, `--log-of ADDRESS`"
+        ),
+        Ok(Found::Conditional) if event.is_some() => {
+            bail!("{contract} has `checkUpkeep` and no `checkLog`: remove `--event`")
+        }
+        Ok(Found::Nothing) => bail!("there is no contract at {contract} on chain {}", network.target),
+        Ok(Found::Unknown) => warnings.push(format!(
+            "the code at {contract} does not contain `performUpkeep`. This is fine for a proxy; `workflow run` shows \
+             whether it works"
+        )),
+        Ok(_) => {}
+        Err(error) => warnings.push(format!("the contract was not checked: {error:#}")),
+    }
+    let trigger = match event {
+        Some(event) => format!(
+            "# When the event comes; `filter = {{ name = \"0x…\" }}` picks some by their indexed parameters.\n[[triggers]]\nevent.signature = {}\n\
+             event.contractAddress = \"{}\"\nevent.chainId = {}",
+            json!(event),
+            log_of.unwrap_or(contract),
+            network.target
+        ),
+        // Chainlink Automation checks about once per block, so the workflow does too.
+        None => {
+            "# In every slot the contract is asked. A larger number is enough for most.\n[[triggers]]\nevery = 1".into()
+        }
+    };
+    let name = format!("upkeep-{}", hex::encode(&contract[..4]));
+    let directory = if options.out.as_os_str() == "." { name.into() } else { options.out.join(name) };
+    let table = TABLE
+        .replace("@TRIGGER@", &trigger)
+        .replace("@UPKEEP@", &contract.to_string())
+        .replace("@CHECKDATA@", &check_data.clone().unwrap_or_default().to_string());
+    scaffold::make(&directory, &network, options.account, if event.is_some() { LOGS } else { CONDITIONAL }, &table)?;
+    // Refuses an invalid signature now, instead of at publication.
+    let project = Project::open(&directory, &[])?;
+    if let Err(error) = publication::triggers(&project.manifest) {
+        std::fs::remove_dir_all(&directory).with_context(|| format!("cannot remove {}", directory.display()))?;
+        bail!("--event: {}", error.problem);
+    }
+    if options.json {
+        let output =
+            json!({ "directory": directory, "contract": contract, "logs": event.is_some(), "doubts": warnings });
+        println!("{}", serde_json::to_string_pretty(&output)?);
+        return Ok(true);
+    }
+    let shown = directory.display();
+    println!("{GOOD}made{GOOD:#} {shown}: it asks {contract} and calls its performUpkeep when it says so");
+    for warning in warnings {
+        println!("  {WARNING}mind{WARNING:#}  {}", hanging(&warning, 8));
+    }
+    println!("\nNext:");
+    println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   asks it now, and tries the call as your account");
+    println!(
+        "{DIM}A contract that lets only Automation's forwarder or registry perform has to authorize your account: {DIM:#}\n\
+         {DIM}otherwise `run` shows its revert.{DIM:#}"
+    );
+    Ok(true)
+}
+
+async fn look(network: &Network, flags: &[RpcFlag], contract: Address) -> anyhow::Result<Found> {
+    let tables: toml::Table = network.tables.parse()?;
+    let chains = tables.get("chains").and_then(|chains| chains.get(network.target.to_string()));
+    let chain = match nodes::url_for(flags, network.target) {
+        Some(url) => json!({ "rpc": [url] }),
+        None => serde_json::to_value(chains)?,
+    };
+    let chain: Option<ChainConfig> = serde_json::from_value(chain)?;
+    let chain = chain.filter(|chain| !chain.rpc.is_empty());
+    let chain = chain
+        .with_context(|| format!("no endpoint of chain {} is known; name one with `--rpc URL`", network.target))?;
+    let rpc = Rpc::new(network.target, &chain)?;
+    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([contract, "latest"]))).await?;
+    Ok(if code.is_empty() { Found::Nothing } else { what_is(&code) })
+}
+
+fn what_is(code: &[u8]) -> Found {
+    let has = |selector: [u8; 4]| code.windows(4).any(|window| window == selector);
+    match (has(PERFORM), has(CHECK), has(CHECK_LOG)) {
+        (false, ..) => Found::Unknown,
+        (true, true, _) => Found::Conditional,
+        (true, false, true) => Found::Logs,
+        (true, false, false) => Found::Unknown,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::manifest::function;
+
+    #[test]
+    fn a_contract_is_classified_by_its_selectors() {
+        let selector = |signature: &str| function(signature).map(|function| function.selector().0);
+        assert_eq!(selector("performUpkeep(bytes)"), Some(PERFORM));
+        assert_eq!(selector("checkUpkeep(bytes)"), Some(CHECK));
+        let log = "checkLog((uint256,uint256,bytes32,uint256,bytes32,address,bytes32[],bytes),bytes)";
+        assert_eq!(selector(log), Some(CHECK_LOG));
+        let code = |selectors: &[[u8; 4]]| selectors.concat();
+        assert_eq!(what_is(&code(&[PERFORM, CHECK])), Found::Conditional);
+        assert_eq!(what_is(&code(&[PERFORM, CHECK_LOG])), Found::Logs);
+        assert_eq!(what_is(&[0x60; 40]), Found::Unknown);
+    }
+}

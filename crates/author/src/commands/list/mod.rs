@@ -1,0 +1,270 @@
+//! `workflow list`: lists an account's published workflows, and with `--owner`, everything that an owner pays for
+//! ([`owner`]).
+
+pub(crate) mod vaults;
+
+use std::collections::BTreeSet;
+
+use alloy::primitives::Address;
+use anstream::{eprintln, println};
+use anyhow::Context;
+use clap::Args;
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_protocol::task::WorkflowId;
+use serde_json::{Value, json};
+
+use crate::chain::index;
+use crate::chain::nearby::Nearby;
+use crate::chain::network::{Network, NetworkFlags};
+use crate::commands::addresses::address;
+use crate::model::units::{counted, date};
+use crate::trial::listing::{Line, checked_lines, executed, lines};
+use crate::trial::sources::Sources;
+
+#[derive(Args)]
+pub struct ListOptions {
+    /// The smart account. Default: the one of the workflow in the current directory
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// List everything that belongs to this address: the workflows of its accounts, and its vaults with their money
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "account", value_parser = address)]
+    pub owner: Option<Address>,
+    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
+    /// Or name it as `--contract-addr`, to see vaults only
+    #[arg(long, value_name = "ADDRESS")]
+    pub entry_point: Option<Address>,
+    /// Include workflows that have ended: cancelled, revoked, expired, or executed `count` times. Without it, the last
+    /// two are shown for a day
+    #[arg(long)]
+    pub all: bool,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+    /// Do not dry-run the active workflows; report only what is on the chain
+    #[arg(long)]
+    pub no_run: bool,
+    /// Print the list as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// Prints the list.
+///
+/// # Errors
+/// When the account is unknown, or the endpoint does not respond.
+pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
+    let mut sources = Sources::find(&options.network, options.entry_point).await?;
+    if let Some(network) = &sources.network
+        && let Some(warning) = index::pruning_warning(network).await
+    {
+        eprintln!("{WARNING}warning{WARNING:#}: {warning}");
+    }
+    if let Some(owner) = options.owner {
+        return list(&sources, owner, options).await;
+    }
+    let of_file = sources.network.as_ref().and_then(|network| network.account);
+    let account = options.account.or(of_file).context(
+        "no account given. Name the smart account with `--account ADDRESS`, or with `--owner ADDRESS` the owner of accounts and vaults",
+    )?;
+    let listed = match &sources.network {
+        Some(network) => Some(Listed::with_options(network, account, &Nearby::of(&options.network), options).await?),
+        None => None,
+    };
+    let is_vault = sources.has_vault(account).await;
+    let vaults = sources.vaults(&[account], options.json).await?;
+    // An account is a vault only if it has workflows there.
+    let vaults = vaults.filter(|vaults| is_vault || vaults.vaults.iter().any(|vault| !vault.workflows.is_empty()));
+    if options.json {
+        let mut output = listed.map_or_else(|| json!({ "account": account }), |listed| listed.as_json());
+        if let Some(vaults) = vaults {
+            output["vaults"] = json!(vaults.vaults);
+        }
+        println!("{}", serde_json::to_string_pretty(&output)?);
+        return Ok(());
+    }
+    let has_published = listed.as_ref().is_some_and(|listed| !listed.is_empty());
+    // "0 workflows" would be wrong for a vault.
+    if let Some(listed) = listed.as_ref().filter(|_| has_published || vaults.is_none()) {
+        listed.show();
+    }
+    match vaults {
+        Some(vaults) => vaults::show(&vaults, options.all),
+        None if listed.is_none() => println!("{BOLD}{account}{BOLD:#} has no workflows at this DittoEntryPoint"),
+        None if !has_published && sources.entry_point.is_none() => println!(
+            "{DIM}What it has scheduled at a DittoEntryPoint is not in this list: name that with `--entry-point ADDRESS`{DIM:#}"
+        ),
+        None => {}
+    }
+    Ok(())
+}
+
+/// An account's workflows, as the list shows them.
+pub struct Listed {
+    account: Address,
+    lines: Vec<Line>,
+    /// How many have ended, and are not shown.
+    hidden: usize,
+    left_open: Vec<WorkflowId>,
+    /// The flags for the network, for further commands.
+    flags: String,
+}
+
+impl Listed {
+    /// Reads them. `all`: also those that have ended.
+    ///
+    /// # Errors
+    /// When the node does not respond.
+    pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
+        Ok(Self::of(network, account, lines(network, account, nearby).await?, all))
+    }
+
+    pub(crate) async fn with_options(
+        network: &Network,
+        account: Address,
+        nearby: &Nearby,
+        options: &ListOptions,
+    ) -> anyhow::Result<Self> {
+        Ok(Self::of(network, account, checked_lines(network, account, nearby, !options.no_run).await?, options.all))
+    }
+
+    fn of(network: &Network, account: Address, found: Vec<Line>, all: bool) -> Self {
+        let now = network.block.timestamp;
+        let left_open = found.iter().filter(|line| line.session_left_open).map(|line| line.workflow).collect();
+        let (lines, hidden): (Vec<Line>, Vec<Line>) =
+            found.into_iter().partition(|line| all || line.is_of_interest(now));
+        Self { account, lines, hidden: hidden.len(), left_open, flags: network.flags.clone() }
+    }
+
+    /// Whether the account has published nothing.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.lines.is_empty() && self.hidden == 0
+    }
+
+    #[must_use]
+    pub fn as_json(&self) -> Value {
+        json!({
+            "account": self.account, "workflows": self.lines, "hidden": self.hidden, "sessions_left_open": self.left_open,
+        })
+    }
+
+    pub fn show(&self) {
+        let Self { account, lines, hidden, left_open, flags } = self;
+        println!("{BOLD}{account}{BOLD:#} has {}", counted(lines.len(), "workflow"));
+        if *hidden > 0 {
+            println!("{DIM}and {hidden} that have ended: `--all` shows them{DIM:#}");
+        }
+        lines.iter().for_each(show);
+        let mut seen = BTreeSet::new();
+        for line in lines.iter().filter(|line| !line.state.is_over()) {
+            if let Some(name) = line.name.as_ref().filter(|name| !name.is_empty() && !seen.insert(*name)) {
+                println!(
+                    "\n{WARNING}workflow {} runs beside an earlier `{name}`{WARNING:#}. Publishing again leaves only one",
+                    line.workflow
+                );
+            }
+        }
+        if !left_open.is_empty() {
+            println!("\n{WARNING}sessions of workflows that have ended are still open{WARNING:#}. To close them:");
+            for id in left_open {
+                println!("  ditto-operator workflow cancel {id}{flags} --key FILE");
+            }
+        }
+        if let Some(line) = lines.last() {
+            println!("\n{DIM}more:{DIM:#} ditto-operator workflow status {}{flags}", line.workflow);
+        }
+    }
+}
+
+/// `5      top-up active`. Not every workflow has a name.
+fn heading(line: &Line) -> String {
+    let style = if line.failing {
+        BAD
+    } else if line.state.goes_on() {
+        GOOD
+    } else {
+        WARNING
+    };
+    let name = line.name.as_deref().filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
+    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.label(line.failing))
+}
+
+fn show(line: &Line) {
+    println!("\n  {}", heading(line));
+    println!("         {}", hanging(&line.triggers.join(", and "), 9));
+    if let Some(next) = line.next {
+        println!("         next {}", date(next.unsigned_abs()));
+    }
+    if let Some(until) = line.valid_until.filter(|_| !line.state.is_over()) {
+        println!("         until {}", date(until));
+    }
+    if let Some(ended) = line.ended {
+        println!(
+            "         ended {}, after it executed {}",
+            date(ended),
+            executed(line.executed, line.executed_earlier)
+        );
+    }
+    // For an ended workflow, the state is the reason.
+    for blocker in line.hindrances.iter().filter(|_| !line.state.is_over()) {
+        println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
+    }
+}
+
+/// Prints everything that belongs to `owner`.
+///
+/// # Errors
+/// When an endpoint does not respond.
+pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
+    let (of_registry, of_vaults) = sources.of(owner).await?;
+    let mut accounts = Vec::new();
+    if let Some(network) = &sources.network {
+        let nearby = Nearby::of(&options.network);
+        for account in of_registry {
+            accounts.push(Listed::with_options(network, account, &nearby, options).await?);
+        }
+    }
+    let vaults = sources.vaults(&of_vaults, options.json).await?;
+    if options.json {
+        // `null` means unknown; an empty list means none.
+        let accounts = sources.network.as_ref().map(|_| accounts.iter().map(Listed::as_json).collect::<Vec<Value>>());
+        let mut output = json!({ "owner": owner, "accounts": accounts, "vaults": null });
+        if let Some(vaults) = vaults {
+            (output["vaults"], output["runs_since_block"]) = (json!(vaults.vaults), json!(vaults.runs_since_block));
+        }
+        println!("{}", serde_json::to_string_pretty(&output)?);
+        return Ok(());
+    }
+    let of_registry =
+        sources.network.as_ref().map(|_| counted(accounts.len(), "account") + " with published workflows");
+    let of_vaults = vaults.as_ref().map(|found| counted(found.vaults.len(), "vault"));
+    let all: Vec<String> = of_registry.into_iter().chain(of_vaults).collect();
+    println!("{BOLD}{owner}{BOLD:#} owns {}", all.join(" and "));
+    for account in &accounts {
+        println!();
+        account.show();
+    }
+    match &vaults {
+        Some(vaults) => vaults::show(vaults, options.all),
+        None => println!(
+            "\n{DIM}Vaults are not in this list: name the DittoEntryPoint where they have their workflows with `--entry-point ADDRESS`{DIM:#}"
+        ),
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::state::State;
+    use crate::trial::listing::tests::line;
+
+    #[test]
+    fn a_workflow_without_a_name_has_no_gap_for_it() {
+        let plain = |name: Option<&str>| {
+            let line = Line { name: name.map(str::to_owned), ..line(State::Active, None) };
+            anstream::adapter::strip_str(&heading(&line)).to_string()
+        };
+        assert_eq!(plain(Some("top-up")), "1      top-up active");
+        assert_eq!([None, Some("")].map(plain), ["1      active", "1      active"]);
+    }
+}

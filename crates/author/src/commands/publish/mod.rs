@@ -1,0 +1,246 @@
+//! `workflow publish`: publishes code, policy, session and workflow, each only if the chain does not have it yet.
+//!
+//! Anybody may publish code and policy, so the owner's own account sends these transactions. Only the smart account
+//! may open its session and publish its workflow: both are one operation that the owner signs and submits to the
+//! EntryPoint. The chain is read first, so publishing twice changes nothing, and publishing a changed workflow with
+//! the same name replaces the old one.
+
+mod summary;
+
+use alloy::primitives::B256;
+use alloy::rpc::types::TransactionReceipt;
+use alloy::sol_types::SolEvent;
+use anstream::println;
+use anyhow::{Context, bail};
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
+use ditto_tx::sender::Sender;
+
+use crate::chain::block::Block;
+use crate::chain::inspect::{self, Next};
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, At};
+use crate::commands::sending::confirmed;
+use crate::model::decoder::Decoder;
+use crate::model::project::Project;
+use crate::model::units::grouped;
+use crate::model::{describe, due, publication};
+use crate::send::onchain::OnChain;
+use crate::send::operation;
+use crate::send::options::{PublishOptions, SigningFlags};
+use crate::send::plan::{self, Plan, Step};
+use crate::send::preparation::{Keys, Prepared};
+
+/// Publishes the workflow.
+///
+/// # Errors
+/// When a setting is missing or a step fails. The error gives the fix.
+pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
+    let Prepared { project, network, keys, found, plan, known, permits, watching, warnings, twins } =
+        Prepared::read(&options).await?;
+    let (Keys { owner, sender, payer }, rpc) = (keys, network.rpc.clone());
+    // If the account does not expose its owner, there is no balance to read.
+    let balance = match sender.is_none() && payer.address() == plan.wanted.account {
+        true => None,
+        false => Some(payer.balance().await?),
+    };
+    if !options.json {
+        summary::show(&project, &plan, permits.as_ref(), &watching, &payer, balance);
+        for warning in &warnings {
+            println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
+        }
+    }
+    if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
+        plan.affordable(balance)?;
+    }
+    // Before anything is sent, checks whether the account would accept it. Without code and deposit this cannot be
+    // tried yet.
+    let can_try = found.code && options.deposit.is_none() && plan.sends_operation;
+    if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
+        for step in &plan.steps {
+            let Step::Operation { what, calls, gas } = step else { continue };
+            let (account, data, fees) = (plan.wanted.account, operation::call_data(calls), sender.fees());
+            let signed =
+                operation::sign(&network, account, (owner, sender.address()), what.clone(), data, *gas, fees).await?;
+            signed.rehearse(&rpc, sender.address()).await?;
+        }
+    }
+    if plan.steps.is_empty() || options.dry_run {
+        // A file from an earlier run must not be sent again.
+        write_file(&network, &plan, &options.signing, false, true).await?;
+        if options.json {
+            println!(
+                "{}",
+                serde_json::to_string_pretty(&summary::report(
+                    &plan,
+                    permits.as_ref(),
+                    &warnings,
+                    &[],
+                    plan.published
+                ))?
+            );
+        } else if options.dry_run && !plan.steps.is_empty() {
+            println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
+        } else if let Some(id) = plan.published {
+            afterwards(&project, &options, network, id).await;
+        }
+        return Ok(());
+    }
+    let asks = !options.yes && !options.json;
+    if !asks && !options.beside && adds_workflow(&network, &plan, &found) && !twins.is_empty() {
+        bail!(
+            "{}\nNothing was sent: `--yes` does not stand for a second workflow that does the same. To have both, add `--beside`",
+            twins.join("\n")
+        );
+    }
+    if asks && sender.is_some() && !confirmed()? {
+        bail!("nothing was sent");
+    }
+    let outcome = match &sender {
+        Some(sender) => carry_out(&plan, sender, owner.as_ref(), &network, &known, options.json).await?,
+        None => Published { transactions: Vec::new(), id: plan.published },
+    };
+    write_file(&network, &plan, &options.signing, sender.is_none(), options.json).await?;
+    if options.json {
+        println!(
+            "{}",
+            serde_json::to_string_pretty(&summary::report(
+                &plan,
+                permits.as_ref(),
+                &warnings,
+                &outcome.transactions,
+                outcome.id
+            ))?
+        );
+    } else if !plan.sends_operation {
+        if options.signing.file().is_none() {
+            summary::calls_for_the_wallet(&plan);
+        }
+    } else if let Some(id) = outcome.id {
+        println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
+        afterwards(&project, &options, network, id).await;
+    }
+    Ok(())
+}
+
+/// Whether the plan adds a workflow instead of only editing one. Always false in the first edition, for compatibility
+/// with existing scripts.
+fn adds_workflow(network: &Network, plan: &Plan, found: &OnChain) -> bool {
+    network.is_in_second_edition() && plan.publishes.is_some() && found.earlier.is_empty()
+}
+
+/// Prints when the workflow is due next, or why it is not, and how to watch and stop it.
+async fn afterwards(project: &Project, options: &PublishOptions, mut network: Network, id: u64) {
+    let (flags, rpc) = (network.flags.clone(), network.rpc.clone());
+    let key = options.key.as_ref().map_or_else(String::new, |key| format!(" --key {}", key.display()));
+    let chain = rpc.chain();
+    // The transaction is in a later block.
+    if let Ok(blocks) = nodes::blocks(&[(chain, rpc)].into(), chain, At::Latest, &[]).await {
+        network.block = Block { rules: network.block.rules, ..blocks[&chain] };
+    }
+    let status = inspect::one(&network, id, 0, &Decoder::standard()).await.ok();
+    match status {
+        None => println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9)),
+        Some(status) if status.state.goes_on() => {
+            let next = status.next(&network, 3);
+            let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {
+                // Whether it also depends on chain state.
+                due::next(&project.manifest, &triggers, due::now(), 0)
+            });
+            let text = match by_clock {
+                Some(_) if next.is_empty() => "not once within a year: is the schedule as it is meant?".into(),
+                Some(_) => next.iter().map(Next::in_words).collect::<Vec<_>>().join(", "),
+                None => describe::triggers(&project.manifest).join(", and "),
+            };
+            println!("  {DIM}due{DIM:#}    {}", hanging(&text, 9));
+        }
+        Some(status) => {
+            let why = status.hindrances.join("; ");
+            println!("  {DIM}due{DIM:#}    {}", hanging(&format!("{WARNING}not as it is{WARNING:#}: {why}"), 9));
+        }
+    }
+    println!("  {DIM}watch{DIM:#}  ditto-operator workflow status {id}{flags}");
+    println!("  {DIM}stop{DIM:#}   ditto-operator workflow cancel {id}{flags}{key}");
+}
+
+/// The sent transactions, and the workflow's id.
+struct Published {
+    transactions: Vec<(String, B256)>,
+    id: Option<u64>,
+}
+
+async fn carry_out(
+    plan: &Plan,
+    sender: &Sender,
+    owner: Option<&alloy::signers::local::PrivateKeySigner>,
+    network: &Network,
+    known: &Decoder,
+    quiet: bool,
+) -> anyhow::Result<Published> {
+    let Network { rpc, contracts, .. } = network;
+    let mut published = Published { transactions: Vec::new(), id: plan.published };
+    if !quiet {
+        println!();
+    }
+    for step in &plan.steps {
+        let receipt = match step {
+            Step::Transaction { intent, .. } => {
+                // Earlier steps may have changed the cost.
+                let gas = sender.estimate(intent).await.with_context(|| format!("{}: it would fail", intent.what))?;
+                sender.send(intent, gas).await?
+            }
+            Step::Operation { what, calls, gas: _ } => {
+                let Some(owner) = owner.filter(|_| plan.sends_operation) else { continue };
+                let account = plan.wanted.account;
+                let data = operation::call_data(calls);
+                let gas = operation::estimate(rpc, contracts, account, &data).await;
+                let gas = gas.map_err(|error| plan::would_fail(what, error, known))?;
+                let fees = sender.fees();
+                let signed =
+                    operation::sign(network, account, (owner, sender.address()), what.clone(), data, gas, fees).await?;
+                signed.rehearse(rpc, sender.address()).await?;
+                let receipt = sender.send(&signed.intent, signed.gas).await?;
+                signed.succeeded(&receipt, known)?;
+                published.id = id(&receipt, contracts).or(published.id);
+                receipt
+            }
+        };
+        let hash = receipt.transaction_hash;
+        if !quiet {
+            let gas = format!("{DIM}{} gas{DIM:#}", grouped(receipt.gas_used));
+            println!("  {GOOD}done{GOOD:#}  {}  {hash}  {gas}", step.what());
+        }
+        published.transactions.push((step.what().to_owned(), hash));
+    }
+    Ok(published)
+}
+
+/// Writes the account's calls for a wallet, if that is requested; `with_content`: and the transactions before them.
+async fn write_file(
+    network: &Network,
+    plan: &Plan,
+    signing: &SigningFlags,
+    with_content: bool,
+    quiet: bool,
+) -> anyhow::Result<()> {
+    if signing.file().is_none() {
+        return Ok(());
+    }
+    let (mut intents, mut operation) = (Vec::new(), ("", &[][..]));
+    for step in &plan.steps {
+        match step {
+            Step::Transaction { intent, .. } => intents.extend(with_content.then(|| intent.clone())),
+            Step::Operation { what, calls, .. } => operation = (what, calls),
+        }
+    }
+    let (from, calls) =
+        crate::send::operation::account_calls(network, plan.wanted.account, operation.0, operation.1).await?;
+    intents.extend(calls);
+    signing.write_once(&network.rpc, from, &intents, quiet).await
+}
+
+fn id(receipt: &TransactionReceipt, contracts: &ContractsConfig) -> Option<u64> {
+    let logs = receipt.logs().iter().filter(|log| log.address() == contracts.registry);
+    logs.filter_map(|log| WorkflowRegistry::WorkflowPublished::decode_log(&log.inner).ok()).map(|event| event.id).last()
+}

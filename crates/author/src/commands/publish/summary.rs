@@ -1,0 +1,158 @@
+//! The output of `publish` before it prompts: the plan and its cost, as text and as JSON.
+
+use alloy::primitives::{B256, U256};
+use anstream::println;
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
+use serde_json::{Value, json};
+
+use crate::chain::feeds;
+use crate::model::amount::Amount;
+use crate::model::project::Project;
+use crate::model::units::grouped;
+use crate::send::permits::Permits;
+use crate::send::plan::{Plan, Step};
+
+/// Columns before the text of an entry.
+const INDENT: usize = 11;
+
+/// The rule for checks that produce no operation: docs/idle-workflows.md.
+const WATCHING: &str = "free while the session is open and one run can be paid. Busy operators share their time equally between \
+    payers, and check slow scripts and heavy conditions last.";
+
+/// Shows the plan. `balance` is the sender's, if its address is known.
+pub(crate) fn show(
+    project: &Project,
+    plan: &Plan,
+    permits: Option<&Permits>,
+    watching: &[String],
+    payer: &Payer,
+    balance: Option<U256>,
+) {
+    println!("{BOLD}{}{BOLD:#} for account {}", project.manifest.name, plan.wanted.account);
+    entry("kind", &plan.wanted.wallet.in_words());
+    entry("code", &plan.wanted.code_hash.to_string());
+    entry("policy", &plan.wanted.policy_hash.to_string());
+    entry("session", &plan.wanted.session_key.to_string());
+    entry("watching", WATCHING);
+    watching.iter().for_each(|line| entry("", line));
+    feeds::in_words(&project.manifest.feeds).for_each(|feed| entry("feed", &feed));
+    if let Some(follows) = &plan.wanted.follows {
+        entry("follows", &follows.in_words());
+    }
+    if let Some(permits) = permits {
+        println!("\n{BOLD}By signing, you permit the network's operators this, for the account:{BOLD:#}");
+        let mut last = "";
+        for (name, text) in permits.lines() {
+            entry(if name == last { "" } else { name }, &text);
+            last = if name.is_empty() { last } else { name };
+        }
+    }
+    println!();
+    for done in &plan.already {
+        println!("  {GOOD}have{GOOD:#}  {done}");
+    }
+    for step in &plan.steps {
+        let gas = format!("{DIM}about {} gas{DIM:#}", grouped(step.gas()));
+        println!("  {WARNING}send{WARNING:#}  {}  {gas}", step.what());
+    }
+    if plan.steps.is_empty() {
+        if let Some(id) = plan.published {
+            println!("\n{GOOD}nothing to do: it is published as workflow {id}{GOOD:#}");
+        }
+        return;
+    }
+    println!();
+    for line in payments(plan, payer, balance) {
+        println!("  {DIM}{}{DIM:#}", hanging(&line, 2));
+    }
+    if let Some(balance) = balance.filter(|balance| plan.affordable(*balance).is_err()) {
+        println!("  {BAD}{} has only {}{BAD:#}", payer.address(), Amount(balance).rounded());
+    }
+}
+
+fn entry(name: &str, text: &str) {
+    println!("  {DIM}{name:<8}{DIM:#} {}", hanging(text, INDENT));
+}
+
+/// The cost of publishing, by payer: the owner for code, policy and deposit, the account for its own operation.
+fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
+    let owner = match balance {
+        Some(_) => format!("the sender ({})", payer.address()),
+        None => "the account's owner".to_owned(),
+    };
+    let (own, accounts) = (Amount(plan.owner_pays()).rounded(), Amount(plan.account_pays()).rounded());
+    let mut lines = Vec::new();
+    if !own.0.is_zero() {
+        lines.push(format!("to publish, {owner} pays at most {own}"));
+    }
+    if !accounts.0.is_zero() {
+        lines.push(format!(
+            "to publish, the account pays at most {accounts} for its own operation, from its deposit: it refunds that transaction to the sender"
+        ));
+    }
+    if let Some(balance) = balance {
+        let (needs, has) = (Amount(plan.cost()).rounded(), Amount(balance).rounded());
+        lines.push(format!("sending takes at most {needs} until it is refunded; the sender has {has}"));
+        lines.push(REPLACEMENT_NOTE.to_owned());
+    }
+    lines
+}
+
+/// Prints the calls that the account's own wallet has to make.
+pub(crate) fn calls_for_the_wallet(plan: &Plan) {
+    let calls: Vec<Value> = plan.steps.iter().flat_map(Step::account_calls).collect();
+    if calls.is_empty() {
+        return;
+    }
+    println!("\n{WARNING}now have the account make these calls{WARNING:#}, all in one transaction of its own wallet:");
+    for call in &calls {
+        println!("  to {} value {} data {}", text(&call["to"]), text(&call["value"]), text(&call["data"]));
+    }
+    println!("{DIM}`--safe-file FILE` or `--unsigned FILE` writes them to a file{DIM:#}");
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// The plan and its result as JSON.
+#[must_use]
+pub(crate) fn report(
+    plan: &Plan,
+    permits: Option<&Permits>,
+    warnings: &[String],
+    transactions: &[(String, B256)],
+    id: Option<u64>,
+) -> Value {
+    let steps: Vec<_> = plan.steps.iter().map(|step| json!({ "what": step.what(), "gas": step.gas() })).collect();
+    let account_calls: Vec<_> = plan.steps.iter().flat_map(Step::account_calls).collect();
+    let transactions: Vec<_> =
+        transactions.iter().map(|(what, hash)| json!({ "what": what, "transaction": hash })).collect();
+    let mut output = json!({
+        "account": plan.wanted.account,
+        "account_kind": plan.wanted.wallet.in_words(),
+        "code_hash": plan.wanted.code_hash,
+        "policy_hash": plan.wanted.policy_hash,
+        "session_key": plan.wanted.session_key,
+        "already": plan.already,
+        "steps": steps,
+        "account_calls": account_calls,
+        "cost_wei": plan.cost().to_string(),
+        "owner_pays_wei": plan.owner_pays().to_string(),
+        "account_pays_wei": plan.account_pays().to_string(),
+        "transactions": transactions,
+        "workflow": id,
+        "warnings": warnings,
+    });
+    if let Some(follows) = &plan.wanted.follows {
+        output["follows"] = json!(follows);
+    }
+    if !plan.wanted.limits.is_empty() {
+        output["session_limits"] = json!(plan.wanted.limits);
+    }
+    if let Some(permits) = permits {
+        permits.add_to(&mut output);
+    }
+    output
+}

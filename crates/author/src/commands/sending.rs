@@ -1,0 +1,265 @@
+//! What the owner's commands share: their flags, and showing, confirming and sending an operation.
+
+use std::io::{IsTerminal, Write};
+use std::path::PathBuf;
+
+use alloy::primitives::{Address, U256};
+use anstream::println;
+use anyhow::bail;
+use clap::Args;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
+use ditto_sandbox::Call;
+use ditto_tx::Fees;
+use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
+use serde_json::{Value, json};
+
+use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::wallet::{Maker, Wallet};
+use crate::chain::{repeated, revision};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::units::grouped;
+use crate::send::options::SigningFlags;
+use crate::send::{operation, owner, plan};
+
+#[derive(Args)]
+pub struct OwnerFlags {
+    /// File with the key of the account's owner: a keystore or 64 hexadecimal digits, mode 600. Default: the variable
+    /// OWNER_PRIVATE_KEY
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub signing: SigningFlags,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+    /// Print the transaction without sending it. Without a key, print the account's calls
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Send without asking
+    #[arg(long, short)]
+    pub yes: bool,
+    /// Print the result as JSON; implies --yes
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// Whether the command has a key, or a file to write.
+pub(crate) fn can_send(flags: &OwnerFlags) -> bool {
+    flags.key.is_some() || std::env::var_os(owner::VARIABLE).is_some() || flags.signing.file().is_some()
+}
+
+/// Reports that there is nothing to do.
+pub(crate) fn nothing(flags: &OwnerFlags, text: &str, account: Address) -> anyhow::Result<()> {
+    flags.signing.discard()?;
+    if flags.json {
+        println!("{}", serde_json::to_string_pretty(&json!({ "account": account, "transaction": Value::Null }))?);
+    } else {
+        println!("{GOOD}{text}{GOOD:#}: nothing to do");
+    }
+    Ok(())
+}
+
+/// Prints the operation, and sends it unless only printing was requested.
+pub(crate) async fn send(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: Vec<Call>,
+    next: &str,
+) -> anyhow::Result<()> {
+    send_and_report(network, flags, account, what, calls, next, Extras::default()).await
+}
+
+/// As [`send`], for calls that move funds. They are not sent if they were made recently, unless `again` is set.
+pub(crate) async fn pay(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    mut calls: Vec<Call>,
+    next: &str,
+    again: bool,
+) -> anyhow::Result<()> {
+    // An operation has the account's nonce, but a wallet may execute a file or printed calls twice.
+    if flags.signing.file().is_some() || flags.dry_run {
+        calls = [revision::once(network, account, &operation::call_data(&calls)).await?, calls].concat();
+    }
+    send_and_report(network, flags, account, what, calls, next, Extras { fields: &[], once: !again }).await
+}
+
+/// Reports a recent operation with the same calls, and returns whether there is one.
+async fn is_repetition(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    calls: &[Call],
+) -> anyhow::Result<bool> {
+    let Some(hash) = repeated::earlier_operation(network, account, &operation::call_data(calls)).await? else {
+        return Ok(false);
+    };
+    match flags.json {
+        true => {
+            println!("{:#}", json!({ "account": account, "transaction": Value::Null, "earlier_transaction": hash }))
+        }
+        false => println!(
+            "{WARNING}nothing was sent{WARNING:#}: transaction {hash} made the same payment. `--again` repeats it"
+        ),
+    }
+    Ok(true)
+}
+
+#[derive(Default)]
+pub(crate) struct Extras<'a> {
+    /// Further fields for the JSON.
+    pub(crate) fields: &'a [(&'a str, Value)],
+    /// Whether a repetition is refused.
+    pub(crate) once: bool,
+}
+
+pub(crate) async fn send_and_report(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: Vec<Call>,
+    next: &str,
+    Extras { fields: further, once }: Extras<'_>,
+) -> anyhow::Result<()> {
+    let Network { rpc, contracts, block, .. } = network;
+    let mut wallet = Wallet::of(rpc, account, block.hash).await?;
+    let mut owner = match wallet.maker {
+        Maker::Safe => None,
+        _ => owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
+    };
+    wallet.try_key(rpc, owner.as_ref(), block.hash).await?;
+    owner.take_if(|_| !wallet.signs_here());
+    if owner.is_none() && !flags.dry_run && flags.signing.file().is_none() {
+        let key = if wallet.maker == Maker::Safe { "" } else { " that does not accept this key" };
+        bail!(
+            "nothing was sent: account {account} is a {:?}{key}, so its own wallet must {what}. Replace `--key` with \
+             `--safe-file FILE` or `--unsigned FILE`, and send that file's transactions",
+            wallet.maker
+        );
+    }
+    let (known, data) = (Decoder::standard(), operation::call_data(&calls));
+    let gas = operation::estimate(rpc, contracts, account, &data).await;
+    let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
+    let account_calls: Vec<Value> = calls
+        .iter()
+        .map(|call| {
+            let (data, value) = (alloy::hex::encode_prefixed(&call.data), U256::from_be_bytes(call.value));
+            json!({ "to": Address::from(call.to), "data": data, "value": value.to_string() })
+        })
+        .collect();
+    if flags.signing.file().is_some() {
+        let (from, intents) = crate::send::operation::account_calls(network, account, what, &calls).await?;
+        match once {
+            true => flags.signing.write_once(rpc, from, &intents, flags.json).await?,
+            false => flags.signing.write(rpc, from, &intents, flags.json).await?,
+        }
+        if !flags.json {
+            return Ok(());
+        }
+    }
+    let Some(owner) = owner else {
+        return unsigned(flags, account, what, &account_calls, gas, further);
+    };
+    let sender = Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?;
+    let free = Fees { max: 0, priority: 0 };
+    let signed =
+        operation::sign(network, account, (&owner, sender.address()), what.to_owned(), data, gas, free).await?;
+    // After signing: an earlier attempt that is mined from now on takes the nonce of this operation.
+    if once && is_repetition(network, flags, account, &calls).await? {
+        return Ok(());
+    }
+    signed.rehearse(rpc, sender.address()).await?;
+    let cost = U256::from(signed.gas).saturating_mul(U256::from(sender.fees().max));
+    let balance = sender.balance().await?;
+    if !flags.json {
+        println!("{BOLD}{what}{BOLD:#} of account {account}\n");
+        println!("  {DIM}chain{DIM:#}  {}", rpc.chain());
+        println!("  {DIM}from{DIM:#}   {}, the account's owner", sender.address());
+        println!("  {DIM}to{DIM:#}     {}, the EntryPoint", signed.intent.to);
+        println!("  {DIM}calls{DIM:#}  {} of the account", calls.len());
+        println!("  {DIM}gas{DIM:#}    {} at most", grouped(signed.gas));
+        println!(
+            "  {DIM}cost{DIM:#}   {} at most; the owner has {}",
+            Amount(cost).rounded(),
+            Amount(balance).rounded()
+        );
+        println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}");
+    }
+    let mut output = json!({
+        "what": what, "account": account, "from": sender.address(), "to": signed.intent.to, "data": signed.intent.data,
+        "account_calls": account_calls, "gas": signed.gas, "cost_wei": cost.to_string(), "transaction": Value::Null,
+        "next": next,
+    });
+    further.iter().for_each(|(field, value)| output[*field] = value.clone());
+    if flags.dry_run {
+        match flags.json {
+            true => println!("{}", serde_json::to_string_pretty(&output)?),
+            false => println!("\n{DIM}nothing was sent (--dry-run){DIM:#}"),
+        }
+        return Ok(());
+    }
+    if balance < cost {
+        bail!("the owner {} has {}, and this costs at most {}", sender.address(), Amount(balance), Amount(cost));
+    }
+    if !flags.yes && !flags.json && !confirmed()? {
+        bail!("nothing was sent");
+    }
+    let receipt = sender.send(&signed.intent, signed.gas).await?;
+    signed.succeeded(&receipt, &known)?;
+    if flags.json {
+        output["transaction"] = json!(receipt.transaction_hash);
+        println!("{}", serde_json::to_string_pretty(&output)?);
+    } else {
+        println!("\n{GOOD}done{GOOD:#}  {}\n{next}", receipt.transaction_hash);
+    }
+    Ok(())
+}
+
+/// Prints the account's calls. Building a transaction needs the owner's key.
+fn unsigned(
+    flags: &OwnerFlags,
+    account: Address,
+    what: &str,
+    calls: &[Value],
+    gas: u64,
+    further: &[(&str, Value)],
+) -> anyhow::Result<()> {
+    if flags.json {
+        let mut output = json!({
+            "what": what, "account": account, "account_calls": calls, "gas": gas, "transaction": Value::Null,
+        });
+        further.iter().for_each(|(field, value)| output[*field] = value.clone());
+        println!("{}", serde_json::to_string_pretty(&output)?);
+        return Ok(());
+    }
+    println!("{BOLD}{what}{BOLD:#} of account {account}\n");
+    for call in calls {
+        println!(
+            "  {DIM}call{DIM:#}   {}: {}",
+            call["to"].as_str().unwrap_or_default(),
+            call["data"].as_str().unwrap_or_default()
+        );
+    }
+    println!("  {DIM}gas{DIM:#}    about {} for the calls", grouped(gas));
+    println!(
+        "\n{DIM}nothing was sent (--dry-run); `--unsigned FILE` or `--safe-file FILE` writes it for a wallet{DIM:#}"
+    );
+    Ok(())
+}
+
+/// Asks on the terminal whether to continue.
+pub(crate) fn confirmed() -> anyhow::Result<bool> {
+    if !std::io::stdin().is_terminal() {
+        bail!("say `--yes` to send: cannot prompt, as the input is not a terminal");
+    }
+    std::print!("\nSend? [y/N] ");
+    std::io::stdout().flush()?;
+    let mut answer = String::new();
+    std::io::stdin().read_line(&mut answer)?;
+    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+}

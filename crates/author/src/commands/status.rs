@@ -1,0 +1,271 @@
+//! `workflow status`: shows when a workflow is due, how its last executions ended, and what prevents it from
+//! running.
+
+use alloy::primitives::U256;
+use anstream::println;
+use clap::Args;
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
+use crate::chain::chosen::Chosen;
+use crate::chain::executions::{Ended, Execution};
+use crate::chain::nearby::Nearby;
+use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::nodes::RpcFlag;
+use crate::chain::published::times;
+use crate::chain::sponsor::Sponsor;
+use crate::chain::{governance, index, operator};
+use crate::model::amount::Amount;
+use crate::model::outcome::Attempt;
+use crate::model::state::State;
+use crate::model::units::date;
+use crate::model::{describe, session};
+use crate::trial::examination::{Status, inspect_with_names};
+use crate::trial::notes::Notes;
+
+/// Columns before the text of an entry.
+const INDENT: usize = 12;
+
+#[derive(Args)]
+pub struct StatusOptions {
+    /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
+    pub id: Chosen,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+    /// Node of another chain that the workflow reads
+    #[arg(long, value_name = "CHAIN=URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Ask this operator why recent runs were not executed
+    #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL")]
+    pub operator: Option<String>,
+    /// Show this many of the last executions
+    #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u16).range(0..=100))]
+    pub last: u16,
+    /// Do not try a run; report only what is on the chain
+    #[arg(long)]
+    pub no_run: bool,
+    /// Print everything as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+/// Reads and prints the state, and returns whether nothing prevents the workflow from running.
+///
+/// # Errors
+/// When there is no such workflow, or the endpoint does not respond.
+pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
+    // The run's own report contains its details.
+    tracing_subscriber::registry().with(Notes::default()).try_init().ok();
+    let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
+    let id = options.id.id(&network).await?;
+    let nearby = Nearby::of(&options.network);
+    let nodes = (!options.no_run).then_some(&options.rpc);
+    let runs = async {
+        match &options.operator {
+            Some(url) => operator::report(url, id).await.map(Some),
+            None => Ok(None),
+        }
+    };
+    let (status, runs) = tokio::join!(inspect_with_names(&network, id, options.last.into(), &nearby, nodes), runs);
+    let (mut status, known) = status?;
+    if let Some(mut report) = runs? {
+        report.explain(&network, id, (status.account, status.session_key), &known).await;
+        status.add_report(report);
+    }
+    status.warnings.extend(index::pruning_warning(&network).await);
+    status.warnings.extend(governance::read(&network).await.iter().flat_map(governance::describe));
+    status.warnings.extend(governance::faults(&network).await);
+    let residence = crate::chain::residence::Residence::of(&network, status.account).await;
+    status.warnings.extend(residence.ok().and_then(|residence| residence.warning()).map(str::to_owned));
+    let permissions =
+        crate::chain::permissions::Permissions::read(&network, (status.account, status.session_key), known).await;
+    if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
+        status
+            .warnings
+            .push("its session has no limits on the chain, so only the operators check its policy".to_owned());
+    }
+    // A workflow that has finished is in a good state.
+    let good = (status.hindrances.is_empty() && status.missed.is_none()) || status.state == State::Done;
+    if options.json {
+        println!("{}", serde_json::to_string_pretty(&status)?);
+    } else {
+        show(&network, &status);
+    }
+    Ok(good)
+}
+
+fn show(network: &Network, status: &Status) {
+    let style = if status.is_failing() {
+        BAD
+    } else if status.state == State::Active {
+        GOOD
+    } else {
+        WARNING
+    };
+    let name = status.name.as_ref().map_or_else(String::new, |name| format!(" {name}"));
+    println!(
+        "{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}",
+        status.workflow,
+        status.state.label(status.is_failing())
+    );
+    entry("account", &status.account.to_string());
+    entry("code", &status.code_hash.to_string());
+    for (index, trigger) in status.triggers.iter().enumerate() {
+        entry(if index == 0 { "due" } else { "and" }, trigger);
+    }
+    status.feeds.iter().for_each(|feed| entry("feed", &feed.in_words()));
+    let window = (status.valid_after.unwrap_or_default(), status.valid_until.unwrap_or_default());
+    describe::window(window).into_iter().for_each(|words| entry("valid", &words));
+    let dates: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
+    match status.state {
+        State::Active | State::Waiting if dates.is_empty() && status.by_clock => {
+            entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));
+        }
+        State::Active | State::Waiting if dates.is_empty() => {
+            let cause = if status.feeds.is_empty() { "chain state" } else { "its triggers" };
+            entry("next", &format!("depends on {cause}: the schedule alone gives no date"));
+        }
+        State::Active | State::Waiting => entry("next", &dates.join(", ")),
+        _ => {}
+    }
+    match network.schedule {
+        Some(_) if status.executed == 0 => entry("executed", "never yet"),
+        Some(_) => entry("executed", &times(status.executed)),
+        None => entry("executed", "not known without the network's slots ([network])"),
+    }
+    for execution in &status.executions {
+        println!("{:INDENT$} {}", "", hanging(&ending(execution), INDENT + 1));
+    }
+    if status.executed_earlier > 0 {
+        entry("before", &format!("{} by the versions that it continues", times(status.executed_earlier)));
+    }
+    for execution in &status.earlier_executions {
+        let text = format!("{} {DIM}(workflow {}){DIM:#}", ending(execution), execution.workflow);
+        println!("{:INDENT$} {}", "", hanging(&text, INDENT + 1));
+    }
+    if status.uncounted > 0 {
+        entry("uncounted", &format!("{}, only to save state, re-arm or discard events", times(status.uncounted)));
+    }
+    if let Some(saved) = &status.saved_state {
+        entry("state", saved);
+    }
+    match status.armed.filter(|_| !status.state.is_over()) {
+        Some(true) => entry("crossing", "armed: it acts when the condition holds"),
+        Some(false) => entry("crossing", "fired: it waits for the value to return"),
+        None => {}
+    }
+    if let Some(missed) = &status.missed {
+        entry("missed", &format!("{BAD}{missed}{BAD:#}"));
+    }
+    if let Some(congestion) = &status.congestion {
+        entry("chain", &format!("{WARNING}{congestion}{WARNING:#}"));
+    }
+    let left = status.runs_left.map_or_else(String::new, |left| match left {
+        left if left > U256::from(1_000_000) => ": enough for more than a million runs".to_owned(),
+        left => format!(": enough for about {left} runs at the present fee"),
+    });
+    let (deposit, balance) = (Amount(status.deposit_wei).rounded(), Amount(status.balance_wei).rounded());
+    let has = match status.paymaster {
+        Some(Sponsor { address, deposit_wei }) => {
+            format!("paymaster {address} pays, from a deposit of {} at the EntryPoint", Amount(deposit_wei).rounded())
+        }
+        None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
+    };
+    entry("gas", &format!("{has}{left}"));
+    let (end, now) = (status.session_until, network.block.timestamp);
+    let session = match status.session_open {
+        true => session::in_words(status.state, end, now, (status.workflow, &network.flags)),
+        false => "closed: operators cannot act under it".into(),
+    };
+    entry("session", &session);
+    if let Some(follows) = &status.follows {
+        entry("follows", &follows.in_words());
+        if let Some(withdrawal) = follows.withdrawal() {
+            entry("mind", &format!("{WARNING}{withdrawal}{WARNING:#}"));
+        }
+        let leave = format!("`ditto-operator workflow cancel {}{}`", status.workflow, network.flags);
+        for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
+            entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
+            let tried = next.attempt.as_ref().map(Attempt::in_words);
+            let not = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
+            if let Some(text) = tried.or(not) {
+                entry("", &format!("version {} tried: {text}", next.version));
+            }
+            for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
+                entry("", &format!("{BAD}{problem}{BAD:#}"));
+            }
+        }
+    }
+    show_findings(network, status);
+}
+
+/// The results of dry runs, and what prevents it from running.
+fn show_findings(network: &Network, status: &Status) {
+    match (&status.attempt, &status.not_tried) {
+        (Some(attempt), _) => entry("tried", &attempt.in_words()),
+        (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
+        (None, None) => {}
+    }
+    status.attempt.iter().flat_map(|attempt| &attempt.watching).for_each(|line| entry("idle", line));
+    for (index, run) in status.runs.iter().enumerate() {
+        let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {reason}"));
+        let text = format!("{} {}{reason}", date(run.at), run.state.replace('_', " "));
+        // Text from the network must not control the terminal.
+        let text: String = text.chars().filter(|c| !c.is_control()).collect();
+        entry(if index == 0 { "operator" } else { "" }, &text);
+    }
+    let tried = status.attempt.as_ref();
+    for problem in tried.filter(|attempt| !attempt.tells).into_iter().flat_map(|attempt| &attempt.problems) {
+        entry("", problem);
+    }
+    for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
+        entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
+    }
+    if status.hindrances.is_empty() {
+        let (style, verdict) = match tried {
+            _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
+            _ if status.feeds.iter().any(|feed| feed.state != "current") => {
+                (WARNING, "it runs only with signed values: see `feed` above")
+            }
+            Some(attempt) if attempt.has_broken_condition => {
+                (WARNING, "it does not run while its condition has no value")
+            }
+            Some(attempt) if !attempt.works => (WARNING, "if it were due now, it would fail as shown above"),
+            Some(_) => (GOOD, "nothing prevents it from running"),
+            None => (GOOD, "according to the chain, nothing prevents it from running"),
+        };
+        entry("stands", &format!("{style}{verdict}{style:#}"));
+    }
+    for blocker in &status.hindrances {
+        let style = if status.state == State::Done { DIM } else { BAD };
+        entry("stands", &format!("{style}{blocker}{style:#}"));
+    }
+    let (id, flags) = (status.workflow, &network.flags);
+    match status.state {
+        State::Paused => println!("\n{DIM}resume:{DIM:#}   ditto-operator workflow resume {id}{flags} --key FILE"),
+        state if !state.is_over() => {
+            println!("\n{DIM}pause it:{DIM:#} ditto-operator workflow pause {id}{flags} --key FILE");
+            println!("{DIM}stop it:{DIM:#}  ditto-operator workflow cancel {id}{flags} --key FILE");
+        }
+        _ => {}
+    }
+}
+
+fn entry(name: &str, text: &str) {
+    println!("  {DIM}{name:<9}{DIM:#} {}", hanging(text, INDENT));
+}
+
+fn ending(execution: &Execution) -> String {
+    let due = date(execution.due);
+    let paid = execution.cost_wei.map_or_else(String::new, |wei| format!(", for {} of gas", Amount(wei).rounded()));
+    let suffix = execution.transaction.map_or_else(String::new, |hash| format!(" {DIM}{hash}{DIM:#}"));
+    match execution.ended {
+        Ended::Succeeded => format!("{due} {GOOD}succeeded{GOOD:#}{paid}{suffix}"),
+        Ended::Reverted => {
+            let reason = execution.reason.as_deref().unwrap_or("without saying why");
+            format!("{due} {BAD}reverted{BAD:#}: {reason}{paid}{suffix}")
+        }
+        Ended::Unknown => format!("{due} executed; the node no longer has its result"),
+    }
+}

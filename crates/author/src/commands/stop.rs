@@ -1,0 +1,183 @@
+//! `workflow cancel` and `workflow revoke`: let the account's owner end one workflow, or everything at once.
+//!
+//! Ending a workflow also closes its session ([`closing`](super::closing)).
+//!
+//! Both are operations of the account, like publishing. They offer no payment for their gas, because the owner's
+//! own account pays. So an account without a deposit can be stopped too.
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+use anstream::println;
+use anyhow::{Context, ensure};
+use clap::Args;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_core::terminal::{WARNING, hanging};
+use ditto_sandbox::Call;
+use serde_json::{Value, json};
+
+use crate::chain::chosen::Chosen;
+use crate::chain::owners::optional;
+use crate::chain::residence::Residence;
+use crate::chain::{published, revision};
+use crate::commands::sending::{Extras, OwnerFlags, can_send, nothing, send, send_and_report};
+use crate::model::amount::Amount;
+use crate::model::units::counted;
+use crate::send::closing::Closing;
+use crate::send::operation;
+use crate::trial::scheduled;
+
+#[derive(Args)]
+pub struct CancelOptions {
+    /// The workflow's number, as printed by `publish` and `list`; or its name, for one of the account in the directory
+    pub id: Chosen,
+    #[command(flatten)]
+    pub flags: OwnerFlags,
+}
+
+#[derive(Args)]
+pub struct RevokeOptions {
+    /// The smart account. Default: the one of the workflow in the current directory
+    #[arg(long)]
+    pub account: Option<Address>,
+    #[command(flatten)]
+    pub flags: OwnerFlags,
+}
+
+/// Cancels a workflow.
+///
+/// # Errors
+/// When there is no such workflow, or the transaction cannot be sent.
+pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let network = flags.network.open().await?;
+    let id = options.id.id(&network).await?;
+    let found = published::find(&network, id).await?;
+    let account = found.workflow.account;
+    let closing = Closing::of(&network, &found).await;
+    let session = match Residence::of(&network, account).await?.warning() {
+        Some(warning) => format!("Its session stays open, because {warning}."),
+        None => closing.in_words(&network.flags),
+    };
+    let closes = match closing {
+        Closing::Ends(call, _) => Some(call),
+        _ => None,
+    };
+    let cancels = (!found.cancelled).then(|| Call {
+        to: network.contracts.registry.into(),
+        value: [0; 32],
+        data: WorkflowRegistry::cancelCall { id }.abi_encode(),
+    });
+    let (what, next) = match (&cancels, &closes) {
+        (None, None) => {
+            nothing(flags, &format!("workflow {id} is cancelled already"), account)?;
+            if !flags.json {
+                println!("{session}");
+            }
+            return Ok(());
+        }
+        (None, Some(_)) => (format!("close the session of workflow {id}, which is cancelled"), session),
+        (Some(_), _) => {
+            let with = if closes.is_some() { ", and close its session" } else { "" };
+            let next = format!(
+                "It is not due any more. An operation that is in flight may still execute, for a few slots. {session}"
+            );
+            (format!("cancel workflow {id}{with}"), next)
+        }
+    };
+    let key = found.workflow.sessionKey;
+    // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
+    let needs_guard = closes.is_none() || revision::of(&network, account, key).await?.is_none();
+    let guard = if needs_guard { revision::guard(&network, account, key).await? } else { Vec::new() };
+    send(&network, flags, account, &what, guard.into_iter().chain(cancels).chain(closes).collect(), &next).await
+}
+
+/// Ends all sessions of an account, and with them everything that Ditto may do for it.
+///
+/// # Errors
+/// When the account is unknown, or the transaction cannot be sent.
+pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let network = flags.network.open().await?;
+    let account = options
+        .account
+        .or(network.account)
+        .context("no account given. Name the smart account with `--account ADDRESS`")?;
+    let module = network.contracts.validator_module;
+    let request = DittoValidatorModule::sessionKeysOfCall { account };
+    let keys = network.rpc.call(module, &request, network.block.hash).await;
+    let keys = keys.context("cannot read the account's sessions from the validator module")?;
+    let deposit = crate::chain::network::deposit(&network, account).await.unwrap_or_default();
+    let remains = if deposit.is_zero() {
+        String::new()
+    } else {
+        let whose = options.account.map_or_else(String::new, |account| format!(" --account {account}"));
+        format!(
+            " The account still has {} at the EntryPoint: `ditto-operator workflow withdraw{}{whose}` takes it out.",
+            Amount(deposit),
+            network.flags
+        )
+    };
+    let active = scheduled::active(&network, &flags.network, account).await;
+    // A file that executes later then ends the sessions of that time. The first release's module lacks this function.
+    let all = revision::call(module, &DittoValidatorModule::revokeAllSessionsCall {});
+    let trial = operation::call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
+    let revokes_all = optional(trial)?.is_some();
+    // Without a session, it still voids the files that were prepared to open one.
+    let residence = Residence::of(&network, account).await?;
+    if keys.is_empty() && !(revokes_all && can_send(flags) && residence != Residence::Elsewhere) {
+        if let Some(warning) = residence.warning() {
+            let (registry, first) = (network.contracts.registry, network.first_block);
+            let all = crate::chain::index::publications(&network.rpc, registry, &network.block, first, account).await?;
+            ensure!(all.iter().all(|one| one.cancelled), "nothing was revoked: {warning}");
+        }
+        let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());
+        flags.signing.discard()?;
+        let warning = scheduled::warning(ids.as_deref());
+        if flags.json {
+            let output = json!({
+                "account": account, "transaction": Value::Null, "still_active": active, "warning": warning,
+            });
+            println!("{}", serde_json::to_string_pretty(&output)?);
+            return Ok(());
+        }
+        nothing(
+            flags,
+            "no published workflow has a session of this account; with a key, this voids prepared files",
+            account,
+        )?;
+        let mind = format!("{}{remains}", warning.unwrap_or_default());
+        if !mind.is_empty() {
+            println!("{WARNING}mind{WARNING:#}  {}", hanging(mind.trim_start(), 6));
+        }
+        return Ok(());
+    }
+    let what = match keys.len() {
+        0 if residence == Residence::Here => "void the prepared files".to_owned(),
+        0 => "revoke the preceding network's sessions".to_owned(),
+        count => format!("revoke {}", counted(count, "session")),
+    };
+    let revoked = |key| revision::call(module, &DittoValidatorModule::revokeSessionCall { sessionKey: key });
+    let mut calls = if revokes_all { vec![all] } else { keys.into_iter().map(revoked).collect() };
+    if let Residence::Predecessor(old) = residence {
+        calls.push(revision::call(old, &DittoValidatorModule::revokeAllSessionsCall {}));
+    }
+    if residence != Residence::Here || revision::of(&network, account, Address::ZERO).await?.is_none() {
+        calls.push(revision::supersede(&network, Address::ZERO));
+    }
+    let next = format!(
+        "From this block on operators execute no published workflow for the account. `workflow publish` opens a workflow's session \
+         again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
+         Allowances that its workflows approved stay: only `approve` with 0 ends them."
+    );
+    send_and_report(
+        &network,
+        flags,
+        account,
+        &what,
+        calls,
+        &next,
+        Extras { fields: &[("still_active", json!(active))], once: false },
+    )
+    .await
+}

@@ -1,0 +1,428 @@
+//! `workflow watch`: checks repeatedly, and notifies a webhook of problems and recoveries.
+
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, VecDeque};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use alloy::primitives::{Address, U256};
+use anstream::{eprintln, println};
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, with_causes};
+use ditto_protocol::task::WorkflowId;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use tracing_subscriber::layer::SubscriberExt;
+use tracing_subscriber::util::SubscriberInitExt;
+
+use crate::chain::chosen::Chosen;
+use crate::chain::executions::Ended;
+use crate::chain::following::Following;
+use crate::chain::index::{self, Publication, published};
+use crate::chain::inspect::{self, WorkflowStatus};
+use crate::chain::nearby::Nearby;
+use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::nodes::RpcFlag;
+use crate::chain::recent::time_of;
+use crate::chain::webhook::Webhook;
+use crate::chain::{governance, operator};
+use crate::commands::addresses::address;
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::trouble::{Kind, Message, Open};
+use crate::model::units::{counted, date};
+use crate::trial::notes::Notes;
+use crate::trial::overdue::{Memory, OverdueCheck, patience};
+use crate::trial::sources::Sources;
+use crate::trial::vaults::troubles;
+
+/// Maximum number of messages that wait for an unavailable webhook. The oldest are dropped first.
+const WAITING: usize = 200;
+/// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
+/// look healthy.
+const BLIND: u32 = 3;
+/// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
+const VAULT_GRACE_SECONDS: u64 = 600;
+
+/// Messages about the watcher itself.
+const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
+
+/// Options of `workflow watch`.
+#[derive(Args)]
+pub struct WatchOptions {
+    /// The workflows' numbers or names. Default: all of the account, including later ones
+    pub ids: Vec<Chosen>,
+    /// Smart account. Default: that of the workflow in the current directory
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// Watch everything that belongs to this address: the workflows of its accounts, and its vaults. Those that it gets
+    /// later are found after a restart
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["account", "ids"], value_parser = address)]
+    pub owner: Option<Address>,
+    /// The DittoEntryPoint at which vaults have their workflows. Default: `executor.entry_point` in the network's file.
+    /// Or name it as `--contract-addr`, to watch vaults only
+    #[arg(long, value_name = "ADDRESS")]
+    pub entry_point: Option<Address>,
+    /// Send messages to this http(s) URL as JSON, with the text in `text` and `content`. Default: print them only
+    #[arg(long, env = "DITTO_WEBHOOK_URL", hide_env_values = true, value_name = "URL")]
+    pub webhook: Option<String>,
+    /// Ask this operator about workflows with feeds. The chain does not show when their runs are deferred or fail
+    #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL")]
+    pub operator: Option<String>,
+    /// Seconds between two checks
+    #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u64).range(1..=86_400))]
+    pub every: u64,
+    /// Warn when the account, or the vault besides its other payments, can pay for fewer runs than this
+    #[arg(long, default_value_t = 20, value_name = "RUNS")]
+    pub low: u64,
+    /// Seconds after which a due run that is in no block counts as missed. Default: a minute and ten slots
+    #[arg(long, value_name = "SECONDS")]
+    pub patience: Option<u64>,
+    /// Record reported problems in this file, so that a restart does not report them again
+    #[arg(long, value_name = "FILE")]
+    pub state: Option<PathBuf>,
+    /// Check once and exit, for timers; use it with `--state`. The exit code is 1 when something is wrong. A curator's
+    /// update that waits is only printed
+    #[arg(long)]
+    pub once: bool,
+    /// Node of another chain that the workflows read
+    #[arg(long, value_name = "CHAIN=URL")]
+    pub rpc: Vec<RpcFlag>,
+    #[command(flatten)]
+    pub network: NetworkFlags,
+}
+
+/// The state that survives a restart.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct SavedState {
+    open: Open,
+    #[serde(default)]
+    governance: governance::Reported,
+    /// Messages that are not delivered yet.
+    waiting: VecDeque<Message>,
+}
+
+/// Watches until it is stopped. With `--once`, returns whether all is well.
+///
+/// # Errors
+/// When the first check fails, which means that the command's options are wrong.
+pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
+    tracing_subscriber::registry().with(Notes::default()).try_init().ok();
+    let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
+    let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
+    let mut watcher = Watcher::new(&options);
+    let mut failed = 0_u32;
+    loop {
+        match watcher.look(&mut kept.open, &mut kept.governance).await {
+            Ok(messages) => {
+                failed = 0;
+                kept.waiting.extend(messages);
+                kept.waiting.extend(kept.open.update(None, WATCHER, Vec::new()));
+            }
+            // After a successful check, errors of the endpoint or the network are temporary.
+            Err(error) if watcher.looked && !options.once => {
+                failed = failed.saturating_add(1);
+                eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error));
+                if failed >= BLIND {
+                    let text = format!("cannot read the chain, so it would miss problems: {}", with_causes(&error));
+                    kept.waiting.extend(kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]));
+                }
+            }
+            Err(error) => return Err(error),
+        }
+        deliver(webhook.as_ref(), &mut kept.waiting).await;
+        if let Some(path) = &options.state {
+            write(path, &kept)?;
+        }
+        if options.once {
+            // With `--state`, nothing else shows an update that was reported before.
+            watcher.updates.iter().for_each(|update| println!("{WARNING}an update waits{WARNING:#}: {update}"));
+            return Ok(watcher.well);
+        }
+        tokio::select! {
+            () = tokio::time::sleep(Duration::from_secs(options.every)) => {}
+            _ = tokio::signal::ctrl_c() => return Ok(true),
+        }
+    }
+}
+
+struct Watcher<'a> {
+    options: &'a WatchOptions,
+    nearby: Nearby,
+    memory: Memory,
+    /// The times of publication, by workflow id.
+    published: BTreeMap<WorkflowId, u64>,
+    looked: bool,
+    well: bool,
+    /// Updates of curators and of governance that do not apply yet.
+    updates: Vec<String>,
+    /// The accounts and vaults, once they are found.
+    whose: Option<(Vec<Address>, Vec<Address>)>,
+}
+
+impl<'a> Watcher<'a> {
+    fn new(options: &'a WatchOptions) -> Self {
+        let nearby = Nearby::of(&options.network);
+        let (memory, published, updates) = (Memory::default(), BTreeMap::new(), Vec::new());
+        Self { options, nearby, memory, published, looked: false, well: true, updates, whose: None }
+    }
+
+    async fn look(&mut self, open: &mut Open, reported: &mut governance::Reported) -> anyhow::Result<Vec<Message>> {
+        let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
+        let whose = match self.whose.take() {
+            Some(whose) => whose,
+            None => self.find(&sources).await?,
+        };
+        let (accounts, vaults) = self.whose.insert(whose).clone();
+        if let (Some(account), true) = (self.options.account, self.options.ids.is_empty()) {
+            sources.has_vault(account).await;
+        }
+        self.well = true;
+        self.updates.clear();
+        let (mut messages, mut watched) = (Vec::new(), Vec::new());
+        let mut pending = None;
+        if let Some(network) = &sources.network {
+            pending = Some(governance::read(network).await.context("cannot read governance's pending changes")?);
+            if !self.looked
+                && let Some(warning) = index::pruning_warning(network).await
+            {
+                eprintln!("{WARNING}warning{WARNING:#}: {warning}");
+            }
+            for account in accounts {
+                messages.extend(self.check_workflows(network, account, open, &mut watched).await?);
+            }
+            open.keep(&watched);
+        }
+        messages.extend(self.check_vaults(&sources, &vaults, open).await?);
+        messages.extend(pending.iter().flat_map(|pending| reported.update(pending)));
+        self.updates.extend(reported.pending.iter().cloned());
+        self.looked = true;
+        Ok(messages)
+    }
+
+    /// The accounts and the vaults to watch.
+    async fn find(&self, sources: &Sources) -> anyhow::Result<(Vec<Address>, Vec<Address>)> {
+        if let Some(owner) = self.options.owner {
+            let (accounts, vaults) = sources.of(owner).await?;
+            if accounts.is_empty() && vaults.is_empty() {
+                // Silence would look healthy.
+                bail!("--owner: {}", sources.nothing_of(owner));
+            }
+            return Ok((accounts, vaults));
+        }
+        let of_file = sources.network.as_ref().and_then(|network| network.account);
+        let account = match (self.options.account.or(of_file), self.options.ids.first(), &sources.network) {
+            (Some(account), ..) => account,
+            (None, Some(chosen), Some(network)) => {
+                let id = chosen.id(network).await?;
+                crate::chain::published::find(network, id).await?.workflow.account
+            }
+            _ => bail!(
+                "which account? Name it with `--account ADDRESS` or its owner with `--owner`, or name a workflow's id"
+            ),
+        };
+        Ok((vec![account], vec![account]))
+    }
+
+    async fn check_vaults(
+        &mut self,
+        sources: &Sources,
+        vaults: &[Address],
+        open: &mut Open,
+    ) -> anyhow::Result<Vec<Message>> {
+        let Some(registry) = sources.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
+            return Ok(Vec::new());
+        };
+        let mut known = Decoder::standard();
+        let found = registry.look(vaults, &mut known).await?;
+        let all = || found.iter().flat_map(|vault| vault.workflows.iter().map(|workflow| (vault.vault, workflow)));
+        if !self.looked && all().next().is_some() {
+            println!("watching {} of vaults", counted(all().count(), "workflow"));
+        }
+        // A vault's workflow is run by the next executor on duty, or at the latest by the one after.
+        let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), registry.block.timestamp);
+        let mut messages = Vec::new();
+        for (vault, workflow) in all() {
+            let troubles = troubles(workflow, now, self.options.low, patience);
+            self.well &= troubles.is_empty();
+            messages.extend(open.update_vault(vault, workflow.workflow, troubles));
+        }
+        Ok(messages)
+    }
+
+    async fn check_workflows(
+        &mut self,
+        network: &Network,
+        account: Address,
+        open: &mut Open,
+        watched: &mut Vec<WorkflowId>,
+    ) -> anyhow::Result<Vec<Message>> {
+        let Network { rpc, contracts, block, first_block, .. } = network;
+        let mut found = published(rpc, contracts.registry, block, *first_block, account).await?;
+        let wanted = &self.options.ids;
+        let is = |chosen: &Chosen, publication: &Publication| chosen.is(publication.id, &publication.workflow);
+        if let Some(chosen) = wanted.iter().find(|chosen| !found.iter().any(|publication| is(chosen, publication))) {
+            bail!("account {account} has published no workflow {chosen}");
+        }
+        found.retain(|publication| wanted.is_empty() || wanted.iter().any(|chosen| is(chosen, publication)));
+        for publication in &found {
+            if let Entry::Vacant(vacant) = self.published.entry(publication.id) {
+                let at = time_of(rpc, publication.block).await;
+                vacant.insert(at.context("the endpoint does not return a block's time")?);
+            }
+        }
+        let status = inspect::all(network, account, found, 1, &self.nearby.known).await?;
+        let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
+        if !self.looked {
+            let going = status.iter().filter(|status| !is_over(status)).count();
+            println!("watching {} of account {account}", counted(going, "workflow"));
+        }
+        watched.extend(status.iter().map(|status| status.found.id));
+        let mut messages = Vec::new();
+        for status in &status {
+            let now = if is_over(status) { Vec::new() } else { self.troubles(network, status).await };
+            self.well &= now.is_empty();
+            let id = status.found.id;
+            let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
+            let well = match status.state {
+                State::Cancelled => "is cancelled",
+                State::Done => "is complete: it has executed `count` times",
+                _ => "is well again",
+            };
+            messages.extend(open.update(Some(id), (&format!("workflow {id}{name}"), well), now));
+            let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
+            let Some(follows) = follows else { continue };
+            let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
+            for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
+                let what = format!("version {}", next.version);
+                messages.extend(open.curated(id, &what, format!("workflow {id}{name} changes: {change}")));
+                self.updates.push(format!("workflow {id}{name}: {what} applies from {}", date(next.from)));
+            }
+            if let Some(withdrawal) = follows.withdrawal() {
+                let what = format!("withdrawal {}", follows.version);
+                messages.extend(open.curated(id, &what, format!("workflow {id}{name}: {withdrawal}")));
+            }
+        }
+        Ok(messages)
+    }
+
+    /// Without its values, no dry run can show whether a workflow with feeds has missed a run.
+    async fn feed_trouble(&self, status: &WorkflowStatus) -> Option<(Kind, String)> {
+        if status.found.options().feeds.is_empty() {
+            return None;
+        }
+        let Some(url) = &self.options.operator else {
+            return Some((Kind::Blind, "uses feeds, so only `--operator URL` can show its missed runs".into()));
+        };
+        match operator::report(url, status.found.id).await {
+            Ok(report) => {
+                let runs = operator::Report { failing_checks: Vec::new(), ..report };
+                runs.problems().pop().map(|problem| (Kind::Missed, format!("does not run: {problem}")))
+            }
+            Err(error) => Some((Kind::Blind, format!("cannot be checked: {}", with_causes(&error)))),
+        }
+    }
+
+    async fn troubles(&mut self, network: &Network, status: &WorkflowStatus) -> Vec<(Kind, String)> {
+        let mut found = Vec::new();
+        if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
+            let reason = last.reason.as_deref().unwrap_or("without saying why");
+            let suffix = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
+            found.push((
+                Kind::Failed,
+                format!("failed: the run that was due at {} reverted: {reason}{suffix}", date(last.due)),
+            ));
+        }
+        // A paused or ended workflow is not expected to run.
+        if matches!(status.state, State::Active | State::Resting) {
+            let look = OverdueCheck {
+                network,
+                nodes: &self.options.rpc,
+                patience: self.options.patience.unwrap_or_else(|| patience(network)),
+                published: self.published.get(&status.found.id).copied().unwrap_or_default(),
+            };
+            found.extend(self.memory.missed(&look, status).await.map(|text| (Kind::Missed, text)));
+            found.extend(self.feed_trouble(status).await);
+        }
+        let left = status.runs_left().filter(|left| *left < U256::from(self.options.low));
+        if let Some(left) = left.filter(|_| !status.state.is_over()) {
+            let payer = match status.found.paymaster {
+                Some(paymaster) => format!("paymaster {}", paymaster.address),
+                None => "its account".to_owned(),
+            };
+            found.push((Kind::Low, format!("runs out of gas money: {payer} can pay for about {left} more runs")));
+        }
+        found
+    }
+}
+
+/// Prints new messages and sends them to the webhook. If the webhook fails, the next check tries again.
+async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Message>) {
+    while waiting.len() > WAITING {
+        waiting.pop_front();
+    }
+    while let Some(message) = waiting.front() {
+        let fields = json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault });
+        if let Some(webhook) = webhook
+            && let Err(error) = webhook.send(&message.text, fields).await
+        {
+            eprintln!(
+                "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
+                message.text
+            );
+            return;
+        }
+        let style = if message.trouble.is_some() { BAD } else { GOOD };
+        println!("{style}{}{style:#}", message.text);
+        waiting.pop_front();
+    }
+}
+
+fn read(path: &Path) -> anyhow::Result<SavedState> {
+    match std::fs::read(path) {
+        Ok(bytes) => serde_json::from_slice(&bytes)
+            .with_context(|| format!("--state: {} is not a file of this command", path.display())),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedState::default()),
+        Err(error) => Err(error).with_context(|| format!("--state: cannot read {}", path.display())),
+    }
+}
+
+/// Replaces the file atomically, so that a crash leaves no partial file.
+fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
+    let beside = path.with_extension("new");
+    let written = std::fs::write(&beside, serde_json::to_vec(kept)?).and_then(|()| std::fs::rename(&beside, path));
+    written.with_context(|| format!("--state: cannot write {}", path.display()))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use axum::http::StatusCode;
+    use axum::{Json, Router, routing};
+    use serde_json::Value;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_rejected_or_long_message_does_not_hold_back_later_ones() {
+        let (sender, mut accepted) = tokio::sync::mpsc::unbounded_channel();
+        let answer = move |Json(body): Json<Value>| async move {
+            match body["content"].as_str().unwrap() {
+                "unavailable" => StatusCode::SERVICE_UNAVAILABLE,
+                text if text == "rejected" || text.encode_utf16().count() > 2_000 => StatusCode::BAD_REQUEST,
+                text => sender.send(text.chars().take(4).collect::<String>()).map(|()| StatusCode::OK).unwrap(),
+            }
+        };
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let webhook = Webhook::new(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
+        tokio::spawn(async move { axum::serve(listener, Router::new().route("/", routing::post(answer))).await });
+
+        let long = format!("long{}", "💥".repeat(3_000));
+        let message = |text: &str| serde_json::from_value::<Message>(json!({ "text": text })).unwrap();
+        let mut waiting = ["rejected", &long, "next", "unavailable", "last"].map(message).into();
+        deliver(Some(&webhook), &mut waiting).await;
+        assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["The ", "long", "next"]);
+        assert_eq!(waiting.iter().map(|message| message.text.as_str()).collect::<Vec<_>>(), ["unavailable", "last"]);
+    }
+}

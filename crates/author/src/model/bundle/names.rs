@@ -1,0 +1,205 @@
+//! Chooses the names in the joined file.
+//!
+//! A name stays unchanged when it is unique. When two files use the same name, or a name inside a function would
+//! hide it, the file's name is appended.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::bail;
+
+use crate::model::bundle::module::{Export, Imported, Module};
+
+/// Something that needs a name.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Key {
+    /// A file's own declaration, by its name in that file.
+    Own(usize, String),
+    /// An object of all exports of a file.
+    Everything(usize),
+    /// An export of a package.
+    Package(String, String),
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Names {
+    finals: BTreeMap<Key, String>,
+    /// The target of each name in each file.
+    locals: Vec<BTreeMap<String, Key>>,
+    /// Exports of packages that are used as values, not only as types.
+    values: BTreeSet<Key>,
+}
+
+impl Names {
+    /// Chooses all names.
+    pub(crate) fn find(modules: &[Module]) -> anyhow::Result<Self> {
+        let mut names = Self::default();
+        for (index, module) in modules.iter().enumerate() {
+            let mut locals: BTreeMap<String, Key> =
+                module.positions.keys().map(|name| (name.clone(), Key::Own(index, name.clone()))).collect();
+            if module.exports.contains_key("default") && module.values.contains("default") {
+                locals.insert("default".into(), Key::Own(index, "default".into()));
+            }
+            for import in &module.imports {
+                for (local, imported, is_type) in &import.names {
+                    let key = match module.found.get(&import.source) {
+                        Some(from) => exported(modules, *from, imported, &module.name())?,
+                        None => package(&import.source, imported),
+                    };
+                    if !is_type {
+                        names.values.insert(key.clone());
+                    }
+                    locals.insert(local.clone(), key);
+                }
+            }
+            names.locals.push(locals);
+        }
+        names.assign(modules);
+        Ok(names)
+    }
+
+    /// The name in the bundle.
+    pub(crate) fn of(&self, key: &Key) -> &str {
+        self.finals.get(key).map_or("unnamed", String::as_str)
+    }
+
+    /// The bundle's name for a file's local name.
+    pub(crate) fn local<'a>(&'a self, index: usize, name: &'a str) -> &'a str {
+        let key = self.locals.get(index).and_then(|locals| locals.get(name));
+        key.and_then(|key| self.finals.get(key)).map_or(name, String::as_str)
+    }
+
+    /// The imports from packages, each name once.
+    pub(crate) fn packages(&self) -> String {
+        let mut named: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+        let mut lines = String::new();
+        for (key, found) in &self.finals {
+            let Key::Package(package, export) = key else { continue };
+            if export == "*" {
+                lines.push_str(&format!("import * as {found} from \"{package}\";\n"));
+                continue;
+            }
+            let only = if self.values.contains(key) { "" } else { "type " };
+            let renamed = if export == found { String::new() } else { format!(" as {found}") };
+            named.entry(package).or_default().push(format!("{only}{export}{renamed}"));
+        }
+        for (package, names) in named {
+            lines.push_str(&format!("import {{ {} }} from \"{package}\";\n", names.join(", ")));
+        }
+        lines
+    }
+
+    /// An object of all exports of a file, when another file imports them as one.
+    pub(crate) fn namespace(&self, modules: &[Module], index: usize) -> Option<String> {
+        let name = self.finals.get(&Key::Everything(index))?;
+        let exports = all_exports(modules, index);
+        let entries = exports.iter().filter_map(|export| {
+            let key = exported(modules, index, &Imported::Name(export.clone()), "").ok()?;
+            let is_value = match &key {
+                Key::Own(from, name) => modules.get(*from)?.values.contains(name),
+                _ => true,
+            };
+            is_value.then(|| format!("{export}: {}", self.of(&key)))
+        });
+        Some(format!("const {name} = {{ {} }};\n", entries.collect::<Vec<_>>().join(", ")))
+    }
+
+    fn assign(&mut self, modules: &[Module]) {
+        // Which files use each, and under which name.
+        let mut users: BTreeMap<Key, Vec<(usize, String)>> = BTreeMap::new();
+        for (index, locals) in self.locals.iter().enumerate().rev() {
+            for (local, key) in locals {
+                users.entry(key.clone()).or_default().push((index, local.clone()));
+            }
+        }
+        // The last files choose first, so the workflow's own file keeps its names.
+        let mut order: Vec<Key> = users.keys().cloned().collect();
+        order.sort_by_key(|key| match key {
+            Key::Own(index, _) | Key::Everything(index) => std::cmp::Reverse(*index + 1),
+            Key::Package(..) => std::cmp::Reverse(usize::MAX),
+        });
+        let globals: BTreeSet<&str> = modules.iter().flat_map(|module| &module.globals).map(String::as_str).collect();
+        let mut taken = BTreeSet::new();
+        for key in order {
+            let users = users.get(&key).map(Vec::as_slice).unwrap_or_default();
+            let (wanted, stem) = match &key {
+                Key::Own(index, name) if name == "default" => {
+                    (format!("{}_default", modules[*index].stem()), String::new())
+                }
+                Key::Own(index, name) => (name.clone(), modules[*index].stem()),
+                Key::Everything(index) => (format!("{}_all", modules[*index].stem()), String::new()),
+                Key::Package(_, export) if export == "*" || export == "default" => {
+                    (users.first().map_or_else(|| "all".into(), |(_, local)| local.clone()), "package".into())
+                }
+                Key::Package(_, export) => (export.clone(), "package".into()),
+            };
+            let free = |name: &String| {
+                let hidden = |(index, local): &(usize, String)| local != name && modules[*index].inner.contains(name);
+                !taken.contains(name) && !globals.contains(name.as_str()) && !users.iter().any(hidden)
+            };
+            let behind = if stem.is_empty() { wanted.clone() } else { format!("{wanted}_{stem}") };
+            let numbered = (2_u32..).map(|number| format!("{behind}{number}"));
+            let mut candidates = [wanted.clone(), behind.clone()].into_iter().chain(numbered);
+            let found = candidates.find(free).unwrap_or(wanted);
+            taken.insert(found.clone());
+            self.finals.insert(key, found);
+        }
+    }
+}
+
+fn package(source: &str, imported: &Imported) -> Key {
+    let export = match imported {
+        Imported::Name(name) => name.clone(),
+        Imported::Everything => "*".into(),
+    };
+    Key::Package(source.to_owned(), export)
+}
+
+/// Resolves an export through all files that re-export it.
+fn exported(modules: &[Module], index: usize, imported: &Imported, by: &str) -> anyhow::Result<Key> {
+    let module = &modules[index];
+    let name = match imported {
+        // JSON has one export: its content.
+        Imported::Everything if module.json.is_some() => "default",
+        Imported::Everything => return Ok(Key::Everything(index)),
+        Imported::Name(name) => name,
+    };
+    match module.exports.get(name) {
+        Some(Export::Local(local)) => {
+            let passed_on = module.imports.iter().find_map(|import| {
+                let (_, imported, _) = import.names.iter().find(|(name, ..)| name == local)?;
+                Some((&import.source, imported))
+            });
+            match passed_on {
+                Some((source, imported)) => through(modules, module, source, imported, by),
+                None => Ok(Key::Own(index, local.clone())),
+            }
+        }
+        Some(Export::From(source, imported)) => through(modules, module, source, imported, by),
+        None => {
+            let through = module.stars.iter().filter(|_| name != "default").filter_map(|source| {
+                let from = module.found.get(source)?;
+                exported(modules, *from, imported, by).ok()
+            });
+            let found = through.into_iter().next();
+            let Some(found) = found else {
+                let known: Vec<String> = all_exports(modules, index).into_iter().collect();
+                bail!("{by} imports `{name}` of {}, which exports {}", module.name(), known.join(", "));
+            };
+            Ok(found)
+        }
+    }
+}
+
+fn through(modules: &[Module], module: &Module, source: &str, imported: &Imported, by: &str) -> anyhow::Result<Key> {
+    match module.found.get(source) {
+        Some(from) => exported(modules, *from, imported, by),
+        None => Ok(package(source, imported)),
+    }
+}
+
+fn all_exports(modules: &[Module], index: usize) -> BTreeSet<String> {
+    let module = &modules[index];
+    let passed_on = module.stars.iter().filter_map(|source| module.found.get(source));
+    let passed_on = passed_on.flat_map(|from| all_exports(modules, *from)).filter(|name| name != "default");
+    module.exports.keys().cloned().chain(passed_on).collect()
+}

@@ -1,0 +1,131 @@
+//! Encodes limits for the contract.
+
+use alloy::dyn_abi::DynSolType;
+use alloy::primitives::{Address, FixedBytes, U256};
+use alloy::sol_types::SolValue;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
+
+use crate::model::limits::{Allowed, Bound, ETHER, Entry};
+use crate::model::manifest::ManifestError;
+
+/// Limit in `SessionLimits.sol`: validation reads all rules.
+pub(crate) const MAX_RULES: usize = 32;
+/// See [`MAX_RULES`].
+pub(crate) const MAX_BUDGETS: usize = 8;
+/// The module stores limits as a contract's code, which has at most 24,576 bytes (EIP-170). The first byte is not
+/// data.
+pub(crate) const MAX_BYTES: usize = 24_575;
+
+/// Encodes the limits: one rule for each call, or several when an argument may have one of several values; and one for
+/// the `fees` of a day.
+pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, ManifestError> {
+    let (mut rules, mut budgets) = (Vec::new(), Vec::new());
+    let too_many = || {
+        let problem = format!(
+            "the contract takes {MAX_RULES} rules. Each entry is one, and one more for each further \
+             value of a list, except for one list of addresses: allow fewer calls or values"
+        );
+        ManifestError::new("policy.allow", problem)
+    };
+    for entry in entries {
+        let listed = entry.bounds.iter().position(is_list_of_addresses);
+        let mut alternatives: Vec<Vec<ArgumentRule>> = vec![Vec::new()];
+        for (_, bound) in entry.bounds.iter().enumerate().filter(|(at, _)| Some(*at) != listed) {
+            let ranges = ranges(bound);
+            if alternatives.len().saturating_mul(ranges.len()) > MAX_RULES {
+                return Err(too_many());
+            }
+            let with = |before: &Vec<ArgumentRule>, range: &ArgumentRule| {
+                before.iter().chain([range]).cloned().collect::<Vec<_>>()
+            };
+            alternatives =
+                alternatives.iter().flat_map(|before| ranges.iter().map(move |range| with(before, range))).collect();
+        }
+        if let Some(budget) = &entry.budget {
+            let (most, day) = (budget.per_run, budget.per_day.unwrap_or(U256::ZERO));
+            budgets.push(Budget { maxPerOperation: most, maxPerDay: day });
+        }
+        if budgets.len() > MAX_BUDGETS {
+            let problem = format!("there are more than {MAX_BUDGETS} budgets, and the contract takes no more");
+            return Err(ManifestError::new("policy.allow", problem));
+        }
+        let list = listed.and_then(|at| entry.bounds.get(at));
+        let budget = entry.budget.as_ref();
+        rules.extend(alternatives.into_iter().map(|arguments| CallRule {
+            target: entry.target,
+            selector: entry.selector,
+            maxValue: entry.max_value,
+            arguments,
+            recipientArgument: list.map_or(0, |bound| bound.argument.word),
+            recipients: list.map(addresses).unwrap_or_default(),
+            // Budgets are numbered from 1 to 8.
+            budget: budget.map_or(0, |_| budgets.len() as u8),
+            amountArgument: budget.map_or(0, |budget| budget.amount.as_ref().map_or(ETHER, |argument| argument.word)),
+        }));
+        if rules.len() > MAX_RULES {
+            return Err(too_many());
+        }
+    }
+    if let Some(most) = fees {
+        if rules.len() >= MAX_RULES || budgets.len() >= MAX_BUDGETS {
+            let problem = format!(
+                "it takes a rule and a budget of its own, and the contract takes {MAX_RULES} rules and {MAX_BUDGETS} budgets: allow fewer calls"
+            );
+            return Err(ManifestError::new("policy.max_fees_per_day", problem));
+        }
+        budgets.push(Budget { maxPerOperation: most, maxPerDay: most });
+        // At most 8.
+        rules.push(fee_rule(most, budgets.len() as u8));
+    }
+    let limits = Limits { rules, budgets };
+    let size = limits.abi_encode().len();
+    if size > MAX_BYTES {
+        let problem = format!("the limits have {size} bytes, the contract keeps {MAX_BYTES}: list fewer addresses");
+        return Err(ManifestError::new("policy.allow", problem));
+    }
+    Ok(limits)
+}
+
+/// The rule for an operation's fee. No call can have its target.
+pub(crate) fn fee_rule(most: U256, budget: u8) -> CallRule {
+    CallRule {
+        target: Address::ZERO,
+        selector: FixedBytes::ZERO,
+        maxValue: most,
+        arguments: Vec::new(),
+        recipientArgument: 0,
+        recipients: Vec::new(),
+        budget,
+        amountArgument: ETHER,
+    }
+}
+
+/// Whether the bound is a list of addresses. A rule has room for one.
+fn is_list_of_addresses(bound: &Bound) -> bool {
+    bound.argument.kind == DynSolType::Address && matches!(&bound.allowed, Allowed::OneOf(words) if words.len() > 1)
+}
+
+fn addresses(bound: &Bound) -> Vec<Address> {
+    let Allowed::OneOf(words) = &bound.allowed else { return Vec::new() };
+    words.iter().map(|word| Address::from_word((*word).into())).collect()
+}
+
+fn ranges(bound: &Bound) -> Vec<ArgumentRule> {
+    let number = bound.argument.word;
+    match &bound.allowed {
+        Allowed::Range(least, most) => vec![ArgumentRule { number, least: *least, most: *most }],
+        Allowed::OneOf(words) => words.iter().map(|word| ArgumentRule { number, least: *word, most: *word }).collect(),
+    }
+}
+
+/// Gas for validating an operation without limits.
+pub(crate) const WITHOUT: u64 = 68_000;
+
+/// Estimates the gas that validating an operation takes with these limits, for the first operation of a day:
+/// measured with DittoAccount, by number of rules, arguments and listed addresses.
+pub(crate) fn validation_gas(limits: &Limits) -> u64 {
+    let sum = |count: fn(&CallRule) -> usize| limits.rules.iter().map(count).sum::<usize>() as u64;
+    let days = limits.budgets.iter().filter(|budget| !budget.maxPerDay.is_zero()).count() as u64;
+    let listed = 800 * sum(|rule| rule.arguments.len()) + 300 * sum(|rule| rule.recipients.len());
+    78_000 + 2_100 * sum(|_| 1) + listed + 25_000 * days
+}

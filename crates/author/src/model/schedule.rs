@@ -1,0 +1,257 @@
+//! Finds schedules that do not mean what most people expect: by crontab(5), or because all triggers must hold at once.
+
+use std::collections::BTreeMap;
+
+use ditto_workflow::registry::triggers::{KIND_CRON, Trigger, crons_have_a_common_minute};
+
+use crate::model::document;
+use crate::model::manifest::{Manifest, TriggerTable};
+
+/// The fields, and the number of values of each.
+const FIELDS: [(&str, u64); 5] =
+    [("minute", 60), ("hour", 24), ("day of the month", 31), ("month", 12), ("day of the week", 7)];
+
+/// Interprets schedules like crontab(5). If both day fields are restricted, one match is enough, for operators as for
+/// cron. But in cron, a field that begins with `*` does not count as restricted, so that both must match. This takes
+/// two triggers, which must both be due.
+#[must_use]
+pub(crate) fn as_crontab(tables: Vec<TriggerTable>) -> Vec<TriggerTable> {
+    tables.into_iter().flat_map(|table| split(&table).unwrap_or_else(|| vec![table])).collect()
+}
+
+fn split(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
+    let fields: Vec<&str> = table.cron.as_deref()?.split_whitespace().collect();
+    let [minute, hour, days, month, weekdays] = fields.as_slice() else { return None };
+    if *days == "*" || *weekdays == "*" || !(days.starts_with('*') || weekdays.starts_with('*')) {
+        return None;
+    }
+    let all = |field: &&&str| **field == "*/1";
+    let mut schedules = Vec::new();
+    if !all(&days) {
+        schedules.push(format!("{minute} {hour} {days} {month} *"));
+    }
+    if !all(&weekdays) || schedules.is_empty() {
+        schedules.push(format!("{minute} {hour} * {month} {}", if all(&weekdays) { "*" } else { *weekdays }));
+    }
+    Some(schedules.into_iter().map(|cron| TriggerTable { cron: Some(cron), ..table.clone() }).collect())
+}
+
+/// Why published triggers never hold at once, and what to write instead; `None` if they may.
+#[must_use]
+pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u8])>) -> Option<String> {
+    let (mut by_zone, mut intervals) = (BTreeMap::<&str, Vec<&str>>::new(), Vec::new());
+    for (kind, data) in published {
+        match Trigger::parse(kind, data) {
+            Ok(trigger) if trigger.is_cron() => {
+                let text = std::str::from_utf8(data).unwrap_or_default();
+                let (fields, zone) = text.split_once('@').unwrap_or((text, "UTC"));
+                by_zone.entry(zone).or_default().push(fields);
+            }
+            Ok(Trigger::Interval { every, phase }) => intervals.push((every, phase)),
+            _ => {}
+        }
+    }
+    let disjoint =
+        by_zone.into_values().find(|schedules| schedules.len() > 1 && !crons_have_a_common_minute(schedules));
+    let (named, merged) = if let Some(schedules) = disjoint {
+        let named: Vec<String> = schedules.iter().map(|schedule| format!("`{schedule}`")).collect();
+        (named, document::any_of(&schedules))
+    } else {
+        let apart = intervals.iter().enumerate().find_map(|(at, one)| {
+            intervals[..at].iter().find(|other| !meet(*one, **other)).map(|other| [*other, *one])
+        });
+        let named = |(every, phase): (u64, u64)| format!("`every = {every}, phase = {phase}`");
+        (apart?.map(named).to_vec(), None)
+    };
+    let instead = match merged {
+        Some(merged) => format!("For any one of them, write a single trigger: cron = \"{merged}\""),
+        None => "For any one of them, publish a workflow for each, with a name of its own".to_owned(),
+    };
+    Some(format!(
+        "it would never be due: all triggers must hold at once, and {} have no common time. {instead}",
+        named.join(" and ")
+    ))
+}
+
+/// Whether two intervals have a common slot.
+fn meet((every, phase): (u64, u64), (other, other_phase): (u64, u64)) -> bool {
+    let (mut divisor, mut rest) = (every, other);
+    while rest != 0 {
+        (divisor, rest) = (rest, divisor % rest);
+    }
+    phase % divisor == other_phase % divisor
+}
+
+/// Schedules that may not mean what the author expects.
+#[must_use]
+pub(crate) fn doubts(manifest: &Manifest) -> Vec<String> {
+    let schedules = manifest.triggers.iter().filter_map(|table| table.cron.as_deref());
+    // Invalid schedules are rejected elsewhere.
+    schedules
+        .filter(|schedule| Trigger::parse(KIND_CRON, format!("{schedule}@UTC").as_bytes()).is_ok())
+        .flat_map(of)
+        .collect()
+}
+
+fn of(schedule: &str) -> Vec<String> {
+    let fields: Vec<&str> = schedule.split_whitespace().collect();
+    let [.., days, months, weekdays] = fields.as_slice() else { return Vec::new() };
+    let mut found: Vec<String> = every_minute(&fields).into_iter().collect();
+    for (field, (name, size)) in fields.iter().zip(FIELDS) {
+        for part in field.split(',') {
+            let step = part.split_once('/').and_then(|(_, step)| step.parse::<u64>().ok());
+            if let Some(step) = step.filter(|step| *step >= size) {
+                found.push(format!(
+                    "{part} names the first {name} and no other, as a step of {step} leads out of the field: a step restarts \
+                     with each larger unit. For longer pauses write `interval`, in seconds"
+                ));
+            } else if let Some(step) =
+                step.filter(|step| part.starts_with('*') && size > 7 && !size.is_multiple_of(*step))
+            {
+                found.push(format!(
+                    "{part} is not every {step} of them: the {name} restarts, so the last pause of each round is shorter"
+                ));
+            }
+        }
+    }
+    let listed = || days.split(',').map(|day| day.parse::<u64>().unwrap_or_default());
+    let (last, latest) = (listed().min().unwrap_or_default(), listed().max().unwrap_or_default());
+    if last < 28 && latest > 28 && *months == "*" && *weekdays == "*" {
+        found.push(format!(
+            "the run on day {latest} is left out in months without that day: for every month, write `L` (its last day) or at most 28"
+        ));
+    }
+    if last > 28 && *months == "*" && *weekdays == "*" {
+        let without = if last == 31 { "months of 30 days and February are" } else { "February is" };
+        found.push(format!(
+            "{without} left out, because they have no day {last}: for every month, write `L` (its last day) or at most 28{}",
+            if last == 29 { ", except in leap years" } else { "" }
+        ));
+    }
+    if *days != "*" && *weekdays != "*" {
+        found.push(format!(
+            "either day suffices: it is due on days {days} of the month, and on {} as well",
+            weekdays_in_words(weekdays)
+        ));
+    }
+    found
+}
+
+/// `every Monday` for `1` or `MON`; lists and ranges as they are written.
+fn weekdays_in_words(field: &str) -> String {
+    const NAMES: [&str; 7] = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
+    let numbered = field.parse::<usize>().ok().and_then(|day| NAMES.get(day % 7).filter(|_| day <= 7));
+    let named = || NAMES.iter().find(|name| name.get(..3).is_some_and(|short| short.eq_ignore_ascii_case(field)));
+    match numbered.or_else(named) {
+        Some(name) => format!("every {name}"),
+        None => format!("the weekdays {field}"),
+    }
+}
+
+/// A schedule that is due in every minute of certain hours or days. Its author probably left the first field open
+/// because it seemed not to matter.
+fn every_minute(fields: &[&str]) -> Option<String> {
+    let [minute @ ("*" | "*/1"), hour, rest @ ..] = fields else { return None };
+    let open = |field: &&str| matches!(*field, "*" | "*/1");
+    if open(hour) && rest.iter().all(open) {
+        return None;
+    }
+    let (often, once, at) = match open(hour) {
+        true => ("1,440 times a day", "once a day", "0"),
+        false => ("60 times an hour", "once an hour", *hour),
+    };
+    Some(format!(
+        "`{minute} {hour} {}` is due in every minute of that time, {often}: for {once}, write `0 {at} {}`",
+        rest.join(" "),
+        rest.join(" ")
+    ))
+}
+
+#[cfg(test)]
+mod second_tests;
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::sol_types::SolValue;
+    use ditto_workflow::registry::triggers::KIND_INTERVAL;
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+
+    fn apart(schedules: &[&str]) -> Option<String> {
+        never_together(schedules.iter().map(|schedule| (KIND_CRON, schedule.as_bytes())))
+    }
+
+    #[test]
+    fn disjoint_schedules_are_reported_with_a_merged_one() {
+        let cases: [(&[&str], &str); 5] = [
+            (&["0 9 * * *", "0 18 * * *"], "cron = \"0 9,18 * * *\""),
+            (&["0 9 * * MON", "0 9 * * FRI"], "cron = \"0 9 * * MON,FRI\""),
+            (&["0 9 * * *", "30 18 * * *"], "a workflow for each"),
+            (&["0 9 * 2 *", "0 9 30 * *"], "a workflow for each"),
+            (&["*/2 * * * *", "1-59/2 * * * *", "* * * * *"], "no common time"),
+        ];
+        for (schedules, instead) in cases {
+            let text = apart(schedules).unwrap();
+            assert!(text.contains(instead), "{text}");
+        }
+        // A first of February that is a Monday comes every few years, the 29th every 28 years.
+        for fine in [&["0 9 * * *"][..], &["0 * * * *", "0 9 * * MON"], &["0 0 29 2 *", "0 0 * * MON"], &[]] {
+            assert_eq!(apart(fine), None, "{fine:?}");
+        }
+    }
+
+    #[test]
+    fn disjoint_intervals_are_reported() {
+        let apart = |intervals: [(u64, u64); 2]| {
+            let data = intervals.map(|interval| interval.abi_encode());
+            never_together(data.iter().map(|data| (KIND_INTERVAL, data.as_slice())))
+        };
+        assert!(apart([(4, 1), (6, 2)]).unwrap().contains("`every = 4, phase = 1` and `every = 6, phase = 2`"));
+        assert_eq!(apart([(4, 1), (6, 3)]), None);
+        assert_eq!(apart([(5, 4), (7, 0)]), None);
+    }
+
+    #[test]
+    fn invalid_schedules_get_no_warning() {
+        let result_of = |cron: &str| doubts(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
+        assert_eq!(result_of("every 5 minutes"), Vec::<String>::new());
+        assert_eq!(result_of("*/25 * * * *").len(), 1);
+    }
+
+    #[test]
+    fn surprising_schedules_get_a_warning() {
+        for (schedule, words) in [
+            ("*/90 * * * *", "first minute"),
+            ("0 */48 * * *", "first hour"),
+            ("*/25 * * * *", "not every 25"),
+            ("0 9 1 * MON", "on every Monday as well"),
+            ("0 9 1 * 1", "on every Monday as well"),
+            ("0 9 1 * 1-5", "on the weekdays 1-5 as well"),
+            ("0 9 31 * *", "months of 30 days and February"),
+            ("0 9 30,31 * *", "February is left out"),
+            ("17 9 15,31 * *", "day 31 is left out"),
+            ("* 9 * * MON", "60 times an hour: for once an hour, write `0 9 * * MON`"),
+            ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),
+        ] {
+            let text = of(schedule);
+            assert!(text.len() == 1 && text[0].contains(words), "{schedule}: {text:?}");
+        }
+        for fine in [
+            "*/5 * * * *",
+            "* * * * *",
+            "*/10 9 * * *",
+            "0 9 * * 1-5",
+            "0 0 1 */3 *",
+            "30 8-18/2 * * *",
+            "0 0 1,15 * *",
+            "0 9 * * */2",
+            "0 9 28,31 * *",
+            "0 9 31 12 *",
+        ] {
+            assert!(of(fine).is_empty(), "{fine}: {:?}", of(fine));
+        }
+    }
+}

@@ -1,0 +1,134 @@
+//! Closes the session of a workflow that ends. Otherwise its permissions would outlive it.
+//!
+//! An operation that is in flight needs the session, so the session ends some minutes later instead of at once. It
+//! stays open while another workflow of the account uses it.
+
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
+use ditto_protocol::task::WorkflowId;
+use ditto_sandbox::Call;
+
+use crate::chain::index::{Publication, published};
+use crate::chain::network::Network;
+use crate::chain::published::Found;
+use crate::chain::{inspect, recent, revision};
+use crate::model::decoder::Decoder;
+use crate::model::session::Opening;
+use crate::model::state::State;
+use crate::model::units::date;
+
+/// Seconds that the owner may take to confirm, and the transaction to be mined.
+const SENDING: u64 = 600;
+/// Seconds for which an operation may be in flight, if the network's slots are unknown: more than on any known one.
+const IN_FLIGHT_SECONDS: u64 = 120;
+
+/// The effect on the session.
+#[derive(Debug)]
+pub enum Closing {
+    /// There is none, or it ends by itself soon enough.
+    Closed,
+    /// These workflows use it, too.
+    Used(Vec<WorkflowId>),
+    /// It is unknown whether other workflows use it.
+    Unknown(String),
+    /// The account's call that ends it at this time, in Unix seconds; `None`: at once. On an earlier module it needs a guard.
+    Ends(Call, Option<u64>),
+}
+
+impl Closing {
+    /// Decides what to do with the session of a workflow that is or will be cancelled.
+    pub async fn of(network: &Network, found: &Found) -> Self {
+        let now = network.block.timestamp;
+        let Some(session) = found.session.as_ref().filter(|session| Opening::of(session, now).goes_on()) else {
+            return Self::Closed;
+        };
+        let others = match users(network, found).await {
+            Ok(others) => others,
+            Err(error) => return Self::Unknown(format!("{error:#}")),
+        };
+        if !others.is_empty() {
+            return Self::Used(others);
+        }
+        // Nothing is in flight in a paused session.
+        let paused = matches!(Opening::of(session, now), Opening::Paused(_));
+        let cancelled_long_ago =
+            found.cancelled && recent::event(network, WorkflowCancelled::SIGNATURE_HASH, found.id).await.is_none();
+        if paused || cancelled_long_ago {
+            let revoke = revokeSessionCall { sessionKey: session.sessionKey };
+            return Self::Ends(revision::call(network.contracts.validator_module, &revoke), None);
+        }
+        let end = now + SENDING + network.under_way_seconds().unwrap_or(IN_FLIGHT_SECONDS);
+        if !Opening::of(session, now).outlasts(end) {
+            return Self::Closed;
+        }
+        match revision::restrict(network, (found.workflow.account, session), (0, end)).await {
+            Ok(mut calls) => calls.pop().map_or(Self::Closed, |call| Self::Ends(call, Some(end))),
+            Err(error) => Self::Unknown(error.to_string()),
+        }
+    }
+
+    /// The message to print afterwards.
+    #[must_use]
+    pub fn in_words(&self, flags: &str) -> String {
+        match self {
+            Self::Closed => "Its session is closed, or ends by itself in some minutes.".into(),
+            Self::Ends(_, None) => "Its session is closed, too.".into(),
+            Self::Ends(_, Some(end)) => format!(
+                "Its session ends by itself at {}, so that such an operation can still use it; nothing else does.",
+                date(*end)
+            ),
+            Self::Used(others) => format!("Its session stays open, because {} it, too.", using(others)),
+            Self::Unknown(why) => format!(
+                "Its session stays open, because it is unknown whether another workflow uses it ({why}). \
+                 `ditto-operator workflow revoke{flags}` ends all sessions of the account."
+            ),
+        }
+    }
+}
+
+/// `workflow 7 uses`, `workflows 7, 9 use`.
+fn using(workflows: &[WorkflowId]) -> String {
+    let ids: Vec<String> = workflows.iter().map(WorkflowId::to_string).collect();
+    match ids.as_slice() {
+        [one] => format!("workflow {one} uses"),
+        _ => format!("workflows {} use", ids.join(", ")),
+    }
+}
+
+/// The account's other publications under the same session that are not cancelled. Authors may give several workflows
+/// the same `session_key`.
+pub async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Publication>> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let mut all = published(rpc, contracts.registry, block, *first_block, found.workflow.account).await?;
+    all.retain(|other| {
+        !other.cancelled && other.id != found.id && other.workflow.sessionKey == found.workflow.sessionKey
+    });
+    Ok(all)
+}
+
+/// Those of them that have not ended.
+async fn users(network: &Network, found: &Found) -> anyhow::Result<Vec<WorkflowId>> {
+    let others = sharing(network, found).await?;
+    if others.is_empty() {
+        return Ok(Vec::new());
+    }
+    let statuses = inspect::all(network, found.workflow.account, others, 0, &Decoder::standard()).await?;
+    let going = statuses.into_iter().filter(|one| !matches!(one.state, State::Done | State::Expired));
+    Ok(going.map(|one| one.found.id).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_message_explains_why_a_session_stays_open() {
+        let result_of = |closing: Closing| closing.in_words(" --network x");
+        assert!(result_of(Closing::Used(vec![7])).contains("workflow 7 uses it"));
+        assert!(result_of(Closing::Used(vec![7, 9])).contains("workflows 7, 9 use it"));
+        assert!(result_of(Closing::Unknown("no logs".into())).contains("workflow revoke --network x"));
+        let call = Call { to: [0; 20], value: [0; 32], data: Vec::new() };
+        assert!(result_of(Closing::Ends(call, Some(1_700_000_000))).contains("2023-11-14"));
+    }
+}

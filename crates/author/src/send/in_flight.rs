@@ -1,0 +1,65 @@
+//! Finds the earlier versions that may still act once after an edit, because an operation of theirs is in flight.
+//! Without a warning, an author who corrects an amount would be surprised by a payment of the old one.
+
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
+
+use crate::chain::network::Network;
+use crate::chain::{inspect, published, recent};
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::units::date;
+use crate::send::onchain::Earlier;
+use crate::send::plan::Plan;
+
+/// Reports the earlier versions that may act once more.
+pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+    let mut messages = Vec::new();
+    for Earlier { id, workflow } in &plan.replaced {
+        let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
+        // If its state is unknown, it may be active.
+        let state = match found {
+            Ok(found) => inspect::at(network, found, 0, known).await.map_or(State::Active, |status| status.state),
+            Err(_) => State::Active,
+        };
+        if state == State::Active {
+            let until = network.under_way_seconds().map_or_else(
+                || "for a few slots after this change".to_owned(),
+                |seconds| format!("for about {seconds} seconds after this change"),
+            );
+            messages.push(words(*id, &until, network.is_in_second_edition()));
+        }
+    }
+    if let (Some(Earlier { id, .. }), Some(seconds)) = (&plan.resumed, network.under_way_seconds()) {
+        let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, *id).await;
+        let until = cancelled.map(|cancelled| cancelled.saturating_add(seconds));
+        if let Some(until) = until.filter(|until| *until > network.block.timestamp) {
+            messages.push(words(*id, &format!("until {}", date(until)), network.is_in_second_edition()));
+        }
+    }
+    messages
+}
+
+fn words(id: u64, until: &str, waits: bool) -> String {
+    let then = if waits {
+        "The new version waits until then, and counts it for `count` and `interval`"
+    } else {
+        "The new version does not wait for it, so both may act"
+    };
+    format!(
+        "if an operation of workflow {id} is in flight, it may still execute once {until}, and pay what that version \
+         says. {then}"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_edit_warns_that_the_old_amount_may_still_be_paid() {
+        let second = words(4, "for about 14 seconds after this change", true);
+        assert!(second.contains("workflow 4") && second.contains("14 seconds") && second.contains("waits"), "{second}");
+        assert!(words(4, "until then", false).contains("both may act"), "the first edition's versions do not wait");
+    }
+}

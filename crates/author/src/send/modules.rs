@@ -1,0 +1,42 @@
+//! Installs validators in ERC-7579 accounts.
+
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::isInitializedCall;
+use ditto_chain::{Request, RpcError, at};
+use serde_json::json;
+
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
+
+/// The module type of validators.
+const VALIDATOR: U256 = U256::ONE;
+
+alloy::sol! {
+    function installModule(uint256 kind, address module, bytes data) external;
+    function isModuleInstalled(uint256 kind, address module, bytes context) external view returns (bool);
+}
+
+/// The account's call to itself that installs a validator.
+pub(crate) fn install(module: Address, data: Bytes) -> Vec<u8> {
+    installModuleCall { kind: VALIDATOR, module, data }.abi_encode()
+}
+
+/// The question whether an account has the network's module.
+pub(crate) fn question(network: &Network) -> isModuleInstalledCall {
+    isModuleInstalledCall { kind: VALIDATOR, module: network.contracts.validator_module, context: Bytes::new() }
+}
+
+/// Whether the account's present code has the network's module.
+pub(crate) async fn is_installed(network: &Network, account: Address) -> Result<bool, RpcError> {
+    Ok(optional(network.rpc.call(account, &question(network), network.block.hash).await)?.unwrap_or(false))
+}
+
+/// Whether the module knows the account. That outlasts a change of the account's code, and so do the sessions.
+pub(crate) async fn is_known(network: &Network, account: Address) -> Result<bool, RpcError> {
+    network.rpc.call(network.contracts.validator_module, &isInitializedCall { account }, network.block.hash).await
+}
+
+pub(crate) async fn storage(network: &Network, account: Address, slot: U256) -> Result<U256, RpcError> {
+    network.rpc.ask_for(Request::new("eth_getStorageAt", &json!([account, slot, at(network.block.hash)]))).await
+}

@@ -1,0 +1,167 @@
+//! Reads the existing on-chain state: code, policy, session, earlier publications.
+
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::sol_types::SolCall;
+use anyhow::bail;
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::options::Successes;
+use serde_json::json;
+
+use crate::chain::block::Block;
+use crate::chain::index::{Publication, published};
+
+/// A publication of the account that is not cancelled.
+#[derive(Clone, Debug)]
+pub(crate) struct Earlier {
+    pub id: u64,
+    pub workflow: WorkflowRegistry::Workflow,
+}
+
+/// The existing on-chain state.
+#[derive(Debug)]
+pub(crate) struct OnChain {
+    /// The Unix time of the block at which this was read.
+    pub now: u64,
+    /// Whether the registry has the code.
+    pub code: bool,
+    /// Whether the registry has the policy.
+    pub policy: bool,
+    /// The account's session with its policy and validity, if it exists.
+    pub session: Option<DittoValidatorModule::Session>,
+    /// The session's limits, without rules if it has none; `None` for a module of the first deployment, which does
+    /// not support limits.
+    pub limits: Option<DittoValidatorModule::Limits>,
+    /// The account's deposit at the EntryPoint, in wei.
+    pub deposit: U256,
+    /// The account's own balance, in wei.
+    pub balance: U256,
+    /// The account's publications with this session that are not cancelled, the oldest first.
+    pub earlier: Vec<Earlier>,
+    /// Its active publications under other sessions.
+    pub others: Vec<Publication>,
+    /// The last cancelled one with this session.
+    pub cancelled: Option<Earlier>,
+    /// Its successes in an earlier deployment of the contracts.
+    pub before: Successes,
+    /// The publications that equal the wanted one and are suspended because their operations reverted.
+    pub resting: Vec<WorkflowId>,
+    /// Those that equal the wanted one and are published again to get the current SDK.
+    pub outdated: Vec<WorkflowId>,
+}
+
+/// The items to look up.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wanted {
+    /// keccak256 of the code.
+    pub code: B256,
+    /// keccak256 of the policy.
+    pub policy: B256,
+    /// The account.
+    pub account: Address,
+    /// Its session.
+    pub session_key: Address,
+    /// The first block that can hold a publication.
+    pub first_block: u64,
+}
+
+/// Reads the chain.
+///
+/// # Errors
+/// When the endpoint does not respond, or the contracts or the account are not as expected.
+pub(crate) async fn look(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    block: &Block,
+    wanted: &Wanted,
+) -> anyhow::Result<OnChain> {
+    let Wanted { account, session_key, .. } = *wanted;
+    for (what, address) in [
+        ("registry", contracts.registry),
+        ("validator_module", contracts.validator_module),
+        ("entry_point", contracts.entry_point),
+        ("account", account),
+    ] {
+        let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block.hash)]))).await?;
+        if code.is_empty() {
+            let fix = if address == account {
+                ". `ditto-operator workflow account prepare` prepares a plain wallet"
+            } else {
+                ""
+            };
+            bail!("`{what}`: there is no contract at {address} on chain {}{fix}", rpc.chain());
+        }
+    }
+    let installed = DittoValidatorModule::isInitializedCall { account };
+    if !rpc.call(contracts.validator_module, &installed, block.hash).await? {
+        bail!(
+            "account {account} has not installed the DittoValidatorModule {}; `ditto-operator workflow account prepare` \
+             installs it",
+            contracts.validator_module
+        );
+    }
+    let request = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
+    let code = content(rpc, contracts, block, &request, wanted.code);
+    let request = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
+    let policy = content(rpc, contracts, block, &request, wanted.policy);
+    let (code, policy) = tokio::try_join!(code, policy)?;
+    let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
+    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
+        Ok(session) => Some(session),
+        Err(RpcError::Reverted(_)) => None,
+        Err(error) => return Err(error.into()),
+    };
+    let request = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
+    let limits = match rpc.call(contracts.validator_module, &request, block.hash).await {
+        Ok(limits) => Some(limits),
+        Err(RpcError::Reverted(_)) => None,
+        Err(error) => return Err(error.into()),
+    };
+    let deposit = rpc.call(contracts.entry_point, &EntryPoint::balanceOfCall { account }, block.hash).await?;
+    let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
+    let first_block =
+        ditto_chain::first_block(rpc, contracts, wanted.first_block, (block.number, block.hash).into()).await;
+    let earlier = published(rpc, contracts.registry, block, first_block.unwrap_or(wanted.first_block), account).await?;
+    let (of_session, mut others): (Vec<_>, Vec<_>) =
+        earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
+    others.retain(|publication| !publication.cancelled);
+    let (ended, earlier): (Vec<_>, Vec<_>) = of_session.into_iter().partition(|publication| publication.cancelled);
+    let named = |publication: Publication| Earlier { id: publication.id, workflow: publication.workflow };
+    let cancelled = ended.into_iter().next_back().map(named);
+    let earlier = earlier.into_iter().map(named).collect();
+    let now = block.timestamp;
+    Ok(OnChain {
+        now,
+        code,
+        policy,
+        session,
+        limits,
+        deposit,
+        balance,
+        earlier,
+        others,
+        cancelled,
+        before: Successes::default(),
+        resting: Vec::new(),
+        outdated: Vec::new(),
+    })
+}
+
+/// Whether the registry has this content. Content that does not match its hash means a broken registry.
+async fn content<C: SolCall<Return = Bytes>>(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    block: &Block,
+    call: &C,
+    hash: B256,
+) -> anyhow::Result<bool> {
+    match rpc.call(contracts.registry, call, block.hash).await {
+        Ok(bytes) if keccak256(&bytes) == hash => Ok(true),
+        Ok(_) => bail!("the registry {} gives other content for {hash}; is it the right address?", contracts.registry),
+        Err(RpcError::Reverted(_)) => Ok(false),
+        Err(error) => Err(error.into()),
+    }
+}

@@ -1,0 +1,86 @@
+//! The flags from which a publication is planned and signed.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+
+use crate::chain::feeds::FeedFlags;
+use crate::chain::nodes::RpcFlag;
+use crate::model::amount::{Amount, with_unit};
+
+/// The alternatives to a raw key.
+#[derive(Args, Clone, Debug, Default)]
+pub struct SigningFlags {
+    /// File with the password, if a key's file is a keystore. Default: ask on the terminal
+    #[arg(long, value_name = "FILE")]
+    pub password_file: Option<PathBuf>,
+    /// Write the unsigned transactions to this file, as `eth_sendTransaction` takes them. Needs no key
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["key", "dry_run", "safe_file"])]
+    pub unsigned: Option<PathBuf>,
+    /// Write the transactions to this file for Safe's Transaction Builder. Needs no key
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["key", "dry_run"])]
+    pub safe_file: Option<PathBuf>,
+}
+
+impl SigningFlags {
+    /// The file to write instead of signing.
+    pub(crate) fn file(&self) -> Option<&Path> {
+        self.unsigned.as_deref().or(self.safe_file.as_deref())
+    }
+}
+
+#[derive(Args)]
+pub struct PublishOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// File with the key of the account's owner: a keystore or 64 hexadecimal digits, mode 600. Default: the variable
+    /// OWNER_PRIVATE_KEY
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub signing: SigningFlags,
+    /// Publish on the network of this file instead of the manifest's: a workflow's directory, or a node's configuration
+    #[arg(long, value_name = "FILE")]
+    pub network: Option<PathBuf>,
+    /// Endpoint's URL for the target chain
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Print the steps and their cost without sending anything. Needs no key
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Deposit this much at the EntryPoint for the account, such as "0.05 ether". Its operations' gas is paid from
+    /// the deposit
+    #[arg(long, value_name = "AMOUNT", value_parser = with_unit)]
+    pub deposit: Option<Amount>,
+    /// Deposit although the same amount was deposited for this workflow in the last 20 hours
+    #[arg(long, requires = "deposit")]
+    pub again: bool,
+    /// File with another key that sends the transactions, and pays for code, policy and deposit
+    #[arg(long, value_name = "FILE")]
+    pub payer_key: Option<PathBuf>,
+    /// Publish an unchanged workflow again if it runs with the SDK of an earlier edition
+    #[arg(long)]
+    pub renew: bool,
+    /// Clear the saved state, which otherwise stays with the workflow's name
+    #[arg(long)]
+    pub reset_state: bool,
+    /// Keep earlier versions of the workflow next to the new one
+    #[arg(long)]
+    pub keep_earlier: bool,
+    /// Publish it although a workflow under another name does the same, so that both act. With `--yes`, a network of
+    /// the second edition needs this
+    #[arg(long)]
+    pub beside: bool,
+    #[command(flatten)]
+    pub feeds: FeedFlags,
+    /// Send without asking
+    #[arg(long, short)]
+    pub yes: bool,
+    /// Print the result as JSON; implies --yes
+    #[arg(long)]
+    pub json: bool,
+    /// Set one key of the manifest. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    pub overrides: Vec<(String, String)>,
+}

@@ -1,0 +1,340 @@
+//! Summarizes the permissions that the owner signs: the permitted calls, the session's end, and the cost and payer of
+//! the runs.
+
+use alloy::primitives::{Address, U256};
+use ditto_workflow::registry::REVERTS;
+use serde_json::{Value, json};
+
+use crate::chain::block::Block;
+use crate::chain::cost;
+use crate::chain::rehearsal::Change;
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::limits::enforced::Enforced;
+use crate::model::manifest::{AllowTable, Manifest};
+use crate::model::units::{counted, date, grouped};
+use crate::model::{due, limits};
+use crate::send::onchain::OnChain;
+use crate::trial::expected::Expected;
+
+/// The permissions and costs of a session.
+pub(crate) struct Permits {
+    account: Address,
+    /// The allowed calls, as text.
+    calls: Vec<String>,
+    /// The maximum ether that one run may send.
+    value: Amount,
+    /// The account's balance changes from a run now.
+    changes: Vec<Change>,
+    /// The limits that the chain enforces, as text; `None` if it enforces none.
+    limits: Option<Vec<String>>,
+    /// Why it enforces none.
+    unlimited: Option<&'static str>,
+    /// When the session ends; `None` if it does not end by itself.
+    until: Option<u64>,
+    run_wei: U256,
+    most_wei: U256,
+    /// The number of attempts, including the first, for a run whose calls revert on the chain.
+    attempts: u64,
+    /// Maximum number of runs in a day; `None` if that is unknown.
+    in_a_day: Option<u64>,
+    /// The daily limit on gas fees that the chain enforces.
+    fees_in_a_day: Option<Amount>,
+    deposit: U256,
+    balance: U256,
+    /// The paymaster, if the account does not pay for runs, and its deposit, if that is known.
+    paymaster: Option<(Address, Option<U256>)>,
+    /// The number of runs that can be paid for.
+    runs: U256,
+}
+
+impl Permits {
+    /// Collects them. `until` is the session's end, or zero.
+    #[must_use]
+    pub(crate) fn of(
+        manifest: &Manifest,
+        (account, until): (Address, u64),
+        found: &OnChain,
+        expected: &Expected,
+        (block, repeats): (&Block, bool),
+        enforced: &Enforced,
+        known: &Decoder,
+    ) -> Self {
+        let held = limits::of(manifest).ok().flatten();
+        let in_words = held.map(|limits| limits.in_units(&expected.units).in_words());
+        let on_chain = enforced.limits().map(|limits| {
+            let fee = limits.rules.iter().find(|rule| rule.target.is_zero() && rule.budget == 0);
+            let fee = fee.map(|rule| format!("gas: {} a run", Amount(rule.maxValue).rounded()));
+            let rest = in_words.unwrap_or_else(|| {
+                vec!["nothing else. `where` and `budget` limit recipients, token amounts and a day's total".into()]
+            });
+            let steps = limits::steps::are_fixed(limits, manifest).then(|| "only the steps' arguments".to_owned());
+            ["only these targets, functions and amounts of ether".to_owned()]
+                .into_iter()
+                .chain(steps)
+                .chain(fee)
+                .chain(rest)
+                .chain(limits::steps::open_recipients(limits))
+                .chain(limits::steps::open_repeats(limits))
+                .collect()
+        });
+        let paymaster = manifest.paymaster.as_ref();
+        let prefund = cost::prefund(block, cost::LEAST_CALL_GAS, &[], paymaster);
+        let sponsored = expected.sponsor.map(|sponsor| sponsor.deposit_wei);
+        let funds = match paymaster {
+            Some(_) => sponsored.unwrap_or_default(),
+            None => found.deposit.saturating_add(found.balance),
+        };
+        Self {
+            account,
+            calls: manifest.allowed().iter().map(|allow| allowed(allow, known)).collect(),
+            value: manifest.policy.max_value,
+            changes: expected.changes.clone(),
+            limits: on_chain,
+            unlimited: match enforced {
+                Enforced::Unlimited(reason) => Some(reason),
+                Enforced::Limited(_) => None,
+            },
+            until: (until != 0).then_some(until),
+            run_wei: expected.run_wei,
+            most_wei: expected.most_wei,
+            attempts: if repeats { REVERTS as u64 } else { 1 },
+            in_a_day: due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > 0),
+            fees_in_a_day: manifest.policy.max_fees_per_day,
+            deposit: found.deposit,
+            balance: found.balance,
+            paymaster: paymaster.map(|paymaster| (paymaster.address, sponsored)),
+            runs: cost::runs(funds, expected.run_wei, prefund),
+        }
+    }
+
+    /// Warns about a session that the chain does not limit.
+    #[must_use]
+    pub(crate) fn warning(&self) -> Option<String> {
+        self.unlimited.map(|advice| {
+            format!(
+                "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
+                 together could take everything that the account has, until the session ends. {advice}"
+            )
+        })
+    }
+
+    /// The lines to show, each with its name.
+    #[must_use]
+    pub(crate) fn lines(&self) -> Vec<(&'static str, String)> {
+        let mut lines: Vec<(&str, String)> = self.calls.iter().map(|call| ("permits", call.clone())).collect();
+        lines.push(("", format!("one run may send {} in all", ether(self.value))));
+        lines.extend(self.changes.iter().map(|change| ("account", format!("{} by a run now", change.in_words()))));
+        match &self.limits {
+            Some(limits) => lines.extend(limits.iter().map(|limit| ("limits", format!("by the chain: {limit}")))),
+            None => lines.push(("limits", "NONE on the chain: only operators check what is permitted".into())),
+        }
+        let until = self.until.map_or_else(
+            || "no end: until `workflow cancel` or `workflow revoke` closes the session".to_owned(),
+            |until| format!("{}, when the session ends by itself", date(until)),
+        );
+        lines.push(("until", until));
+        let (usual, most) = (Amount(self.run_wei).rounded(), Amount(self.most_wei).rounded());
+        lines.push((
+            "a run",
+            format!("costs {usual} of gas at the present fee, and {most} at most, by the policy's limits and with honest operators"),
+        ));
+        if self.attempts > 1 {
+            lines.push((
+                "",
+                format!(
+                    "if its calls revert on the chain, it costs gas, too, and is repeated: {} times at most, for {} at most. Then the \
+                     workflow is suspended",
+                    self.attempts,
+                    Amount(self.at_worst()).rounded()
+                ),
+            ));
+        } else {
+            lines.push(("", "if its calls revert on the chain, it costs gas, too, and is not repeated".into()));
+        }
+        lines.extend(self.day().map(|day| ("a day", day)));
+        let runs = match u64::try_from(self.runs) {
+            Ok(runs) if runs < 1_000_000 => grouped(runs),
+            _ => "more than a million".into(),
+        };
+        let (deposit, balance) = (ether(Amount(self.deposit).rounded()), ether(Amount(self.balance).rounded()));
+        let has = format!("its deposit of {deposit} at the EntryPoint, and then from its own {balance}");
+        lines.push((
+            "paid by",
+            match self.paymaster {
+                None => format!("the account, from {has}: enough for {runs} runs"),
+                Some((address, Some(deposit))) => {
+                    let deposit = ether(Amount(deposit).rounded());
+                    format!("paymaster {address}, from its deposit of {deposit}: enough for {runs} runs")
+                }
+                Some((address, None)) => format!("paymaster {address}"),
+            },
+        ));
+        if self.paymaster.is_some() {
+            lines.push(("account", format!("it pays for its own operations, such as this one, from {has}")));
+        }
+        lines
+    }
+
+    /// The cost of a day's runs.
+    fn day(&self) -> Option<String> {
+        let runs = self.in_a_day?;
+        let cost = |run: U256| Amount(run.saturating_mul(U256::from(runs))).rounded();
+        let often = counted(runs as usize, "run");
+        let (usual, most) = (cost(self.run_wei), cost(self.most_wei));
+        Some(match self.fees_in_a_day {
+            Some(limit) => format!("{often} at most, for {usual} of gas at the present fee; the chain allows {limit}"),
+            None => format!(
+                "{often} at most, for {usual} of gas at the present fee, and {most} by the policy's limits, if none reverts. \
+                 `max_fees_per_day` in [policy] sets a limit that the chain enforces"
+            ),
+        })
+    }
+
+    /// The maximum cost of a run whose calls always revert.
+    fn at_worst(&self) -> U256 {
+        self.most_wei.saturating_mul(U256::from(self.attempts))
+    }
+
+    /// Adds the same information to a JSON report.
+    pub(crate) fn add_to(&self, report: &mut Value) {
+        report["permits"] = json!({
+            "calls": self.calls, "max_value_wei": self.value, "limited_by_chain": self.limits.is_some(), "until": self.until,
+        });
+        report["run"] = json!({
+            "paid_by": self.paymaster.map_or(self.account, |(address, _)| address), "usual_wei": self.run_wei.to_string(), "most_wei": self.most_wei.to_string(),
+            "attempts": self.attempts, "most_with_attempts_wei": self.at_worst().to_string(),
+        });
+        report["day"] = json!(self.in_a_day.map(|runs| {
+            let runs = U256::from(runs);
+            json!({
+                "runs": runs.to_string(), "usual_wei": self.run_wei.saturating_mul(runs).to_string(),
+                "most_wei": self.most_wei.saturating_mul(runs).to_string(), "limit_wei": self.fees_in_a_day,
+            })
+        }));
+        report["deposit_wei"] = json!(self.deposit.to_string());
+        report["balance_wei"] = json!(self.balance.to_string());
+        report["run"]["changes"] = json!(self.changes);
+        report["runs_left"] = json!(self.runs.to_string());
+    }
+}
+
+/// An amount with its unit, also if it is zero.
+fn ether(amount: Amount) -> String {
+    if amount.0.is_zero() { "0 ether".into() } else { amount.to_string() }
+}
+
+/// An entry of the policy.
+#[must_use]
+pub(crate) fn allowed(allow: &AllowTable, known: &Decoder) -> String {
+    let value = ether(allow.max_value);
+    let Some(call) = &allow.call else {
+        return format!("transfers of ether to {}, {value} each at most", allow.target);
+    };
+    let of_selector = || known.signature(crate::model::manifest::selector(allow).ok()?.0);
+    let name = crate::model::manifest::function(call).map(|function| function.signature()).or_else(of_selector);
+    let name = name.unwrap_or_else(|| call.clone());
+    let with = if allow.max_value.0.is_zero() { String::new() } else { format!(", with {value} each at most") };
+    format!("{name} of {}{with}", allow.target)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::{B256, I256, address};
+    use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+    use ditto_workflow::registry::options::Successes;
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+    use crate::model::tokens::Unit;
+
+    const TOKEN: Address = address!("0000000000000000000000000000000000000002");
+
+    fn permits(text: &str, until: u64) -> Permits {
+        let manifest = load(text).unwrap();
+        let found = OnChain {
+            now: 1_000,
+            code: true,
+            policy: true,
+            session: None,
+            limits: Some(Limits { rules: Vec::new(), budgets: Vec::new() }),
+            deposit: U256::from(10_u64.pow(17)),
+            balance: U256::ZERO,
+            earlier: Vec::new(),
+            others: Vec::new(),
+            cancelled: None,
+            before: Successes::default(),
+            resting: Vec::new(),
+            outdated: Vec::new(),
+        };
+        let expected = Expected {
+            watching: Vec::new(),
+            run_wei: U256::from(10_u64.pow(14)),
+            most_wei: U256::from(8 * 10_u64.pow(16)),
+            sponsor: None,
+            changes: vec![Change {
+                token: Some(TOKEN),
+                symbol: Some("DEMO".into()),
+                decimals: 18,
+                change: I256::unchecked_from(-50_000_000),
+            }],
+            units: [(TOKEN, Unit::new(18, "DEMO"))].into(),
+            warnings: Vec::new(),
+            threw: false,
+        };
+        let rules = crate::chain::block::Rules::default();
+        let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };
+        let account = Address::repeat_byte(0xaa);
+        let enforced = Enforced::of(&manifest, found.limits.as_ref(), 200_000).unwrap();
+        Permits::of(&manifest, (account, until), &found, &expected, (&block, true), &enforced, &Decoder::standard())
+    }
+
+    fn summary_of(permits: &Permits) -> String {
+        permits.lines().into_iter().map(|(name, text)| format!("{name} {text}\n")).collect()
+    }
+
+    #[test]
+    fn the_summary_shows_the_signed_permissions() {
+        assert_eq!(permits(GOOD, 0).warning(), None);
+        let permits = permits(&GOOD.replace("[policy]", "[policy]\nenforce_on_chain = false"), 0);
+        let text = summary_of(&permits);
+        for part in [
+            "transfer(address,uint256) of 0x0000000000000000000000000000000000000002\n",
+            "transfers of ether to 0x0000000000000000000000000000000000000001, 0.1 ether each at most",
+            "account -0.00000000005 DEMO (0x0000000000000000000000000000000000000002) by a run now",
+            "NONE on the chain",
+            "until no end",
+            "costs 0.0001 ether of gas at the present fee, and 0.08 ether at most",
+            "5 times at most, for 0.4 ether at most",
+            "a day 24 runs at most, for 0.0024 ether of gas at the present fee, and 1.92 ether by the policy's limits",
+            "paid by the account, from its deposit of 0.1 ether",
+        ] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+        assert!(permits.warning().unwrap().contains("no limits on the chain"));
+    }
+
+    #[test]
+    fn limits_and_an_end_are_shown_and_need_no_warning() {
+        let permits = permits(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"), 1_900_000_000);
+        let text = summary_of(&permits);
+        assert!(text.contains("limits by the chain: transfer") && text.contains("until 2030-03-17"), "{text}");
+        let limited = self::permits(&GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = \"0.5 ether\""), 0);
+        assert!(self::summary_of(&limited).contains("the chain allows 0.5 ether"));
+        assert_eq!(permits.warning(), None);
+        let mut report = json!({ "cost_wei": "1" });
+        permits.add_to(&mut report);
+        assert_eq!(
+            (&report["permits"]["limited_by_chain"], &report["permits"]["until"]),
+            (&json!(true), &json!(1_900_000_000))
+        );
+        assert_eq!((&report["run"]["most_wei"], &report["cost_wei"]), (&json!("80000000000000000"), &json!("1")));
+        let budget = "budget = { amount = \"amount\", per_day = \"50 ether\" }\n[network]";
+        assert!(
+            self::summary_of(&self::permits(&GOOD.replace("[network]", budget), 0))
+                .contains("in all 50 DEMO of `amount` a day")
+        );
+    }
+}

@@ -1,0 +1,175 @@
+//! Reports the differences to a replaced workflow. An author who copies a workflow's directory for another recipient
+//! and keeps the name replaces the first workflow by accident.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::Address;
+use ditto_workflow::policy;
+use ditto_workflow::registry::declared_calls;
+use ditto_workflow::registry::options::for_script;
+use serde_json::Value;
+
+use crate::chain::network::Network;
+use crate::chain::published;
+use crate::model::decoder::Decoder;
+use crate::send::onchain::Earlier;
+use crate::send::plan::Plan;
+use crate::send::purpose::Purpose;
+use crate::trial::{attempt, report};
+
+/// Maximum number of differences of a kind that are listed, and of characters of a value.
+const LISTED: usize = 4;
+const SHOWN: usize = 60;
+
+/// Describes each replaced workflow that had another recipient, target or arguments.
+pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+    let own = policy::read(&plan.wanted.policy).ok();
+    let wanted = Purpose::of(&plan.wanted.workflow, &plan.wanted.code, own.as_ref());
+    let mut messages = Vec::new();
+    for Earlier { id, workflow } in &plan.replaced {
+        let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
+        let code = attempt::code(network, &found).await.unwrap_or_default();
+        let before = Purpose::of(workflow, &code, found.policy.as_ref());
+        let mut arguments = arguments(&workflow.args, &plan.wanted.workflow.args);
+        arguments.extend(steps(&code, &plan.wanted.code, known));
+        let differences = differences(&before, &wanted, arguments);
+        if !differences.is_empty() {
+            messages.push(format!(
+                "workflow {id} ends, because this one has its name, and it had {}. If both are to run, give this one another \
+                 `name`",
+                differences.join("; ")
+            ));
+        }
+    }
+    messages
+}
+
+fn differences(before: &Purpose, now: &Purpose, arguments: Vec<String>) -> Vec<String> {
+    // The arguments show which address replaces which.
+    let is_listed = |address: &Address| {
+        let text = address.to_string().to_lowercase();
+        arguments.iter().any(|line| line.to_lowercase().contains(&text))
+    };
+    let list = |addresses: Vec<&Address>| {
+        let shown: Vec<String> = addresses.into_iter().take(LISTED).map(Address::to_string).collect();
+        shown.join(", ")
+    };
+    // A contract that the new version calls is not a difference, even if the earlier version only read it.
+    let is_called = |address: &Address| now.calls.iter().any(|(target, _)| target == address);
+    let parties = before.parties.difference(&now.parties);
+    let parties: Vec<&Address> = parties.filter(|address| !is_listed(address) && !is_called(address)).collect();
+    let mut targets: Vec<&Address> = before.calls.iter().map(|(target, _)| target).collect();
+    targets.retain(|target| !is_listed(target) && !now.calls.iter().any(|(still, _)| still == *target));
+    targets.dedup();
+    let mut messages = Vec::new();
+    if !parties.is_empty() {
+        messages.push(format!("another recipient or contract: {}", list(parties)));
+    }
+    if !targets.is_empty() {
+        messages.push(format!("another target in its policy: {}", list(targets)));
+    }
+    if !arguments.is_empty() {
+        messages.push(format!("other arguments: {}", arguments.join(", ")));
+    }
+    messages
+}
+
+/// The arguments that differ, with the earlier and the new value.
+fn arguments(before: &[u8], now: &[u8]) -> Vec<String> {
+    let read = |args: &[u8]| {
+        let value: Value = serde_json::from_str(&for_script(&String::from_utf8_lossy(args))).unwrap_or_default();
+        let mut all = BTreeMap::new();
+        flatten("args", &value, &mut all);
+        all
+    };
+    let (before, now) = (read(before), read(now));
+    let changed = before.iter().filter(|(key, value)| now.get(*key) != Some(*value));
+    let words = changed.map(|(key, value)| match now.get(key) {
+        Some(now) => format!("`{key}` was {value} and is {now}"),
+        None => format!("`{key}` was {value}"),
+    });
+    words.take(LISTED).collect()
+}
+
+/// The declared calls that differ. They contain the arguments of a workflow without a script.
+fn steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
+    let read = |code: &[u8]| -> Vec<String> {
+        let calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
+        report::of_calls(&calls, known).iter().map(crate::trial::report::in_words).collect()
+    };
+    let (before, now) = (read(before), read(now));
+    // Without steps on both sides, the scripts' addresses and arguments are compared.
+    let changed = before.iter().enumerate().filter(|(_, call)| !now.is_empty() && !now.contains(call));
+    changed.map(|(at, call)| format!("`steps[{at}]` was {call}")).take(LISTED).collect()
+}
+
+fn flatten(key: &str, value: &Value, all: &mut BTreeMap<String, String>) {
+    match value {
+        Value::Object(fields) => {
+            fields.iter().for_each(|(name, value)| flatten(&format!("{key}.{name}"), value, all));
+        }
+        Value::Array(items) => {
+            items.iter().enumerate().for_each(|(at, item)| flatten(&format!("{key}[{at}]"), item, all));
+        }
+        value => {
+            let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+            all.insert(key.to_owned(), text.chars().take(SHOWN).collect());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::FixedBytes;
+    use serde_json::json;
+
+    use super::*;
+    use crate::model::document::declared_steps;
+
+    #[test]
+    fn another_recipient_is_named_with_its_argument() {
+        let [old, new] = [1, 2].map(Address::repeat_byte);
+        let of = |party: Address| Purpose { parties: [party].into(), ..Purpose::default() };
+        let args = |to: Address| format!(r#"{{"to":"{to}","amount":"5","$ditto":{{"late_hours":2}}}}"#).into_bytes();
+        let changed = arguments(&args(old), &args(new));
+        assert_eq!(changed, [format!("`args.to` was {old} and is {new}")]);
+        let text = differences(&of(old), &of(new), changed);
+        assert_eq!(text.len(), 1, "the changed argument already shows it: {text:?}");
+        // In the code, or in declared calls.
+        let text = differences(&of(old), &of(new), Vec::new());
+        assert_eq!(text, [format!("another recipient or contract: {old}")]);
+        assert!(differences(&of(old), &of(old), arguments(&args(old), &args(old))).is_empty());
+    }
+
+    #[test]
+    fn a_changed_step_is_described() {
+        let token = Address::repeat_byte(9);
+        let pays = |amount: &str| {
+            let to = Address::with_last_byte(7);
+            let steps =
+                json!([{ "target": token, "abi": "transfer(address,uint256)", "value": "0", "args": [to, amount] }]);
+            declared_steps(&steps, "steps").unwrap().1
+        };
+        let text = steps(&pays("5"), &pays("6"), &Decoder::standard());
+        assert!(
+            text.len() == 1 && text[0].starts_with("`steps[0]` was ") && text[0].ends_with("amount: 5)"),
+            "{text:?}"
+        );
+        assert!(steps(&pays("5"), &pays("5"), &Decoder::standard()).is_empty());
+        assert!(steps(&pays("5"), b"export default {}", &Decoder::standard()).is_empty());
+    }
+
+    #[test]
+    fn a_changed_target_is_reported() {
+        let of = |target: u8| Purpose {
+            calls: [(Address::repeat_byte(target), FixedBytes::ZERO)].into(),
+            ..Purpose::default()
+        };
+        assert!(differences(&of(1), &of(2), Vec::new())[0].contains(&Address::repeat_byte(1).to_string()));
+        assert!(differences(&of(1), &of(1), Vec::new()).is_empty());
+        let read = Purpose { parties: [Address::repeat_byte(1)].into(), ..Purpose::default() };
+        assert!(differences(&read, &of(1), Vec::new()).is_empty(), "the earlier version knew it, too");
+    }
+}

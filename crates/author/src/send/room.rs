@@ -1,0 +1,48 @@
+//! Makes room for a new session. The module keeps ended sessions in the account's list, which has a fixed size.
+
+use alloy::primitives::Address;
+use anyhow::Context;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    MAX_SESSIONSCall, sessionKeysOfCall, sessionOfCall,
+};
+use futures::future::try_join_all;
+
+use crate::chain::inspect;
+use crate::chain::network::Network;
+use crate::model::decoder::Decoder;
+use crate::model::session::Opening;
+
+/// The session to revoke if the list is full: an ended one, or else the oldest whose workflows have all ended.
+pub(crate) async fn session_to_remove(
+    network: &Network,
+    account: Address,
+    known: &Decoder,
+) -> anyhow::Result<Option<Address>> {
+    let Network { rpc, contracts, block, first_block, flags, .. } = network;
+    let module = contracts.validator_module;
+    let keys = rpc.call(module, &sessionKeysOfCall { account }, block.hash).await?;
+    let capacity: usize = rpc.call(module, &MAX_SESSIONSCall {}, block.hash).await?.saturating_to();
+    if keys.len() < capacity {
+        return Ok(None);
+    }
+    let calls: Vec<_> = keys.iter().map(|key| sessionOfCall { account, sessionKey: *key }).collect();
+    let sessions = try_join_all(calls.iter().map(|call| rpc.call(module, call, block.hash))).await?;
+    if let Some(ended) = sessions.iter().find(|session| !Opening::of(session, block.timestamp).goes_on()) {
+        return Ok(Some(ended.sessionKey));
+    }
+    let mut publications =
+        crate::chain::index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    publications.retain(|publication| keys.contains(&publication.workflow.sessionKey));
+    let candidates: Vec<Address> = publications.iter().map(|publication| publication.workflow.sessionKey).collect();
+    publications.retain(|publication| !publication.cancelled);
+    let statuses = inspect::all(network, account, publications, 0, known).await?;
+    let is_used = |key: &Address| {
+        statuses.iter().any(|status| status.found.workflow.sessionKey == *key && !status.state.is_over())
+    };
+    candidates.into_iter().find(|key| !is_used(key)).map(Some).with_context(|| {
+        format!(
+            "account {account} uses all of its {capacity} sessions. Cancel a workflow (`ditto-operator workflow \
+             list{flags}`), or use another account (`workflow account new --salt 1`)"
+        )
+    })
+}

@@ -1,0 +1,49 @@
+//! Moves an account's sessions here from the network that this one succeeds.
+//!
+//! One batch opens them here and ends them there. Both networks share the registry, and this one's module reports what
+//! the other has executed. So every workflow continues where it was.
+
+use alloy::primitives::{Address, Bytes};
+use anyhow::Context;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    enableSessionCall, enableSessionWithLimitsCall, limitsOfCall, onUninstallCall, sessionKeysOfCall, sessionOfCall,
+};
+use ditto_sandbox::Call;
+
+use crate::chain::network::Network;
+use crate::chain::residence::Residence;
+use crate::chain::revision::{call, guard, unchanged};
+
+/// The calls around the installation of this network's module.
+pub(crate) struct Move {
+    /// Reverts if a session has changed since.
+    pub guard: Call,
+    pub calls: Vec<Call>,
+    pub sessions: usize,
+}
+
+impl Move {
+    /// `None` unless the account uses the predecessor's module.
+    pub(crate) async fn plan(network: &Network, account: Address) -> anyhow::Result<Option<Self>> {
+        let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+        let Residence::Predecessor(old) = Residence::of(network, account).await? else { return Ok(None) };
+        let keys = rpc.call(old, &sessionKeysOfCall { account }, block).await?;
+        let (mut reads, mut calls) = (vec![call(old, &sessionKeysOfCall { account })], Vec::new());
+        for key in keys.iter().copied() {
+            let (session, limits) =
+                (sessionOfCall { account, sessionKey: key }, limitsOfCall { account, sessionKey: key });
+            reads.extend([call(old, &session), call(old, &limits)]);
+            let session = rpc.call(old, &session, block).await?;
+            let limits = rpc.call(old, &limits, block).await.context("cannot read a session's limits")?;
+            // A decision on this network voids the batch too.
+            calls.extend(guard(network, account, key).await?);
+            calls.push(match limits.rules.is_empty() {
+                true => call(module, &enableSessionCall { session }),
+                false => call(module, &enableSessionWithLimitsCall { session, limits }),
+            });
+        }
+        // Every maker has its own `uninstallModule`. After this call the old module validates nothing, and opens no session.
+        calls.push(call(old, &onUninstallCall(Bytes::new())));
+        Ok(Some(Self { guard: unchanged(network, &reads).await?, calls, sessions: keys.len() }))
+    }
+}

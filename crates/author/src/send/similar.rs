@@ -1,0 +1,75 @@
+//! Finds other workflows of the account that may be an earlier version of the published one: a script that was changed
+//! and given a new name. Without a hint, its author would pay twice.
+//!
+//! [`super::twins`] finds those that certainly do the same; a script has to confirm them. This is only a hint.
+
+use ditto_workflow::policy;
+
+use crate::chain::index::Publication;
+use crate::chain::nearby::Nearby;
+use crate::chain::network::Network;
+use crate::chain::{inspect, published};
+use crate::model::decoder::Decoder;
+use crate::send::plan::Target;
+use crate::send::purpose::Purpose;
+use crate::trial::attempt;
+
+/// Maximum number of candidates that are read, the newest first.
+const MAX_CANDIDATES: usize = 20;
+
+/// Describes the running workflows that resemble the wanted one, except those already reported.
+pub(crate) async fn warnings(
+    network: &Network,
+    wanted: &Target,
+    others: &[Publication],
+    nearby: &Nearby,
+    already: &[u64],
+) -> Vec<String> {
+    let own = policy::read(&wanted.policy).ok();
+    let purpose = Purpose::of(&wanted.workflow, &wanted.code, own.as_ref());
+    // The same code for another recipient was published on purpose.
+    let candidates =
+        others.iter().rev().filter(|other| other.workflow.codeHash != wanted.code_hash && !already.contains(&other.id));
+    let mut messages = Vec::new();
+    for other in candidates.take(MAX_CANDIDATES) {
+        let found = published::surrounded(network, other.id, other.workflow.clone(), false, None).await;
+        // `list` reports workflows that cannot be read.
+        let Ok(found) = found else { continue };
+        let Ok(code) = attempt::code(network, &found).await else { continue };
+        let Some(shared) = purpose.shared(&Purpose::of(&found.workflow, &code, found.policy.as_ref())) else {
+            continue;
+        };
+        let name = nearby.name(&found);
+        let goes_on =
+            inspect::at(network, found, 0, &Decoder::standard()).await.is_ok_and(|found| !found.state.is_over());
+        if goes_on {
+            messages.push(words(other.id, name.as_deref(), &shared, &network.flags));
+        }
+    }
+    messages
+}
+
+fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> String {
+    let (last, others) = shared.split_last().map_or(("", &[][..]), |(last, others)| (*last, others));
+    let shared = if others.is_empty() { last.to_owned() } else { format!("{} and {last}", others.join(", ")) };
+    let (named, position) = match name {
+        Some(name) => (format!(" ({name})"), format!("under the name `{name}`")),
+        None => (String::new(), "under its name".to_owned()),
+    };
+    format!(
+        "workflow {id}{named} of this account still runs, and may do the same: it {shared}. If this is its next version, both \
+         will pay: publish this one {position}, or run `ditto-operator workflow cancel {id}{flags}`"
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_hint_names_the_similarities_and_the_fix() {
+        let text = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "");
+        assert!(text.contains("workflow 5 (salary)") && text.contains("under the name `salary`"), "{text}");
+        assert!(text.contains("it allows the same calls and names the same addresses"), "{text}");
+    }
+}

@@ -1,0 +1,112 @@
+//! What a new version inherits from those that it replaces: their successes, the open run and the waiting events.
+
+use anyhow::Context;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::takeover_of_events;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::options::{Successes, Takeover};
+
+use crate::chain::network::Network;
+use crate::chain::{inspect, published};
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::units::date;
+use crate::send::onchain::Earlier;
+use crate::trial::overdue;
+
+/// The new version's option `takes_over`, and a warning about the run that the old version still owes.
+pub(crate) async fn takeover(
+    network: &Network,
+    old: &Earlier,
+    new: &WorkflowRegistry::Workflow,
+    known: &Decoder,
+) -> anyhow::Result<(Option<Takeover>, Option<String>)> {
+    let id = old.id;
+    let Some(pace) = network.pace() else {
+        return Ok((
+            None,
+            Some(format!("without [network] in workflow.toml, any run that workflow {id} still owes is dropped")),
+        ));
+    };
+    let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
+    let status = inspect::at(network, found, 1, known).await?;
+    let is_done = status.state == State::Done;
+    let (now, rules) = (network.block.timestamp, network.block.rules.edition.rules());
+    let mut old = Workflow::new(id, old.workflow.clone(), 0);
+    let has_events = old.events().next().is_some() && old.is_serial(network.block.rules.edition);
+    let dropped = |why: &str| {
+        has_events.then(|| format!("this drops any events that still wait for workflow {id}, because {why}"))
+    };
+    match status.state {
+        State::Expired => return Ok((None, dropped("it has expired"))),
+        State::Revoked => return Ok((None, dropped("its session was revoked"))),
+        State::Cancelled | State::Waiting => return Ok((None, None)),
+        _ => {}
+    }
+    // Operators reach back no further than the oldest version, which may have been cancelled.
+    let unknown = if old.replaces().is_empty() { 0 } else { now };
+    let published = crate::chain::published::publication_time(network, &status.found).await;
+    old.published_at = published.unwrap_or(unknown);
+    let new = Workflow::new(0, new.clone(), now);
+    let takeover = new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers);
+    let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
+    if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
+        let warning = format!(
+            "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes. \
+             To keep them, publish with an `--rpc` that has older logs"
+        );
+        return Ok((takeover, Some(warning)));
+    }
+    if has_events && new.valid_after > now {
+        return Ok((takeover, dropped("the new version's `valid_after` is later")));
+    }
+    let prevent = format!("To prevent that, `workflow cancel {id}` first");
+    let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
+    if takeover.is_some_and(|takeover| takeover.events_since.is_some()) && (is_done || has_other_events) {
+        let mut warning = format!(
+            "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
+             the last handled one, within `late_hours`. {prevent}"
+        );
+        if has_other_events && !(rules.cursors && logs_cursors(network).await) {
+            warning.push_str(
+                ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
+            );
+        }
+        return Ok((takeover, Some(warning)));
+    }
+    let open = if is_done { None } else { overdue::open_run(network, &status, old.published_at).await };
+    let warning = open.map(|due| {
+        let owed = match old.events().next() {
+            Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
+            None => format!("the open run of workflow {id} (due at {})", date(due)),
+        };
+        let reason = match rules.takeovers {
+            true => "its triggers differ, or it has `overlap`",
+            false => "the network is not in its third edition",
+        };
+        match takeover {
+            Some(_) => format!("the new version takes over {owed}, and acts within a few slots. {prevent}"),
+            None => format!(
+                "this edit drops {owed}, because {reason}. Make up for it with `workflow account send`, or with a \
+                 workflow that has `count = 1`"
+            ),
+        }
+    });
+    let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
+    Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
+}
+
+pub(crate) async fn logs_cursors(network: &Network) -> bool {
+    network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await.is_ok()
+}
+
+/// The successes of a version and of all before it. They are carried as a sum once the list of versions is full.
+pub(crate) async fn successes_until(network: &Network, id: WorkflowId, known: &Decoder) -> anyhow::Result<Successes> {
+    let status = inspect::one(network, id, 0, known)
+        .await
+        .with_context(|| format!("cannot count the executions of workflow {id}"))?;
+    let last = network.schedule.zip(status.last_success()).map_or(0, |(schedule, slot)| schedule.start_seconds(slot));
+    Ok(Successes { count: status.counted(), last })
+}

@@ -1,0 +1,207 @@
+//! Runs a published workflow as if it were due now: its code, arguments and session policy from the chain, in the
+//! sandbox, and its calls tried as operators try them.
+//!
+//! A workflow can look healthy although each of its runs is refused. This detects it before the next run.
+
+use std::path::PathBuf;
+
+use alloy::primitives::{Bytes, U256, keccak256};
+use anyhow::bail;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_protocol::clock::Slot;
+use ditto_workflow::curated::Follow;
+use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::registry::options::for_script;
+use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
+use serde_json::json;
+
+use crate::chain::feeds::FeedFlags;
+use crate::chain::following::{self, Following};
+use crate::chain::holding::Holding;
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, RpcFlag};
+use crate::chain::permissions::Permissions;
+use crate::chain::published::Found;
+use crate::chain::{cost, curators, sdk};
+use crate::model::decoder::Decoder;
+use crate::model::limits::onchain;
+use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
+use crate::model::outcome::Attempt;
+use crate::model::project::Project;
+use crate::model::restored::{policy, text_or_calls};
+use crate::trial::notes::Notes;
+use crate::trial::report::RunReport;
+use crate::trial::simulation::RunOptions;
+
+/// Reads the published code, or the curator's that is in force.
+///
+/// # Errors
+/// When the node does not return it.
+pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+    let Some(follow) = Follow::read(&published) else { return Ok(published) };
+    match Following::read(rpc, contracts.registry, &follow, block).await?.0 {
+        Some(version) => following::content(rpc, contracts.registry, block, version.code).await,
+        None => bail!("its curator has announced no version"),
+    }
+}
+
+/// Runs the workflow as of now, or as of a slot of the last minutes.
+///
+/// # Errors
+/// When no run was possible: no endpoint of a chain answers, or the published policy is invalid.
+pub async fn attempt(
+    network: &Network,
+    found: &Found,
+    code: &[u8],
+    nodes: &[RpcFlag],
+    slot: Option<Slot>,
+) -> anyhow::Result<Attempt> {
+    let mut project = project(network, found, code)?;
+    if keccak256(code) != found.workflow.codeHash {
+        project.manifest.follow = follow(network, found).await?;
+    }
+    nodes::apply(&mut project.manifest, nodes)?;
+    let all = project.manifest.chains.len();
+    project.manifest.chains.retain(|_, chain| !chain.rpc.is_empty());
+    let feeds = FeedFlags { values: Vec::new(), operator: network.operator.clone() };
+    // Programs read the calls of `status --json`.
+    let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
+    let sdk = if project.declared.is_none() { sdk::of_workflow(network, found.id).await } else { None };
+    let mut report = crate::trial::simulation::simulate_with(&project, &options, &Notes::default(), sdk).await?;
+    if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
+        bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
+    }
+    let triggers = found.triggers().unwrap_or_default();
+    let conclusive = triggers.iter().zip(&report.triggers).all(|(trigger, held)| match trigger {
+        Trigger::Event(_) => false,
+        Trigger::Condition(_) => held.holds == Some(true),
+        _ => true,
+    });
+    for (trigger, held) in triggers.iter().zip(&report.triggers) {
+        if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken()) {
+            report.warnings.push(held.as_warning());
+        } else if let Trigger::Condition(condition) = trigger {
+            let verdict = if held.holds == Some(true) { "holds" } else { "does not hold" };
+            report.watching.push(format!("its condition on {} {verdict}: {}", condition.target, held.detail));
+        }
+    }
+    let refused = of_session(network, found, &project.code, &report).await;
+    let mut attempt = summarize(report, conclusive, network.rpc.chain());
+    // The current value may be handled already.
+    attempt.tells &= found.options().feed_triggers.is_empty();
+    attempt.works &= refused.is_none();
+    attempt.problems.extend(refused);
+    Ok(attempt)
+}
+
+/// The published terms of a workflow that follows a curator, as a manifest's table.
+async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<FollowTable>> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+    Ok(Follow::read(&published).map(|Follow { curator, name, notice, .. }| FollowTable {
+        curator,
+        name: curators::text(name),
+        notice,
+        version: None,
+    }))
+}
+
+/// Checks the calls against the session's limits. The module of the first deployment has none.
+async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<String> {
+    let (block, session) = (&network.block, (found.workflow.account, found.workflow.sessionKey));
+    let mut known = Decoder::standard();
+    known.learn_code(code);
+    let permissions = Permissions::read(network, session, known).await.ok()?;
+    let Permissions { limits, today, .. } = &permissions;
+    let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
+    onchain::refused_in_units(limits, today, |rule, amount| permissions.spending(rule, amount), calls).or_else(|| {
+        let (gas, policy) = (report.trial.as_ref()?.gas?, found.policy.as_ref()?);
+        let operation = cost::operation(block, with_margin(gas), &[], found.options().paymaster.as_ref());
+        let fee = U256::from(operation.gas()) * U256::from(operation.max_fee.min(policy.maxFeePerGas));
+        onchain::refused_fee(limits, today, fee)
+    })
+}
+
+fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {
+    let works = report.good();
+    let failed = report.problem.map(|problem| match problem.line {
+        Some(line) => format!("a run fails in line {line}: {}", problem.message),
+        None => format!("a run fails: {}", problem.message),
+    });
+    let breach = report.policy.and_then(|verdict| verdict.breach);
+    let refused = breach.map(|breach| {
+        format!("the policy refuses a run's calls: {breach}\nCorrect [policy] in workflow.toml, and publish")
+    });
+    let reverts = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
+    Attempt {
+        block: report.blocks.iter().find(|of| of.chain == chain).map_or(0, |of| of.block.number),
+        outcome: report.outcome,
+        calls: report.calls.iter().map(crate::trial::report::in_words).collect(),
+        works,
+        problems: failed.into_iter().chain(refused).chain(reverts).map(|problem| plain(&problem)).collect(),
+        tells: conclusive,
+        warnings: report.warnings,
+        watching: report.watching.iter().map(|line| plain(line)).collect(),
+        has_broken_condition: report.triggers.iter().any(Holding::is_broken),
+    }
+}
+
+/// Removes control characters except line breaks: the workflow is untrusted, and its errors are printed to a terminal.
+fn plain(text: &str) -> String {
+    text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
+}
+
+/// The manifest that the author's directory would contain.
+fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Project> {
+    let workflow = &found.workflow;
+    let args = for_script(std::str::from_utf8(&workflow.args).unwrap_or_default());
+    let args: serde_json::Value = serde_json::from_str(&args).unwrap_or_else(|_| json!({}));
+    let target = network.rpc.chain();
+    // The endpoints' URLs are not converted to text, which would remove their passwords.
+    let mut manifest: Manifest = serde_json::from_value(json!({
+        "name": format!("workflow {}", found.id), "account": workflow.account, "target_chain": target, "args": args,
+    }))?;
+    manifest.chains.clone_from(&network.chains);
+    manifest.network = network.schedule;
+    let options = found.options();
+    (manifest.any_event, manifest.overlap) = (options.any_event, options.overlap);
+    let triggers = workflow.triggers.iter().filter(|trigger| trigger.kind != KIND_LIMIT);
+    let published = |trigger: &WorkflowRegistry::Trigger| {
+        let published = PublishedTrigger { kind: trigger.kind, data: trigger.data.to_vec() };
+        TriggerTable { published: Some(published), ..TriggerTable::default() }
+    };
+    manifest.triggers = triggers.map(published).collect();
+    manifest.feeds = found.options().feeds;
+    (manifest.state, manifest.session_key) = (options.state, Some(workflow.sessionKey));
+    if let Some(table) =
+        options.crossing.as_ref().and_then(|crossing| manifest.triggers.get_mut(usize::from(crossing.trigger)))
+    {
+        table.once_per_crossing = Some(true);
+    }
+    manifest.policy = found.policy.as_ref().map(policy).unwrap_or_default();
+    manifest.paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
+    let (text, declared) = text_or_calls(code)?;
+    Ok(Project {
+        dir: PathBuf::new(),
+        manifest_path: PathBuf::new(),
+        manifest,
+        code_path: PathBuf::from("published.ts"),
+        code: text,
+        as_written: None,
+        pieces: Vec::new(),
+        unjoined: None,
+        declared,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_s_text_does_not_control_the_terminal() {
+        assert_eq!(plain("no \u{1b}[2Jprice\nso"), "no \u{fffd}[2Jprice\nso");
+    }
+}

@@ -1,0 +1,65 @@
+//! Signs that an active workflow does not work, although its session, policy and funds are in order.
+
+use ditto_workflow::registry::triggers::Trigger;
+
+use crate::chain::executions::Ended;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
+use crate::model::outcome::Attempt;
+use crate::model::state::State;
+use crate::trial::attempt;
+use crate::trial::overdue::{Memory, OverdueCheck, is_due, patience};
+
+/// Reports that the latest execution reverted.
+pub(crate) fn last_revert(status: &WorkflowStatus) -> Option<String> {
+    let last =
+        status.executions.first().filter(|last| status.state == State::Active && last.ended == Ended::Reverted)?;
+    Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
+}
+
+/// Dry-runs the workflow now. A run receives the last event, so its result counts only if that event still waits.
+pub(crate) async fn current_attempt(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+    nodes: &[RpcFlag],
+) -> anyhow::Result<Attempt> {
+    let mut attempt = attempt::attempt(network, &status.found, code, nodes, None).await?;
+    attempt.tells &= status.is_armed() != Some(false);
+    let mut triggers = status.found.triggers().unwrap_or_default();
+    triggers.retain(|trigger| !matches!(trigger, Trigger::Limit(_)));
+    if triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)))
+        && let Some(published) = crate::chain::published::publication_time(network, &status.found).await
+    {
+        attempt.tells = is_due(network, status, published).await;
+        let is_only_trigger = matches!(&triggers[..], [Trigger::Event(event)] if event.chain_id == network.rpc.chain());
+        let has_succeeded = status.latest().is_some_and(|last| last.ended == Ended::Succeeded);
+        let is_replay = is_only_trigger && has_succeeded && !attempt.tells;
+        anyhow::ensure!(attempt.works || !is_replay, "no new event is due since its last execution");
+    }
+    Ok(attempt)
+}
+
+/// The problems of a run now, or else the last missed run.
+pub(crate) async fn dry_run(network: &Network, status: &WorkflowStatus) -> Vec<String> {
+    if let Ok(code) = attempt::code(network, &status.found).await
+        && let Ok(attempt) = current_attempt(network, status, &code, &[]).await
+        && attempt.tells
+        && !attempt.problems.is_empty()
+    {
+        return attempt.problems;
+    }
+    missed(network, status, &[]).await.map(|missed| format!("it {missed}")).into_iter().collect()
+}
+
+/// The last run that was due and would have acted, if nothing has executed since.
+pub(crate) async fn missed(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Option<String> {
+    // A paused or ended workflow is not expected to run.
+    if !matches!(status.state, State::Active | State::Resting) {
+        return None;
+    }
+    let published = crate::chain::published::publication_time(network, &status.found).await?;
+    let check = OverdueCheck { network, nodes, patience: patience(network), published };
+    Memory::default().missed(&check, status).await
+}

@@ -1,0 +1,223 @@
+//! Finds approvals that outlive a run. The spender can take the tokens later, even after the owner has revoked every
+//! session.
+//!
+//! Only the allowance left after the calls counts: a swap that approves the amount it spends leaves none.
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol;
+use alloy::sol_types::SolCall;
+use ditto_chain::Rpc;
+use ditto_sandbox::Call;
+
+use crate::chain::rehearsal::{self, SentCall, Simulated};
+use crate::model::erc20;
+
+sol! {
+    /// Ways to approve besides ERC-20's.
+    interface Token {
+        function increaseAllowance(address spender, uint256 added) external returns (bool);
+        function increaseApproval(address spender, uint256 added) external returns (bool);
+        /// Aave: the spender may borrow in the account's name.
+        function approveDelegation(address spender, uint256 amount) external;
+        /// ERC-721 and ERC-1155.
+        function setApprovalForAll(address operator, bool approved) external;
+        /// ERC-6909.
+        function setOperator(address operator, bool approved) external returns (bool);
+        /// ERC-777.
+        function authorizeOperator(address operator) external;
+    }
+    interface Permit2 {
+        function approve(address token, address spender, uint160 amount, uint48 expiration) external;
+        function allowance(address owner, address token, address spender)
+            external
+            view
+            returns (uint160 amount, uint48 expiration, uint48 nonce);
+    }
+}
+
+/// From this amount on, an approval is meant to be without a limit: some tokens have 96 bits for it.
+const UNLIMITED_BITS: usize = 95;
+
+/// An approval in a run's calls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Approval {
+    /// The call's index.
+    index: usize,
+    token: Address,
+    spender: Address,
+    /// In the token's smallest unit; `None` for everything that the account has there.
+    amount: Option<U256>,
+    /// The contract that reports the remaining allowance, if any.
+    kept_by: Option<AllowanceSource>,
+}
+
+/// The contract that keeps an allowance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AllowanceSource {
+    Token,
+    Permit2(Address),
+}
+
+/// Reads a call; `None` if it approves nothing.
+fn read(index: usize, call: &Call) -> Option<Approval> {
+    let (to, data) = (Address::from(call.to), call.data.as_slice());
+    let of = |token, spender, amount: Option<U256>, kept_by| {
+        let takes_back = amount.is_some_and(|amount| amount.is_zero());
+        (!takes_back).then_some(Approval { index, token, spender, amount, kept_by })
+    };
+    let some = |spender, amount: U256| of(to, spender, Some(amount), Some(AllowanceSource::Token));
+    if let Ok(call) = erc20::approveCall::abi_decode(data) {
+        return some(call.spender, call.amount);
+    }
+    if let Ok(call) = Token::increaseAllowanceCall::abi_decode(data) {
+        return some(call.spender, call.added);
+    }
+    if let Ok(call) = Token::increaseApprovalCall::abi_decode(data) {
+        return some(call.spender, call.added);
+    }
+    if let Ok(call) = Permit2::approveCall::abi_decode(data) {
+        let amount = U256::from(call.amount);
+        return of(call.token, call.spender, Some(amount), Some(AllowanceSource::Permit2(to)));
+    }
+    if let Ok(call) = Token::approveDelegationCall::abi_decode(data) {
+        return of(to, call.spender, Some(call.amount), None);
+    }
+    let operator = Token::setApprovalForAllCall::abi_decode(data)
+        .map(|call| (call.operator, call.approved))
+        .or_else(|_| Token::setOperatorCall::abi_decode(data).map(|call| (call.operator, call.approved)))
+        .or_else(|_| Token::authorizeOperatorCall::abi_decode(data).map(|call| (call.operator, true)));
+    let (operator, approved) = operator.ok()?;
+    if approved { of(to, operator, None, None) } else { None }
+}
+
+impl Approval {
+    /// The call that returns the remaining allowance.
+    fn question(&self, account: Address) -> Option<SentCall> {
+        let (to, data) = match self.kept_by? {
+            AllowanceSource::Token => {
+                (self.token, erc20::allowanceCall { owner: account, spender: self.spender }.abi_encode())
+            }
+            AllowanceSource::Permit2(permit2) => {
+                let (token, spender) = (self.token, self.spender);
+                (permit2, Permit2::allowanceCall { owner: account, token, spender }.abi_encode())
+            }
+        };
+        Some(SentCall { from: account, call: Call { to: to.into(), value: [0; 32], data } })
+    }
+
+    /// Decodes the remaining allowance.
+    fn left(&self, answer: &Simulated) -> Option<U256> {
+        if !answer.works() {
+            return None;
+        }
+        match self.kept_by? {
+            AllowanceSource::Token => erc20::allowanceCall::abi_decode_returns(&answer.return_data).ok(),
+            AllowanceSource::Permit2(_) => {
+                let left = Permit2::allowanceCall::abi_decode_returns(&answer.return_data).ok()?;
+                Some(U256::from(left.amount))
+            }
+        }
+    }
+
+    /// Without a dry run, only approvals without a limit are certain to outlive the run.
+    fn is_unlimited(&self) -> bool {
+        self.amount.is_none_or(|amount| amount.bit_len() > UNLIMITED_BITS)
+    }
+
+    fn in_words(&self, left: Option<U256>) -> String {
+        let Self { index, token, spender, .. } = self;
+        let amount = match left {
+            None => "everything that the account has".to_owned(),
+            Some(left) if left.bit_len() > UNLIMITED_BITS => "an unlimited amount".to_owned(),
+            Some(left) => format!("{left} (in the smallest unit)"),
+        };
+        format!(
+            "call {index}: afterwards, {spender} may take {amount} of {token} at any time. This outlives the workflow: neither \
+             `cancel` nor `revoke` ends it, only another approval does. Approve what the run spends, and no more"
+        )
+    }
+}
+
+/// Finds unlimited approvals without a chain.
+#[must_use]
+pub(crate) fn unlimited(calls: &[Call]) -> Vec<String> {
+    let approvals = calls.iter().enumerate().filter_map(|(index, call)| read(index, call));
+    approvals.filter(Approval::is_unlimited).map(|approval| approval.in_words(approval.amount)).collect()
+}
+
+/// Finds the approvals that remain after these calls of the account at a block.
+pub(crate) async fn remaining(
+    rpc: &Rpc,
+    (block, seconds): (B256, u64),
+    account: Address,
+    calls: &[Call],
+) -> Vec<String> {
+    let approvals: Vec<Approval> = calls.iter().enumerate().filter_map(|(index, call)| read(index, call)).collect();
+    if approvals.is_empty() {
+        return Vec::new();
+    }
+    let made = calls.iter().map(|call| SentCall { from: account, call: call.clone() });
+    let questions = approvals.iter().filter_map(|approval| approval.question(account));
+    let all: Vec<SentCall> = made.chain(questions).collect();
+    let results = rehearsal::simulate(rpc, block, seconds, &all).await.unwrap_or_default();
+    // A reverting call approves nothing in the dry run, but may succeed later.
+    let works = results.len() == all.len() && results.iter().take(calls.len()).all(Simulated::works);
+    let mut answers = results.iter().skip(calls.len()).filter(|_| works);
+    let mut messages = Vec::new();
+    for approval in &approvals {
+        let left = approval.kept_by.and_then(|_| approval.left(answers.next()?));
+        match left {
+            Some(left) if left.is_zero() => {}
+            Some(left) => messages.push(approval.in_words(Some(left))),
+            None if approval.is_unlimited() => messages.push(approval.in_words(approval.amount)),
+            None => {}
+        }
+    }
+    messages
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::aliases::{U48, U160};
+
+    use super::*;
+
+    const TOKEN: Address = Address::repeat_byte(1);
+    const SPENDER: Address = Address::repeat_byte(2);
+
+    fn call(data: Vec<u8>) -> Call {
+        Call { to: TOKEN.into(), value: [0; 32], data }
+    }
+
+    #[test]
+    fn unlimited_approvals_are_reported_with_their_spender() {
+        let token = Address::repeat_byte(3);
+        let all = [
+            erc20::approveCall { spender: SPENDER, amount: U256::MAX }.abi_encode(),
+            erc20::approveCall { spender: SPENDER, amount: (U256::ONE << 96) - U256::ONE }.abi_encode(),
+            Token::increaseAllowanceCall { spender: SPENDER, added: U256::MAX }.abi_encode(),
+            Token::setApprovalForAllCall { operator: SPENDER, approved: true }.abi_encode(),
+            Token::authorizeOperatorCall { operator: SPENDER }.abi_encode(),
+            Permit2::approveCall { token, spender: SPENDER, amount: U160::MAX, expiration: U48::MAX }.abi_encode(),
+        ];
+        let messages = unlimited(&all.map(call));
+        assert_eq!(messages.len(), 6, "{messages:#?}");
+        assert!(
+            messages.iter().all(|messages| messages.contains(&SPENDER.to_string()) && messages.contains("`revoke`")),
+            "{messages:#?}"
+        );
+        assert!(messages[5].contains(&token.to_string()), "permit2 is no token: {messages:#?}");
+    }
+
+    #[test]
+    fn revocations_and_other_calls_are_not_reported() {
+        let none = [
+            erc20::approveCall { spender: SPENDER, amount: U256::ZERO }.abi_encode(),
+            erc20::approveCall { spender: SPENDER, amount: U256::from(5) }.abi_encode(),
+            Token::setApprovalForAllCall { operator: SPENDER, approved: false }.abi_encode(),
+            vec![1, 2, 3, 4],
+            Vec::new(),
+        ];
+        assert_eq!(unlimited(&none.map(call)), Vec::<String>::new());
+    }
+}

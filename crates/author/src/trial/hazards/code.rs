@@ -1,0 +1,268 @@
+//! Finds probable mistakes in the code: names that runs do not have, mistyped addresses, numbers that lose digits.
+
+use std::collections::BTreeSet;
+use std::sync::LazyLock;
+
+use oxc::allocator::Allocator;
+use oxc::ast::AstKind;
+use oxc::ast::ast::{Argument, Expression, UnaryOperator};
+use oxc::parser::Parser;
+use oxc::semantic::{Reference, SemanticBuilder};
+use oxc::span::{GetSpan, SourceType, Span};
+
+use crate::model::foreign_packages;
+use crate::trial::hazards::{Hazard, Severity, first_event, mistyped, unawaited};
+use crate::trial::location;
+
+/// The module that removes everything but the language from a run. It lists the names that stay.
+const LOCKDOWN: &str = include_str!("../../../../sandbox/src/sdk/1/lockdown.js");
+/// Replacements for commonly used globals that a run does not have.
+const INSTEAD: [(&str, &str); 8] = [
+    ("fetch", "a run reads chains and nothing else, so that all operators see the same"),
+    ("Intl", "format numbers with formatUnits of viem, and dates by hand"),
+    ("process", "a workflow's arguments are set under [args]"),
+    ("require", "import at the top of the file"),
+    ("setTimeout", "there is nothing to wait for: end, and be due again"),
+    ("Buffer", "viem has hexToBytes, bytesToHex and concat"),
+    ("TextEncoder", "viem has stringToHex and hexToString"),
+    ("crypto", "viem has keccak256; `Math.random` is the same for all operators"),
+];
+
+/// Names that other services provide to scripts, with Ditto's replacements.
+const ELSEWHERE: [(&str, &str); 6] = [
+    (
+        "storage",
+        "use `ctx.state`, with `state = true` in workflow.toml; `interval` and `count` limit how often it acts",
+    ),
+    ("secrets", "everybody can see a workflow's input, so it has no secrets"),
+    ("userArgs", "they are `ctx.args`"),
+    ("gelatoArgs", "the chain's id is in `ctx.args`, as `workflow new` writes it"),
+    ("multiChainProvider", "read with `ctx.chain(id)`"),
+    ("provider", "read with `ctx.chain(id)`"),
+];
+
+/// Globals that libraries name in their branches for other platforms.
+const PLATFORM: [&str; 4] = ["self", "window", "global", "define"];
+
+static GLOBALS: LazyLock<BTreeSet<&'static str>> = LazyLock::new(|| {
+    let list = LOCKDOWN.split_once("new Set([").and_then(|(_, rest)| rest.split_once(']')).map_or("", |(list, _)| list);
+    list.split('"').skip(1).step_by(2).collect()
+});
+
+/// Checks a source that compiles.
+pub(crate) fn of(code: &str) -> Vec<Hazard> {
+    with_libraries(code, &|_| false)
+}
+
+/// As [`of`]. The lines of libraries only get warnings about missing globals, because most of them never run.
+pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Vec<Hazard> {
+    let mut missing_in_libraries = BTreeSet::new();
+    let allocator = Allocator::default();
+    let parsed = Parser::new(&allocator, code, SourceType::ts()).parse();
+    if !parsed.diagnostics.is_empty() {
+        return Vec::new();
+    }
+    let semantic = SemanticBuilder::new().with_build_nodes(true).build(&parsed.program).semantic;
+    let (scoping, nodes) = (semantic.scoping(), semantic.nodes());
+    let mut found = Vec::new();
+    for (name, references) in scoping.root_unresolved_references() {
+        let name = name.as_str();
+        if GLOBALS.contains(name) || name == "arguments" {
+            continue;
+        }
+        let values: Vec<_> =
+            references.iter().map(|id| scoping.get_reference(*id)).filter(|reference| !reference.is_type()).collect();
+        let (foreign, values): (Vec<_>, Vec<_>) = values.into_iter().partition(|reference| {
+            location::of_span(code, nodes.kind(reference.node_id()).span()).0.is_some_and(is_library)
+        });
+        let is_test = |reference: &&Reference| {
+            let parent = nodes.parent_kind(reference.node_id());
+            matches!(parent, AstKind::UnaryExpression(unary) if unary.operator == UnaryOperator::Typeof)
+        };
+        if !foreign.is_empty() && !foreign.iter().any(is_test) && !PLATFORM.contains(&name) {
+            missing_in_libraries.insert(name);
+        }
+        let is_asked_for = values.iter().any(is_test);
+        // Code that tests whether the name exists can work without it.
+        let Some(first) = values.first().filter(|_| !is_asked_for) else { continue };
+        // `require("node-cron")`
+        let package = match nodes.parent_kind(first.node_id()) {
+            AstKind::CallExpression(call) if name == "require" => call.arguments.first(),
+            _ => None,
+        };
+        let habit = package.and_then(|package| match package {
+            Argument::StringLiteral(package) => foreign_packages::instead_of(package.value.as_str()),
+            _ => None,
+        });
+        let usual = INSTEAD.iter().find(|(known, _)| *known == name).map(|(_, instead)| *instead);
+        let instead = habit.or(usual).unwrap_or_default();
+        let instead = if instead.is_empty() { "a run has JavaScript, @ditto/workflow and viem" } else { instead };
+        let (severity, effect) =
+            if PLATFORM.contains(&name) { (Severity::Doubtful, "may") } else { (Severity::Wrong, "will") };
+        let problem = format!("`{name}` does not exist in a run, so this line {effect} throw: {instead}");
+        found.push(at(code, nodes.kind(first.node_id()).span(), severity, problem));
+    }
+    for node in nodes.iter() {
+        match node.kind() {
+            AstKind::StringLiteral(literal) => {
+                let problem = mistyped(&literal.value);
+                found.extend(problem.map(|problem| at(code, literal.span, Severity::Wrong, problem)));
+            }
+            AstKind::NumericLiteral(literal) => {
+                let raw = literal.raw.map_or("", |raw| raw.as_str()).replace('_', "");
+                if raw.parse::<u128>().is_ok_and(|exact| exact != literal.value as u128) {
+                    let problem = format!("{raw} is beyond 2^53 and becomes {}: write {raw}n", literal.value as u128);
+                    found.push(at(code, literal.span, Severity::Wrong, problem));
+                }
+            }
+            AstKind::CallExpression(call) if call.arguments.len() > 1 && formats_by_locale(&call.callee) => {
+                let (severity, problem) = match code.contains("timeZone") {
+                    true => (
+                        Severity::Wrong,
+                        "a run ignores `timeZone`, and has only UTC: compute with the UTC methods of `Date`",
+                    ),
+                    false => (
+                        Severity::Doubtful,
+                        "a run ignores the locale and the options of this function: format the value by hand",
+                    ),
+                };
+                found.push(at(code, call.span, severity, problem.to_owned()));
+            }
+            AstKind::StaticMemberExpression(member) => {
+                let of_run = member
+                    .object
+                    .get_identifier_reference()
+                    .is_some_and(|object| matches!(object.name.as_str(), "ctx" | "context"));
+                let name = member.property.name.as_str();
+                let missing = ELSEWHERE.iter().find(|(known, _)| of_run && *known == name);
+                found.extend(missing.map(|(_, instead)| {
+                    let problem = format!("`{name}` does not exist in a run: {instead}");
+                    at(code, member.property.span, Severity::Doubtful, problem)
+                }));
+            }
+            _ => {}
+        }
+    }
+    let first = first_event::alone(&semantic);
+    found.extend(first.map(|span| at(code, span, Severity::Doubtful, first_event::PROBLEM.to_owned())));
+    let unawaited = unawaited::of(&semantic).into_iter();
+    found.extend(unawaited.map(|(span, severity, problem)| at(code, span, severity, problem)));
+    found.extend(milliseconds(code));
+    found.retain(|hazard| !hazard.line.is_some_and(is_library));
+    found.extend(missing_in_libraries.into_iter().map(|name| {
+        let problem =
+            format!("a library refers to `{name}`, which does not exist in a run: test the functions that you use");
+        Hazard::new(Severity::Doubtful, problem)
+    }));
+    found.sort_by_key(|hazard| (hazard.line, hazard.problem.clone()));
+    found
+}
+
+/// Whether this is `toLocaleString` or one of its variants, which a run replaces by ones without options.
+fn formats_by_locale(callee: &Expression<'_>) -> bool {
+    let name = callee.as_member_expression().and_then(|member| member.static_property_name());
+    matches!(name, Some("toLocaleString" | "toLocaleDateString" | "toLocaleTimeString"))
+}
+
+/// The missing `await` in this line, which may be why it threw.
+#[must_use]
+pub(crate) fn unawaited_in(code: &str, line: u32) -> Option<String> {
+    let mut here = of(code).into_iter().filter(|hazard| hazard.line == Some(line));
+    here.find(|hazard| hazard.problem.contains(unawaited::MARK)).map(|hazard| hazard.problem)
+}
+
+/// Finds lines that use the run's time, which is in milliseconds, as a contract's time: `BigInt(ctx.timestamp) +
+/// 600n` is fifty thousand years ahead.
+fn milliseconds(code: &str) -> Vec<Hazard> {
+    let mut start = 0;
+    let mut found = Vec::new();
+    for line in code.split_inclusive('\n') {
+        let location = line
+            .find("BigInt(ctx.timestamp")
+            .filter(|_| !["1000", "1_000", "1e3"].iter().any(|unit| line.contains(unit)));
+        if let Some(location) = location {
+            let from = start + location as u32;
+            let span = Span::new(from, from + "BigInt(ctx.timestamp".len() as u32);
+            let problem =
+                "`ctx.timestamp` is in milliseconds, but contracts use seconds: write BigInt(ctx.timestamp / 1000)";
+            found.push(at(code, span, Severity::Doubtful, problem.to_owned()));
+        }
+        start += line.len() as u32;
+    }
+    found
+}
+
+fn at(code: &str, span: Span, severity: Severity, problem: String) -> Hazard {
+    let (line, columns) = location::of_span(code, span);
+    Hazard { severity, problem, line, columns: Some(columns) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_list_of_allowed_globals_is_found() {
+        assert!(GLOBALS.contains("BigInt") && GLOBALS.contains("console") && !GLOBALS.contains("Intl"));
+    }
+
+    #[test]
+    fn missing_globals_are_reported_with_their_location() {
+        let code = "import { x } from 'viem';\nconst now = new Date();\nexport default { run() {\n  return x(Intl.NumberFormat, now);\n} };";
+        let found = of(code);
+        assert_eq!(found.len(), 1, "{found:?}");
+        assert!(found[0].problem.starts_with("`Intl` does not exist"), "{found:?}");
+        assert_eq!((found[0].line, found[0].columns.clone()), (Some(4), Some(11..15)));
+        for fine in [
+            "type A = Foo; const b = (c: Bar) => c;",
+            "const a = typeof Intl === 'undefined' ? 1 : Intl;",
+            "function f() { return arguments.length + Number('1'); }",
+            "const fetch = () => 1; fetch();",
+            "const o = { fetch: 1 }; o.fetch;",
+        ] {
+            assert_eq!(of(fine), [], "{fine}");
+        }
+    }
+
+    #[test]
+    fn apis_of_other_services_are_reported_with_replacements() {
+        let result_of = |code: &str| of(code).into_iter().map(|hazard| hazard.problem).collect::<Vec<_>>().join(" ");
+        let storage = result_of("export default { async run(ctx) { await ctx.storage.get('last'); } };");
+        assert!(storage.starts_with("`storage` does not exist") && storage.contains("`interval`"), "{storage}");
+        let cron = result_of("const cron = require('node-cron');");
+        assert!(cron.starts_with("`require` does not exist") && cron.contains("[[triggers]]"), "{cron}");
+        let deadline = "export default { run(ctx) { const deadline = BigInt(ctx.timestamp) + 600n; } };";
+        assert!(result_of(deadline).contains("milliseconds"), "{}", result_of(deadline));
+        for fine in
+            ["const own = { storage: 1 }; own.storage;", "const ctx = { timestamp: 1 }; BigInt(ctx.timestamp / 1000);"]
+        {
+            assert_eq!(result_of(fine), "", "{fine}");
+        }
+    }
+
+    #[test]
+    fn an_ignored_time_zone_is_reported() {
+        for code in [
+            "new Date().toLocaleString('en-US', { timeZone: 'America/New_York' });",
+            "const options = { timeZone: 'Europe/Berlin' }; new Date()?.toLocaleTimeString(undefined, options);",
+        ] {
+            let found = of(code);
+            assert!(
+                matches!(&found[..], [one] if one.severity == Severity::Wrong && one.problem.contains("`timeZone`")),
+                "{found:?}"
+            );
+        }
+        assert_eq!(of("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Doubtful);
+        assert_eq!(of("new Date().toLocaleString();"), []);
+    }
+
+    #[test]
+    fn imprecise_numbers_and_mistyped_addresses_are_reported() {
+        let found =
+            of("const id = BigInt(9007199254740993);\nconst to = '0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96046';");
+        let problems: Vec<&str> = found.iter().map(|hazard| hazard.problem.as_str()).collect();
+        assert!(problems[0].contains("becomes 9007199254740992: write 9007199254740993n"), "{problems:?}");
+        assert!(problems[1].contains("is mistyped"), "{problems:?}");
+        assert_eq!(of("const a = [9007199254740993n, 1e18, 1.5, 0x10, 1_000];"), []);
+    }
+}

@@ -1,0 +1,76 @@
+//! Finds an `interval` that is meant as a safeguard for a schedule, but drops some of its runs.
+
+use ditto_protocol::network::Edition;
+use ditto_workflow::registry::triggers::{KIND_CRON, KIND_INTERVAL, Trigger};
+
+use crate::model::manifest::Manifest;
+use crate::model::{due, publication};
+
+/// Due times that are compared: enough for a monthly schedule to include a February.
+const DUE_TIMES: usize = 14;
+
+/// The warning for a network in this edition; `edition` is `None` offline.
+pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -> Option<String> {
+    let interval = manifest.interval?;
+    let mut schedules = publication::triggers(manifest).ok()?;
+    schedules.retain(|trigger| matches!(trigger.kind, KIND_CRON | KIND_INTERVAL));
+    let times_from = |start| due::named(&schedules, (0, 0), manifest.network, start, DUE_TIMES);
+    let mut times = times_from(now)?;
+    // A search covers one year, which has only eleven gaps between monthly runs.
+    times.extend(times_from(times.last()?.1.timestamp().unsigned_abs() + 1)?);
+    // Operators do not count an hour that the clocks skip against the interval.
+    let calendar = schedules.iter().find_map(|one| match Trigger::parse(one.kind, &one.data) {
+        Ok(Trigger::Calendar(calendar)) if !manifest.overlap => Some(calendar),
+        _ => None,
+    });
+    let gap = |pair: &[due::DueSlot]| {
+        let [earlier, later] = [0, 1].map(|index| pair[index].1.timestamp().unsigned_abs());
+        let skipped =
+            calendar.as_ref().map(|of| of.skipped_between(earlier.next_multiple_of(60), later.next_multiple_of(60)));
+        (later - earlier + skipped.unwrap_or(0), pair[1].1)
+    };
+    let gaps: Vec<_> = times.windows(2).map(gap).collect();
+    let (shortest, longest) = (gaps.iter().min()?.0, gaps.iter().max()?.0);
+    let remedy = format!("Remove it, or write {}", shortest / 2);
+    if interval > longest {
+        // It thins the schedule out on purpose.
+        return None;
+    }
+    if let Some((_, dropped)) = gaps.iter().find(|(gap, _)| *gap < interval) {
+        return Some(format!(
+            "`interval`: some scheduled runs are only {shortest} seconds apart, so the one at {dropped} is dropped. {remedy}"
+        ));
+    }
+    let slack = shortest - interval;
+    let counts_from_due_time =
+        !manifest.overlap && edition.is_some_and(|edition| edition.rules().interval_from_due_time);
+    let scope = if edition.is_none() && !manifest.overlap { "before the network's third edition, " } else { "" };
+    (!counts_from_due_time && slack <= shortest / 10).then(|| {
+        format!(
+            "`interval`: {scope}a run that is more than {slack} seconds late drops the next scheduled one. {remedy}"
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+
+    fn check(cron: &str, interval: u64, edition: Edition) -> Option<String> {
+        let manifest = Manifest { interval: Some(interval), ..load(&GOOD.replace("0 * * * *", cron)).unwrap() };
+        // 10 February 2027.
+        warning(&manifest, Some(edition), 1_802_217_600)
+    }
+
+    #[test]
+    fn an_interval_that_drops_runs_is_reported() {
+        assert!(check("17 9 * * *", 86_400, Edition::Two).unwrap().contains("drops the next"));
+        assert!(check("0 9 1 * *", 30 * 86_400, Edition::Three).unwrap().contains("2028-03-01"));
+        assert_eq!(check("17 9 * * *", 86_400, Edition::Three), None);
+        assert_eq!(check("17 9 * * *", 43_200, Edition::Two), None);
+        assert_eq!(check("17 9 * * MON", 10 * 86_400, Edition::Two), None, "every other week");
+    }
+}

@@ -1,0 +1,92 @@
+//! Finds probable mistakes that operators would execute as written: a mistyped address, a number that loses digits, a
+//! swap at any price.
+//!
+//! [`written`] and [`code`] check only the files, [`chain`] queries the chain and the network's contracts, and
+//! [`swaps`], [`approvals`] and [`echo`] check a run's calls and their events. A definite mistake is
+//! [`Severity::Wrong`] and blocks publishing; the rest are warnings.
+
+pub(crate) mod approvals;
+pub(crate) mod chain;
+pub(crate) mod code;
+pub(crate) mod echo;
+pub(crate) mod events;
+mod first_event;
+pub(crate) mod interval;
+mod repeats;
+pub(crate) mod swaps;
+mod unawaited;
+pub(crate) mod written;
+
+use std::ops::Range;
+
+use crate::model::project::Project;
+
+/// How certain the mistake is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Severity {
+    /// Certainly a mistake.
+    Wrong,
+    /// Possibly intended.
+    Doubtful,
+}
+
+/// One probable mistake.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Hazard {
+    pub severity: Severity,
+    /// The problem and its fix.
+    pub problem: String,
+    /// Line in the code, from 1.
+    pub line: Option<u32>,
+    /// Columns of the line, in characters from 0.
+    pub columns: Option<Range<usize>>,
+}
+
+impl Hazard {
+    fn new(severity: Severity, problem: impl Into<String>) -> Self {
+        Self { severity, problem: problem.into(), line: None, columns: None }
+    }
+
+    /// The problem with its location, for output that does not show the code.
+    #[must_use]
+    pub(crate) fn in_words(&self, project: &Project) -> String {
+        match self.line {
+            Some(line) => format!("{}: {}", project.place(line), self.problem),
+            None => self.problem.clone(),
+        }
+    }
+}
+
+/// Finds the hazards that can be detected offline.
+#[must_use]
+pub(crate) fn of(project: &Project) -> Vec<Hazard> {
+    let mut found = written::of(&project.manifest, &project.manifest_path);
+    found.extend(repeats::of(&project.manifest));
+    if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
+        let problem =
+            "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";
+        found.push(Hazard::new(Severity::Doubtful, problem));
+    }
+    if !project.manifest.state && project.code.contains("ctx.state") {
+        let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
+        found.push(Hazard::new(Severity::Doubtful, problem));
+    }
+    match &project.declared {
+        Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
+        None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),
+    }
+    found
+}
+
+/// Reports an address with an invalid EIP-55 checksum.
+pub(crate) fn mistyped(text: &str) -> Option<String> {
+    let digits = text.strip_prefix("0x").filter(|digits| digits.len() == 40)?;
+    let mixed = digits.contains(|c: char| c.is_ascii_lowercase()) && digits.contains(|c: char| c.is_ascii_uppercase());
+    let address: alloy::primitives::Address = text.parse().ok()?;
+    (mixed && address.to_checksum(None) != text).then(|| {
+        format!(
+            "{text} is mistyped: its capitals are a checksum (EIP-55), and do not match its digits. Copy it again, or write it \
+             in lower case if you are sure"
+        )
+    })
+}

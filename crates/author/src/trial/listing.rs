@@ -1,0 +1,190 @@
+//! A summary of each of an account's published workflows.
+
+use std::collections::BTreeSet;
+
+use alloy::primitives::{Address, B256};
+use ditto_protocol::task::WorkflowId;
+use serde::Serialize;
+
+use crate::chain::index::published;
+use crate::chain::inspect::{self, WorkflowStatus};
+use crate::chain::nearby::Nearby;
+use crate::chain::network::Network;
+use crate::chain::published::{Found, is_failing, times};
+use crate::model::describe;
+use crate::model::session::ENDS_SOON;
+use crate::model::state::State;
+use crate::trial::diagnosis;
+
+/// For how many seconds a workflow that ended by itself stays in the list: a day.
+pub(crate) const SHOWN_AFTER_END: u64 = 86_400;
+
+/// A publication in the report.
+#[derive(Debug, Serialize)]
+pub struct Line {
+    /// Its number.
+    pub workflow: WorkflowId,
+    /// Its author's name for it, if known.
+    pub name: Option<String>,
+    /// Its state.
+    pub state: State,
+    /// keccak256 of its code.
+    pub code_hash: B256,
+    /// Its triggers and limits as text.
+    pub triggers: Vec<String>,
+    /// The next due time in Unix seconds; `None` if a chain decides or the workflow has ended.
+    pub next: Option<i64>,
+    /// The last second of its validity.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub valid_until: Option<u64>,
+    /// The number of its executions.
+    pub executed: u64,
+    /// The number of executions by versions that it continues.
+    pub executed_earlier: u64,
+    /// When it ended by itself, in Unix seconds, if known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub ended: Option<u64>,
+    /// The problems that prevent it from running.
+    pub hindrances: Vec<String>,
+    /// Whether it is active, but does not work.
+    pub failing: bool,
+    /// Whether its session is still open, although it has ended and no other workflow uses the session.
+    pub session_left_open: bool,
+}
+
+impl Line {
+    /// Whether it is still running, or ended by itself so recently that its author may not know.
+    pub(crate) fn is_of_interest(&self, now: u64) -> bool {
+        !self.state.is_over() || self.ended.is_some_and(|ended| now < ended.saturating_add(SHOWN_AFTER_END))
+    }
+}
+
+/// `2 times, and once as earlier versions`.
+#[must_use]
+pub fn executed(own: u64, earlier: u64) -> String {
+    let own = if own == 0 { "never yet".to_owned() } else { times(own) };
+    if earlier == 0 { own } else { format!("{own}, and {} as earlier versions", times(earlier)) }
+}
+
+/// Reads an account's publications and their states.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
+    checked_lines(network, account, nearby, false).await
+}
+
+pub(crate) async fn checked_lines(
+    network: &Network,
+    account: Address,
+    nearby: &Nearby,
+    dry_run: bool,
+) -> anyhow::Result<Vec<Line>> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let published = published(rpc, contracts.registry, block, *first_block, account).await?;
+    // Five, because a workflow is suspended after this many consecutive reverts.
+    let statuses = inspect::all(network, account, published, 5, &nearby.known).await?;
+    let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
+    let mut lines = Vec::with_capacity(statuses.len());
+    for mut status in statuses {
+        status.hindrances.extend(diagnosis::last_revert(&status));
+        if dry_run && status.state == State::Active {
+            let problems = diagnosis::dry_run(network, &status).await;
+            status.hindrances.extend(problems);
+        }
+        lines.push(Line { session_left_open: left_open.contains(&status.found.id), ..line(network, status, nearby) });
+    }
+    Ok(lines)
+}
+
+/// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.
+pub(crate) fn left_open<'a>(
+    all: impl DoubleEndedIterator<Item = (&'a Found, State)> + Clone,
+    now: u64,
+) -> BTreeSet<WorkflowId> {
+    let key = |found: &Found| found.workflow.sessionKey;
+    let mut known: BTreeSet<Address> =
+        all.clone().filter(|(_, state)| !state.is_over()).map(|(found, _)| key(found)).collect();
+    let open = |found: &Found| found.opening(now).is_some_and(|opening| opening.outlasts(now + ENDS_SOON));
+    let of_ended = all.rev().filter(|(found, _)| open(found) && known.insert(key(found)));
+    of_ended.map(|(found, _)| found.id).collect()
+}
+
+pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -> Line {
+    let next = status.next(network, 1);
+    let ended = match status.state {
+        State::Done => status.latest().map(|last| last.at.unwrap_or(last.due)),
+        State::Expired => Some(status.found.window().1),
+        _ => None,
+    };
+    let WorkflowStatus { found, state, executed, executed_earlier, hindrances: blockers, .. } = status;
+    Line {
+        workflow: found.id,
+        name: nearby.name(&found),
+        state,
+        code_hash: found.workflow.codeHash,
+        triggers: describe::with_feeds(describe::all_published(&found.workflow, &nearby.known), &found.options()),
+        next: next.first().map(|next| next.at),
+        valid_until: Some(found.window().1).filter(|until| *until != 0),
+        executed,
+        executed_earlier,
+        ended,
+        failing: is_failing(state, &blockers),
+        hindrances: blockers,
+        session_left_open: false,
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use super::*;
+    use crate::chain::published::tests::twice;
+
+    pub(crate) fn line(state: State, ended: Option<u64>) -> Line {
+        Line {
+            workflow: 1,
+            name: None,
+            state,
+            code_hash: B256::ZERO,
+            triggers: Vec::new(),
+            next: None,
+            valid_until: None,
+            executed: 1,
+            executed_earlier: 0,
+            ended,
+            hindrances: Vec::new(),
+            failing: false,
+            session_left_open: false,
+        }
+    }
+
+    #[test]
+    fn a_workflow_that_ended_by_itself_is_shown_for_a_day() {
+        let now = 1_000_000;
+        assert!(line(State::Done, Some(now - 60)).is_of_interest(now));
+        assert!(!line(State::Done, Some(now - SHOWN_AFTER_END)).is_of_interest(now));
+        assert!(!line(State::Cancelled, None).is_of_interest(now), "its author did that");
+        assert!(line(State::Paused, None).is_of_interest(now));
+    }
+
+    #[test]
+    fn a_session_that_nothing_uses_any_more_is_named_once() {
+        let of = |id, key: u8| {
+            let mut found = twice();
+            (found.id, found.workflow.sessionKey) = (id, Address::repeat_byte(key));
+            found
+        };
+        let all =
+            [(of(1, 1), State::Cancelled), (of(2, 1), State::Done), (of(3, 2), State::Done), (of(4, 2), State::Active)];
+        let result_of = |all: &[(Found, State)]| left_open(all.iter().map(|(found, state)| (found, *state)), 1_000);
+        assert_eq!(result_of(&all), BTreeSet::from([2]), "workflow 4 still uses the other session");
+        let closed = (Found { session: None, ..of(5, 3) }, State::Cancelled);
+        assert_eq!(result_of(&[closed]), BTreeSet::new());
+    }
+
+    #[test]
+    fn executions_of_earlier_versions_are_shown_separately() {
+        assert_eq!(executed(0, 1), "never yet, and once as earlier versions");
+        assert_eq!(executed(2, 0), "2 times");
+    }
+}

@@ -1,0 +1,536 @@
+//! One run in the real sandbox, with its real limits and real chains.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256};
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::{Batcher, Rpc};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::userop::UserOperation;
+use ditto_sandbox::{
+    Call, Edition as Sdk, Event, Input, Job, Observed, Outcome, Report, Sandbox, SandboxConfig, compile_module_of,
+    engine_id_of,
+};
+use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::policy::Policy;
+use ditto_workflow::reads::{Reader, SlotReads};
+use ditto_workflow::registry::triggers::Trigger;
+use ditto_workflow::slot;
+use tokio::runtime::Handle;
+use tracing::Span;
+
+use crate::chain::block::Block;
+use crate::chain::feeds::{self, FeedFlags};
+use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
+use crate::chain::saved_state::{self, StateChange};
+use crate::chain::sponsor::{self, Sponsor};
+use crate::chain::{cost, holding, sdk};
+use crate::model::decoder::Decoder;
+use crate::model::manifest::Manifest;
+use crate::model::project::{EDITION, Project};
+use crate::model::tokens::Units;
+use crate::model::{limits, publication};
+use crate::trial::explain::{Facts, explain};
+use crate::trial::hazards::{self, Severity};
+use crate::trial::notes::Notes;
+use crate::trial::recorder::Recorder;
+use crate::trial::report::{self, ChainBlock, Cost, Problem, RunReport, Trial, Used};
+use crate::trial::{operation, verdict};
+
+#[derive(Args, Default)]
+pub struct RunOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// Endpoint: URL for the target chain, CHAIN=URL for another one. Overrides the manifest
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Block to read at: `latest`, a number or a hash; CHAIN=… for another chain than the target
+    #[arg(long, value_name = "[CHAIN=]BLOCK", conflicts_with = "slot")]
+    pub block: Vec<BlockFlag>,
+    /// Run as in this slot, past or future, at the blocks that operators use for it. Needs `[network]`
+    #[arg(long)]
+    pub slot: Option<u64>,
+    /// Run for this account instead of the manifest's
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// Use this JSON object for `ctx.args` instead of the manifest's
+    #[arg(long, value_name = "JSON")]
+    pub args: Option<String>,
+    /// Use this JSON for `ctx.state` instead of the saved state: a bigint is written "5n", and `null` is no state
+    #[arg(long, value_name = "JSON", allow_hyphen_values = true)]
+    pub state: Option<String>,
+    /// The workflow's id in the registry, for `ctx.workflow`, `ctx.occurrence` and the seed of `Math.random`
+    #[arg(long, default_value_t = 1)]
+    pub id: WorkflowId,
+    #[command(flatten)]
+    pub feeds: FeedFlags,
+    /// Print everything as JSON
+    #[arg(long)]
+    pub json: bool,
+    /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    pub overrides: Vec<(String, String)>,
+}
+
+/// Runs the workflow, and tries its calls.
+///
+/// # Errors
+/// When there was no run.
+pub(crate) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<RunReport> {
+    simulate_with(project, options, notes, None).await
+}
+
+/// As [`simulate`], with a published workflow's SDK instead of the one for new publications.
+pub(crate) async fn simulate_with(
+    project: &Project,
+    options: &RunOptions,
+    notes: &Notes,
+    published_sdk: Option<Sdk>,
+) -> anyhow::Result<RunReport> {
+    let manifest = &project.manifest;
+    let mut known = Decoder::gather(manifest, &project.code);
+    let policy = publication::policy_so_far(manifest)?;
+    let config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
+    let limits = config.limits.clone();
+
+    // Code that does not compile is reported without an endpoint.
+    if project.declared.is_none()
+        && project.code.len() <= limits.code_bytes as usize
+        && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
+    {
+        return Ok(described(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits));
+    }
+    let chains = nodes::connect(manifest).await?;
+    let target = target(manifest.network, manifest, options.slot)?;
+    let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
+    if let Some(block) = blocks.get_mut(&manifest.target_chain) {
+        let (rpc, chain) = (&chains[&manifest.target_chain], &manifest.chains[&manifest.target_chain]);
+        block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await;
+    }
+    let pins: Vec<Pin> =
+        blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
+    let edition = blocks[&manifest.target_chain].rules.edition;
+    feeds::check_edition(manifest, edition)?;
+    publication::check_edition(manifest, edition)?;
+    let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
+    let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
+    let sdk = published_sdk.unwrap_or_else(|| sdk::of(edition));
+    let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
+
+    let batchers =
+        chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
+    let batchers: Arc<slot::Chains> = Arc::new(batchers);
+    let reads = Arc::new(SlotReads::new(batchers.clone(), &pins));
+    let mut made = match &project.declared {
+        Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
+        None => {
+            let events = holding::events(manifest, &chains, &blocks).await;
+            sandboxed(project, options, (&pinned, &pins), events, reads.clone(), config.clone()).await?
+        }
+    };
+    let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
+    // The sandbox reports `return "discard"` as a run without calls.
+    let discards = matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
+    if discards {
+        made.report.outcome = Outcome::NothingToDo;
+    }
+    if !options.json {
+        known.units = Units::on(manifest.target_chain);
+        learn_units(manifest, &mut known.units, &made, &chains, &blocks).await;
+    }
+    let mut described = described(project, &made, &pinned, &known, notes, &limits);
+    described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
+    described.watching =
+        crate::trial::sleep::in_words(manifest, (&made.report, made.observed), &batchers, &blocks).await;
+    (described.discards, described.state) = (discards, state);
+    if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
+        let problem =
+            "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
+        described.warnings.push(problem.into());
+        if discards {
+            let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
+            described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
+            (described.outcome, described.discards) = ("bad_output", false);
+        }
+    }
+    add_written_mistakes(project, &mut described);
+    described.warnings.extend(hazards::chain::of_network(project, rpc, block).await);
+    described.warnings.extend(sdk::warning(&project.code, sdk, edition));
+    described.warnings.extend(hazards::events::of(manifest, &chains, &blocks).await);
+    if let Some(account) = manifest.account {
+        described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
+    }
+    if let Outcome::Calls(calls) = &made.report.outcome {
+        judge(project, &mut described, calls, &policy, &mut known, &RunContext { rpc, block, pinned: &pinned }).await;
+        let own = hazards::echo::own(manifest, &described.events);
+        let goes_on = match &project.declared {
+            _ if own.is_empty() => false,
+            Some(_) => true,
+            // The code may filter out its own events.
+            None => {
+                let events =
+                    own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
+                let events = ditto_sandbox::first_events(events);
+                let next = sandboxed(project, options, (&pinned, &pins), events, reads, config).await?;
+                matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
+            }
+        };
+        described.warnings.extend(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on));
+        if project.declared.is_none() {
+            described.warnings.extend(hazards::swaps::of_calls(calls, &made.reads, &known));
+        }
+        if let Some(account) = manifest.account {
+            let at = (block.hash, block.timestamp + 1);
+            described.warnings.extend(hazards::approvals::remaining(rpc, at, account, calls).await);
+        }
+        let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
+        described.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
+    }
+    Ok(described)
+}
+
+/// Adds the problems that the manifest and the code show without a run.
+fn add_written_mistakes(project: &Project, described: &mut RunReport) {
+    let manifest = &project.manifest;
+    // Without a trigger that can be read, the report has no line about any.
+    let triggers = publication::triggers(manifest).and_then(|_| publication::crossing_option(manifest));
+    described.warnings.extend(triggers.err().map(|error| error.to_string()));
+    for hazard in hazards::of(project) {
+        let words = hazard.in_words(project);
+        if hazard.severity == Severity::Wrong {
+            described.mistakes.push(words.clone());
+        }
+        described.warnings.push(words);
+    }
+}
+
+/// Fetches the units of the tokens that are called, read, compared or limited.
+async fn learn_units(
+    manifest: &Manifest,
+    units: &mut Units,
+    made: &RecordedRun,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+) {
+    let limited = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let called: Vec<Address> = match &made.report.outcome {
+        Outcome::Calls(calls) => calls.iter().map(|call| call.to.into()).collect(),
+        _ => Vec::new(),
+    };
+    let triggers = publication::triggers(manifest).unwrap_or_default();
+    let compared: Vec<(u64, Address)> = triggers
+        .iter()
+        .filter_map(|one| match Trigger::parse(one.kind, &one.data) {
+            Ok(Trigger::Condition(condition)) => Some((condition.chain_id, condition.target)),
+            _ => None,
+        })
+        .collect();
+    for (chain, rpc) in chains {
+        let compared = compared.iter().filter(|(of, _)| of == chain).map(|(_, target)| *target);
+        let read = made.reads.iter().filter(|noted| noted.request.chain_id == *chain).filter_map(report::target);
+        let here = limited.iter().chain(&called).copied().filter(|_| *chain == manifest.target_chain);
+        units.learn(rpc, blocks[chain].hash, read.chain(here).chain(compared)).await;
+    }
+}
+
+/// Where and when the calls are made.
+struct RunContext<'a> {
+    rpc: &'a Arc<Rpc>,
+    block: &'a Block,
+    pinned: &'a Pinned,
+}
+
+/// Checks the calls against the policy and on the chain, and computes the cost of a run.
+async fn judge(
+    project: &Project,
+    report: &mut RunReport,
+    calls: &[Call],
+    policy: &Policy,
+    known: &mut Decoder,
+    context: &RunContext<'_>,
+) {
+    let (manifest, block) = (&project.manifest, context.block);
+    let mut verdict = verdict::policy(manifest, policy, calls, known);
+    let mut needed = None;
+    if let Some(account) = manifest.account {
+        let at = operation::TrialContext {
+            rpc: context.rpc,
+            block: block.hash,
+            time: block.timestamp,
+            latest: context.pinned.latest(manifest),
+            contracts: manifest.contracts(),
+            account,
+        };
+        let mut tried = operation::trial(&at, calls, known).await;
+        needed = tried.trial.gas.map(with_margin);
+        let paid = tried.trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
+        if tried.trial.works != Some(false)
+            && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
+        {
+            (tried.trial.works, tried.trial.explanation) = (Some(false), explanation);
+        }
+        report.trial = Some(tried.trial);
+        known.units.learn(context.rpc, block.hash, tried.logs.iter().map(|log| log.address)).await;
+        report.events = report::events(&tried.logs, known);
+        report.changes = tried.changes;
+        report.cost = costs(manifest, context, account, paid, calls).await;
+    } else {
+        let explanation = "`account` is not set in workflow.toml".to_owned();
+        report.trial = Some(Trial { works: None, gas: None, explanation, failure: Vec::new() });
+    }
+    verdict::caps(&mut verdict, policy, needed, cost::least_fee(block));
+    report.policy = Some(verdict);
+}
+
+/// The cost of a run, and how many runs the account or its paymaster can pay for.
+async fn costs(
+    manifest: &Manifest,
+    context: &RunContext<'_>,
+    account: Address,
+    gas: u64,
+    calls: &[Call],
+) -> Option<Cost> {
+    let named = manifest.paymaster.as_ref();
+    let data = ditto_workflow::policy::account::execute(calls);
+    let for_limits = limits::enforced::gas(manifest, context.block.rules.terms.verification_gas);
+    let run_wei = cost::of_run(context.block, gas.saturating_add(for_limits), &data, named);
+    let policy = &manifest.policy;
+    let fee = policy.max_fee_per_gas.0.saturating_to();
+    let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
+    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    // Without an EntryPoint at its usual address, the cost is unknown.
+    let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await.ok()?;
+    let paymaster = match named {
+        Some(named) => Some(Sponsor::read(context.rpc, entry_point, block, named.address).await.ok()?),
+        None => None,
+    };
+    let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
+    let runs = cost::runs(funds, run_wei, cost::prefund(context.block, gas, &data, named));
+    Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
+}
+
+/// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
+async fn unpaid(
+    manifest: &Manifest,
+    context: &RunContext<'_>,
+    account: Address,
+    gas: u64,
+    calls: &[Call],
+    known: &Decoder,
+) -> Option<String> {
+    let paymaster = manifest.paymaster.as_ref()?;
+    let data = ditto_workflow::policy::account::execute(calls);
+    let built = cost::operation(context.block, with_margin(gas), &data, Some(paymaster));
+    let operation = UserOperation { sender: account, ..built };
+    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    let refusal = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await?;
+    Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
+}
+
+fn entry_point(manifest: &Manifest) -> Address {
+    manifest.contracts().map_or(cost::ENTRY_POINT, |contracts| contracts.entry_point)
+}
+
+/// Runs the script once.
+async fn sandboxed(
+    project: &Project,
+    options: &RunOptions,
+    (pinned, pins): (&Pinned, &[Pin]),
+    events: (Vec<Event>, bool),
+    reads: Arc<SlotReads>,
+    config: SandboxConfig,
+) -> anyhow::Result<RecordedRun> {
+    let manifest = &project.manifest;
+    let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
+    let (sdk, rules) =
+        (pinned.sdk.unwrap_or(EDITION), target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules));
+    // The first edition passes the published arguments unchanged, and no events.
+    let (args_json, events) = match rules.edition.rules().second_sdk {
+        true => (publication::args(manifest)?, events),
+        false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
+    };
+    let mut job = Job {
+        code: project.code.as_bytes().into(),
+        input: Input {
+            workflow: options.id.to_string(),
+            occurrence: Occurrence { workflow: options.id, slot: pinned.slot }.number().to_string(),
+            account: manifest.account.unwrap_or_default().to_string(),
+            slot: pinned.slot,
+            timestamp_ms: pinned.seconds.saturating_mul(1_000),
+            seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
+            args_json,
+            chains: reads.chain_ids(),
+            edition: sdk,
+            events: events.0,
+            more_events: events.1,
+            priority_fee_wei: rules.terms.priority_fee_wei,
+            additions: saved_state::additions(manifest, options.state.as_deref().map(saved_state::parse).transpose()?),
+        },
+        limits: config.limits.clone(),
+        until: None,
+    };
+    job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
+    let recorder = Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
+    let answers = recorder.clone();
+    let (report, observed) = tokio::task::spawn_blocking(move || -> anyhow::Result<_> {
+        let sandbox =
+            Sandbox::start_with(sdk, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
+        let report = sandbox.run_observed(job, answers);
+        sandbox.shutdown();
+        Ok(report)
+    })
+    .await
+    .context("the sandbox was interrupted")??;
+
+    Ok(RecordedRun { report, observed, reads: recorder.noted() })
+}
+
+/// The target chain's block if no flag names one.
+fn target(schedule: Option<SlotSchedule>, manifest: &Manifest, slot: Option<u64>) -> anyhow::Result<At> {
+    let Some(slot) = slot else { return Ok(At::Latest) };
+    let Some(schedule) = schedule else {
+        bail!("--slot: workflow.toml has no [network] with genesis_seconds and slot_seconds, so no slot has a time");
+    };
+    let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+    Ok(At::Time(schedule.start_seconds(slot).saturating_sub(lag)))
+}
+
+/// Slot and time as a run sees them.
+#[derive(Debug, Default)]
+struct Pinned {
+    slot: u64,
+    seconds: u64,
+    blocks: Vec<ChainBlock>,
+    /// `None` before the network's edition is known.
+    sdk: Option<Sdk>,
+}
+
+impl Pinned {
+    fn new(manifest: &Manifest, blocks: &BTreeMap<u64, Block>, slot: Option<u64>) -> Self {
+        let shown = blocks.iter().map(|(chain, block)| ChainBlock { chain: *chain, block: *block }).collect();
+        let target = blocks.get(&manifest.target_chain);
+        let at = target.map_or(0, |block| block.timestamp);
+        let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+        let (slot, seconds) = match manifest.network {
+            Some(schedule) => {
+                let slot = slot.unwrap_or_else(|| first_slot_at(schedule, at.saturating_add(lag)));
+                (slot, schedule.start_seconds(slot))
+            }
+            None => (0, at.saturating_add(lag)),
+        };
+        Self { slot, seconds, blocks: shown, sdk: None }
+    }
+
+    /// The last second at which an operation of this run may execute.
+    fn latest(&self, manifest: &Manifest) -> u64 {
+        /// Slots for which operations are valid, unless the network announces another number.
+        const VALIDITY: u64 = 3;
+        // Without the network's slots: at least one block later, on any chain.
+        let seconds = manifest.network.map_or(12, |schedule| VALIDITY.saturating_mul(schedule.slot_seconds));
+        self.seconds.saturating_add(seconds)
+    }
+}
+
+/// The first slot that starts at or after this second. The block is the pin of such a slot.
+pub(crate) fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
+    seconds.saturating_sub(schedule.genesis_seconds).div_ceil(schedule.slot_seconds.max(1))
+}
+
+/// A run and its reads.
+struct RecordedRun {
+    report: Report,
+    observed: Observed,
+    reads: Vec<crate::trial::recorder::RecordedRead>,
+}
+
+impl RecordedRun {
+    fn without_run(outcome: Outcome) -> Self {
+        let (wall, cpu) = (std::time::Duration::ZERO, std::time::Duration::ZERO);
+        let report = Report { outcome, reads: Vec::new(), logs: Vec::new(), wall, cpu, peak_memory_bytes: 0 };
+        Self { report, observed: Observed::Slot, reads: Vec::new() }
+    }
+}
+
+fn described(
+    project: &Project,
+    made: &RecordedRun,
+    pinned: &Pinned,
+    known: &Decoder,
+    notes: &Notes,
+    limits: &ditto_sandbox::Limits,
+) -> RunReport {
+    let RecordedRun { report, reads, .. } = made;
+    let notes = notes.take();
+    let facts =
+        Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
+    let calls = report::calls(&report.outcome, known);
+    let problem = explain(&report.outcome, &facts).map(|explanation| Problem {
+        message: explanation.headline,
+        line: explanation.line,
+        columns: explanation.columns,
+        advice: explanation.advice,
+    });
+    RunReport {
+        workflow: project.manifest.name.clone(),
+        code_hash: project.code_hash(),
+        declared: project.declared.is_some(),
+        engine_id: B256::from(engine_id_of(pinned.sdk.unwrap_or(EDITION), limits)),
+        blocks: pinned.blocks.iter().map(|of| ChainBlock { chain: of.chain, block: of.block }).collect(),
+        slot: pinned.slot,
+        timestamp_ms: pinned.seconds.saturating_mul(1_000),
+        outcome: report.outcome.kind(),
+        discards: false,
+        state: None,
+        problem,
+        used: Used {
+            wall_ms: report.wall.as_secs_f64() * 1_000.0,
+            cpu_ms: report.cpu.as_secs_f64() * 1_000.0,
+            peak_memory_bytes: report.peak_memory_bytes,
+            reads: reads.len(),
+            output_bytes: calls.iter().map(|call| 52 + call.data.len()).sum(),
+            code_bytes: project.code_bytes().len(),
+            log_lines: report.logs.len(),
+        },
+        reads: reads.iter().map(|noted| report::read(noted, known)).collect(),
+        logs: report.logs.clone(),
+        calls,
+        limits: limits.clone(),
+        session_limits: session_limits(&project.manifest, known),
+        policy: None,
+        trial: None,
+        events: Vec::new(),
+        changes: Vec::new(),
+        cost: None,
+        triggers: Vec::new(),
+        watching: Vec::new(),
+        warnings: Vec::new(),
+        mistakes: Vec::new(),
+    }
+}
+
+/// The limits that the chain enforces, as text.
+fn session_limits(manifest: &Manifest, known: &Decoder) -> Vec<String> {
+    let held = limits::of(manifest).ok().flatten();
+    held.map(|held| held.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_block_is_the_pin_of_the_first_slot_after_it() {
+        let schedule = SlotSchedule { genesis_seconds: 100, slot_seconds: 12 };
+        assert_eq!(first_slot_at(schedule, 100), 0);
+        assert_eq!(first_slot_at(schedule, 101), 1);
+        assert_eq!(first_slot_at(schedule, 112), 1);
+        assert_eq!(first_slot_at(schedule, 113), 2);
+        assert_eq!(first_slot_at(schedule, 5), 0, "the block is older than the genesis");
+    }
+}

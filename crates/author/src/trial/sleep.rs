@@ -1,0 +1,70 @@
+//! Describes how operators watch a workflow while it is idle (docs/idle-workflows.md).
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::Address;
+use ditto_sandbox::{Observed, Outcome, Report};
+use ditto_workflow::registry::triggers::Trigger;
+use ditto_workflow::slot::Chains;
+use ditto_workflow::watching::{LIGHT_GAS, MAX_READS, WATCH_SLOTS, are_few, query_of};
+
+use crate::chain::block::Block;
+use crate::model::manifest::Manifest;
+use crate::model::units::grouped;
+use crate::model::{due, publication};
+
+const SCRIPT_SLEEPS: &str =
+    "its script may sleep until a value that it reads changes; operators record few runs meanwhile";
+
+/// What applies to a workflow's triggers, and to its script after this run.
+pub(crate) async fn in_words(
+    manifest: &Manifest,
+    (report, observed): (&Report, Observed),
+    nodes: &Chains,
+    blocks: &BTreeMap<u64, Block>,
+) -> Vec<String> {
+    let published = publication::triggers(manifest).unwrap_or_default();
+    let triggers: Vec<Trigger> = published.iter().filter_map(|one| Trigger::parse(one.kind, &one.data).ok()).collect();
+    let mut lines = Vec::new();
+    let now = blocks.get(&manifest.target_chain).map_or(0, |block| block.timestamp);
+    let next = due::next(manifest, &published, now, 2);
+    let is_rare = matches!(next.as_deref(), Some([first, second]) if second.0 - first.0 > WATCH_SLOTS);
+    let has_events = triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)));
+    if let Some(seconds) = manifest.finality_seconds {
+        lines.push(format!(
+            "its triggers wait {seconds} seconds, and until their blocks are finalized; this run did not"
+        ));
+    } else if triggers.iter().any(Trigger::reads_a_chain) {
+        lines.push("it sleeps until its triggers fire; operators record no runs meanwhile".to_owned());
+    }
+    if is_rare {
+        lines.push("it sleeps between its due times".to_owned());
+    } else if report.outcome == Outcome::NothingToDo && !has_events {
+        lines.push(match why_awake(manifest, report, observed) {
+            Some(why) => format!("its script runs at every due time, because it {why}"),
+            None => SCRIPT_SLEEPS.to_owned(),
+        });
+    }
+    for trigger in &triggers {
+        if let Trigger::Condition(condition) = trigger
+            && let Some((node, block)) = nodes.get(&condition.chain_id).zip(blocks.get(&condition.chain_id))
+            && node.lacks_gas((Address::ZERO, condition.target), &condition.data, block.hash, LIGHT_GAS).await
+        {
+            let (target, gas) = (condition.target, grouped(LIGHT_GAS));
+            lines.push(format!("its condition on {target} needs more than {gas} gas, so operators check it last"));
+        }
+    }
+    lines
+}
+
+fn why_awake(manifest: &Manifest, report: &Report, observed: Observed) -> Option<String> {
+    if manifest.overlap || !manifest.feeds.is_empty() || manifest.follow.is_some() {
+        Some("has `overlap`, feeds or a curator".to_owned())
+    } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| query_of(read).is_none())) {
+        Some("reads blocks, logs, fees or past state".to_owned())
+    } else if observed == Observed::Slot {
+        Some("uses the time, the slot, random numbers or the first SDK".to_owned())
+    } else {
+        (!are_few(&report.reads)).then(|| format!("has more than {MAX_READS} reads, or a very long one"))
+    }
+}

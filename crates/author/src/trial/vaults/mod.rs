@@ -1,0 +1,272 @@
+//! Vaults, which have workflows at a `DittoEntryPoint`: their balances, next calls, run costs and problems.
+//!
+//! [`owned`] finds an owner's vaults, [`next`] reads a workflow's next call, [`forecast`] dry-runs it as executors do,
+//! [`payments`] projects how long the vault's ether and tokens last, [`runs`] sums the cost of earlier runs, and
+//! [`problems`] finds the problems that `workflow watch` reports. Everything is read from the chain, at one block.
+
+mod forecast;
+pub(crate) mod next;
+pub(crate) mod owned;
+pub(crate) mod payments;
+mod problems;
+pub(crate) mod runs;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use alloy::primitives::{Address, Bytes, U64, U256};
+use anyhow::Context;
+use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
+use ditto_evm::Step;
+use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
+use futures::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+use serde_json::json;
+
+use self::forecast::Executors;
+use self::next::Next;
+use self::payments::{Funds, Projection, Tokens};
+pub(crate) use self::problems::troubles;
+use self::runs::{History, Paid, Runs};
+use crate::chain::block::Block;
+use crate::chain::nodes::{self, At};
+use crate::model::decoder::Decoder;
+use crate::model::erc20::balanceOfCall;
+use crate::model::units::{digits, maybe_digits};
+
+/// The number of workflows that are read concurrently.
+const CONCURRENCY: usize = 8;
+
+/// A `DittoEntryPoint` at a block.
+pub(crate) struct VaultRegistry {
+    pub rpc: Arc<Rpc>,
+    pub entry_point: Address,
+    pub block: Block,
+    /// Runs calls in this process, to see which contract answers.
+    tracer: Rpc,
+}
+
+/// A vault and its workflows.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Vault {
+    pub vault: Address,
+    /// Its ether, in wei.
+    #[serde(serialize_with = "digits")]
+    pub balance_wei: U256,
+    /// Ether that it did not accept from the entry point, and can withdraw there.
+    #[serde(serialize_with = "digits")]
+    pub credit_wei: U256,
+    /// Its balances of the tokens that its workflows pay.
+    pub tokens: Vec<Tokens>,
+    #[serde(flatten)]
+    pub foreseen: Projection,
+    /// The total cost of its runs.
+    #[serde(flatten)]
+    pub paid: Paid,
+    pub workflows: Vec<VaultWorkflow>,
+}
+
+/// A vault's workflow.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct VaultWorkflow {
+    /// The vault's number for it.
+    #[serde(serialize_with = "digits")]
+    pub workflow: U256,
+    pub state: State,
+    /// Its next call, if the vault makes recurring ones.
+    #[serde(flatten)]
+    pub next: Option<Next>,
+    /// For an ended workflow, its call as scheduled, if the chain still has it.
+    pub scheduled: Option<Next>,
+    /// Warnings about probable mistakes.
+    pub warnings: Vec<String>,
+    #[serde(flatten)]
+    pub runs: Runs,
+    #[serde(flatten)]
+    pub paid: Paid,
+    /// The cost of the next run at the current price, in wei.
+    #[serde(serialize_with = "maybe_digits")]
+    pub run_wei: Option<U256>,
+    /// How many such runs the vault could pay for, with the ether that they send, if it made no other payments.
+    #[serde(serialize_with = "maybe_digits")]
+    pub runs_left: Option<U256>,
+    /// How many of its next runs the vault can pay for, besides its other payments. `None` if the vault exposes no
+    /// schedule.
+    pub payments_left: Option<u64>,
+    /// When the first run is due that the vault cannot pay for then, in Unix seconds.
+    pub unpaid_from: Option<u64>,
+    /// The token that is missing then. `None` if it is ether.
+    pub unpaid_token: Option<Address>,
+    /// The balance that the vault needs at the start of its next run, including the ether sent, in wei.
+    #[serde(skip)]
+    pub needs_wei: U256,
+    /// The problem that prevents its next run.
+    pub hindrance: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum State {
+    /// It runs when it is due.
+    Active,
+    /// It failed, and may run again from a later block on.
+    Resting,
+    /// The vault cancelled it, or it has made its last run.
+    Ended,
+}
+
+/// Vaults, and from which block on their runs are counted.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Vaults {
+    pub vaults: Vec<Vault>,
+    /// 0, unless the endpoint does not return older events.
+    pub runs_since_block: u64,
+}
+
+impl VaultWorkflow {
+    /// Reports the tokens that are missing for the next run. The dry run only returns the token contract's error.
+    fn name_missing_tokens(&mut self, tokens: &[Tokens]) {
+        let Some(pays) = self.next.as_ref().and_then(|next| next.pays.as_ref()) else { return };
+        let has = tokens.iter().find(|has| has.token == pays.token && has.amount < pays.amount);
+        if let Some((has, why)) = has.zip(self.hindrance.as_mut()) {
+            let (has, pays) = (&has.in_words, &pays.in_words);
+            *why = format!("{why}. The vault has {has}, and a payment takes {pays}: send it tokens");
+        }
+    }
+}
+
+impl VaultRegistry {
+    /// The contract at the latest block.
+    ///
+    /// # Errors
+    /// When the endpoint does not respond, or there is no `DittoEntryPoint` at this address.
+    pub(crate) async fn open(endpoints: &ChainConfig, entry_point: Address) -> anyhow::Result<Self> {
+        let request = Request::new("eth_chainId", &json!([]));
+        let chain: u64 =
+            Rpc::new(0, endpoints)?.ask_for::<U64>(request).await.context("the endpoint does not answer")?.to();
+        let rpc = Arc::new(Rpc::new(chain, endpoints)?);
+        let block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
+        let mut tracing = endpoints.clone();
+        tracing.evm.calls = CallsAt::Auto;
+        let tracer = Rpc::new(chain, &tracing)?;
+        rpc.call(entry_point, &protocolFeesCall {}, block.hash)
+            .await
+            .with_context(|| format!("{entry_point} on chain {chain} is not a DittoEntryPoint"))?;
+        Ok(Self { rpc, entry_point, block, tracer })
+    }
+
+    /// Reads these vaults, with all their runs.
+    ///
+    /// # Errors
+    /// When the endpoint does not respond.
+    pub(crate) async fn read(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vaults> {
+        let history = runs::read(self, vaults).await?;
+        self.with_runs(vaults, history, known).await
+    }
+
+    /// Reads the next calls of these vaults' active workflows, without their history.
+    ///
+    /// # Errors
+    /// When the endpoint does not respond.
+    pub(crate) async fn look(&self, vaults: &[Address], known: &mut Decoder) -> anyhow::Result<Vec<Vault>> {
+        Ok(self.with_runs(vaults, History::default(), known).await?.vaults)
+    }
+
+    async fn with_runs(&self, vaults: &[Address], history: History, known: &mut Decoder) -> anyhow::Result<Vaults> {
+        let active = owned::active(self).await?;
+        let executors = Executors::at(self).await?;
+        let mut found = Vec::with_capacity(vaults.len());
+        let words = &*known;
+        for vault in vaults {
+            let mut ids: BTreeMap<U256, bool> = history.ids(*vault).map(|id| (id, false)).collect();
+            ids.extend(active.iter().filter(|(of, _)| of == vault).map(|(_, id)| (*id, true)));
+            let (balance_wei, credit_wei) = self.money(*vault).await?;
+            let look = |(id, is_active): (U256, bool)| {
+                let (executors, history) = (&executors, &history);
+                async move {
+                    let (runs, paid) = history.of(*vault, id);
+                    let mut workflow = VaultWorkflow {
+                        workflow: id,
+                        state: if is_active { State::Active } else { State::Ended },
+                        next: None,
+                        scheduled: None,
+                        warnings: Vec::new(),
+                        runs,
+                        paid,
+                        run_wei: None,
+                        runs_left: None,
+                        payments_left: None,
+                        unpaid_from: None,
+                        unpaid_token: None,
+                        needs_wei: U256::ZERO,
+                        hindrance: None,
+                    };
+                    if is_active {
+                        workflow.next = next::read(self, *vault, id).await;
+                        workflow.warnings = workflow.next.as_ref().map(Next::doubts).unwrap_or_default();
+                        executors.judge(self, (*vault, balance_wei), &mut workflow, words).await?;
+                    } else if let Some(registration) = history.registration(*vault, id) {
+                        workflow.scheduled = next::scheduled(self, registration).await;
+                    }
+                    anyhow::Ok(workflow)
+                }
+            };
+            let mut workflows: Vec<VaultWorkflow> =
+                stream::iter(ids).map(look).buffered(CONCURRENCY).try_collect().await?;
+            let funds = Funds { ether: balance_wei, tokens: self.tokens(*vault, &workflows).await };
+            let tokens = funds.tokens.iter().map(|(token, amount)| Tokens::new(*token, *amount)).collect();
+            payments::count_tokens(&mut workflows, &funds.tokens);
+            let foreseen = payments::project_payments(funds, &mut workflows, self.block.timestamp);
+            let paid = workflows.iter().map(|workflow| workflow.paid).sum();
+            found.push(Vault { vault: *vault, balance_wei, credit_wei, tokens, foreseen, paid, workflows });
+        }
+        self.put_into_words(&mut found, known).await;
+        Ok(Vaults { vaults: found, runs_since_block: history.since })
+    }
+
+    async fn money(&self, vault: Address) -> anyhow::Result<(U256, U256)> {
+        let balance = Request::new("eth_getBalance", &json!([vault, at(self.block.hash)]));
+        let credit = creditOfCall { account: vault };
+        let credit = self.rpc.call(self.entry_point, &credit, self.block.hash);
+        Ok(futures::try_join!(self.rpc.ask_for::<U256>(balance), credit)?)
+    }
+
+    /// The vault's balances of the tokens that these workflows pay, where they can be read.
+    async fn tokens(&self, vault: Address, workflows: &[VaultWorkflow]) -> BTreeMap<Address, U256> {
+        let pays = workflows.iter().filter_map(|workflow| workflow.next.as_ref()?.pays.as_ref());
+        let tokens: BTreeSet<Address> = pays.map(|pays| pays.token).collect();
+        let balance = |token: Address| async move {
+            let request = balanceOfCall { account: vault };
+            Some((token, self.rpc.call(token, &request, self.block.hash).await.ok()?))
+        };
+        futures::future::join_all(tokens.into_iter().map(balance)).await.into_iter().flatten().collect()
+    }
+
+    /// Describes the calls, with token amounts in their units if `known` has units enabled.
+    async fn put_into_words(&self, vaults: &mut [Vault], known: &mut Decoder) {
+        let all = vaults.iter().flat_map(|vault| &vault.workflows);
+        let calls = all.flat_map(|workflow| workflow.next.iter().chain(&workflow.scheduled));
+        let targets: Vec<Address> = calls.map(|next| next.target).collect();
+        known.units.learn(&self.rpc, self.block.hash, targets).await;
+        for vault in vaults {
+            vault.tokens.iter_mut().for_each(|tokens| tokens.put_into_words(known));
+            let unpaid = vault.foreseen.first_unpaid.iter_mut();
+            let unpaid = unpaid.flat_map(|unpaid| unpaid.needs_tokens.iter_mut().chain(&mut unpaid.has_tokens));
+            unpaid.for_each(|tokens| tokens.put_into_words(known));
+            for workflow in &mut vault.workflows {
+                for next in workflow.next.iter_mut().chain(&mut workflow.scheduled) {
+                    next.call = next.in_words(known);
+                    next.pays.iter_mut().for_each(|pays| pays.put_into_words(known));
+                }
+                workflow.name_missing_tokens(&vault.tokens);
+            }
+        }
+    }
+
+    /// Calls a contract in a process of ours, and returns the calls that it makes. Empty where that is impossible.
+    async fn traced(&self, from: Address, to: Address, data: Vec<u8>) -> Vec<Step> {
+        let call = json!([{ "from": from, "to": to, "data": Bytes::from(data) }, at(self.block.hash)]);
+        let request = Request::new("eth_call", &call).anchored(Anchor::Hash(self.block.hash));
+        self.tracer.trace(&request).await.unwrap_or_default()
+    }
+}

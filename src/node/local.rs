@@ -1,0 +1,60 @@
+//! The parts on this machine that only the operator's owner can repair: sandbox, journal and other stores.
+
+use std::sync::Arc;
+
+use ditto_protocol::network::Edition;
+use ditto_sandbox::Sandbox;
+use ditto_settlement::evidence::Store;
+use tokio::sync::watch;
+
+use super::process::Process;
+use super::stores;
+use crate::observe::checks::neighbour::{self, Neighbour};
+use crate::pipeline::in_flight::InFlight;
+use crate::slashing_protection::Journal;
+use crate::workers::Fleet;
+
+pub(super) struct Local {
+    pub sandbox: Sandbox,
+    /// The edition for which the sandbox has started.
+    pub in_force: Edition,
+    pub workers: Option<Arc<Fleet>>,
+    /// Its slots are not checked against the chain's time yet; `Synced` has it after that.
+    pub unguarded_journal: Journal,
+    pub neighbour: watch::Receiver<Neighbour>,
+    pub in_flight: Arc<InFlight>,
+    pub evidence: Option<Store>,
+}
+
+impl Local {
+    pub(super) async fn open(process: &Process) -> anyhow::Result<Self> {
+        let Process { config, keys, contracts, clock, readiness, stop, .. } = process;
+        // The zygotes start while the operator waits for its chains.
+        let in_force = config.network.edition(clock.current().unwrap_or_default());
+        let sandbox = Sandbox::start_with(ditto_workflow::slot::sdk(in_force), config.sandbox_with_room())?;
+        let workers = Fleet::start(config, || readiness.check("workers"), stop.clone())?;
+        let journal = stores::journal(config, keys, clock)?;
+        let neighbour = neighbour::watch_in(
+            &keys.consensus.to_bytes(),
+            (config.network.target_chain, contracts.attestation_center),
+            stop.clone(),
+        )
+        .await;
+        if let Neighbour::Process(process) = *neighbour.borrow() {
+            tracing::error!(
+                process,
+                "another process on this machine has this operator's consensus key: signing nothing until it ends"
+            );
+            journal.pause(clock.current().unwrap_or_default());
+        }
+        let in_flight = Arc::new(stores::in_flight(config, keys));
+        let evidence = Store::open(&config.state_dir, config.standby.evidence);
+        // Not fatal: voting is more important.
+        let evidence = evidence
+            .inspect_err(
+                |error| tracing::error!(%error, "cannot store evidence: other operators' faults are only counted"),
+            )
+            .ok();
+        Ok(Self { sandbox, in_force, workers, unguarded_journal: journal, neighbour, in_flight, evidence })
+    }
+}

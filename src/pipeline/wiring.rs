@@ -1,0 +1,268 @@
+//! Creates each stage from the parts that the stages share. `start` connects them.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use ditto_chain::{Batcher, ContractsConfig, Heads, SetReader};
+use ditto_p2p::Transport;
+use ditto_p2p::admission::AcceptedSets;
+use ditto_protocol::bls::SecretKey;
+use ditto_protocol::clock::SlotClock;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
+use ditto_runtime::stage::{Outbox, Pipeline};
+use ditto_settlement::evidence;
+use ditto_settlement::submit::ContractDeadline;
+use ditto_tx::Signer;
+use ditto_workflow::dry_run::{self, DryRuns};
+use ditto_workflow::reads::{ReadCache, prefetch};
+use ditto_workflow::registry::Registry;
+use ditto_workflow::slot::Chains;
+use tokio::sync::{Mutex, Notify, mpsc};
+
+use super::Deps;
+use super::attest::Judge;
+use super::attest::late_gossip::Reveal;
+use super::attest::resend::Sent;
+use super::build::Build;
+use super::ending::Finish;
+use super::engines::Engines;
+use super::in_flight::InFlight;
+use super::messages::{Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned};
+use super::plan::due::{IndexOptions, Occurrences, open_index};
+use super::plan::{Ahead, Checks, Delegation, Opener, Plan, Scheduler};
+use super::propose::Propose;
+use super::simulate::{Runs, Simulate};
+use crate::config::OperatorConfig;
+use crate::duties::attention::Attention;
+use crate::feeds::Feeds;
+use crate::load::budget::Budget;
+use crate::load::control::LoadControl;
+use crate::load::costs::Costs;
+use crate::load::offers::Offers;
+use crate::load::visits::Visits;
+use crate::messages::ValueInput;
+use crate::observe::slot_stats::SlotStats;
+use crate::slashing_protection::Journal;
+use crate::workers::Fleet;
+
+pub(super) struct Wiring {
+    pub config: Arc<OperatorConfig>,
+    pub network: Arc<NetworkConfig>,
+    pub contracts: ContractsConfig,
+    pub domain: SigningDomain,
+    pub clock: SlotClock,
+    pub target: Batcher,
+    pub heads: Arc<BTreeMap<u64, Heads>>,
+    pub consensus: SecretKey,
+    pub signer: Signer,
+    pub journal: Journal,
+    pub transport: Arc<dyn Transport>,
+    pub attention: Arc<Attention>,
+    pub stats: Arc<SlotStats>,
+    pub feeds: Arc<Feeds>,
+    pub budget: Arc<Budget>,
+    chains: Arc<Chains>,
+    admitted: AcceptedSets,
+    set_changed: Arc<Notify>,
+    workers: Option<Arc<Fleet>>,
+    in_flight: Arc<InFlight>,
+    engines: Engines,
+}
+
+impl Wiring {
+    pub(super) fn new(deps: &Deps) -> Self {
+        let Deps { config, clock, chains, transport, admitted, .. } = deps;
+        let network = Arc::new(config.network.clone());
+        let target = chains[&network.target_chain].clone();
+        let budget = Arc::new(Budget {
+            network: network.clone(),
+            clock: clock.clone(),
+            chain: (target.clone(), deps.contracts.attestation_center),
+            control: LoadControl::new(config.stages.simulate.workers.get(), Duration::from_secs(network.slot_seconds)),
+            offers: Offers::new(transport.clone(), admitted.clone(), clock.clone()),
+            costs: Costs::new(config.sandbox.workers),
+            sponsors: Arc::default(),
+            visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
+        });
+        Self {
+            config: config.clone(),
+            contracts: deps.contracts,
+            domain: deps.domain,
+            clock: clock.clone(),
+            heads: deps.heads.clone(),
+            consensus: deps.consensus.clone(),
+            signer: deps.signer.clone(),
+            journal: deps.journal.clone(),
+            transport: transport.clone(),
+            attention: deps.attention.clone(),
+            stats: deps.stats.clone(),
+            feeds: Arc::new(Feeds::new(network.target_chain, config.feeds)),
+            chains: chains.clone(),
+            admitted: admitted.clone(),
+            set_changed: deps.set_changed.clone(),
+            workers: deps.workers.clone(),
+            in_flight: deps.turns.clone(),
+            engines: Engines::with(&config.sandbox.limits),
+            network,
+            target,
+            budget,
+        }
+    }
+
+    pub(super) fn finish(&self, propose: Outbox<ProposeInput>, judge: Outbox<JudgeInput>) -> Finish {
+        Finish { in_flight: self.in_flight.clone(), stats: self.stats.clone(), propose, judge }
+    }
+
+    pub(super) fn reveal(&self, sent: Sent) -> Reveal {
+        Reveal {
+            sent,
+            transport: self.transport.clone(),
+            rpc: self.target.rpc().clone(),
+            heads: self.heads[&self.network.target_chain].clone(),
+            attestation_center: self.contracts.attestation_center,
+            schedule: self.clock.schedule(),
+            sets: self.admitted.clone(),
+            own: self.signer.address(),
+            deadline: ContractDeadline::default(),
+            quota: self.budget.control.quota.clone(),
+            stats: self.stats.clone(),
+        }
+    }
+
+    /// The cache of runs' reads, with a source for each chain that fills it at new pins.
+    pub(super) fn prefetching_reads(&self, pipeline: &mut Pipeline) -> Arc<ReadCache> {
+        let reads = ReadCache::new(self.chains.clone(), &self.config.reads);
+        for (&chain_id, heads) in self.heads.iter() {
+            let (cache, clock, heads) = (reads.clone(), self.clock.clone(), heads.clone());
+            let lag = self.config.chains.get(&chain_id).map_or(0, |chain| chain.pin_lag_seconds);
+            let network = self.network.clone();
+            let pin_time = move |slot| network.pin_times(chain_id, lag).at(slot);
+            pipeline.source("prefetch", move |stopping| {
+                prefetch::follow_pins(cache, clock, chain_id, pin_time, heads, stopping)
+            });
+        }
+        reads
+    }
+
+    pub(super) fn plan(
+        &self,
+        (reads, sets, checks): (Arc<ReadCache>, SetReader, Checks),
+        unplanned: mpsc::Sender<Unplanned>,
+        simulate: Outbox<Due>,
+        finish: Finish,
+    ) -> Plan {
+        let Self { config, network, clock, target, chains, in_flight, stats, feeds, .. } = self;
+        let (contracts, configs) = (self.contracts, Arc::new(config.chains.clone()));
+        let (store, first_block) = (open_index(&config.state_dir, network, contracts), config.registry_first_block);
+        let registry = match store.clone() {
+            Some(store) => Registry::stored(contracts.registry, first_block, store),
+            None => Registry::new(contracts.registry, first_block),
+        };
+        Plan {
+            unplanned,
+            workers: self.workers.clone().map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
+            contracts,
+            domain: self.domain,
+            target: target.clone(),
+            registry: Mutex::new(registry),
+            feeds: feeds.clone(),
+            scheduler: Scheduler::new(config.watchers, network, contracts, chains, stats.clone()),
+            occurrences: Occurrences::with_index(
+                network.clone(),
+                configs.clone(),
+                reads.clone(),
+                target.clone(),
+                contracts,
+                in_flight.clone(),
+                IndexOptions { first_block, store, failures: stats.failures.clone() },
+            )
+            .with_feeds(feeds.clone()),
+            dry_runs: DryRuns::start(target, contracts, dry_run::BENEFICIARY),
+            opener: Opener {
+                network: network.clone(),
+                configs,
+                contracts,
+                clock: clock.clone(),
+                chains: chains.clone(),
+                heads: self.heads.clone(),
+                reads,
+                sets,
+                admitted: self.admitted.clone(),
+                set_changed: self.set_changed.clone(),
+                own_key: self.consensus.public(),
+                journal: self.journal.clone(),
+                stats: stats.clone(),
+            },
+            budget: self.budget.clone(),
+            simulate,
+            finish,
+            ahead: Ahead::default(),
+            network: network.clone(),
+            clock: clock.clone(),
+            checks,
+            stats: stats.clone(),
+        }
+    }
+
+    pub(super) fn simulate(&self, sandbox: Arc<dyn Runs>, finish: Finish, build: Outbox<Simulated>) -> Simulate {
+        let (network, budget, stats) = (self.network.clone(), self.budget.clone(), self.stats.clone());
+        Simulate { network, registry: self.contracts.registry, sandbox, budget, finish, stats, build }
+    }
+
+    pub(super) fn build(&self, finish: Finish) -> Build {
+        Build {
+            network: self.network.clone(),
+            contracts: self.contracts,
+            domain: self.domain,
+            engines: self.engines,
+            dry_runs: DryRuns::start(&self.target, self.contracts, dry_run::BENEFICIARY),
+            node: self.target.clone(),
+            policies: Default::default(),
+            attention: self.attention.clone(),
+            finish,
+        }
+    }
+
+    pub(super) fn propose(&self, judge: &Outbox<JudgeInput>) -> Propose {
+        Propose {
+            network: self.network.clone(),
+            clock: self.clock.clone(),
+            domain: self.domain,
+            engines: self.engines,
+            signer: self.signer.clone(),
+            max_message_bytes: self.config.p2p.max_message_bytes,
+            transport: self.transport.clone(),
+            stats: self.stats.clone(),
+            journal: self.journal.clone(),
+            judge: judge.feedback(),
+            open: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn judge(
+        &self,
+        evidence: Option<evidence::Store>,
+        sign: Outbox<Judged>,
+        propose: Outbox<ProposeInput>,
+        values: &Outbox<ValueInput>,
+    ) -> Judge {
+        Judge {
+            network: self.network.clone(),
+            clock: self.clock.clone(),
+            domain: self.domain,
+            engines: self.engines,
+            transport: self.transport.clone(),
+            in_flight: self.in_flight.clone(),
+            load: self.budget.control.clone(),
+            stats: self.stats.clone(),
+            evidence,
+            sign,
+            propose,
+            values: values.feedback(),
+            open: BTreeMap::new(),
+            last_set: None,
+        }
+    }
+}
