@@ -72,94 +72,28 @@ pub mod simulate;
 pub mod values;
 mod wiring;
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use ditto_chain::{ContractsConfig, Heads, SetReader};
-use ditto_p2p::admission::AcceptedSets;
-use ditto_p2p::{Event, Transport};
-use ditto_protocol::bls::SecretKey;
+use ditto_chain::SetReader;
 use ditto_protocol::clock::SlotClock;
-use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Pipeline, PoolError};
-use ditto_settlement::evidence;
-use ditto_tx::Signer;
-use ditto_workflow::slot::Chains;
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::mpsc;
 
 use self::attest::resend::{self, Sent};
 use self::attest::{Cast, Sign, late_gossip};
-use self::in_flight::InFlight;
-use self::plan::Checks;
-use self::simulate::Runs;
-use self::values::{Deliveries, Verify};
+use self::values::Verify;
+pub use self::wiring::Deps;
 use self::wiring::Wiring;
-use crate::config::OperatorConfig;
-use crate::duties::attention::Attention;
 use crate::duties::{stake, standby};
 use crate::feeds::FeedsFile;
-use crate::observe::slot_stats::{self, SlotStats};
-use crate::slashing_protection::Journal;
-use crate::workers::Fleet;
+use crate::observe::slot_stats;
 
 #[doc(hidden)]
 pub use Deps as Parts;
 
 /// Longest duration of a drain. Judged proposals are still signed and voted on, but nothing new begins.
 const DRAIN: Duration = Duration::from_secs(5);
-
-/// Dependencies of the pipeline, created by [`crate::node`].
-pub struct Deps {
-    /// The configuration.
-    pub config: Arc<OperatorConfig>,
-    /// Ditto's contracts.
-    pub contracts: ContractsConfig,
-    /// Where consents are valid.
-    pub domain: SigningDomain,
-    /// The slots' clock.
-    pub clock: SlotClock,
-    /// The chains' endpoints.
-    pub chains: Arc<Chains>,
-    /// The chains' heads.
-    pub heads: Arc<BTreeMap<u64, Heads>>,
-    /// Operator sets.
-    pub sets: SetReader,
-    /// The peers that the p2p network admits.
-    pub admitted: AcceptedSets,
-    /// Notified when the operator set changes.
-    pub set_changed: Arc<Notify>,
-    /// The sandbox.
-    pub sandbox: Arc<dyn Runs>,
-    /// Simulation workers, if the configuration has `[workers]`.
-    pub workers: Option<Arc<Fleet>>,
-    /// The consensus key.
-    pub consensus: SecretKey,
-    /// The delegated signer.
-    pub signer: Signer,
-    /// Ensures that each occurrence is signed only once.
-    pub journal: Journal,
-    /// Occurrences without an operation, and those with one in flight.
-    pub turns: Arc<InFlight>,
-    /// Sends messages to the others.
-    pub transport: Arc<dyn Transport>,
-    /// Messages from the others.
-    pub events: mpsc::Receiver<Event>,
-    /// Signed values from the server for authors.
-    pub deliveries: Arc<Deliveries>,
-    /// The attention test.
-    pub attention: Arc<Attention>,
-    /// Statistics of recent slots.
-    pub stats: Arc<SlotStats>,
-    /// Proofs of performers' faults.
-    pub evidence: Option<evidence::Store>,
-    /// Readiness checks for chains and operator set.
-    pub checks: Checks,
-    /// Connection to the standby in this process.
-    pub standby: standby::Ends,
-    /// For certifying operator sets, if the configuration has `[stake]`.
-    pub stake: Option<stake::Deps>,
-}
 
 /// Creates and starts the pipeline.
 ///

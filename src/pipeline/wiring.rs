@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::{Batcher, ContractsConfig, Heads, SetReader};
-use ditto_p2p::Transport;
 use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Event, Transport};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
@@ -21,21 +21,9 @@ use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
 use tokio::sync::{Mutex, Notify, mpsc};
 
-use super::Deps;
-use super::attest::Judge;
-use super::attest::late_gossip::Reveal;
-use super::attest::resend::Sent;
-use super::build::Build;
-use super::ending::Finish;
-use super::engines::Engines;
-use super::in_flight::InFlight;
-use super::messages::{Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned};
-use super::plan::due::{IndexOptions, Occurrences, open_index};
-use super::plan::{Ahead, Checks, Delegation, Opener, Plan, Scheduler};
-use super::propose::Propose;
-use super::simulate::{Runs, Simulate};
 use crate::config::OperatorConfig;
 use crate::duties::attention::Attention;
+use crate::duties::{stake, standby};
 use crate::feeds::Feeds;
 use crate::load::budget::Budget;
 use crate::load::control::LoadControl;
@@ -44,6 +32,19 @@ use crate::load::offers::Offers;
 use crate::load::visits::Visits;
 use crate::messages::ValueInput;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::attest::Judge;
+use crate::pipeline::attest::late_gossip::Reveal;
+use crate::pipeline::attest::resend::Sent;
+use crate::pipeline::build::Build;
+use crate::pipeline::ending::Finish;
+use crate::pipeline::engines::Engines;
+use crate::pipeline::in_flight::InFlight;
+use crate::pipeline::messages::{Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned};
+use crate::pipeline::plan::due::{IndexOptions, Occurrences, open_index};
+use crate::pipeline::plan::{Ahead, Checks, Delegation, Opener, Plan, Scheduler};
+use crate::pipeline::propose::Propose;
+use crate::pipeline::simulate::{Runs, Simulate};
+use crate::pipeline::values::Deliveries;
 use crate::slashing_protection::Journal;
 use crate::workers::Fleet;
 
@@ -265,4 +266,56 @@ impl Wiring {
             last_set: None,
         }
     }
+}
+
+/// Dependencies of the pipeline, created by [`crate::node`].
+pub struct Deps {
+    /// The configuration.
+    pub config: Arc<OperatorConfig>,
+    /// Ditto's contracts.
+    pub contracts: ContractsConfig,
+    /// Where consents are valid.
+    pub domain: SigningDomain,
+    /// The slots' clock.
+    pub clock: SlotClock,
+    /// The chains' endpoints.
+    pub chains: Arc<Chains>,
+    /// The chains' heads.
+    pub heads: Arc<BTreeMap<u64, Heads>>,
+    /// Operator sets.
+    pub sets: SetReader,
+    /// The peers that the p2p network admits.
+    pub admitted: AcceptedSets,
+    /// Notified when the operator set changes.
+    pub set_changed: Arc<Notify>,
+    /// The sandbox.
+    pub sandbox: Arc<dyn Runs>,
+    /// Simulation workers, if the configuration has `[workers]`.
+    pub workers: Option<Arc<Fleet>>,
+    /// The consensus key.
+    pub consensus: SecretKey,
+    /// The delegated signer.
+    pub signer: Signer,
+    /// Ensures that each occurrence is signed only once.
+    pub journal: Journal,
+    /// Occurrences without an operation, and those with one in flight.
+    pub turns: Arc<InFlight>,
+    /// Sends messages to the others.
+    pub transport: Arc<dyn Transport>,
+    /// Messages from the others.
+    pub events: mpsc::Receiver<Event>,
+    /// Signed values from the server for authors.
+    pub deliveries: Arc<Deliveries>,
+    /// The attention test.
+    pub attention: Arc<Attention>,
+    /// Statistics of recent slots.
+    pub stats: Arc<SlotStats>,
+    /// Proofs of performers' faults.
+    pub evidence: Option<evidence::Store>,
+    /// Readiness checks for chains and operator set.
+    pub checks: Checks,
+    /// Connection to the standby in this process.
+    pub standby: standby::Ends,
+    /// For certifying operator sets, if the configuration has `[stake]`.
+    pub stake: Option<stake::Deps>,
 }

@@ -199,7 +199,7 @@ fn imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
     for file in &files {
         let Some(top) = top_level(&file.module) else { continue };
         for (path, _, line) in paths(&file.text, &file.module, "crate") {
-            let Some(first) = top_level(&path) else { continue };
+            let Some(first) = top_level(&path).filter(|first| *first != top) else { continue };
             let to = exported.get(first).unwrap_or(first);
             if to != top && modules.contains(to.as_str()) {
                 let location = format!("{}:{line}: {}", file.name, path.join("::"));

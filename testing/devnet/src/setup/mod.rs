@@ -2,6 +2,7 @@
 
 mod accounts;
 mod contracts;
+mod example;
 pub mod growth;
 pub mod operators;
 pub mod watchers;
@@ -14,15 +15,11 @@ use anyhow::Context;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
-
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::ports::free_port;
 use serde_json::json;
 
-pub use accounts::Account;
-pub use contracts::Demo;
-pub use operators::Operator;
-
+use self::example::Example;
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::governance::Governance;
 use crate::keys::{Role, Seed};
@@ -30,7 +27,9 @@ use crate::options::Options;
 use crate::transactions::{Sender, TxGroup, fund};
 use crate::triggers::Pins;
 use crate::wrong_node::{self, WrongNode};
-use workflows::Example;
+pub use accounts::Account;
+pub use contracts::Demo;
+pub use operators::Operator;
 
 /// A network on a chain, before its nodes start and its workflows are published.
 #[derive(Debug)]

@@ -16,11 +16,12 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_protocol::userop::{PackedUserOperation, UserOperation, handleOpsCall};
 
-use super::contracts::ORACLE_FLOOR;
-use super::growth::Growth;
-use super::{Account, Network};
 use crate::anvil::{CHAIN_ID, Chain};
 use crate::bindings::account::DittoAccount;
+use crate::setup::contracts::ORACLE_FLOOR;
+pub use crate::setup::example::Example;
+use crate::setup::growth::Growth;
+use crate::setup::{Account, Network};
 use crate::transactions::{LARGEST_GAS, TxGroup};
 use crate::triggers::Trigger;
 
@@ -39,54 +40,6 @@ const PRIORITY_FEE: u128 = 1_000_000_000;
 
 /// When the hostile workflow is due: in even and odd slots, and seldom, because every operator loops for as long as it may.
 pub const HOSTILE: Trigger = Trigger::Interval { every: 3, phase: 0 };
-
-/// The kind of a workflow.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Example {
-    /// Makes a payment.
-    RecurringTransfer,
-    /// Rebalances a vault when an oracle is below a floor, which is always so in the devnet.
-    ThresholdRebalance,
-    /// Never ends in even slots and throws in odd ones.
-    Hostile,
-    /// Makes payments until the deposit is used up, after about this many operations.
-    RunsDry(u64),
-}
-
-impl Example {
-    /// The kind of the workflow with this index. Half of them are of each kind, with all triggers.
-    #[must_use]
-    pub fn of(index: u64) -> Self {
-        if (index + index / 8).is_multiple_of(2) { Self::RecurringTransfer } else { Self::ThresholdRebalance }
-    }
-
-    /// Whether its due occurrences must execute.
-    #[must_use]
-    pub fn is_counted(self) -> bool {
-        matches!(self, Self::RecurringTransfer | Self::ThresholdRebalance)
-    }
-
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::RecurringTransfer => "recurring-transfer",
-            Self::ThresholdRebalance => "threshold-rebalance",
-            Self::Hostile => "hostile",
-            Self::RunsDry(_) => "runs-dry",
-        }
-    }
-
-    #[must_use]
-    pub fn code(self) -> &'static str {
-        match self {
-            Self::RecurringTransfer | Self::RunsDry(_) => {
-                include_str!("../../../../workflows/examples/recurring-transfer.ts")
-            }
-            Self::ThresholdRebalance => include_str!("../../../../workflows/examples/threshold-rebalance.ts"),
-            Self::Hostile => include_str!("hostile.ts"),
-        }
-    }
-}
 
 /// A published workflow.
 #[derive(Clone, Debug)]

@@ -5,33 +5,8 @@ use ditto_protocol::committee::seats;
 use ditto_protocol::operators::{Member, OperatorSet};
 use ditto_protocol::quorum::TaskRule;
 
-use super::state::Set;
-use super::{State, Terms};
-
-/// The signers of a certificate, and their weight.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Quorum {
-    /// Each signer with its seats, or its power where all members vote. A jailed one counts zero.
-    pub signers: Vec<(Address, u64)>,
-    /// The denominator of thresholds: all weight, without that of jailed members up to a third.
-    pub whole: u64,
-    /// The number of signers that have a seat or power, jailed or not.
-    pub entitled: usize,
-}
-
-impl Quorum {
-    /// The weight of the signers.
-    #[must_use]
-    pub fn signed(&self) -> u64 {
-        self.signers.iter().map(|(_, weight)| weight).sum()
-    }
-
-    /// Whether this weight approves.
-    #[must_use]
-    pub fn approves(&self, signed: u64) -> bool {
-        3 * signed > 2 * self.whole
-    }
-}
+use crate::chain::state::{Quorum, Set};
+use crate::chain::{State, Terms};
 
 impl State {
     /// Whether an operator of this controller is jailed.
@@ -57,7 +32,7 @@ impl State {
 
 /// Each member's seats in a slot, or its power where all members vote.
 fn weights(id: u32, set: &Set, slot: u64, terms: &Terms) -> Vec<u64> {
-    let member = |member: &super::Member| Member {
+    let member = |member: &crate::chain::Member| Member {
         controller: member.controller,
         signer: member.signer,
         power: member.power.into(),

@@ -12,9 +12,8 @@ use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::lane_key;
 use ditto_sandbox::Call;
 
-use super::electorate::Quorum;
-use super::watched::{BELL, ring};
-use super::{AdminAction, Log, Member, REGISTRY, Terms};
+use crate::chain::watched::{BELL, ring};
+use crate::chain::{AdminAction, Log, Member, REGISTRY, Terms};
 
 /// An operator set.
 #[derive(Clone, Debug)]
@@ -197,4 +196,29 @@ impl State {
 fn set(addresses: &mut BTreeSet<Address>, address: Address, is_member: bool) -> Option<Log> {
     let _changed = if is_member { addresses.insert(address) } else { addresses.remove(&address) };
     None
+}
+
+/// The signers of a certificate, and their weight.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Quorum {
+    /// Each signer with its seats, or its power where all members vote. A jailed one counts zero.
+    pub signers: Vec<(Address, u64)>,
+    /// The denominator of thresholds: all weight, without that of jailed members up to a third.
+    pub whole: u64,
+    /// The number of signers that have a seat or power, jailed or not.
+    pub entitled: usize,
+}
+
+impl Quorum {
+    /// The weight of the signers.
+    #[must_use]
+    pub fn signed(&self) -> u64 {
+        self.signers.iter().map(|(_, weight)| weight).sum()
+    }
+
+    /// Whether this weight approves.
+    #[must_use]
+    pub fn approves(&self, signed: u64) -> bool {
+        3 * signed > 2 * self.whole
+    }
 }

@@ -13,11 +13,9 @@ use ditto_protocol::consent::{Proposal, UserOpConsent, UserOpRejection, VerdictB
 use ditto_protocol::proposal::{hash_batches, recover};
 use ditto_workflow::policy::account::empty_batch;
 
-use super::state::Executed;
-use super::watched::{REFUSER, SELECTIVE, SPONSOR};
-use super::{Chain, State, market, operation};
-use crate::chain::electorate::Quorum;
-use crate::chain::state::Set;
+use crate::chain::state::{Executed, Quorum, Set};
+use crate::chain::watched::{REFUSER, SELECTIVE, SPONSOR};
+use crate::chain::{Chain, State, market, operation};
 
 /// Calls with this last byte revert.
 pub const REVERTS: u8 = 0xbd;
