@@ -12,6 +12,8 @@ base=target/debian-root-$suite-${include//,/-}.tar
 say() { echo "packaging/test.sh: $*" >&2; exit 1; }
 if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
   compgen -G "target/debian/ditto-operator_*.deb" >/dev/null || scripts/deb.sh
+  # The devnet is not in a package.
+  [ -x target/debug/ditto-devnet ] || cargo build --workspace --bin ditto-devnet
   # It makes a root file system, and changes into it.
   [ "$(id -u)" = 0 ] || exec sudo "$PWD/packaging/test.sh" "$@"
   if ! [ -s "$base" ]; then
@@ -107,6 +109,17 @@ assert bad, findings
 PYTHON
 quietly inside ditto-operator-as-service journal check && fail "as-service ran without a systemd"
 grep -q '^ditto-operator-as-service: ' "$root/said" || fail "as-service does not say what is missing"
+
+# A network of the installed nodes, on the namespace's loopback.
+anvil=node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil
+cp --dereference --parents target/debug/ditto-devnet $anvil node_modules/@account-abstraction/contracts/artifacts/EntryPoint.json "$root"
+python3 - <<'PYTHON'
+import fcntl, socket, struct
+SIOCSIFFLAGS, UP = 0x8914, 1
+fcntl.ioctl(socket.socket(), SIOCSIFFLAGS, struct.pack("16sH14x", b"lo", UP))
+PYTHON
+quietly inside /target/debug/ditto-devnet --bin-dir /usr/bin --operators 4 --workflows 8 --watchers 20 --vaults 2 --slots 6 || fail "the devnet"
+grep -E '^ +(due|executed|lost) ' "$root/said"
 
 # An upgrade keeps what the operator wrote, and does not print the first steps again.
 quietly inside sh -c 'dpkg --install /packages/*.deb' || fail "upgrade"

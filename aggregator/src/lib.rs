@@ -9,8 +9,8 @@ pub mod doctor;
 mod head_check;
 mod identity;
 pub mod node;
-mod old_names;
+mod released;
 pub mod status;
 
 #[doc(hidden)]
-pub use old_names::*;
+pub use released::*;

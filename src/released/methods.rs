@@ -22,6 +22,7 @@ use crate::pipeline::ending::{Ending, remember};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
 use crate::pipeline::plan::due::{Checked, IndexOptions, Occurrences, TriggerCheck};
+use crate::slashing_protection::journal::{Journal, JournalError};
 
 #[doc(hidden)]
 impl LoadControl {
@@ -140,5 +141,17 @@ impl Occurrences {
 
     pub async fn look_at(&self, check: TriggerCheck, context: &SlotContext) -> Checked {
         self.evaluate(check, context).await
+    }
+}
+
+impl Journal {
+    #[doc(hidden)]
+    pub fn rest(&self, now: Slot) {
+        self.pause(now);
+    }
+
+    #[doc(hidden)]
+    pub fn told(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
+        self.update_time(clock, block)
     }
 }

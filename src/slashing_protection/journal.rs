@@ -318,17 +318,6 @@ impl Journal {
         Ok(())
     }
 
-    // Released names.
-    #[doc(hidden)]
-    pub fn rest(&self, now: Slot) {
-        self.pause(now);
-    }
-
-    #[doc(hidden)]
-    pub fn told(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
-        self.update_time(clock, block)
-    }
-
     /// The first slot that is open for new signatures.
     ///
     /// # Errors

@@ -5,7 +5,7 @@
 
 mod first_slot;
 pub mod interchange;
-mod journal;
+pub(crate) mod journal;
 mod record;
 pub mod rollback_guard;
 

@@ -156,13 +156,6 @@ impl Heads {
         Stall::after(silence, &self.seen.borrow())
     }
 
-    // Released name.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn still(&self, now_ms: u64) -> Option<Stall> {
-        self.stall(now_ms)
-    }
-
     /// Why the head does not move, as in [`Self::lacking`]: no endpoint answers, or no block has come for much longer than usual on
     /// this chain. `None` while it moves.
     #[must_use]

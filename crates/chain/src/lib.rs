@@ -36,6 +36,7 @@ mod outcomes;
 mod priority_queues;
 mod refused;
 mod registration;
+mod released;
 mod released_code;
 mod request;
 mod rpc;

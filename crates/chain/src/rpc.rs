@@ -21,16 +21,16 @@ use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
 use self::pin_agreement::Agreed;
-use super::behind::{is_behind, lag_pauses};
-use super::endpoint::{Endpoint, Fault, batches, guards, next};
-use super::evm::mirror::Mirror;
-use super::evm::{Evm, OwnCalls};
-use super::headers::Headers;
-use super::health::{Aside, PauseReason};
-use super::jsonrpc::{Reply, block_hash};
-use super::logs::cache::BlockLogs;
-use super::request::{decode, is_rate_limit};
-use super::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
+use crate::behind::{is_behind, lag_pauses};
+use crate::endpoint::{Endpoint, Fault, batches, guards, next};
+use crate::evm::mirror::Mirror;
+use crate::evm::{Evm, OwnCalls};
+use crate::headers::Headers;
+use crate::health::{Aside, PauseReason};
+use crate::jsonrpc::{Reply, block_hash};
+use crate::logs::cache::BlockLogs;
+use crate::request::{decode, is_rate_limit};
+use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
 /// A chain's endpoints.
 #[derive(Debug)]
@@ -69,16 +69,6 @@ impl Rpc {
         mock_transport: Arc<dyn MockTransport>,
     ) -> Result<Self, RpcConfigError> {
         Self::of(chain, config, Some(mock_transport))
-    }
-
-    // Released name.
-    #[doc(hidden)]
-    pub fn playing(
-        chain: u64,
-        config: &ChainConfig,
-        transport: Arc<dyn MockTransport>,
-    ) -> Result<Self, RpcConfigError> {
-        Self::with_transport(chain, config, transport)
     }
 
     fn of(
@@ -492,7 +482,7 @@ impl Rpc {
 
     /// Announces senders whose operations will be dry-run at this pin. For new or rarely seen senders, the next load
     /// fetches the storage slots predicted from other accounts.
-    pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = super::Sender>) {
+    pub fn expect_senders(&self, pin: B256, senders: impl Iterator<Item = crate::Sender>) {
         if let Some(evm) = &self.evm {
             evm.expect_senders(pin, senders);
         }

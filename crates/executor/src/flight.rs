@@ -40,14 +40,7 @@ pub struct Payload {
 }
 
 impl Payload {
-    // Released method.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn sign(&self, account: &Account, nonce: u64, fees: Fees) -> Option<Signed> {
-        account.sign_call(nonce, &self.call(), fees, SystemClock.now_ms())
-    }
-
-    fn call(&self) -> Call {
+    pub(crate) fn call(&self) -> Call {
         Call { cancels: self.purpose == Purpose::Cancel, ..Call::new(self.to, self.data.clone(), self.gas) }
     }
 }

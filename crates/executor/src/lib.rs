@@ -33,6 +33,7 @@ pub mod packing;
 pub mod pipeline;
 pub mod prices;
 pub mod receipt;
+mod released;
 pub mod schedule;
 pub mod send;
 pub mod service;

@@ -5,14 +5,12 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U64};
-use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
-use ditto_tx::Signer;
-use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError};
+use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError, Signer};
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -103,20 +101,6 @@ pub struct Executor {
 }
 
 impl Executor {
-    // Released signature.
-    #[doc(hidden)]
-    pub async fn alone(
-        chain: u64,
-        endpoints: &ChainConfig,
-        entry_point: Address,
-        key: PrivateKeySigner,
-        config: ExecutorConfig,
-        directory: Option<PathBuf>,
-        checks: (Check, Check),
-    ) -> Result<Self, StartError> {
-        Self::stand_alone(chain, endpoints, entry_point, key.into(), config, directory, checks).await
-    }
-
     /// Starts a stand-alone executor. It waits for an endpoint that fails later.
     ///
     /// # Errors

@@ -97,13 +97,6 @@ impl Electorate {
         self.eligibilities.get(member).copied().unwrap_or(Eligibility::Powerless)
     }
 
-    // Released name.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn standing(&self, member: usize) -> Eligibility {
-        self.eligibility(member)
-    }
-
     /// The weight of a member's vote.
     #[must_use]
     pub fn weight(&self, member: usize) -> u128 {

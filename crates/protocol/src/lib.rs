@@ -46,6 +46,7 @@ pub mod operators;
 pub mod paymaster;
 pub mod proposal;
 pub mod quorum;
+mod released;
 mod signers;
 mod target_pin;
 pub mod task;

@@ -17,6 +17,9 @@ use crate::nonces::Nonces;
 use crate::signer::{SignError, Signer};
 use crate::submission::Signed;
 
+#[doc(hidden)]
+pub use crate::released::Payload;
+
 pub struct Account {
     signer: Signer,
     chain_id: u64,
@@ -60,17 +63,6 @@ impl Call {
     pub fn cancel(account: Address) -> Self {
         Self { cancels: true, ..Self::new(account, Bytes::new(), Self::CANCEL_GAS) }
     }
-}
-
-/// The released form of [`Call`].
-#[doc(hidden)]
-pub struct Payload {
-    /// The called contract.
-    pub to: Address,
-    /// The call data.
-    pub data: Bytes,
-    /// The gas limit.
-    pub gas: u64,
 }
 
 /// Exclusive access to the next nonce: no other nonce is assigned while the guard is held.
@@ -212,18 +204,6 @@ impl Account {
         self.nonces().settled(nonce);
     }
 
-    // Released signature.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn sign(&self, nonce: u64, payload: &Payload, fees: Fees, at_ms: u64, cancels: bool) -> Option<Signed> {
-        self.sign_call(
-            nonce,
-            &Call { cancels, ..Call::new(payload.to, payload.data.clone(), payload.gas) },
-            fees,
-            at_ms,
-        )
-    }
-
     /// As [`Self::sign_transaction`], without waiting. `None` for a remote key.
     #[must_use]
     pub fn sign_call(&self, nonce: u64, call: &Call, fees: Fees, at_ms: u64) -> Option<Signed> {
@@ -293,6 +273,7 @@ impl Account {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
+
     use serde_json::json;
 
     use super::*;

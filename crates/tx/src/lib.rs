@@ -20,6 +20,7 @@ mod lookup;
 mod node_reply;
 mod nonces;
 mod receipt;
+mod released;
 pub mod safe;
 pub mod sender;
 mod signer;

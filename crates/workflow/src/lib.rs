@@ -20,6 +20,7 @@ pub mod operation;
 pub mod policy;
 pub mod reads;
 pub mod registry;
+mod released;
 pub mod slot;
 pub mod state;
 pub mod watching;

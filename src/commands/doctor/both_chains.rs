@@ -41,7 +41,7 @@ async fn compare(findings: &mut Findings, config: &OperatorConfig, key: B256) ->
             "To leave, run `ditto-operator deregister`. To join, follow `ditto-operator stake status`.",
         ),
         (Some(_), true) if signer != position.key.as_ref().map(|member| member.signer) => warn(
-            "the delegated signers on the two chains differ; a Slasher of release 9e081520 slashes for the one on L1",
+            "the delegated signers on the two chains differ; a Slasher of release 0.3 slashes for the one on L1",
             "Run `ditto-operator stake register` with the new `keys.signer`.",
         ),
         (None, false) if position.counted => warn(

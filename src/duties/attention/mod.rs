@@ -13,6 +13,7 @@ mod reporter;
 mod rule;
 
 use std::collections::{HashMap, VecDeque};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::task::{ProofOfTask, Task};
@@ -37,6 +38,8 @@ const RUNS: usize = 16_384;
 pub struct Attention {
     runs: Mutex<Runs>,
     rule: RwLock<Option<Rule>>,
+    /// The chain is known to have no test, so no run is remembered.
+    is_absent: AtomicBool,
 }
 
 /// The preimage of each proof of task.
@@ -49,6 +52,9 @@ struct Runs {
 impl Attention {
     /// Remembers a run that gave this task.
     pub fn note(&self, task: &Task, run: &ProofOfTask) {
+        if self.is_absent.load(Ordering::Relaxed) {
+            return;
+        }
         let terms = task.terms.encode(task.occurrence);
         let bytes = [&run.words()[..], task.evidence_hash().as_slice(), &terms].concat();
         let proof = task.proof();
@@ -94,6 +100,7 @@ impl Attention {
     /// Sets the test, as read from the chain.
     pub fn set_rule(&self, rule: Option<Rule>) {
         *self.rule.write() = rule;
+        self.is_absent.store(rule.is_none(), Ordering::Relaxed);
     }
 }
 

@@ -31,9 +31,15 @@ fn an_author_creates_checks_and_builds_a_workflow() {
     fs::write(&manifest, &good).unwrap();
     assert_snapshot!("check", run("workflow check top-up"));
     assert_snapshot!("build", run("workflow build top-up"));
+    let condition = |abi: &str| {
+        let comparison = "onchainCondition = { condition = 'LESS_THAN', value = '5' }";
+        format!("onchain = {{ target = '{}', abi = '{abi}', chainId = 31337, {comparison} }}", address("33"))
+    };
     for (name, mistake) in [
         ("unknown_key", "evrey = 30"),
         ("impossible_schedule", "cron = '0 9 30 2 *'"),
+        ("unnamed_result", &condition("getReserves() returns (uint112 reserve0, uint112 reserve1)")),
+        ("price_feed", &condition("latestRoundData() returns (uint80 roundId, int256 answer)")),
         ("unknown_zone", "cron = '0 9 * * *'\ntime_zone = 'Berlin'"),
     ] {
         fs::write(&manifest, good.replacen("every = 30", mistake, 1)).unwrap();

@@ -5,6 +5,7 @@ use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::options::for_script;
+use maud::{Markup, html};
 
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, prose};
@@ -63,19 +64,19 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
 
     let known = &permissions.known;
-    let mut body = top(&status);
-    body += &format!("<section><h2>What it does</h2><p>{intro}</p>{}{}", of_calls(calls, known), facts(&status));
-    body += &format!("{}</section>", source(&script, &found));
-    body += &format!("<section><h2>What it may do</h2>{}</section>", may_do(&status, &found, &permissions));
-    body += &format!("<section><h2>What it moved</h2>{}</section>", of_history(network, id, &history, &total, known));
-    if !status.runs.is_empty() {
-        let runs = layout::list(status.runs.iter().map(layout::run));
-        body += &format!("<details><summary>Last runs, as this operator saw them</summary>{runs}</details>");
-    }
+    let body = html! {
+        (top(&status))
+        section { h2 { "What it does" } p { (intro) } (of_calls(calls, known)) (facts(&status)) (source(&script, &found)) }
+        section { h2 { "What it may do" } (may_do(&status, &found, &permissions)) }
+        section { h2 { "What it moved" } (of_history(network, id, &history, &total, known)) }
+        @if !status.runs.is_empty() {
+            details { summary { "Last runs, as this operator saw them" } (layout::list(status.runs.iter().map(layout::run))) }
+        }
+    };
     Ok((layout::whole(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
 }
 
-fn top(status: &Status) -> String {
+fn top(status: &Status) -> Markup {
     let Status { workflow: id, account, state, .. } = *status;
     let is_wrong = status.is_failing() || state == State::Resting;
     let (mut problems, notes): (Vec<String>, Vec<String>) = status.hindrances.iter().cloned().partition(|_| is_wrong);
@@ -83,28 +84,24 @@ fn top(status: &Status) -> String {
         problems.extend(status.congestion.clone());
         problems.extend(status.follows.iter().flat_map(|follows| follows.changes("revoke it")));
     }
-    let mut html = format!(
-        "<h1>{} {}</h1><p class=quiet>of <a href=\"/account/{account}\">{account}</a></p>{}",
-        layout::title(id, status.name.as_deref()),
-        layout::badge(state, status.is_failing()),
-        layout::problems(problems.iter().map(|problem| prose(problem)).collect())
-    );
-    html.extend(notes.iter().map(|note| format!("<p>{}</p>", prose(note))));
-    // An ended version's session may belong to its successor. The account's page knows that.
-    if status.session_open && !state.is_over() {
-        html += &layout::buttons(account, id, state);
+    html! {
+        h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, status.is_failing())) }
+        p.quiet { "of " (layout::link(account)) }
+        (layout::problems(problems.iter().map(|problem| prose(problem)).collect()))
+        @for note in &notes { p { (prose(note)) } }
+        // An ended version's session may belong to its successor. The account's page knows that.
+        @if status.session_open && !state.is_over() { (layout::buttons(account, id, state)) }
     }
-    html
 }
 
-fn of_calls(calls: &[Call], known: &Decoder) -> String {
+fn of_calls(calls: &[Call], known: &Decoder) -> Markup {
     layout::list(report::of_calls(calls, known).iter().map(|call| match &call.decoded {
-        Some(words) if call.value.is_zero() => format!("<code>{}</code><br><small>of {}</small>", Text(words), call.to),
-        _ => Text(crate::trial::report::in_words(call)).to_string(),
+        Some(words) if call.value.is_zero() => html! { code { (Text(words)) } br; small { "of " (call.to) } },
+        _ => html! { (Text(report::in_words(call))) },
     }))
 }
 
-fn facts(status: &Status) -> String {
+fn facts(status: &Status) -> Markup {
     let next: Vec<String> = status.next.iter().take(1).map(|next| date(next.at.unsigned_abs())).collect();
     let next = match status.state.goes_on() {
         true if next.is_empty() => "when its triggers make it due".to_owned(),
@@ -125,56 +122,53 @@ fn facts(status: &Status) -> String {
         Some(left) => format!("enough for about {left} runs"),
         None => String::new(),
     };
-    let saved = status.saved_state.as_ref().map(|saved| format!("<dt>State<dd><code>{}</code>", Text(saved)));
-    let fired =
-        (status.armed == Some(false)).then(|| "<dt>Crossing<dd>fired: it waits for the value to return".to_owned());
-    let follows = status.follows.as_ref().map(|follows| format!("<dt>Follows<dd>{}", prose(&follows.in_words())));
-    format!(
-        "<dl><dt>Due<dd>{}<dt>Next<dd>{next}<dt>Executed<dd>{}<dt>Gas money<dd>{has}: {left}{}</dl>",
-        Text(status.triggers.join(", and ")),
-        crate::trial::listing::executed(status.executed, status.executed_earlier),
-        [saved, fired, follows].into_iter().flatten().collect::<String>()
-    )
+    html! {
+        dl {
+            dt { "Due" } dd { (Text(status.triggers.join(", and "))) }
+            dt { "Next" } dd { (next) }
+            dt { "Executed" } dd { (crate::trial::listing::executed(status.executed, status.executed_earlier)) }
+            dt { "Gas money" } dd { (has) ": " (left) }
+            @if let Some(saved) = &status.saved_state { dt { "State" } dd { code { (Text(saved)) } } }
+            @if status.armed == Some(false) { dt { "Crossing" } dd { "fired: it waits for the value to return" } }
+            @if let Some(follows) = &status.follows { dt { "Follows" } dd { (prose(&follows.in_words())) } }
+        }
+    }
 }
 
-fn source(script: &str, found: &Found) -> String {
-    if script.is_empty() {
-        return String::new();
-    }
+fn source(script: &str, found: &Found) -> Markup {
     let shown: String = script.chars().take(SCRIPT).collect();
-    let cut = if shown.len() < script.len() { "\n… The registry has the rest." } else { "" };
-    let lines: Vec<String> = shown.lines().map(|line| Text(line).to_string()).collect();
-    format!(
-        "<details><summary>Its arguments and script</summary><pre>{}</pre><pre>{}{cut}</pre></details>",
-        Text(for_script(&String::from_utf8_lossy(&found.workflow.args))),
-        lines.join("\n")
-    )
+    html! {
+        @if !script.is_empty() {
+            details {
+                summary { "Its arguments and script" }
+                pre { (Text(for_script(&String::from_utf8_lossy(&found.workflow.args)))) }
+                pre {
+                    @for line in shown.lines() { (Text(line)) "\n" }
+                    @if shown.len() < script.len() { "… The registry has the rest." }
+                }
+            }
+        }
+    }
 }
 
-fn may_do(status: &Status, found: &Found, permissions: &Permissions) -> String {
+fn may_do(status: &Status, found: &Found, permissions: &Permissions) -> Markup {
     if !status.session_open {
-        return "<p>Nothing: its permission has ended. Token allowances that it gave stay until you change them.</p>"
-            .into();
+        return html! { p { "Nothing: its permission has ended. Token allowances that it gave stay until you change them." } };
     }
-    let until = status.session_until.map_or_else(|| "Until you revoke it".into(), |end| format!("Until {}", date(end)));
-    let until = if status.state.is_over() {
-        format!("All versions with this name share one permission. {until}")
-    } else {
-        until
-    };
+    let shared = if status.state.is_over() { "All versions with this name share one permission. " } else { "" };
+    let until = format!("{shared}Until {}", status.session_until.map_or_else(|| "you revoke it".into(), date));
     if permissions.limits.rules.is_empty() {
         let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
-        let calls = layout::list(policy.allow.iter().map(|allow| prose(&permits::allowed(allow, &permissions.known))));
-        return format!(
-            "<p>{until}, its policy allows these calls, with any arguments.</p>{calls}<p class=warn>Only the operators \
-             check this: the chain has no limits for it.</p>"
-        );
+        return html! {
+            p { (until) ", its policy allows these calls, with any arguments." }
+            (layout::list(policy.allow.iter().map(|allow| prose(&permits::allowed(allow, &permissions.known)))))
+            p.warn { "Only the operators check this: the chain has no limits for it." }
+        };
     }
-    let rules = permissions
-        .in_words()
-        .into_iter()
-        .map(|(call, conditions)| prose(&call) + &layout::list(conditions.iter().map(|condition| prose(condition))));
-    format!("<p>{until}, the chain lets operators do only this:</p>{}", layout::list(rules))
+    let rules = permissions.in_words().into_iter().map(|(call, conditions)| {
+        html! { (prose(&call)) (layout::list(conditions.iter().map(|condition| prose(condition)))) }
+    });
+    html! { p { (until) ", the chain lets operators do only this:" } (layout::list(rules)) }
 }
 
 fn of_history(
@@ -183,39 +177,49 @@ fn of_history(
     history: &[(&Execution, Option<Moved>)],
     total: &Changes,
     known: &Decoder,
-) -> String {
+) -> Markup {
     if history.is_empty() {
-        return "<p>Nothing yet.</p>".to_owned();
+        return html! { p { "Nothing yet." } };
     }
-    let mut html = String::new();
-    for (amount, token) in total.in_words(&known.units) {
-        // Any token can have any symbol.
-        let token = token.map(|token| token.to_string()).unwrap_or_default();
-        html += &format!("<p class=total><b>{}</b> <small>{token}</small></p>", Text(amount));
-    }
-    let sum = if html.is_empty() { "No transfer was found in" } else { "The sum of" };
-    let mut last = counted(history.len(), "execution");
-    if history.iter().any(|(execution, moved)| moved.is_none() && execution.ended != Ended::Reverted) {
-        last += " as far as their results are known";
-    }
-    html += &format!("<p><small>{sum} the last {last}, without gas and ether received.</small></p>");
-    html + &layout::list(history.iter().map(|(execution, moved)| {
-        let result = match (&execution.ended, moved) {
-            (Ended::Succeeded, Some(moved)) => {
-                let amounts: Vec<String> =
-                    moved.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount).collect();
-                format!("<span class=good>succeeded</span> <b>{}</b>", Text(amounts.join(", ")))
+    let totals = total.in_words(&known.units);
+    let is_partial = history.iter().any(|(execution, moved)| moved.is_none() && execution.ended != Ended::Reverted);
+    let executions = history.iter().map(|(execution, moved)| {
+        html! {
+            (date(execution.due)) " " (result(execution, moved.as_ref(), known)) br;
+            small {
+                @if execution.workflow != id { "An earlier version. " }
+                @if let Some(wei) = execution.cost_wei { "Gas: " (Amount(wei).rounded()) " " }
+                @if let Some(hash) = execution.transaction { (layout::transaction(network.rpc.chain(), hash)) }
             }
-            (Ended::Succeeded, None) => "<span class=good>succeeded</span>; its transfers are not known".to_owned(),
-            (Ended::Reverted, _) => {
-                format!("<span class=bad>reverted</span>: {}", Text(execution.reason.as_deref().unwrap_or_default()))
+        }
+    });
+    html! {
+        // Any token can have any symbol, so its address is shown too.
+        @for (amount, token) in &totals {
+            p.total { b { (Text(amount)) } " " small { @if let Some(token) = token { (token) } } }
+        }
+        p {
+            small {
+                @if totals.is_empty() { "No transfer was found in" } @else { "The sum of" }
+                " the last " (counted(history.len(), "execution"))
+                @if is_partial { " as far as their results are known" }
+                ", without gas and ether received."
             }
-            (Ended::Unknown, _) => "executed; its result is no longer known".to_owned(),
-        };
-        let version = if execution.workflow == id { "" } else { "An earlier version. " };
-        let cost = execution.cost_wei.map_or_else(String::new, |wei| format!("Gas: {}", Amount(wei).rounded()));
-        let hash =
-            execution.transaction.map_or_else(String::new, |hash| layout::transaction(network.rpc.chain(), hash));
-        format!("{} {result}<br><small>{version}{cost} {hash}</small>", date(execution.due))
-    }))
+        }
+        (layout::list(executions))
+    }
+}
+
+fn result(execution: &Execution, moved: Option<&Moved>, known: &Decoder) -> Markup {
+    match (&execution.ended, moved) {
+        (Ended::Succeeded, Some(moved)) => {
+            let amounts: Vec<_> = moved.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount).collect();
+            html! { span.good { "succeeded" } " " b { (Text(amounts.join(", "))) } }
+        }
+        (Ended::Succeeded, None) => html! { span.good { "succeeded" } "; its transfers are not known" },
+        (Ended::Reverted, _) => {
+            html! { span.bad { "reverted" } ": " (Text(execution.reason.as_deref().unwrap_or_default())) }
+        }
+        (Ended::Unknown, _) => html! { "executed; its result is no longer known" },
+    }
 }

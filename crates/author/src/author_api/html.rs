@@ -31,6 +31,12 @@ impl<T: fmt::Display> fmt::Display for Text<T> {
     }
 }
 
+impl<T: fmt::Display> maud::Render for Text<T> {
+    fn render_to(&self, buffer: &mut String) {
+        buffer.push_str(&self.to_string());
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

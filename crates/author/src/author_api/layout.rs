@@ -1,8 +1,9 @@
-//! The parts that all pages share. Every function escapes its text.
+//! The parts that all pages share.
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
+use maud::{DOCTYPE, Markup, html};
 
 use crate::author_api::html::Text;
 use crate::model::state::State;
@@ -11,39 +12,51 @@ use crate::model::units::date;
 /// After this many runs in a row that reached no block, the delay is a problem.
 const STALLED: usize = 3;
 
-/// A document around a body that is HTML already.
-pub(crate) fn whole(title: &str, body: &str) -> String {
-    format!(
-        "<!doctype html><html lang=en><meta charset=utf-8><meta name=viewport content=\"width=device-width, initial-scale=1\">\
-         <title>{}</title><link rel=stylesheet href=\"/style.css\"><script type=module src=\"/wallet.js\"></script><body>\
-         <header><a href=\"/\">Ditto</a><form action=\"/\"><input name=q placeholder=\"Address or number\" \
-         aria-label=\"A wallet's address, or a workflow's number\"><button>Show</button></form></header><main>{body}</main>\
-         <div id=notice role=status></div></body></html>",
-        Text(title)
-    )
+pub(crate) fn whole(title: &str, body: &Markup) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            meta charset="utf-8";
+            meta name="viewport" content="width=device-width, initial-scale=1";
+            title { (title) }
+            link rel="stylesheet" href="/style.css";
+            script type="module" src="/wallet.js" {}
+            body {
+                header {
+                    a href="/" { "Ditto" }
+                    form action="/" {
+                        input name="q" placeholder="Address or number" aria-label="A wallet's address, or a workflow's number";
+                        button { "Show" }
+                    }
+                }
+                main { (body) }
+                div id="notice" role="status" {}
+            }
+        }
+    };
+    page.into_string()
 }
 
 /// A message in which backticks mark code.
-pub(crate) fn prose(text: &str) -> String {
-    let part = |(index, part): (usize, &str)| match index % 2 {
-        0 => Text(part).to_string(),
-        _ => format!("<code>{}</code>", Text(part)),
-    };
-    text.split('`').enumerate().map(part).collect()
-}
-
-/// A list of items that are HTML already.
-pub(crate) fn list(items: impl IntoIterator<Item = String>) -> String {
-    items.into_iter().fold("<ul>".to_owned(), |list, item| list + "<li>" + &item + "</li>") + "</ul>"
-}
-
-/// The box at the top of a page, with items that are HTML already.
-pub(crate) fn problems(items: Vec<String>) -> String {
-    if items.is_empty() {
-        String::new()
-    } else {
-        format!("<section class=problems><h2>Needs attention</h2>{}</section>", list(items))
+pub(crate) fn prose(text: &str) -> Markup {
+    html! {
+        @for (index, part) in text.split('`').enumerate() {
+            @if index % 2 == 0 { (Text(part)) } @else { code { (Text(part)) } }
+        }
     }
+}
+
+pub(crate) fn list(items: impl IntoIterator<Item = Markup>) -> Markup {
+    html! { ul { @for item in items { li { (item) } } } }
+}
+
+/// The box at the top of a page.
+pub(crate) fn problems(items: Vec<Markup>) -> Markup {
+    html! { @if !items.is_empty() { section.problems { h2 { "Needs attention" } (list(items)) } } }
+}
+
+pub(crate) fn link(account: Address) -> Markup {
+    html! { a href={ "/account/" (account) } { (account) } }
 }
 
 /// Reports that the operator's latest runs reached no block.
@@ -54,11 +67,11 @@ pub(crate) fn stalled(runs: &[Run]) -> Option<String> {
     Some(format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?))
 }
 
-pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> String {
-    name.map_or_else(|| format!("Workflow {id}"), |name| format!("{} <small>#{id}</small>", Text(name)))
+pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Markup {
+    html! { @if let Some(name) = name { (Text(name)) " " small { "#" (id) } } @else { "Workflow " (id) } }
 }
 
-pub(crate) fn badge(state: State, failing: bool) -> String {
+pub(crate) fn badge(state: State, failing: bool) -> Markup {
     let class = match state {
         _ if failing => "bad",
         State::Resting => "bad",
@@ -66,27 +79,23 @@ pub(crate) fn badge(state: State, failing: bool) -> String {
         State::Paused => "warn",
         _ => "quiet",
     };
-    format!("<mark class={class}>{}</mark>", state.label(failing))
+    html! { mark class=(class) { (state.label(failing)) } }
 }
 
 /// The buttons for a workflow whose session is open.
-pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> String {
-    let button = |label: &str| {
-        format!(
-            "<button data-action={} data-account={account} data-workflow={id}>{label}</button>",
-            label.to_lowercase()
-        )
-    };
-    let first = match state {
-        State::Paused => button("Resume"),
-        _ if state.is_over() => String::new(),
-        _ => button("Pause"),
-    };
-    format!("<p class=actions>{first}{}</p>", button("Revoke"))
+pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> Markup {
+    let first = (!state.is_over()).then_some(if state == State::Paused { "Resume" } else { "Pause" });
+    html! {
+        p.actions {
+            @for label in first.into_iter().chain(["Revoke"]) {
+                button data-action=(label.to_lowercase()) data-account=(account) data-workflow=(id) { (label) }
+            }
+        }
+    }
 }
 
 /// A transaction's hash, as a link where the chain's explorer is known.
-pub(crate) fn transaction(chain: u64, hash: B256) -> String {
+pub(crate) fn transaction(chain: u64, hash: B256) -> Markup {
     let explorer = match chain {
         1 => "etherscan.io",
         10 => "optimistic.etherscan.io",
@@ -96,18 +105,19 @@ pub(crate) fn transaction(chain: u64, hash: B256) -> String {
         84_532 => "sepolia.basescan.org",
         560_048 => "hoodi.etherscan.io",
         11_155_111 => "sepolia.etherscan.io",
-        _ => return format!("<span class=hash>{hash}</span>"),
+        _ => return html! { span.hash { (hash) } },
     };
-    format!("<a class=hash href=\"https://{explorer}/tx/{hash}\">{hash}</a>")
+    html! { a.hash href={ "https://" (explorer) "/tx/" (hash) } { (hash) } }
 }
 
-pub(crate) fn run(run: &Run) -> String {
+pub(crate) fn run(run: &Run) -> Markup {
     let class = match run.state.as_str() {
         "executed" => "good",
         "refused" | "reverted" => "bad",
         _ => "quiet",
     };
-    let reason = run.reason.as_deref().map_or_else(String::new, |reason| format!(": {}", prose(reason)));
-    let state = run.state.replace('_', " ");
-    format!("{} <span class={class}>{}</span>{reason}", date(run.at), Text(state))
+    html! {
+        (date(run.at)) " " span class=(class) { (Text(run.state.replace('_', " "))) }
+        @if let Some(reason) = &run.reason { ": " (prose(reason)) }
+    }
 }

@@ -6,10 +6,11 @@ use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
 use ditto_workflow::history::recent::Recent;
+use maud::{Markup, html};
 
 use crate::author_api::directory::Directory;
 use crate::author_api::html::Text;
-use crate::author_api::layout::{self, badge, buttons, prose, title};
+use crate::author_api::layout::{self, badge, buttons, link, prose, title};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::operator::Report;
@@ -65,11 +66,13 @@ pub(crate) async fn page(
     if !is_complete {
         warnings.push("The search for this address's accounts is not finished: reload the page to continue it.".into());
     }
-    let mut body = render(owner, &accounts, &vaults, &warnings);
-    if !further.is_empty() {
-        let links = layout::list(further.iter().take(LINKED).map(|address| link(*address)));
-        body += &format!("<h2>{} more accounts, not counted above</h2>{links}", further.len());
-    }
+    let body = html! {
+        (render(owner, &accounts, &vaults, &warnings))
+        @if !further.is_empty() {
+            h2 { (further.len()) " more accounts, not counted above" }
+            (layout::list(further.iter().take(LINKED).map(|address| link(*address))))
+        }
+    };
     let next = accounts.iter().flat_map(|account| &account.lines).filter_map(|line| line.next).min();
     Ok((layout::whole("Workflows of an account", &body), if is_complete { next } else { Some(0) }))
 }
@@ -102,90 +105,94 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
     Ok(Some(Account { address, kind, lines, has_sessions: !sessions.is_empty() }))
 }
 
-fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[String]) -> String {
+fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[String]) -> Markup {
     let (mut problems, mut running, mut all) = (Vec::new(), 0, 0);
     for line in accounts.iter().flat_map(|account| &account.lines) {
         all += usize::from(!line.state.is_over());
         running += usize::from(line.state.goes_on() && !line.failing);
         if line.failing || line.state == State::Resting {
-            problems.push(format!("{}: {}", name(line), prose(&line.hindrances.join("; "))));
+            problems.push(html! { (name(line)) ": " (prose(&line.hindrances.join("; "))) });
         } else if line.session_left_open {
-            problems.push(format!("{}: it has ended, but its permission is still open. Revoke it.", name(line)));
+            problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
         }
     }
     for vault in vaults {
         for workflow in &vault.workflows {
             all += 1;
             match &workflow.hindrance {
-                Some(why) => {
-                    problems.push(format!("Workflow {} of vault {}: {}", workflow.workflow, vault.vault, prose(why)))
-                }
+                Some(why) => problems
+                    .push(html! { "Workflow " (workflow.workflow) " of vault " (vault.vault) ": " (prose(why)) }),
                 None => running += 1,
             }
         }
     }
     problems.extend(warnings.iter().map(|warning| prose(warning)));
-    let heading =
-        if all == 0 { "No workflow is running".into() } else { format!("{running} of {all} workflows are running") };
-    let mut body = format!("<h1>{heading}</h1><p class=quiet>{owner}</p>{}", layout::problems(problems));
-    body.extend(accounts.iter().map(of_account).chain(vaults.iter().map(of_vault)));
-    if accounts.is_empty() && vaults.is_empty() {
-        body += "<p>Nothing was found for this address on this network. Some smart accounts do not reveal their owner: \
-                 try the account's own address.</p>";
-    } else if !vaults.is_empty() || accounts.iter().any(|account| account.address != owner) {
-        body +=
-            "<p><small>Any contract can name you as its owner. Send funds only to accounts that you know.</small></p>";
+    html! {
+        h1 { @if all == 0 { "No workflow is running" } @else { (running) " of " (all) " workflows are running" } }
+        p.quiet { (owner) }
+        (layout::problems(problems))
+        @for account in accounts { (of_account(account)) }
+        @for vault in vaults { (of_vault(vault)) }
+        @if accounts.is_empty() && vaults.is_empty() {
+            p {
+                "Nothing was found for this address on this network. Some smart accounts do not reveal their owner: try the "
+                "account's own address."
+            }
+        } @else if !vaults.is_empty() || accounts.iter().any(|account| account.address != owner) {
+            p { small { "Any contract can name you as its owner. Send funds only to accounts that you know." } }
+        }
     }
-    body
 }
 
-fn link(address: Address) -> String {
-    format!("<a href=\"/account/{address}\">{address}</a>")
+fn name(line: &Line) -> Markup {
+    html! { a href={ "/workflow/" (line.workflow) } { (title(line.workflow, line.name.as_deref())) } }
 }
 
-fn name(line: &Line) -> String {
-    format!("<a href=\"/workflow/{}\">{}</a>", line.workflow, title(line.workflow, line.name.as_deref()))
-}
-
-fn of_account(Account { address, kind, lines, has_sessions }: &Account) -> String {
+fn of_account(Account { address, kind, lines, has_sessions }: &Account) -> Markup {
     let (ended, open): (Vec<&Line>, Vec<&Line>) =
         lines.iter().rev().partition(|line| line.state.is_over() && !line.session_left_open);
-    let mut html = format!("<section><h2>{kind} <small>{}</small></h2>", link(*address));
-    html.extend(open.iter().map(|line| card(line, &buttons(*address, line.workflow, line.state))));
-    if !ended.is_empty() {
-        let cards: String = ended.iter().map(|line| card(line, "")).collect();
-        html += &format!("<details><summary>{} ended or replaced</summary>{cards}</details>", ended.len());
+    html! {
+        section {
+            h2 { (kind) " " small { (link(*address)) } }
+            @for line in open { article { (card(line)) (buttons(*address, line.workflow, line.state)) } }
+            @if !ended.is_empty() {
+                details { summary { (ended.len()) " ended or replaced" } @for line in ended { article { (card(line)) } } }
+            }
+            @if *has_sessions { p { button data-action="revoke" data-account=(address) { "Revoke all of this account" } } }
+        }
     }
-    if *has_sessions {
-        html +=
-            &format!("<p><button data-action=revoke data-account={address}>Revoke all of this account</button></p>");
-    }
-    html + "</section>"
 }
 
-fn card(line: &Line, buttons: &str) -> String {
-    let next = line.next.map_or_else(String::new, |next| format!("; next {}", date(next.unsigned_abs())));
-    format!(
-        "<article><div><h3>{} {}</h3>Due {}{next}<br><small>Executed {}</small></div>{buttons}</article>",
-        name(line),
-        badge(line.state, line.failing),
-        Text(line.triggers.join(", and ")),
-        crate::trial::listing::executed(line.executed, line.executed_earlier)
-    )
+fn card(line: &Line) -> Markup {
+    html! {
+        div {
+            h3 { (name(line)) " " (badge(line.state, line.failing)) }
+            "Due " (Text(line.triggers.join(", and ")))
+            @if let Some(next) = line.next { "; next " (date(next.unsigned_abs())) }
+            br;
+            small { "Executed " (crate::trial::listing::executed(line.executed, line.executed_earlier)) }
+        }
+    }
 }
 
-fn of_vault(vault: &Vault) -> String {
-    let mut html = format!("<section><h2>Vault <small>{}</small></h2>", link(vault.vault));
-    for workflow in &vault.workflows {
-        let does = match &workflow.next {
-            Some(next) => format!("{}; next {}", Text(&next.call), date(next.next)),
-            None => "The vault's own code decides what happens, and when.".to_owned(),
-        };
-        let state = badge(State::Active, workflow.hindrance.is_some());
-        html += &format!("<article><div><h3>Workflow {} {state}</h3>{does}</div></article>", workflow.workflow);
+fn of_vault(vault: &Vault) -> Markup {
+    html! {
+        section {
+            h2 { "Vault " small { (link(vault.vault)) } }
+            @for workflow in &vault.workflows {
+                article {
+                    div {
+                        h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some())) }
+                        @match &workflow.next {
+                            Some(next) => { (Text(&next.call)) "; next " (date(next.next)) }
+                            None => "The vault's own code decides what happens, and when.",
+                        }
+                    }
+                }
+            }
+            p { small { "It has " (Amount(vault.balance_wei).rounded()) ". Only the vault's own functions stop its workflows." } }
+        }
     }
-    let has = Amount(vault.balance_wei).rounded();
-    html + &format!("<p><small>It has {has}. Only the vault's own functions stop its workflows.</small></p></section>")
 }
 
 #[cfg(test)]
@@ -214,10 +221,10 @@ mod tests {
             failing: true,
         };
         let account = Account { address: Address::ZERO, kind: String::new(), lines: vec![line], has_sessions: true };
-        let shown = render(Address::ZERO, &[account], &[], &[format!("`{evil}`")]);
-        assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=good"), "{shown}");
+        let shown = render(Address::ZERO, &[account], &[], &[format!("`{evil}`")]).into_string();
+        assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=\"good\""), "{shown}");
         let text = layout::run(&Run { slot: 1, attempt: 1, at: 1, state: evil.clone(), reason: Some(evil) });
-        for page in [shown, text] {
+        for page in [shown, text.into_string()] {
             assert!(page.contains("&lt;img") && !page.contains("<img"), "{page}");
         }
     }

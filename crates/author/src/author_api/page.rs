@@ -21,6 +21,7 @@ use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
+use maud::html;
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::sync::Semaphore;
@@ -146,13 +147,12 @@ impl Pages {
             Ok(Err(error)) => {
                 // An error may contain the URL of the operator's endpoint, which is private.
                 tracing::debug!(error = with_causes(&error), "cannot render a page for authors");
-                let body =
-                    "<h1>Nothing to show</h1><p>This workflow does not exist, or the chain is not available now.</p>";
-                return answer(StatusCode::NOT_FOUND, whole("Nothing to show", body));
+                let body = html! { h1 { "Nothing to show" } p { "This workflow does not exist, or the chain is not available now." } };
+                return answer(StatusCode::NOT_FOUND, whole("Nothing to show", &body));
             }
             Err(_elapsed) => {
-                let body = "<h1>Too busy</h1><p>Too many visitors at the moment: try again soon.</p>";
-                return answer(StatusCode::SERVICE_UNAVAILABLE, whole("Too busy", body));
+                let body = html! { h1 { "Too busy" } p { "Too many visitors at the moment: try again soon." } };
+                return answer(StatusCode::SERVICE_UNAVAILABLE, whole("Too busy", &body));
             }
         };
         let mut kept = self.made.lock();
@@ -201,18 +201,14 @@ pub async fn home(RawQuery(query): RawQuery) -> Response {
     if let Ok(account) = Address::from_str(&typed) {
         return Redirect::to(&format!("/account/{account}")).into_response();
     }
-    let refused = if typed.is_empty() {
-        String::new()
-    } else {
-        format!(
-            "<p class=bad>{} is neither a workflow's id nor an address: write a number, or 0x and 40 hexadecimal digits.</p>",
-            Text(&typed)
-        )
+    let body = html! {
+        h1 { "Your workflows" }
+        @if !typed.is_empty() {
+            p.bad { (Text(&typed)) " is neither a workflow's id nor an address: write a number, or 0x and 40 hexadecimal digits." }
+        }
+        p { "Enter the address of your wallet or smart account to see what its workflows do, and to pause or revoke them." }
+        p { button data-connect { "Use my browser wallet" } }
     };
-    let body = format!(
-        "<h1>Your workflows</h1>{refused}<p>Enter the address of your wallet or smart account to see what its workflows \
-         do, and to pause or revoke them.</p><p><button data-connect>Use my browser wallet</button></p>"
-    );
     answer(StatusCode::OK, whole("Workflows", &body))
 }
 

@@ -2,12 +2,10 @@
 
 use std::ops::Range;
 
-/// Maximum number of columns of source that are shown; longer lines are cut.
+use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+
+/// Longer lines are cut.
 const WIDTH: usize = 110;
-/// The columns that are shown before the mark, if the beginning of a long line is cut off.
-const BEFORE: usize = 30;
-/// Replacement for a tab, so that the caret appears in the right column.
-const TAB: &str = "    ";
 
 /// The lines around `line` (from 1), with `columns` underlined (in characters, from 0), or the whole line from its
 /// first word to its end. Empty when the file has no such line.
@@ -16,43 +14,18 @@ pub(crate) fn excerpt(file: &str, source: &str, line: u32, columns: Option<Range
     let lines: Vec<&str> = source.lines().collect();
     let Some(at) = (line as usize).checked_sub(1).filter(|at| *at < lines.len()) else { return String::new() };
     let (first, last) = (at.saturating_sub(1), (at + 1).min(lines.len() - 1));
-    let gutter = (last + 1).to_string().len();
-    let column = columns.as_ref().map_or_else(String::new, |columns| format!(":{}", columns.start + 1));
-    let mut shown = format!("{:gutter$}--> {file}:{line}{column}\n", "");
-    for (index, text) in lines.iter().enumerate().take(last + 1).skip(first) {
-        let (mark, text) = (columns.as_ref().map(|columns| widened(text, columns)), text.replace('\t', TAB));
-        let beyond = |mark: &Range<usize>| mark.end > WIDTH && mark.start > BEFORE && mark.start < text.chars().count();
-        let from = mark.as_ref().filter(|mark| index == at && beyond(mark)).map_or(0, |mark| mark.start - BEFORE);
-        let mark = mark.map(|mark| mark.start.saturating_sub(from)..mark.end.saturating_sub(from));
-        let cut = if from > 0 { "…" } else { "" };
-        let goes_on = text.trim_end().chars().count() > from + WIDTH;
-        let rest = text.chars().skip(from + cut.chars().count());
-        let mut text: String = cut.chars().chain(rest).take(WIDTH - usize::from(goes_on)).collect();
-        if goes_on {
-            text.push('…');
-        }
-        let text = text.trim_end();
-        shown.push_str(format!("{:>gutter$} | {text}", index + 1).trim_end());
-        shown.push('\n');
-        if index == at {
-            let width = text.chars().count();
-            let whole = text.chars().take_while(|c| c.is_whitespace()).count()..width;
-            // Columns that are cut off cannot be underlined.
-            let mark = mark.filter(|mark| mark.start < width).unwrap_or(whole);
-            let (indent, width) = (mark.start, mark.end.min(width).saturating_sub(mark.start).max(1));
-            shown.push_str(&format!("{:gutter$} | {:indent$}{}\n", "", "", "^".repeat(width)));
-        }
-    }
-    shown
-}
-
-/// The columns after tabs are replaced.
-fn widened(text: &str, columns: &Range<usize>) -> Range<usize> {
-    let wide = |end: usize| text.chars().take(end).map(|c| if c == '\t' { TAB.len() } else { 1 }).sum();
-    wide(columns.start)..wide(columns.end)
+    let (text, shown) = (lines[at], lines[first..=last].join("\n"));
+    let byte = |column| text.char_indices().nth(column).map_or(text.len(), |(index, _)| index);
+    let whole = text.trim_end().len() - text.trim().len()..text.trim_end().len();
+    let mark = columns.map(|columns| byte(columns.start)..byte(columns.end)).filter(|mark| mark.start < text.len());
+    let (mark, before) = (mark.unwrap_or(whole), if first < at { lines[first].len() + 1 } else { 0 });
+    let mark = AnnotationKind::Primary.span(before + mark.start..before + mark.end);
+    let snippet = Snippet::source(&shown).path(file).line_start(first + 1).fold(false).annotation(mark);
+    Renderer::plain().term_width(WIDTH).render(&[Group::with_level(Level::ERROR).element(snippet)]) + "\n"
 }
 
 #[cfg(test)]
+#[allow(clippy::unwrap_used)]
 mod tests {
     use proptest::prelude::*;
 
@@ -60,26 +33,21 @@ mod tests {
 
     #[test]
     fn the_line_is_underlined_between_its_neighbours() {
-        let source = "one\ntwo\n  throw new Error(\"x\");\nfour\nfive";
-        assert_eq!(
-            excerpt("workflow.ts", source, 3, None),
-            " --> workflow.ts:3\n2 | two\n3 |   throw new Error(\"x\");\n  |   ^^^^^^^^^^^^^^^^^^^^^\n4 | four\n"
+        let shown = excerpt("workflow.ts", "one\ntwo\n  throw 1;\nfour\nfive", 3, None);
+        assert!(shown.starts_with(" --> workflow.ts:3:3\n"), "{shown}");
+        assert!(
+            shown.contains("2 | two\n3 |   throw 1;\n  |   ^^^^^^^^\n4 | four\n") && !shown.contains("five"),
+            "{shown}"
         );
-        assert_eq!(excerpt("a.ts", "\tx", 1, None), " --> a.ts:1\n1 |     x\n  |     ^\n");
-        assert_eq!(excerpt("a.ts", "x", 2, None), "", "the line does not exist");
-        assert_eq!(excerpt("a.ts", "x", 0, None), "");
+        assert_eq!([2, 0].map(|line| excerpt("a.ts", "x", line, None)), ["", ""], "the line does not exist");
     }
 
     #[test]
-    fn a_part_of_the_line_is_underlined_where_it_is_known() {
-        assert_eq!(excerpt("a.ts", "\tx yy", 1, Some(3..5)), " --> a.ts:1:4\n1 |     x yy\n  |       ^^\n");
-        let long = format!("{}yz{}", "x".repeat(300), "x".repeat(300));
-        let shown = excerpt("a.ts", &long, 1, Some(300..302));
+    fn a_long_line_is_cut_around_the_underlined_part() {
+        let shown = excerpt("a.ts", &format!("\t{}yz{}", "é".repeat(300), "x".repeat(300)), 1, Some(301..303));
         assert!(shown.lines().all(|line| line.chars().count() < 120), "{shown}");
-        let [_, text, mark] = shown.lines().collect::<Vec<_>>()[..] else { panic!("{shown}") };
-        let position = text.chars().position(|c| c == 'y');
-        assert_eq!((position, mark.chars().position(|c| c == '^')), (Some(34), Some(34)), "{shown}");
-        assert!(text.contains("…x") && text.ends_with("x…") && mark.ends_with("^^"), "{shown}");
+        let column = |wanted| shown.lines().find_map(|line| line.chars().position(|c| c == wanted)).unwrap();
+        assert_eq!(column('y'), column('^'), "{shown}");
     }
 
     proptest! {

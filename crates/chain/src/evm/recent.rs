@@ -103,6 +103,9 @@ impl Recent {
     /// The entries to prefetch at this pin: the latest of those that were read at the last pin, or at several.
     pub(crate) fn at(&self, pin: u64) -> BTreeSet<StateKey> {
         let mut keys = self.keys.lock();
+        if pin.is_multiple_of(IDLE) {
+            drop_superseded(&mut keys, pin);
+        }
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
         let (mut fetched, mut guessed) = (Vec::new(), Vec::new());
         for (key, read) in keys.iter() {
@@ -166,6 +169,14 @@ impl Recent {
     }
 }
 
+/// Forgets the idle entries of dry runs whose accounts have all had a later one. Each operation reads a few entries that no
+/// other will, and those would keep its whole group until the capacity is reached.
+fn drop_superseded(keys: &mut Entries, pin: u64) {
+    let accounts = keys.iter().filter(|(key, _)| matches!(key, StateKey::Account(_)));
+    let current: HashSet<*const StateKey> = accounts.map(|(_, read)| read.group.as_ptr()).collect();
+    keys.retain(|_, read| !read.is_dry_run || read.last + IDLE >= pin || current.contains(&read.group.as_ptr()));
+}
+
 /// Removes and returns the least recently read entries, until at most `most` are left.
 fn oldest_beyond(most: usize, keys: &mut Vec<(u64, StateKey)>) -> Vec<(u64, StateKey)> {
     match keys.len().checked_sub(most).filter(|cut| *cut > 0) {
@@ -179,7 +190,7 @@ fn oldest_beyond(most: usize, keys: &mut Vec<(u64, StateKey)>) -> Vec<(u64, Stat
 
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::Address;
+    use alloy::primitives::{Address, U256};
 
     use super::*;
 
@@ -203,7 +214,7 @@ mod tests {
     #[test]
     fn only_common_entries_are_prefetched_when_accounts_change_at_every_pin() {
         let recent = Recent::new(65_536);
-        let slot = |number: u64| StateKey::Slot(Address::ZERO, alloy::primitives::U256::from(number));
+        let slot = |number: u64| StateKey::Slot(Address::ZERO, U256::from(number));
         for pin in 1..20 {
             let first = pin % 5 * 1_000;
             recent.note((first..first + 1_000).map(slot).chain(keys(1..4)), pin, true);
@@ -260,5 +271,24 @@ mod tests {
         recent.note(keys(0..4), 1, true);
         recent.note(keys(0..1).into_iter().chain(keys(10..20)), 2, false);
         assert_eq!(recent.with_groups(keys(0..1), |key| keys(0..2).contains(key)), keys(2..4));
+    }
+
+    #[test]
+    fn memory_follows_the_accounts_and_not_their_runs() {
+        let (recent, module) = (Recent::new(65_536), Address::repeat_byte(0xee));
+        let run = |account: u8, pin: u64| {
+            [StateKey::Account(Address::repeat_byte(account)), StateKey::Slot(module, U256::from(pin))]
+        };
+        recent.note(run(1, 0), 0, true);
+        for pin in 1..5_000 {
+            recent.at(pin);
+            recent.note(run(2, pin), pin, true);
+        }
+        assert!(recent.keys.lock().len() < 3 * IDLE as usize);
+        assert_eq!(
+            recent.with_groups([run(1, 0)[0]].into(), |_| false),
+            run(1, 0).into(),
+            "a rare run keeps its group"
+        );
     }
 }

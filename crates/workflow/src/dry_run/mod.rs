@@ -174,19 +174,6 @@ impl DryRuns {
         Ok(standings.ask(block, question).await?.0)
     }
 
-    // Released name.
-    #[doc(hidden)]
-    pub async fn standing_at(
-        &self,
-        account: Address,
-        session_key: Address,
-        lane: u32,
-        block: B256,
-        is_early: bool,
-    ) -> Result<DryRun::Standing, RpcError> {
-        self.session_state(account, session_key, lane, block, is_early).await
-    }
-
     /// Measures the price of storage at a block.
     ///
     /// # Errors

@@ -8,23 +8,11 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::Pin;
 use tokio_util::sync::CancellationToken;
 
-use super::ReadCache;
+use crate::reads::ReadCache;
 use crate::slot::begins;
 
-// Released signature, for a lag that never changes.
 #[doc(hidden)]
-pub async fn follow(
-    cache: Arc<ReadCache>,
-    clock: SlotClock,
-    chain_id: u64,
-    pin_lag_seconds: u64,
-    heads: Heads,
-    stopping: CancellationToken,
-) {
-    let schedule = clock.schedule();
-    let pin_time = move |slot| schedule.start_seconds(slot).saturating_sub(pin_lag_seconds);
-    follow_pins(cache, clock, chain_id, pin_time, heads, stopping).await;
-}
+pub use crate::released::follow;
 
 /// Prefetches for one chain, slot by slot. Never falls behind: a slot without a pin is skipped at its end. If a
 /// clock that was ahead is corrected, it follows the clock back.

@@ -4,9 +4,9 @@
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::Edition;
 
-use super::Workflow;
-use super::options::Takeover;
-use super::triggers::{Calendar, Span, Trigger};
+use crate::registry::Workflow;
+use crate::registry::options::Takeover;
+use crate::registry::triggers::{Calendar, Span, Trigger};
 
 const HOUR: u64 = 3_600;
 /// How far to search for times of a cron schedule, in minutes: a year and a day.
@@ -115,13 +115,6 @@ impl Workflow {
             }
         }
         Some(found)
-    }
-
-    // Released name.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn first_moment(&self, pace: &Pace) -> Slot {
-        self.first_due_time(pace)
     }
 
     /// The first slot in which it may act, if it is serial. Earlier publications that it continues may have an

@@ -17,9 +17,9 @@ use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 
-use super::options::{Options, OptionsError, for_script};
-use super::triggers::calendar::declared_rules;
-use super::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
+use crate::registry::options::{Options, OptionsError, for_script};
+use crate::registry::triggers::calendar::declared_rules;
+use crate::registry::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
 
 /// Depth of a reorganisation that needs no complete reread.
 const DEPTH: u64 = 64;
@@ -209,13 +209,6 @@ impl Workflow {
     #[must_use]
     pub fn is_serial(&self, edition: Edition) -> bool {
         edition.rules().one_in_flight && !self.options.as_ref().is_ok_and(|options| options.overlap)
-    }
-
-    // Released name.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn takes_turns(&self, edition: Edition) -> bool {
-        self.is_serial(edition)
     }
 
     /// The nonce lane of this occurrence's operation. A workflow with one operation in flight has one nonce: of the

@@ -259,7 +259,7 @@ mod tests {
     use ditto_protocol::clock::SlotSchedule;
 
     use super::*;
-    use crate::setup::example::Example;
+    use crate::setup::workflows::Example;
     use crate::triggers::Trigger;
 
     const ACCOUNT: Address = Address::repeat_byte(7);

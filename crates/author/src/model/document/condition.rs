@@ -23,13 +23,16 @@ const NAMES: [(&str, Comparison); 7] = [
     ("ONE_OF", Comparison::OneOf),
 ];
 
+/// The functions of Chainlink's price feeds.
+const ROUND_DATA: [&str; 2] = ["latestRoundData", "getRoundData"];
+
 /// The meaning of a function with several results, if `result` names none of them.
 #[derive(Clone, Copy)]
 pub(crate) enum Unnamed {
     /// The first one is compared. Documents are written for tools that do so.
     First,
-    /// The trigger is refused. The first result is often not the one meant: of a price feed, it is the round's id.
-    Refused,
+    /// The same, except that a price feed is refused: its first result is the round's id.
+    FirstUnlessPrice,
 }
 
 pub(crate) fn read(params: &Field<'_>, options: &Options, unnamed: Unnamed) -> Result<Condition, ImportError> {
@@ -46,12 +49,11 @@ pub(crate) fn read(params: &Field<'_>, options: &Options, unnamed: Unnamed) -> R
     {
         return Err(field.wrong("a condition only reads, so it sends nothing: remove it"));
     }
-    // A trigger without a comparison waits for `true`. If only the first result is a boolean, there is no other choice.
-    let is_flag = params.optional("onchainCondition").is_none()
-        && matches!(&signature.outputs[..], [DynSolType::Bool, others @ ..] if !others.contains(&DynSolType::Bool));
     let index = match (params.optional("result"), unnamed) {
         (Some(result), _) => result_index(&result, &signature)?,
-        (None, Unnamed::Refused) if signature.outputs.len() > 1 && !is_flag => {
+        (None, Unnamed::FirstUnlessPrice)
+            if signature.outputs.len() > 1 && ROUND_DATA.contains(&signature.function.name.as_str()) =>
+        {
             let problem = format!("the function has several results; name the one to compare: {}", results(&signature));
             return Err(ImportError::new(format!("{}.result", params.path()), problem));
         }
@@ -106,6 +108,17 @@ fn results(signature: &Signature) -> String {
         name => format!("{name:?}"),
     });
     spelled.collect::<Vec<_>>().join(" or ")
+}
+
+/// A warning if the first of several results is compared only because `result` names none.
+pub(crate) fn unnamed_result(params: &Value) -> Option<String> {
+    let (first, params) = (implied_result(params)?, Field::named(params, ""));
+    let signature = abi::function(&params.optional("abi")?).ok()?;
+    // A trigger without a comparison waits for `true`. If only the first result is a boolean, there is no other choice.
+    let is_flag = params.optional("onchainCondition").is_none()
+        && matches!(&signature.outputs[..], [DynSolType::Bool, others @ ..] if !others.contains(&DynSolType::Bool));
+    (!is_flag)
+        .then(|| format!("it compares the first result, {first}; name the one that you mean: {}", results(&signature)))
 }
 
 /// The value of `result` that gives a document's condition the same meaning in a manifest, if it needs one.
@@ -201,30 +214,26 @@ mod tests {
     fn a_stop_loss_compares_the_feed_s_answer_and_not_its_round() {
         let round = |price: i64| (U256::ONE, I256::try_from(price).unwrap(), [U256::ONE; 3]).abi_encode_params();
         for result in [json!("answer"), json!(1), json!("1")] {
-            let condition = below_2500(FEED, &result, Unnamed::Refused).unwrap();
+            let condition = below_2500(FEED, &result, Unnamed::FirstUnlessPrice).unwrap();
             assert_eq!([3_000, 2_499, -1].map(|price| condition.holds(&round(price))), [false, true, true]);
         }
     }
 
     #[test]
-    fn a_manifest_must_name_one_of_several_results() {
+    fn a_manifest_must_name_a_price_feed_s_result() {
         for wrong in [Value::Null, json!("price"), json!(5), json!(-1), json!("")] {
-            let error = below_2500(FEED, &wrong, Unnamed::Refused).unwrap_err();
+            let error = below_2500(FEED, &wrong, Unnamed::FirstUnlessPrice).unwrap_err();
             assert_eq!(error.path, "onchain.result", "{wrong}");
             assert!(error.problem.contains("\"answer\" or 2 (the uint256)"), "{}", error.problem);
         }
-        assert!(below_2500("f() returns (uint8 a, uint8 a)", &json!("a"), Unnamed::Refused).is_err());
+        assert!(below_2500("f() returns (uint8 a, uint8 a)", &json!("a"), Unnamed::FirstUnlessPrice).is_err());
     }
 
     #[test]
     fn waiting_for_the_only_boolean_needs_no_name() {
-        let waits = |abi: &str| {
-            let params = json!({ "target": Address::repeat_byte(1), "abi": abi, "args": [], "chainId": 1 });
-            let options = Options { target_chain: 1, readable: None, split: false };
-            read(&Field::named(&params, "onchain"), &options, Unnamed::Refused).is_ok()
-        };
-        assert!(waits("checker() returns (bool canExec, bytes payload)"));
-        assert!(!waits("flags() returns (bool paused, bool due)"));
+        let warning = |abi: &str| unnamed_result(&json!({ "abi": abi }));
+        assert_eq!(warning("checker() returns (bool canExec, bytes payload)"), None);
+        assert!(warning("flags() returns (bool paused, bool due)").unwrap().contains("first result, \"paused\""));
     }
 
     #[test]
@@ -238,7 +247,7 @@ mod tests {
     #[test]
     fn earlier_results_count_with_their_words_in_the_head() {
         let abi = "f() returns (string a, uint256[3] b, (uint8,bool) c, uint256[] d, uint256 e)";
-        let condition = below_2500(abi, &json!("e"), Unnamed::Refused).unwrap();
+        let condition = below_2500(abi, &json!("e"), Unnamed::FirstUnlessPrice).unwrap();
         let returned =
             |e: u64| ("text", [U256::MAX; 3], (U256::MAX, true), vec![U256::MAX], U256::from(e)).abi_encode_params();
         assert_eq!([2_499, 2_500].map(|e| condition.holds(&returned(e))), [true, false]);

@@ -31,7 +31,7 @@ use ditto_workflow::registry::triggers::{
 use serde_json::Value;
 
 use self::condition::Unnamed;
-pub(crate) use self::condition::implied_result;
+pub(crate) use self::condition::{implied_result, unnamed_result};
 use self::field::Field;
 pub use self::field::ImportError;
 pub(crate) use self::schedule::mistake as schedule_mistake;
@@ -187,7 +187,7 @@ pub fn single_trigger(
     path: &str,
     options: &Options,
 ) -> Result<PublishedTrigger, ImportError> {
-    published(kind, &Field::named(params, path), options, Unnamed::Refused)
+    published(kind, &Field::named(params, path), options, Unnamed::FirstUnlessPrice)
 }
 
 /// Reads a job's steps at `path`, `[{target, abi, args?, value?}]`, and returns the calls and the code to publish.

@@ -34,6 +34,14 @@ pub(crate) fn of(manifest: &Manifest, path: &Path) -> Vec<Hazard> {
     }
     found.extend(arguments(&Value::Object(manifest.args.clone())));
     found.extend(stand_in(manifest));
+    for (index, trigger) in manifest.triggers.iter().enumerate() {
+        let problem = trigger.onchain.as_ref().and_then(crate::model::document::unnamed_result);
+        found.extend(
+            problem.map(|problem| {
+                Hazard::new(Severity::Doubtful, format!("`triggers[{index}].onchain.result`: {problem}"))
+            }),
+        );
+    }
     found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Doubtful, problem)));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);

@@ -1,0 +1,32 @@
+//! Released names and signatures of items that have changed (docs/promises.md).
+
+use crate::account::Account;
+use crate::account::Call;
+use crate::fees::Fees;
+use crate::submission::Signed;
+use alloy::primitives::Address;
+use alloy::primitives::Bytes;
+
+/// The released form of [`Call`].
+#[doc(hidden)]
+pub struct Payload {
+    /// The called contract.
+    pub to: Address,
+    /// The call data.
+    pub data: Bytes,
+    /// The gas limit.
+    pub gas: u64,
+}
+
+impl Account {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn sign(&self, nonce: u64, payload: &Payload, fees: Fees, at_ms: u64, cancels: bool) -> Option<Signed> {
+        self.sign_call(
+            nonce,
+            &Call { cancels, ..Call::new(payload.to, payload.data.clone(), payload.gas) },
+            fees,
+            at_ms,
+        )
+    }
+}
