@@ -231,7 +231,7 @@ impl Teller<'_> {
     fn schedule(&mut self) -> Schedule {
         if self.random.happens(250) {
             let (_, offset) = self.random.pick(&ZONES);
-            let declares = offset == ZONES[2].1 && self.stage.has_cursors && self.stage.begins < 0;
+            let declares = offset != ZONES[1].1 && self.stage.has_cursors && self.stage.begins < 0;
             let offset = if declares { DECLARED_ZONE.1 } else { offset };
             return Schedule::Daily { minute: (BEGINNING / 60 + offset) % 1_440, offset };
         }

@@ -33,7 +33,7 @@ fn an_author_creates_checks_and_builds_a_workflow() {
     assert_snapshot!("build", run("workflow build top-up"));
     let condition = |abi: &str| {
         let comparison = "onchainCondition = { condition = 'LESS_THAN', value = '5' }";
-        format!("onchain = {{ target = '{}', abi = '{abi}', chainId = 31337, {comparison} }}", address("33"))
+        format!("onchain = {{ target = '{}', abi = '{abi}', args = [], chainId = 31337, {comparison} }}", address("33"))
     };
     for (name, mistake) in [
         ("unknown_key", "evrey = 30"),

@@ -112,7 +112,7 @@ mod tests {
     #[tokio::test]
     async fn other_signers_in_pyths_contract_outdate_a_feed() {
         const KEYS: [Address; 1] = [Address::repeat_byte(7)];
-        let answer = |Json(request): Json<Value>| async move {
+        let answer = |Json([request]): Json<[Value; 1]>| async move {
             let call = &request["params"][0];
             let input = alloy::hex::decode(call["data"].as_str().or(call["input"].as_str()).unwrap()).unwrap();
             let output = match input[..4].try_into().unwrap() {
@@ -122,7 +122,7 @@ mod tests {
                 }
                 _ => getCurrentGuardianSetIndexCall::abi_encode_returns(&2),
             };
-            Json(json!({ "jsonrpc": "2.0", "id": request["id"], "result": alloy::hex::encode_prefixed(output) }))
+            Json(json!([{ "jsonrpc": "2.0", "id": request["id"], "result": alloy::hex::encode_prefixed(output) }]))
         };
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());

@@ -7,12 +7,14 @@ use super::*;
 const EDITIONS: [Edition; 3] = [Edition::One, Edition::Two, Edition::Three];
 
 /// Everything that can change a result of the second edition, besides the versions in its id.
-const SOURCES: [&str; 12] = [
+const SOURCES: [&str; 14] = [
     include_str!("../engine/abi/mod.rs"),
     include_str!("../engine/abi/signature.rs"),
     include_str!("../engine/abi/typed_data.rs"),
     include_str!("../engine/abi/value.rs"),
     include_str!("../engine/compile.rs"),
+    include_str!("../engine/compile_error.rs"),
+    include_str!("../engine/port.rs"),
     include_str!("../engine/ens/mod.rs"),
     include_str!("../engine/ens/normal_form.rs"),
     include_str!("../engine/ens/tables.rs"),
