@@ -112,9 +112,9 @@ mod tests {
     #[tokio::test]
     async fn other_signers_in_pyths_contract_outdate_a_feed() {
         const KEYS: [Address; 1] = [Address::repeat_byte(7)];
-        let answer = |Json([request]): Json<[Value; 1]>| async move {
-            let call = &request["params"][0];
-            let input = alloy::hex::decode(call["data"].as_str().or(call["input"].as_str()).unwrap()).unwrap();
+        let result = |call: &Value| {
+            let Some(input) = call["data"].as_str().or(call["input"].as_str()) else { return "0x1".to_owned() };
+            let input = alloy::hex::decode(input).unwrap();
             let output = match input[..4].try_into().unwrap() {
                 wormholeCall::SELECTOR => wormholeCall::abi_encode_returns(&Address::repeat_byte(1)),
                 getGuardianSetCall::SELECTOR => {
@@ -122,7 +122,13 @@ mod tests {
                 }
                 _ => getCurrentGuardianSetIndexCall::abi_encode_returns(&2),
             };
-            Json(json!([{ "jsonrpc": "2.0", "id": request["id"], "result": alloy::hex::encode_prefixed(output) }]))
+            alloy::hex::encode_prefixed(output)
+        };
+        // Besides the calls, the client asks for the chain's id.
+        let answer = move |Json(batch): Json<Vec<Value>>| async move {
+            let answer =
+                |one: &Value| json!({ "jsonrpc": "2.0", "id": one["id"], "result": result(&one["params"][0]) });
+            Json(batch.iter().map(answer).collect::<Value>())
         };
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
