@@ -63,14 +63,26 @@ contract CoverTest is TwoChains {
         eq(challenge(whileJailed), IChallengeManager.AlreadyConvicted.selector, "forgiven");
     }
 
-    function test_a_conviction_for_proposals_does_not_restore_the_cover_of_votes() public {
+    /// Convicts for votes, releases, and a day later convicts for proposals.
+    function convictAfterRelease() internal returns (uint64) {
         convict(5);
         handler.release(operators[5].controller);
         elapse(1 days);
+        (uint64 slot, uint256 key) = (slotNow(), operators[5].signerKey);
+        return challenges.challengeProposals(1, 5, propose(key, proposalIn(slot, 1)), propose(key, proposalIn(slot, 2)));
+    }
+
+    function test_neither_proposals_nor_another_release_restore_the_cover_of_votes() public {
+        convictAfterRelease();
         uint64 slot = slotNow();
-        uint256 key = operators[5].signerKey;
-        challenges.challengeProposals(1, 5, propose(key, proposalIn(slot, 1)), propose(key, proposalIn(slot, 2)));
+        elapse(1 days);
+        handler.release(operators[5].controller);
         eq(challenge(slot), 0, "convicted for votes too");
+    }
+
+    function test_a_released_conviction_does_not_outlast_the_refusal_of_a_later_one() public {
+        challenges.refuse(convictAfterRelease());
+        check(!handler.isConvicted(operators[5].controller), "acquitted");
     }
 
     function test_one_accident_convicts_once() public {

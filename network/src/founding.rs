@@ -59,22 +59,43 @@ impl FirstNodes {
             self.submitter,
             self.directory.display()
         );
+        port(spec)?;
         setup::plan(planner, spec, entry_point)?;
         let (founder, obls) = (spec.founder, spec.layout().contract(Kind::Obls));
+        let registered = planner.read(obls, OBLS::operatorOfCall { controller: founder })?.member;
+        require!(
+            registered.key.is_empty()
+                || registered.key[..] == self.consensus.public().to_eip2537() && registered.signer == self.signer,
+            "--nodes",
+            "the founder's operator is registered with other keys than those in {}; restore them",
+            self.directory.display()
+        );
         // Afterwards, the operators and their funds are governance's business.
         if planner.read(obls, OBLS::currentSetIdCall {})? != 0 {
             return Ok(());
         }
         planner.drop_note(setup::NO_OPERATORS);
-        for (role, to) in [("the aggregator", self.submitter), ("the operator's signer", self.signer)] {
-            let balance = planner.fork(obls.chain)?.remote().account_field("eth_getBalance", to)?;
-            let value = gas_money.saturating_sub(balance);
+        let remote = planner.fork(obls.chain)?.remote();
+        let balance = |of| remote.account_field::<U256>("eth_getBalance", of);
+        let (funds, lacking) = (balance(founder)?, [balance(self.submitter)?, balance(self.signer)?]);
+        let lacking = lacking.map(|has| gas_money.saturating_sub(has));
+        let needed = lacking[0].saturating_add(lacking[1]);
+        require!(
+            funds >= needed,
+            "--key",
+            "{founder} has {}, but needs {} for the nodes' `--gas-money`, and what `plan` shows for the deployment",
+            ether(funds),
+            ether(needed)
+        );
+        for ((role, to), value) in
+            [("the aggregator", self.submitter), ("the operator's signer", self.signer)].into_iter().zip(lacking)
+        {
             if !value.is_zero() {
                 let message = Message { from: founder, to, value, ..Message::default() };
                 planner.transact(&format!("fund {role}"), obls.chain, format!("{} to {to}", ether(value)), message)?;
             }
         }
-        if planner.read(obls, OBLS::operatorOfCall { controller: founder })?.member.signer.is_zero() {
+        if registered.key.is_empty() {
             let call = registration(&self.consensus, self.signer, founder, obls.chain, obls.address);
             planner.call_as(Some(founder), "register the first operator", obls, call)?;
         }
@@ -83,9 +104,7 @@ impl FirstNodes {
 
     /// Writes `aggregator.toml` and `operator.toml`, unless they exist. They contain the URL, so only their owner can read them.
     pub fn configure(&self, spec: &Spec, node_url: &str) -> Result<()> {
-        let public = spec.p2p.bootstrap.iter().flatten().next();
-        let port = public.and_then(|address| address.split_once("/tcp/")?.1.split('/').next()?.parse().ok());
-        let port = port.unwrap_or(P2P_PORT);
+        let (public, port) = (spec.p2p.bootstrap.iter().flatten().next(), port(spec)?);
         let is_local = public.is_none_or(|address| address.starts_with(LOOPBACK));
         let listen = |port: u16| [format!("{}{port}", if is_local { LOOPBACK } else { "/ip4/0.0.0.0/tcp/" })];
         let file = |name: &str| json!({ "file": self.directory.join(format!("{name}.key")).to_string_lossy() });
@@ -119,6 +138,18 @@ impl FirstNodes {
         let text = toml::to_string(&config).map_err(|error| Error::invalid("network", error))?;
         keystore::write_new(&path, text.as_bytes()).map_err(|error| Error::invalid("--nodes", error))
     }
+}
+
+/// The aggregator's port: that of the first announced address.
+fn port(spec: &Spec) -> Result<u16> {
+    let Some(address) = spec.p2p.bootstrap.iter().flatten().next() else { return Ok(P2P_PORT) };
+    let port = match address.split('/').collect::<Vec<_>>()[..] {
+        ["", "ip4" | "dns4" | "dns", _, "tcp", port] => port.parse().ok(),
+        _ => None,
+    };
+    port.ok_or_else(|| {
+        Error::invalid("p2p.bootstrap", "the first nodes use TCP over IPv4: write /dns4/NAME/tcp/PORT or /ip4/…")
+    })
 }
 
 fn key(path: &Path, kind: KeyKind) -> Result<Secret> {

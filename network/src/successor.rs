@@ -19,11 +19,10 @@ use crate::spec_file::{Founding, template};
 
 const KEY: &str = "predecessor";
 
-/// The source of the values that a successor does not inherit, such as the vaults' terms. Ethereum's serve for a chain
-/// without a preset.
+/// The preset of the node's chain, also of a local one.
 #[must_use]
 pub fn preset_of(planner: &Planner) -> Option<Preset> {
-    Preset::of(planner.target_chain())
+    Preset::named(ditto_protocol::internal::Chain::of(planner.target_chain())?.name)
 }
 
 /// The text of a new file that continues the network with this AttestationCenter.

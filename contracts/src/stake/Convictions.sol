@@ -86,7 +86,9 @@ abstract contract Convictions is IChallengeManager, Governable {
         address operator = accused.controller;
         Record storage record = _records[operator][fault];
         uint64 now_ = uint64(block.timestamp);
-        if (start > record.coveredUntil || (_jails(fault) && _followsRelease(operator, record, start))) {
+        _endReleasedCover(operator, Fault.Votes);
+        _endReleasedCover(operator, Fault.Proposals);
+        if (start > record.coveredUntil) {
             record.jailedAt = now_;
         } else {
             // L1 refuses slots under an earlier slashing or before a target's notice. A proof for such a slot must not
@@ -107,10 +109,13 @@ abstract contract Convictions is IChallengeManager, Governable {
         if (_jails(fault)) _handler.convict(operator);
     }
 
-    /// Whether a release has ended this record's jailing before `start`. The cover ends with it.
-    function _followsRelease(address operator, Record storage record, uint256 start) private view returns (bool) {
+    /// A release ends a jailing, and its cover with it.
+    function _endReleasedCover(address operator, Fault fault) private {
+        Record storage record = _records[operator][fault];
         uint256 releasedAt = _handler.releasedAt(operator);
-        return record.jailedAt != 0 && record.jailedAt <= releasedAt && releasedAt < start;
+        if (record.jailedAt != 0 && record.jailedAt <= releasedAt && releasedAt < record.coveredUntil) {
+            record.coveredUntil = uint64(releasedAt);
+        }
     }
 
     /// An honest operator with a faulty node commits the other faults too.

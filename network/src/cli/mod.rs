@@ -130,7 +130,12 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
     let nodes = Arc::new(FirstNodes::open(&directory)?);
     if !common.file().exists() {
         let preset = common.read(|planner| Ok(preset_of(planner))).await?;
-        ensure!(preset.is_some(), "there is no preset for the node's chain; write the file first, and repeat this");
+        ensure!(
+            preset.is_some(),
+            "there is no preset for the node's chain; write {} with `network.aggregator = \"{}\"`, and repeat this",
+            common.file().display(),
+            nodes.submitter
+        );
         let (name, bootstrap) = (name.clone().unwrap_or("ditto".into()), bootstrap.iter().cloned().collect());
         let new = args::Init { preset, name, founder, aggregator: nodes.submitter, bootstrap, succeeds: None };
         eprintln!(
@@ -164,7 +169,7 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
     let path = common.file().display();
     ensure!(!common.file().exists(), "{path} exists already; name another `--file`");
     let text = common.read(move |planner| {
-        // A successor takes its timing from its predecessor, so any preset will do.
+        // A successor inherits its timing, and takes only values such as the vaults' terms from the preset.
         let preset = preset.or_else(|| preset_of(planner)).unwrap_or(PRESETS[0]);
         let founding = Founding { preset, name, founder, aggregator, bootstrap };
         match succeeds {

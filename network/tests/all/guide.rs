@@ -38,12 +38,16 @@ impl<'a> Shell<'a> {
         let mut shell = Shell { founder, directory: ".", variables: BTreeMap::new() };
         shell.set("PATH", format!("{}:/usr/bin:/bin", binaries.display()));
         shell.set("DITTO_NODE_URL", &founder.chain.url);
+        shell.set("FOUNDER", founder.address);
         shell
     }
 
     /// Runs the last three of the six commands, for a workflow that pays one wei in every slot. Returns its account.
     fn publish(&mut self, block: &str) -> Address {
         let [.., create, new, publish] = block.lines().collect::<Vec<_>>()[..] else { panic!("{block}") };
+        self.run(&format!("{} --owner $FOUNDER --unsigned new.json", create.replace("--key founder.json", "")));
+        let unsigned = fs::read_to_string(self.founder.path("new.json")).unwrap();
+        assert_eq!(unsigned.matches("\"nonce\"").count(), 3, "a file that pays counts once: {unsigned}");
         let mut created: Value = serde_json::from_str(&self.run(&format!("{create} --json"))).unwrap();
         let account = serde_json::from_value(created["account"].take()).unwrap();
         self.set("ACCOUNT", account);
@@ -212,9 +216,7 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     let mut shell = Shell::new(founder);
     let mut aggregators = [shell.node("old-aggregator", &bootstrap), shell.node("new-aggregator", &loopback())];
     let [old, new] = aggregators.each_ref().map(|shell| shell.key("aggregator.json"));
-    for (name, address) in
-        [("FOUNDER", founder.address), ("SAFE", safe.address), ("AGGREGATOR", old), ("NEW_AGGREGATOR", new)]
-    {
+    for (name, address) in [("SAFE", safe.address), ("AGGREGATOR", old), ("NEW_AGGREGATOR", new)] {
         shell.set(name, address);
     }
     shell.set("BOOTSTRAP", bootstrap);

@@ -59,7 +59,7 @@ fn zone(trigger: &Trigger, database: &Path, now: u64) -> Option<String> {
     let (from, zone) = zone_correction(calendar, &std::fs::read(database.join(calendar.zone())).ok()?, now)?;
     (from <= now + NOTICE).then(|| {
         format!(
-            "its time zone is out of date: by this machine's database ({release}), it runs at the wrong time from {}. \
+            "its time zone is out of date: by this machine's database ({release}), operators have the wrong local time from {}. \
              Publish `time_zone = \"{zone}\"`",
             date(from)
         )

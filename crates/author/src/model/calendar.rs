@@ -1,6 +1,6 @@
 //! Converts `cron` and `time_zone` into the published schedule.
 
-use ditto_workflow::registry::triggers::{KIND_CRON, PublishedTrigger, Trigger, time_zones};
+use ditto_workflow::registry::triggers::{KIND_CRON, PublishedTrigger, Trigger, TriggerError, time_zones};
 use serde_json::json;
 
 use crate::model::document::{self, Options, TriggerKind};
@@ -36,7 +36,16 @@ pub(crate) fn trigger(schedule: &str, zone: Option<&str>) -> Result<PublishedTri
 fn published_zone(written: &str) -> Result<String, String> {
     let Some((name, rules)) = written.split_once('=') else { return find_zone(written).map(str::to_owned) };
     let zone = format!("{}={}", find_zone(name)?, rules.trim());
-    Trigger::parse(KIND_CRON, format!("0 0 * * *@{zone}").as_bytes()).map(|_| zone).map_err(|error| error.to_string())
+    let is_offset = |name| rules.trim().strip_prefix(name).is_some_and(|rest| rest.starts_with(['+', '-']));
+    if is_offset("UTC") || is_offset("GMT") {
+        return Err(format!(
+            "POSIX counts westwards, so {rules:?} is ambiguous: write `<-04>4` for four hours behind UTC"
+        ));
+    }
+    match Trigger::parse(KIND_CRON, format!("0 0 * * *@{zone}").as_bytes()) {
+        Err(TriggerError::Cron { cause, .. }) => Err(format!("{cause}. Examples: `CDT4`, `CST5CDT,M3.2.0,M11.1.0`")),
+        _ => Ok(zone),
+    }
 }
 
 /// The zone's name in the database's spelling. Abbreviations are refused: `EST` would have no summer time.
@@ -72,6 +81,7 @@ mod tests {
         for (schedule, zone, key, fix) in [
             ("0 9 * * *", "Berlin", "time_zone", "Europe/Berlin"),
             ("0 9 * * *", "America/Havana=-4", "time_zone", "POSIX TZ string"),
+            ("0 9 * * *", "America/Havana=UTC-4", "time_zone", "westwards"),
             ("0 9 * * *", "EST", "time_zone", "America/New_York"),
             ("0 9 * * *", "UTC+2", "time_zone", "region and city"),
             ("CRON_TZ=Asia/Tokyo 0 9 * * *", "UTC", "cron", "time_zone ="),

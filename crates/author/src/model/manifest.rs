@@ -103,7 +103,7 @@ pub struct Manifest {
     /// The first block that can hold a publication, on the target chain.
     #[serde(default)]
     pub registry_first_block: u64,
-    /// The chains.
+    /// The endpoints of the chains that it reads or acts on, by chain id. They are not published.
     #[serde(default)]
     pub chains: BTreeMap<u64, ChainConfig>,
 }
@@ -153,7 +153,8 @@ pub enum Form {
 pub struct TriggerTable {
     /// Cron schedule with five fields.
     pub cron: Option<String>,
-    /// Only with `cron`: an IANA name such as `Europe/Berlin`. Default: UTC.
+    /// Only with `cron`: an IANA name such as `Europe/Berlin`, optionally with `=` and newer rules as a POSIX `TZ` string.
+    /// Default: UTC.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
     /// Slots between two runs.
@@ -163,10 +164,10 @@ pub struct TriggerTable {
     /// The name of a feed that must have a new value.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub feed: Option<String>,
-    /// A log of a contract: `signature`, `contractAddress`, `chainId`, `filter`, as in Ditto's workflow documents.
+    /// A log of a contract: `signature`, `contractAddress`, `chainId`, `filter`.
     pub event: Option<serde_json::Value>,
-    /// A condition on the result of a view function: `target`, `abi`, `args`, `chainId`, `onchainCondition`, as in
-    /// Ditto's documents.
+    /// A condition on the result of a view function: `target`, `abi`, `args`, `chainId`, `result`,
+    /// `onchainCondition`.
     pub onchain: Option<serde_json::Value>,
     /// Only with `onchain`: after a success, the condition must become false before it fires again.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -190,7 +191,7 @@ pub struct PolicyTable {
     /// Maximum gas of one operation's calls.
     #[serde(default = "PolicyTable::default_call_gas")]
     pub max_call_gas: u64,
-    /// Highest price of a unit of gas. Needed to publish.
+    /// Highest price of a unit of gas, such as `100 gwei`. Needed to publish.
     #[serde(default)]
     pub max_fee_per_gas: Amount,
     /// Maximum ether that operations may offer for gas in a day (UTC). The chain itself enforces it.

@@ -157,12 +157,17 @@ impl Prepared {
         let twins = twins::warnings(network, &plan.wanted, &found.others, &nearby).await;
         let (alike, twins): (Vec<u64>, Vec<String>) = twins.into_iter().unzip();
         warnings.extend(twins.iter().cloned());
-        if let Some(workflow) = &plan.publishes {
-            let declared = Options { feeds: project.manifest.feeds.clone(), ..Options::default() };
-            warnings.extend(
-                crate::chain::outdated::warnings(rpc, (block.hash, block.timestamp), &workflow.triggers, &declared)
-                    .await,
-            );
+        let declared = Options { feeds: project.manifest.feeds.clone(), ..Options::default() };
+        warnings.extend(
+            crate::chain::outdated::warnings(
+                rpc,
+                (block.hash, block.timestamp),
+                &plan.wanted.workflow.triggers,
+                &declared,
+            )
+            .await,
+        );
+        if plan.publishes.is_some() {
             warnings.extend(similar::warnings(network, &plan.wanted, &found.others, &nearby, &alike).await);
             warnings.extend(replaced::warnings(network, plan, known).await);
         }

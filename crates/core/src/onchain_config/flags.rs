@@ -5,7 +5,8 @@ use std::sync::OnceLock;
 
 use alloy::primitives::Address;
 use clap::error::ErrorKind;
-use clap::{Args, Parser};
+use clap::parser::ValueSource;
+use clap::{ArgMatches, Args, Parser};
 use ditto_chain::RpcUrl;
 use serde_json::json;
 
@@ -43,12 +44,22 @@ pub fn parse_with_contract<C: Parser>(words: impl IntoIterator<Item = OsString>)
     while let Some(next) = given.subcommand().and_then(|(name, given)| Some((inner.find_subcommand(name)?, given))) {
         (inner, given) = next;
         if inner.get_groups().any(|group| Some(group.get_id()) == ContractFlags::group_id().as_ref())
-            && let Some(problem) = unpaired(given.contains_id("node_url"), given.contains_id("contract_addr"))
+            && let Some(problem) = unpaired(names_node(given), given.contains_id("contract_addr"))
         {
             return Err(inner.clone().error(ErrorKind::MissingRequiredArgument, problem));
         }
     }
     C::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
+}
+
+/// `ditto-network` reads DITTO_NODE_URL too, so alone it does not contradict a named configuration file.
+fn names_node(given: &ArgMatches) -> bool {
+    let has_file = given.try_contains_id("config").unwrap_or(false)
+        && given.value_source("config") != Some(ValueSource::DefaultValue);
+    let is_ignored = has_file
+        && !given.contains_id("contract_addr")
+        && given.value_source("node_url") == Some(ValueSource::EnvVariable);
+    given.contains_id("node_url") && !is_ignored
 }
 
 fn unpaired(has_node: bool, has_contract: bool) -> Option<&'static str> {
@@ -70,7 +81,9 @@ impl ContractFlags {
     /// # Errors
     /// Names the flag to correct.
     pub fn read(&self, overrides: &mut Vec<(String, String)>) -> Result<Option<&Announcement>, ConfigError> {
-        if let Some(problem) = unpaired(self.node_url.is_some(), self.contract_addr.is_some()) {
+        if let Some(problem) =
+            unpaired(self.node_url.is_some(), self.contract_addr.is_some()).filter(|_| self.node_url.is_none())
+        {
             return Err(unread(problem));
         }
         let (Some(node), Some(contract)) = (&self.node_url, self.contract_addr) else { return Ok(None) };

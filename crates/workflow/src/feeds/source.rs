@@ -26,19 +26,25 @@ pub enum Source {
 #[derive(Default, PartialEq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 struct Table {
+    /// The key that signs the values.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<String>")]
     signer: Option<Address>,
+    /// Instead of `signer`: the id of Pyth's price feed.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<String>")]
     pyth: Option<B256>,
+    /// Pyth's signers, in the order of its signer set.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[schemars(with = "Vec<String>")]
     signers: Vec<Address>,
+    /// How many of them must sign.
     #[serde(skip_serializing_if = "Option::is_none")]
     threshold: Option<u8>,
+    /// The index of Pyth's signer set. Default: 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     signer_set: Option<u32>,
+    /// The period of Pyth's prices. Default: 10.
     #[serde(skip_serializing_if = "Option::is_none")]
     every_seconds: Option<u64>,
 }

@@ -114,7 +114,10 @@ pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
         already.iter().for_each(|item| println!("  {GOOD}have{GOOD:#}  {item}"));
         steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
     }
-    flags.signing.write(rpc, owner, &steps, flags.json).await?;
+    match steps.iter().all(|step| step.value.is_zero()) {
+        true => flags.signing.write(rpc, owner, &steps, flags.json).await?,
+        false => flags.signing.write_once(rpc, owner, &steps, flags.json).await?,
+    }
     let transactions = match sender.filter(|_| !steps.is_empty()) {
         Some(sender) => send(&sender, &steps, flags).await?,
         None => Vec::new(),

@@ -117,7 +117,7 @@ pub(crate) fn unnamed_result(params: &Value) -> Option<String> {
     // A trigger without a comparison waits for `true`. If only the first result is a boolean, there is no other choice.
     let is_flag = params.optional("onchainCondition").is_none()
         && matches!(&signature.outputs[..], [DynSolType::Bool, others @ ..] if !others.contains(&DynSolType::Bool));
-    (!is_flag)
+    (!is_flag && !ROUND_DATA.contains(&signature.function.name.as_str()))
         .then(|| format!("it compares the first result, {first}; name the one that you mean: {}", results(&signature)))
 }
 

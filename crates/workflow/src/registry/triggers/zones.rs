@@ -15,6 +15,10 @@ pub const TIME_ZONE_DATA: &str = "2026e";
 pub(super) const MAX_SHIFT: u64 = 2 * 3_600;
 /// The period over which two sets of rules are compared, in seconds.
 const YEAR: i64 = 366 * 86_400;
+/// Two for each of the 28 years after which the calendar repeats, and some more.
+const CYCLE_CHANGES: usize = 60;
+/// The search for a schedule's times skips whole days, and must not skip two changes of the clocks.
+const SHORTEST_SEASON: i64 = 7 * 86_400;
 
 /// The names of all time zones.
 pub fn time_zones() -> impl Iterator<Item = &'static str> {
@@ -46,7 +50,7 @@ impl Zone {
         let zone = compiled_in(name).ok_or_else(|| format!("{name:?} is not a time zone"))?;
         let Some(declared) = declared else { return Ok(zone) };
         let rules = TimeZone::posix(declared).ok().filter(is_plausible).ok_or_else(|| {
-            format!("{declared:?} is not a POSIX TZ string with offsets in whole minutes, at most two hours apart")
+            format!("{declared:?} is not a POSIX TZ string of a real zone: whole minutes, seasons of weeks, and shifts of up to two hours")
         })?;
         Ok(Self { declared: Some(declared.to_owned()), rules, ..zone })
     }
@@ -72,9 +76,13 @@ impl Zone {
 
 /// Whether the rules keep what schedules assume of every real zone.
 fn is_plausible(rules: &TimeZone) -> bool {
-    let seasons = rules.following(Timestamp::UNIX_EPOCH).take(2).map(|change| change.offset().seconds());
+    let changes: Vec<_> = rules.following(Timestamp::UNIX_EPOCH).take(CYCLE_CHANGES).collect();
     let first = rules.to_offset(Timestamp::UNIX_EPOCH).seconds();
-    seasons.chain([first]).all(|offset| offset % 60 == 0 && u64::from(offset.abs_diff(first)) <= MAX_SHIFT)
+    let mut offsets = changes.iter().map(|change| change.offset().seconds()).chain([first]);
+    let times: Vec<i64> = changes.iter().map(|change| change.timestamp().as_second()).collect();
+    offsets.all(|offset| offset % 60 == 0 && u64::from(offset.abs_diff(first)) <= MAX_SHIFT)
+        && times.iter().all(|time| time % 60 == 0)
+        && times.windows(2).all(|pair| pair[1] - pair[0] >= SHORTEST_SEASON)
 }
 
 /// The first time, within a year, at which two zones' clocks differ.
@@ -119,7 +127,8 @@ mod tests {
 
     #[test]
     fn implausible_rules_are_refused() {
-        for rules in ["", "4", "CET-1:00:30", "CET-1CEST-4,M3.5.0,M10.5.0", "CET-1CEST", "Europe/Paris"] {
+        let seasons = ["CET-1CEST-4,M3.5.0,M10.5.0", "AAA0BBB,J100/2:10,J100/3:20", "AAA0BBB-20,J60/0,59/20"];
+        for rules in ["", "4", "CET-1:00:30", "CET-1CEST", "Europe/Paris"].into_iter().chain(seasons) {
             assert!(Zone::parse(&format!("Europe/Berlin={rules}")).is_err(), "{rules}");
         }
     }
