@@ -45,7 +45,7 @@ def resolved(schema: Schema, root: Schema) -> Schema:
     """The schema without references, and without the alternative of a missing value."""
     if "$ref" in schema:
         return resolved(root["definitions"][schema["$ref"].rpartition("/")[2]], root)
-    inner = [one for one in schema.get("allOf", schema.get("anyOf", [])) if one.get("type") != "null"]
+    inner = [one for one in schema.get("allOf") or schema.get("anyOf") or [] if one.get("type") != "null"]
     own = {key: value for key, value in schema.items() if key not in ("allOf", "anyOf")}
     return resolved(inner[0], root) | own if inner else schema
 
@@ -113,7 +113,9 @@ def main() -> int:
             "Commands", "each command's `--help`", [part for name in PROGRAMS for part in command(binaries, [name])]
         ),
         "reference/manifest.md": page(
-            "workflow.toml", "its [JSON Schema](../schemas/workflow.schema.json)", list(table("", "Top level", manifest, manifest))
+            "workflow.toml",
+            "its [JSON Schema](../schemas/workflow.schema.json)",
+            list(table("", "Top level", manifest, manifest)),
         ),
         "reference/sdk.md": page(
             "The SDK", "the package's types", [part for entry in ENTRY_POINTS.items() for part in declarations(*entry)]

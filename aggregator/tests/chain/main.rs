@@ -48,6 +48,7 @@ async fn jailed_signers_and_a_full_disk_cost_no_task() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+#[expect(clippy::too_many_lines, reason = "the scenarios share one chain, and each counts on the ones before it")]
 async fn proposals_become_executed_operations_and_every_task_ends_once() {
     let chain = Chain::start(4, 4).await;
     let state = tempfile::tempdir().unwrap();

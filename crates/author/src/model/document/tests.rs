@@ -152,6 +152,7 @@ fn conditions_by_every_name_and_type() {
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn errors_name_the_path_and_the_fix() {
     for (pointer, value, path, fix) in [
         ("/workflow", json!([]), "workflow", "an object"),
