@@ -15,4 +15,4 @@ fi
 
 # What is linted lies apart, because cargo would put these empty files in the place of our programs.
 LIBRARIES="$built/debug" RUSTC_WORKSPACE_WRAPPER="$PWD/scripts/lint-crate.sh" CARGO_BUILD_BUILD_DIR="$built" \
-  CARGO_TARGET_DIR="$built/lint" cargo build --workspace --all-targets --features ditto-fuzz/program
+  CARGO_TARGET_DIR="$built/lint" cargo build --keep-going --workspace --all-targets --features ditto-fuzz/program

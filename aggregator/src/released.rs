@@ -58,10 +58,10 @@ pub mod votes {
     pub use ditto_settlement::votes::*;
 }
 
-/// Every public item of release 7162939. One that is gone does not compile.
+/// Every public item of release 0.1. One that is gone does not compile.
 #[cfg(test)]
 #[allow(unused_imports)]
-mod released {
+mod paths {
     use crate::aggregate::{Aggregate, Claims};
     use crate::ask::{Ask, signed};
     use crate::bans::Bans;

@@ -13,4 +13,10 @@ mod released;
 mod send;
 mod trial;
 
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::commands::export::simulate;
+}
+
 pub use released::{document, workflow};

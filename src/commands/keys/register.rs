@@ -10,6 +10,8 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_author::internal::simulate;
+use ditto_chain::Rpc;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_core::keystore::KeyKind;
 use ditto_core::keystore::command::PasswordFlags;
@@ -56,11 +58,13 @@ impl ControllerOptions {
         let intent =
             Intent { what: call.what.to_owned(), to: view.obls, value: U256::ZERO, data: call.data.clone().into() };
         carry_out(&self.sending, view, controller, call).await?;
-        self.write_safe_file(view.rpc.chain(), &[intent])
+        self.write_safe_file(&view.rpc, &[intent]).await
     }
 
-    pub(crate) fn write_safe_file(&self, chain: u64, calls: &[Intent]) -> anyhow::Result<()> {
+    pub(crate) async fn write_safe_file(&self, rpc: &Rpc, calls: &[Intent]) -> anyhow::Result<()> {
         let (Some(path), Some(safe)) = (&self.safe_file, self.controller) else { return Ok(()) };
+        simulate(rpc, safe, calls).await.with_context(|| format!("{} was not written", path.display()))?;
+        let chain = rpc.chain();
         let batch = Batch { chain, safe, name: "Ditto operator", calls };
         batch.write(path).with_context(|| format!("`--safe-file`: cannot write {}", path.display()))?;
         eprintln!("Import {} into the Safe's Transaction Builder on chain {chain}.", path.display());

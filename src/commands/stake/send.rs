@@ -47,7 +47,7 @@ pub(super) async fn show_and_send(
         println!("  cost   about {} ether; the controller has {}", format_ether(cost), format_ether(balance));
         println!("         {DIM}{REPLACEMENT_NOTE}{DIM:#}\n");
     }
-    options.write_safe_file(chain, &steps.iter().map(|step| step.intent.clone()).collect::<Vec<_>>())?;
+    options.write_safe_file(&l1.rpc, &steps.iter().map(|step| step.intent.clone()).collect::<Vec<_>>()).await?;
     if let Some(key) = caller.key.clone().filter(|_| flags.send) {
         ensure!(balance >= cost, "send the controller {} ether more on chain {chain}", format_ether(cost - balance));
         let sender = view.sender(key).await?;

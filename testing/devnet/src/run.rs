@@ -25,6 +25,7 @@ use crate::setup::workflows::{self, Window};
 use crate::setup::{self, Network};
 use crate::targets::Targets;
 use crate::transactions::Sender;
+use crate::vaults::setup::Vaults;
 use crate::vaults::watch::VaultsWatch;
 use crate::watch::Watch;
 use crate::{age, anvil, author, delegator, directory, endpoint, faults, fit, new_operator, nodes, summary, vaults};
@@ -169,19 +170,7 @@ async fn drive(
     let ready_at = SystemClock.now_ms() / 1_000;
 
     let watched = match &mut vaults {
-        Some(vaults) => {
-            let plans = vaults.schedule(&network, window).await?;
-            let (owner, at) = (vaults.owner(), vaults.entry_point);
-            say.step(&format!(
-                "{} vaults registered their workflows. What each does next, and what it has paid:\n  ditto-operator workflow list \
-                 --owner {owner} --node-url {} --contract-addr {at}",
-                plans.len(),
-                network.chain.url
-            ));
-            let kill_at =
-                options.kill_executor_at.map(|index| network.config.schedule().start_seconds(window.first + index));
-            Some(VaultsWatch::start(&network, vaults.entry_point, plans, kill_at).await?)
-        }
+        Some(vaults) => Some(schedule_vaults(options, &network, vaults, window, &say).await?),
         None => None,
     };
     if options.block_seconds > 1 {
@@ -209,6 +198,26 @@ async fn drive(
         stay(options, &network, &nodes, dir, children, delegating.as_deref()).await?;
     }
     Ok(outcome)
+}
+
+/// Registers the vaults' workflows for the counted slots, and watches them.
+async fn schedule_vaults(
+    options: &Options,
+    network: &Network,
+    vaults: &mut Vaults,
+    window: Window,
+    say: &Progress,
+) -> anyhow::Result<VaultsWatch> {
+    let plans = vaults.schedule(network, window).await?;
+    let (owner, at) = (vaults.owner(), vaults.entry_point);
+    say.step(&format!(
+                "{} vaults registered their workflows. What each does next, and what it has paid:\n  ditto-operator workflow list \
+                 --owner {owner} --node-url {} --contract-addr {at}",
+                plans.len(),
+                network.chain.url
+            ));
+    let kill_at = options.kill_executor_at.map(|index| network.config.schedule().start_seconds(window.first + index));
+    VaultsWatch::start(network, vaults.entry_point, plans, kill_at).await
 }
 
 /// Starts L1. Returns it if the run reports on stake, and the instructions for a delegator if the network stays.

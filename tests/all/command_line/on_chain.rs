@@ -19,6 +19,7 @@ use super::support::{private, write_keys};
 
 alloy::sol! {
     function setAllocationManager(address manager);
+    function setRate(uint256 rate);
     function mint(address to, uint256 amount);
     function balanceOf(address owner) returns (uint256);
 }
@@ -155,6 +156,12 @@ async fn an_operator_joins_leaves_and_withdraws_on_l1() {
     send("stake register --allocation-delay 5", "Next: `stake deposit");
     send("stake register", "nothing to do");
     send("stake deposit --amount 3", "has only 2.0");
+    // Only the deposit reverts, which follows an approval: the strategy's shares are worth nothing.
+    let deposit = format!("stake deposit --amount 1.5 --controller {controller} --safe-file deposit.json");
+    network.send(strategy, setRateCall { rate: U256::ZERO }).await;
+    network.expect(&deposit, "deposit.json was not written");
+    network.send(strategy, setRateCall { rate: U256::from(10_u64.pow(18)) }).await;
+    network.expect(&deposit, "Transaction Builder");
     send("stake deposit --amount 1.5", "Next: `stake allocate");
     send("stake allocate --percent 50", "Next: wait for the allocation");
     send("stake join", "not in effect yet");

@@ -35,7 +35,10 @@ pub(crate) struct Origin {
 }
 
 /// Runs the calls in order, as the Safe, so that its owners sign nothing that reverts.
-pub(crate) async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
+///
+/// # Errors
+/// When a call would revert, or the latest block cannot be read.
+pub async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Result<()> {
     let head: alloy::rpc::types::Header = rpc.ask_for(Request::latest_block()).await?;
     let sent = |call: &Intent| SentCall {
         from,

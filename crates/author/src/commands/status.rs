@@ -179,25 +179,28 @@ fn show(network: &Network, status: &Status) {
         false => "closed: operators cannot act under it".into(),
     };
     entry("session", &session);
-    if let Some(follows) = &status.follows {
-        entry("follows", &follows.in_words());
-        if let Some(withdrawal) = follows.withdrawal() {
-            entry("mind", &format!("{WARNING}{withdrawal}{WARNING:#}"));
+    show_curator(network, status);
+    show_findings(network, status);
+}
+
+fn show_curator(network: &Network, status: &Status) {
+    let Some(follows) = &status.follows else { return };
+    entry("follows", &follows.in_words());
+    if let Some(withdrawal) = follows.withdrawal() {
+        entry("mind", &format!("{WARNING}{withdrawal}{WARNING:#}"));
+    }
+    let leave = format!("`ditto-operator workflow cancel {}{}`", status.workflow, network.flags);
+    for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
+        entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
+        let tried = next.attempt.as_ref().map(Attempt::in_words);
+        let not = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
+        if let Some(text) = tried.or(not) {
+            entry("", &format!("version {} tried: {text}", next.version));
         }
-        let leave = format!("`ditto-operator workflow cancel {}{}`", status.workflow, network.flags);
-        for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
-            entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
-            let tried = next.attempt.as_ref().map(Attempt::in_words);
-            let not = next.not_tried.as_ref().map(|why| format!("a dry run was not possible: {why}"));
-            if let Some(text) = tried.or(not) {
-                entry("", &format!("version {} tried: {text}", next.version));
-            }
-            for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
-                entry("", &format!("{BAD}{problem}{BAD:#}"));
-            }
+        for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
+            entry("", &format!("{BAD}{problem}{BAD:#}"));
         }
     }
-    show_findings(network, status);
 }
 
 /// The results of dry runs, and what prevents it from running.

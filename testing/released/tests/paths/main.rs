@@ -1,5 +1,7 @@
 //! The public paths of each release (docs/promises.md). These files only have to compile.
 
+#![expect(clippy::too_many_lines, reason = "generated lists")]
+
 mod all_9e081520;
 mod all_eb6ccadc;
 mod core_7162939;
