@@ -29,6 +29,7 @@ use tokio::sync::Semaphore;
 use crate::author_api::directory::Directory;
 use crate::author_api::html::Text;
 use crate::author_api::layout::whole;
+use crate::author_api::page::served::Shown;
 use crate::author_api::{actions, detail, overview};
 use crate::chain::block::Rules;
 use crate::chain::network::Network;
@@ -277,13 +278,18 @@ fn answer(status: StatusCode, page: String) -> Response {
     (status, headers, page).into_response()
 }
 
-/// The served data.
-#[derive(Clone)]
-pub struct Shown {
-    /// The last runs.
-    pub recent: Arc<Recent>,
-    /// The web page, if it is on.
-    pub pages: Option<Arc<Pages>>,
+/// A module of its own, so that the only public path is `server::Shown`.
+pub(super) mod served {
+    use super::{Arc, Pages, Recent};
+
+    /// The served data.
+    #[derive(Clone)]
+    pub struct Shown {
+        /// The last runs.
+        pub recent: Arc<Recent>,
+        /// The web page, if it is on.
+        pub pages: Option<Arc<Pages>>,
+    }
 }
 
 #[cfg(test)]

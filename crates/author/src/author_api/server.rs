@@ -14,7 +14,7 @@ use tokio::net::TcpListener;
 use tokio_util::sync::CancellationToken;
 
 use crate::author_api::page;
-pub use crate::author_api::page::Shown;
+pub use crate::author_api::page::served::Shown;
 
 /// Enough for two addresses and the signature of a contract wallet.
 const MAX_ACTION_BYTES: usize = 8 * 1024;

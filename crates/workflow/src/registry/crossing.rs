@@ -6,7 +6,7 @@
 use ditto_protocol::clock::Slot;
 
 use crate::registry::Workflow;
-pub use crate::registry::options::CrossingOption;
+pub use crate::registry::crossing_option::CrossingOption;
 use crate::registry::triggers::{Comparison, Condition, Trigger};
 
 /// A checked crossing.

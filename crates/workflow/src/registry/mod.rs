@@ -7,6 +7,7 @@
 
 mod audit;
 pub mod crossing;
+mod crossing_option;
 pub mod declared;
 pub mod due_slots;
 mod feeds;

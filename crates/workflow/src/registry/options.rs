@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;
 
-use alloy::primitives::B256;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::feeds::{self, Source};
+use crate::registry::crossing_option::CrossingOption;
 
 /// The arguments' key for operators.
 pub const KEY: &str = "$ditto";
@@ -206,17 +206,6 @@ fn not_empty<'de, D: serde::Deserializer<'de>, T: Deserialize<'de> + Default + P
 
 fn arguments(args: &str) -> Option<Map<String, Value>> {
     serde_json::from_str(args).ok()
-}
-
-/// The option `crossing`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct CrossingOption {
-    /// The index of the condition among the triggers.
-    pub trigger: u8,
-    /// The value that the result must reach again. Default: any for which the condition is false.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub rearm_at: Option<B256>,
 }
 
 #[cfg(test)]
