@@ -303,7 +303,11 @@ fn a_node_without_a_contract_is_a_usage_error_and_so_is_the_reverse() {
                 "{output:?}"
             );
         }
-        let output = command(directory.path(), words).env("DITTO_NODE_URL", "unused").output().unwrap();
+        let mut without_file = command(directory.path(), words);
+        let output = without_file.env_remove("DITTO_CONFIG").env("DITTO_NODE_URL", "unused").output().unwrap();
         assert_eq!(output.status.code(), Some(2), "{output:?}");
     }
+    // A founder's shell has the variable for `ditto-network`.
+    let output = command(directory.path(), &["config", "show"]).env("DITTO_NODE_URL", "unused").output().unwrap();
+    assert!(output.status.success() && !output_text(&output).contains("unused"), "{output:?}");
 }
