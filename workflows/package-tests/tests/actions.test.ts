@@ -181,7 +181,6 @@ test.each([
   ["triggers", { triggers: [{ cron: "0 0 30 2 *" }] }],
   ["triggers", { triggers: [{ cron: "0 9 * * *" }, { cron: "0 18 * * *" }] }],
   ["triggers[0].event.filter.value", { triggers: [{ event: { ...event, filter: { value: 1 } } }] }],
-  ["triggers[0].onchain.result", { triggers: [onchain("f() returns (uint80 round, int answer)", "LESS_THAN", 5)] }],
   ["triggers[0].rearm_at", { triggers: [{ ...onchain("f() returns (int)", "LESS_THAN", 5), once_per_crossing: true, rearm_at: "4" }] }],
   ["feeds.nav", { triggers: [{ feed: "nav" }] }],
   ["overlap", { overlap: true, state: true }],
@@ -192,4 +191,13 @@ test.each([
   const manifest = manifestOf(fields);
   await expect(actions.preparePublish(user.client, { network, manifest, code: script })).rejects.toMatchObject({ field });
   await expect(workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": script }), "publish", "--dry-run")).rejects.toThrow(field.replace("manifest.", "").split(/\W/)[0]);
+});
+
+// Release 0.2's command line accepted such manifests. The package never did.
+test("the package refuses an unnamed result, and the command line warns of it", async () => {
+  const manifest = manifestOf({ triggers: [onchain("f() returns (uint80 round, int answer)", "LESS_THAN", 5)] });
+  const field = "triggers[0].onchain.result";
+  await expect(actions.preparePublish(user.client, { network, manifest, code: script })).rejects.toMatchObject({ field });
+  const files = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
+  expect(await workflow(files, "publish", "--dry-run")).toContain(`\`${field}\`: it compares the first result`);
 });
