@@ -44,6 +44,9 @@ pub fn render(spec: &Spec) -> Result<(String, Announced)> {
     for (key, value) in rules.iter().filter(|(key, _)| later.get(key).is_some()) {
         text += &format!("#: network.{key} = {value}\n");
     }
+    for (key, value) in json!(spec.submission).as_object().into_iter().flatten() {
+        text += &format!("#: submission.{key} = {value}\n");
+    }
     rules.retain(|key, _| later.get(key).is_none() && !ON_CHAIN_RULES.contains(&key));
     let mut chains = json!(spec.chains);
     chains[chain.to_string()]["contracts"] = json!({ "registry": layout.address(Kind::Registry) });
@@ -65,6 +68,7 @@ pub fn check_replaces(planner: &mut Planner, spec: &Spec) -> Result<String> {
 /// As [`check_replaces`], for any text.
 pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, text: &str) -> Result<String> {
     let new = validate(text, center.chain, slots)?;
+    crate::timing::check_short_lag(planner, center, &new)?;
     let current = planner.try_read(center, AttestationCenter::announcementCall {})?.unwrap_or_default();
     let Ok(old) = validate(&current, center.chain, slots) else {
         if !current.is_empty() {

@@ -34,6 +34,8 @@ tables! {
         pub chains: BTreeMap<u64, Chain>,
         #[serde(default)]
         pub p2p: P2p,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub submission: Option<ditto_protocol::internal::Route>,
         #[serde(default, skip_serializing_if = "Changes::is_empty")]
         pub changes: Changes,
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -7,6 +7,7 @@ use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
 use ditto_core::internal::{NOTICE_SECONDS, needs_notice};
 use ditto_core::onchain_config::{NOTICE_SLOTS, change_settings};
+use ditto_protocol::internal::Chain;
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
@@ -21,6 +22,10 @@ use crate::units::parse_address;
 
 /// An executor's turn. The DittoEntryPoint needs at least 8 blocks.
 const VAULT_SLOT_MS: u64 = 96_000;
+/// Seconds in which an aggregator's transaction is mined and seen, however short slots are.
+const LEAST_DEADLINE: u64 = 3;
+/// With one-second slots, operations stay valid for as long as with two, and the next rank fits into the same slot.
+const SHORT_SLOTS: &str = "validity_slots = 6\nevent_catch_up_slots = 60\nfallback_delay_ms = 250\n";
 const GWEI: u64 = 1_000_000_000;
 /// Governance can raise the vaults' fees to this multiple of their first values.
 const CEILING_FACTOR: u64 = 20;
@@ -37,7 +42,7 @@ pub struct Founding {
     pub bootstrap: Vec<String>,
 }
 
-/// The text of a new file. Slots begin at the latest block's time, so that they align with blocks.
+/// The text of a new file. The pin times of its slots align with the latest block's time.
 pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
     let (Preset { name, chain, .. }, found) = (founding.preset, planner.target_chain());
     require!(
@@ -57,14 +62,18 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
     let minimum_tip = preset.submission.iter().find(|(key, _)| *key == "min_priority_fee_wei");
     let tip = 2 * minimum_tip.map_or(GWEI, |(_, wei)| *wei);
     let fixed_fee = 5_000 * tip;
+    let known = Chain::of(preset.chain);
+    let (slot_seconds, pin_lag) = known.map_or((preset.slot_seconds, preset.pin_lag_seconds), |chain| chain.founding);
+    let genesis = if pin_lag % slot_seconds == 0 { genesis } else { (genesis + pin_lag).saturating_sub(slot_seconds) };
+    let builders = known.map_or(&[][..], |chain| chain.builders);
     let numbers = [
         ("first_block", first_block),
         ("genesis", genesis),
         ("chain", preset.chain),
-        ("slot_seconds", preset.slot_seconds),
-        ("deadline", (3 * preset.slot_seconds).div_ceil(2)),
+        ("slot_seconds", slot_seconds),
+        ("deadline", (3 * slot_seconds).div_ceil(2).max(LEAST_DEADLINE)),
         ("set_settles_blocks", preset.set_settles_blocks),
-        ("pin_lag", preset.pin_lag_seconds),
+        ("pin_lag", pin_lag),
         // Twice the nodes' settling time, in case the chain misses blocks, and at least a minute.
         ("grace", (2 * preset.set_settles_blocks * preset.block_ms / 1_000).max(60)),
         ("vault_slot_blocks", VAULT_SLOT_MS.div_ceil(preset.block_ms)),
@@ -77,6 +86,8 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("founder", founding.founder.to_string()),
         ("aggregator", founding.aggregator.to_string()),
         ("bootstrap", toml::Value::from(founding.bootstrap.clone()).to_string()),
+        ("short_slots", if slot_seconds == 1 { SHORT_SLOTS } else { "" }.to_owned()),
+        ("builders", toml::Value::from(builders.to_vec()).to_string()),
         ("name", toml::Value::from(founding.name.as_str()).to_string()),
     ];
     let values = numbers.map(|(key, number)| (key, number.to_string())).into_iter().chain(texts);
@@ -264,6 +275,7 @@ pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used, clippy::expect_used)]
+
     use ditto_core::config::presets::PRESETS;
     use ditto_protocol::internal::CHAINS;
 

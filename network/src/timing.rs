@@ -1,9 +1,14 @@
 //! The relations between a network's delays, for a file and for a deployment alike.
 
+use ditto_chain::bindings::hook::DittoHook;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
+use ditto_protocol::internal::Chain;
 
+use crate::bindings::{AttestationCenter, DittoValidatorModule};
+use crate::contracts::{Contract, Kind};
 use crate::error::{Result, require};
+use crate::planner::Planner;
 use crate::units::DAY;
 
 /// Withdrawn stake stays slashable in EigenLayer for this long.
@@ -22,6 +27,27 @@ pub struct Timing<'a> {
     pub has_stake: bool,
     /// The longest time from a fault to its final conviction.
     pub conviction: Option<u64>,
+}
+
+/// Refuses a pin lag below the block time on contracts that do not check pins. Nodes would wait for the next block, and
+/// miss their slots.
+pub fn check_short_lag(planner: &mut Planner, center: Contract, announced: &Announced) -> Result<()> {
+    let (chain, founding) = (center.chain, announced.pin_lags.get(&center.chain).copied().unwrap_or_default());
+    let lag = announced.network.pin_times(chain, founding).announced_lag(u64::MAX);
+    let least = Chain::of(chain).map_or(0, |known| known.block_ms.div_ceil(1_000));
+    if lag >= least {
+        return Ok(());
+    }
+    // A network that is not deployed yet gets this release's contracts.
+    let Some(address) = planner.try_read(center, AttestationCenter::hookCall {})? else { return Ok(()) };
+    let address = planner.read(Contract { kind: Kind::Hook, chain, address }, DittoHook::moduleCall {})?;
+    let module = Contract { kind: Kind::Module, chain, address };
+    require!(
+        planner.try_read(module, DittoValidatorModule::recordsCursorsCall {})?.is_some(),
+        format!("chains.{chain}.pin_lag_seconds"),
+        "use at least {least}: this network's contracts are from an earlier release, and do not check the pin"
+    );
+    Ok(())
 }
 
 impl Timing<'_> {
@@ -44,10 +70,12 @@ impl Timing<'_> {
             "aggregator_deadline_seconds",
             "use at most {most}, or operations expire before operators can replace the aggregator"
         );
-        let mut lags: Vec<_> = self.announced.pin_lags.iter().map(|(id, lag)| (String::new(), *id, *lag)).collect();
+        let mut lags: Vec<_> = self.announced.pin_lags.iter().map(|(id, lag)| (String::new(), 0, *id, *lag)).collect();
         let mut validity = network.validity_slots;
         for (from, change) in &self.announced.changes {
-            lags.extend(change.chains.iter().map(|(id, new)| (format!("changes.{from}."), *id, new.pin_lag_seconds)));
+            lags.extend(
+                change.chains.iter().map(|(id, new)| (format!("changes.{from}."), *from, *id, new.pin_lag_seconds)),
+            );
             let Some(slots) = change.validity_slots else { continue };
             let (key, least) = (format!("changes.{from}.validity_slots"), self.deadline / slot + 1);
             require!(
@@ -57,9 +85,15 @@ impl Timing<'_> {
             );
             validity = validity.max(slots);
         }
-        for (table, id, lag) in lags {
+        for (table, from, id, lag) in lags {
             let key = format!("{table}chains.{id}.pin_lag_seconds");
-            let least = Preset::of(id).map_or(0, |preset| preset.block_ms / 1_000 + 1);
+            let least = match Chain::of(id).filter(|known| !known.is_local()) {
+                Some(known) if id != chain => known.block_ms / 1_000 + 1,
+                Some(known) if !known.has_unique_times() || !network.edition(from).rules().checked_pins => {
+                    known.block_ms.div_ceil(1_000)
+                }
+                _ => 0,
+            };
             require!(lag >= least, key, "use at least {least}, or a slot can begin before its block is known");
         }
         let (key, switch) = match network.later().set_settles_seconds {

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use ditto_author::author_api::page::Pages;
 use ditto_author::author_api::server::{self, Shown};
@@ -30,7 +29,7 @@ impl Endpoints {
         let started = started.collect::<Result<Vec<_>, RpcConfigError>>()?;
         clients.watch(readiness.check("endpoints"), stop.clone()).await?;
         for (id, chain, rpc) in started {
-            heads.insert(*id, Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop.clone()));
+            heads.insert(*id, Heads::subscribe(rpc.clone(), chain, stop.clone()));
             chains.insert(*id, Batcher::start(rpc, chain.batch));
         }
         let heads = Arc::new(heads);

@@ -120,7 +120,12 @@ impl Finish {
                 defer(deferral);
                 LocalResult::Trouble(Trouble::Deferred)
             }
-            Ending::Result(result) => self.count(occurrence, slot, result),
+            Ending::Result(result) => {
+                if matches!(result, LocalResult::Operation { .. }) {
+                    crate::observe::metrics::record_step("simulated", &context.head);
+                }
+                self.count(occurrence, slot, result)
+            }
         };
         if run.is_announced {
             self.answer(occurrence, result, context).await;

@@ -195,6 +195,7 @@ impl Wiring {
                 own_key: self.consensus.public(),
                 journal: self.journal.clone(),
                 stats: stats.clone(),
+                checks_pins: Default::default(),
             },
             budget: self.budget.clone(),
             simulate,

@@ -24,6 +24,11 @@ pub struct ChainConfig {
     /// Milliseconds between two polls of the chain's head, while a new block may come.
     #[serde(default = "ChainConfig::default_poll")]
     pub poll_ms: u64,
+    /// WebSocket endpoints (ws or wss) whose `newHeads` subscription triggers a poll at once. Default: the URLs of
+    /// `rpc`, where they accept WebSockets. An empty list disables subscriptions.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::url::optional_list")]
+    #[schemars(extend("type" = ["array", "string"]))]
+    pub ws: Option<Vec<RpcUrl>>,
     /// Timeout of a request, in milliseconds.
     #[serde(default = "ChainConfig::default_timeout")]
     pub timeout_ms: u64,
@@ -49,6 +54,7 @@ impl ChainConfig {
             rpc,
             pin_lag_seconds: Self::default_pin_lag(),
             poll_ms: Self::default_poll(),
+            ws: None,
             timeout_ms: Self::default_timeout(),
             batch: Self::default_batch(),
             limits: RpcLimits::default(),

@@ -1,7 +1,8 @@
 //! A chain's recent heads, and the pins that follow from them.
 //!
-//! One task polls the head and keeps the last blocks of the node's canonical chain. A pin is known as soon as a
-//! later block has been seen: only then is "the last block at or before" final for this view of the chain.
+//! One task polls the head, at once when a [subscription](crate::subscription) reports a block, and keeps the last blocks
+//! of the node's canonical chain. A pin is known as soon as a later block has been seen or, where no two blocks share a
+//! timestamp, as soon as a block has the pin's exact time.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -11,8 +12,9 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use backon::{BackoffBuilder, ExponentialBuilder};
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_protocol::internal::Chain;
 use parking_lot::Mutex;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
 
 use crate::behind::lag_pauses;
@@ -20,7 +22,7 @@ use crate::cadence::BlockCadence;
 pub use crate::head::Head;
 use crate::head::RawHead;
 use crate::stall::{ENOUGH, Stall, next_block, no_block_since};
-use crate::{Anchor, Request, Rpc, RpcError};
+use crate::{Anchor, ChainConfig, Request, Rpc, RpcError, subscription};
 
 /// Longest pause between two polls while no endpoint answers.
 const DOWN: Duration = Duration::from_secs(2);
@@ -37,6 +39,8 @@ const FRESH_SECONDS: u64 = 3;
 const KEPT: u64 = 256;
 /// Blocks that are read at the start.
 const GAP: u64 = ENOUGH;
+/// Recent blocks that show whether a local chain makes several in a second.
+const PACE_BLOCKS: u64 = 8;
 
 /// The recent heads of a chain. Cheap to clone.
 #[derive(Clone, Debug)]
@@ -56,6 +60,20 @@ impl Heads {
     /// Follows the chain's head until `stop`. An outage is reported once, and every poll tries again.
     #[must_use]
     pub fn follow(rpc: Arc<Rpc>, poll: Duration, stop: CancellationToken) -> Self {
+        Self::poll(rpc, poll, Arc::default(), stop)
+    }
+
+    /// As [`Self::follow`], and with a subscription where an endpoint offers one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn subscribe(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationToken) -> Self {
+        let arrived = Arc::<Notify>::default();
+        let subscribing = subscription::follow(rpc.chain(), config.clone(), arrived.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(subscribing));
+        Self::poll(rpc, Duration::from_millis(config.poll_ms), arrived, stop)
+    }
+
+    fn poll(rpc: Arc<Rpc>, poll: Duration, arrived: Arc<Notify>, stop: CancellationToken) -> Self {
         let (publish, seen) = watch::channel(Arc::new(BTreeMap::new()));
         let came = Arc::new(Mutex::new([None; 2]));
         let following = Self { rpc: rpc.clone(), seen, came: came.clone(), second: 0 };
@@ -97,6 +115,7 @@ impl Heads {
                 tokio::select! {
                     () = stop.cancelled() => return,
                     () = tokio::time::sleep(pause) => {}
+                    () = arrived.notified() => {}
                 }
             }
         });
@@ -199,11 +218,33 @@ impl Heads {
     /// ([`Rpc::agree`]). `None` when the task has ended, or when every kept block is later. Use a timeout: a stalled
     /// chain has no pin.
     pub async fn pin(&self, seconds: u64) -> Option<Head> {
+        self.last_at(seconds, false).await
+    }
+
+    /// As [`Self::pin`], but where timestamps are unique, a block of exactly this time needs no successor. Such a block
+    /// is often replaced, so what is computed at it must be bound to its hash.
+    #[doc(hidden)]
+    pub async fn unconfirmed_pin(&self, seconds: u64) -> Option<Head> {
+        self.last_at(seconds, true).await
+    }
+
+    /// Whether no block has the timestamp of its parent. A local chain's owner chooses that.
+    fn has_unique_times(&self, blocks: &BTreeMap<u64, Head>) -> bool {
+        let mut times = blocks.values().rev().map(|head| head.timestamp);
+        let span = times.next().zip(times.nth(PACE_BLOCKS as usize - 1)).map(|(last, first)| last.abs_diff(first));
+        Chain::of(self.rpc.chain()).is_some_and(Chain::has_unique_times)
+            && span.is_none_or(|span| span + 2 >= PACE_BLOCKS)
+    }
+
+    async fn last_at(&self, seconds: u64, may_be_head: bool) -> Option<Head> {
         let mut seen = self.seen.clone();
         loop {
             let last = {
                 let blocks = seen.borrow_and_update();
-                let passed = blocks.last_key_value().is_some_and(|(_, head)| head.timestamp > seconds);
+                let passed = blocks.last_key_value().is_some_and(|(_, head)| {
+                    head.timestamp > seconds
+                        || (may_be_head && head.timestamp == seconds && self.has_unique_times(&blocks))
+                });
                 passed.then(|| blocks.values().rev().find(|head| head.timestamp <= seconds).copied())
             };
             match last {

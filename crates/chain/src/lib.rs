@@ -4,6 +4,7 @@
 //! lag, which every node computes for itself ([`Heads::pin`]). Reads are sent to endpoints in JSON-RPC batches
 //! ([`Batcher`], [`Rpc`]). A call that reverts returns its revert data, never a client's error text. With several
 //! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]).
+
 #![warn(unreachable_pub)]
 
 mod batcher;
@@ -46,14 +47,16 @@ mod slow;
 mod stall;
 #[doc(hidden)]
 pub mod storage_price;
+mod subscription;
 mod url;
+
+pub use ditto_protocol::contracts::ContractsConfig;
+pub use ditto_protocol::operators::Settling;
 
 pub use batcher::Batcher;
 pub use clients::Clients;
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
 pub use deployment::first_block;
-pub use ditto_protocol::contracts::ContractsConfig;
-pub use ditto_protocol::operators::Settling;
 pub use evm::{OwnCalls, Sender, mirror};
 pub use gathering::Gathering;
 pub use heads::{Head, Heads, stall};
@@ -75,6 +78,7 @@ pub use url::{RpcUrl, list as urls};
 pub mod internal {
     pub use crate::registration::registration;
     pub use crate::released_code::released;
+    pub use crate::url::optional_list as optional_urls;
 }
 
 // Released names.

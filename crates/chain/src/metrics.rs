@@ -24,6 +24,14 @@ pub fn describe() {
         "ditto_rpc_paced_total",
         "JSON-RPC batches that had to wait for limits.requests_per_second, by chain and endpoint. ditto_rpc_seconds excludes that time."
     );
+    describe_gauge!(
+        "ditto_chain_subscribed",
+        "1 while a subscription reports the chain's new blocks; 0 if they are only polled."
+    );
+    describe_counter!("ditto_tx_bundles_total", "Bundles posted to block builders, by outcome.");
+    for outcome in ["accepted", "failed"] {
+        metrics::counter!("ditto_tx_bundles_total", "outcome" => outcome).increment(0);
+    }
     describe_histogram!("ditto_rpc_seconds", Unit::Seconds, "Time of a JSON-RPC batch, by chain and endpoint.");
     describe_histogram!("ditto_rpc_batch_requests", "Requests in a JSON-RPC batch.");
     describe_counter!(

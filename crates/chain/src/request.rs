@@ -19,7 +19,7 @@ pub type Answer = Result<Box<RawValue>, RpcError>;
 /// Most characters that are kept of an endpoint's error text.
 const TEXT: usize = 200;
 /// JSON-RPC code of "pruned history unavailable" (EIP-4444).
-const PRUNED: i64 = 4_444;
+pub(crate) const PRUNED: i64 = 4_444;
 /// How clients report a block that they do not have.
 const UNKNOWN_BLOCK: [&str; 6] = [
     "header not found",

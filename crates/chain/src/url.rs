@@ -88,6 +88,14 @@ pub fn list<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<RpcUrl>, D
     deserializer.deserialize_any(Urls)
 }
 
+/// As [`list`], for a key whose absence differs from an empty list.
+///
+/// # Errors
+/// As [`list`].
+pub fn optional_list<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<RpcUrl>>, D::Error> {
+    list(deserializer).map(|urls| Some(urls.into_iter().filter(|url| !url.0.is_empty()).collect()))
+}
+
 /// The URLs in a text. Shells remove the quotation marks of a list in brackets.
 fn split(text: &str) -> Vec<String> {
     let text = text.trim();
@@ -96,7 +104,7 @@ fn split(text: &str) -> Vec<String> {
     for part in text.split(',').map(|part| part.trim().trim_matches(['"', '\''])) {
         match urls.last_mut() {
             // The comma belongs to the URL before it.
-            Some(url) if !part.starts_with("http") => {
+            Some(url) if !["http", "ws:", "wss:"].iter().any(|scheme| part.starts_with(scheme)) => {
                 url.push(',');
                 url.push_str(part);
             }

@@ -255,6 +255,10 @@ impl Announcement {
         if network.adopted.replace(later) {
             tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
         }
+        let route = self.extensions(self.text()).submission;
+        if network.adopted.replace_route(&route) {
+            tracing::info!(route = %json!(route), "adopted the announced route of submissions");
+        }
         if network.adopt_changes(changes) {
             tracing::info!(changes = lines.trim_end(), "adopted the announced changes of rules");
         }

@@ -30,6 +30,13 @@ pub struct ExecutorConfig {
     pub checks_bytes: u64,
     /// Whether this executor activates itself while it runs.
     pub activates: bool,
+    /// Block builders (http or https) that each receive runs as bundles, in place of the public pool.
+    #[serde(skip_serializing_if = "Vec::is_empty", deserialize_with = "builders")]
+    #[schemars(extend("type" = ["array", "string"]))]
+    pub builders: Vec<ditto_chain::RpcUrl>,
+    /// A run that this many blocks have left out of its bundles goes to the public pool. Default: never.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub public_after_blocks: Option<u64>,
 }
 
 impl Default for ExecutorConfig {
@@ -45,6 +52,26 @@ impl Default for ExecutorConfig {
             // Two weeks of twelve-second blocks, with a few due workflows in each.
             checks_bytes: 67_108_864,
             activates: true,
+            builders: Vec::new(),
+            public_after_blocks: None,
         }
+    }
+}
+
+fn builders<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<ditto_chain::RpcUrl>, D::Error> {
+    let urls = ditto_chain::internal::optional_urls(deserializer)?.unwrap_or_default();
+    match urls.iter().position(|url| !["http://", "https://"].iter().any(|scheme| url.expose().starts_with(scheme))) {
+        Some(index) => Err(serde::de::Error::custom(format!("entry {index}, from 0, is not an http(s) URL"))),
+        None => Ok(urls),
+    }
+}
+
+impl ExecutorConfig {
+    /// The route of runs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn route(&self) -> ditto_protocol::internal::Route {
+        let builders = self.builders.iter().map(|url| url.expose().to_owned()).collect();
+        ditto_protocol::internal::Route { builders, public_after_blocks: self.public_after_blocks }
     }
 }

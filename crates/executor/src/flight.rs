@@ -64,6 +64,11 @@ impl Flight {
         self.submission.nonce
     }
 
+    /// Only runs are private. Nobody can profit from other calls, and a deactivation is sent only once.
+    pub(crate) fn route(&self, broadcast: &Broadcast) -> Broadcast {
+        if self.payload.purpose == Purpose::Run { broadcast.clone() } else { broadcast.to_public() }
+    }
+
     /// Signs and sends its payload. `None` when a remote signer fails.
     pub(crate) async fn send(
         &mut self,
@@ -72,7 +77,7 @@ impl Flight {
         rule: FeeRule,
         fees: Fees,
     ) -> Option<NodeReply> {
-        let transmitter = Transmitter { account, broadcast, store: InMemory, rule };
+        let transmitter = Transmitter { account, broadcast: &self.route(broadcast), store: InMemory, rule };
         let sent = transmitter.send(None, &mut self.submission, &self.payload.call(), fees, SystemClock.now_ms()).await;
         sent.inspect_err(|error| tracing::error!(%error, "nothing was sent")).ok().map(|response| response.reply)
     }

@@ -198,6 +198,17 @@ impl Transactions {
     /// and until then keep the nonce.
     async fn wait_on(&mut self, now: &Situation, flight: Flight) {
         let over = !matches!(now.role, Role::OnDuty | Role::Ending);
+        let Some(last) = flight.submission.signed.last() else { return };
+        // A bundle needs no cancellation: it is valid for one block.
+        if let Some(block) = self.broadcast.block_of(last) {
+            if block <= now.head.number && over {
+                self.flying.set(None);
+                self.account.release(flight.nonce());
+            } else if block <= now.head.number {
+                self.broadcast.send_one(last).await;
+            }
+            return;
+        }
         // Behind another sender's transaction, a higher fee would not help.
         let first = now.nonce == flight.nonce();
         let stuck = first && now.head.number >= flight.since + self.config.patience_blocks;
@@ -206,7 +217,6 @@ impl Transactions {
             _ if stuck => flight.payload.clone(),
             _ => return,
         };
-        let Some(last) = flight.submission.signed.last() else { return };
         // While fees are too high for runs, offer only the minimum that a replacement needs.
         let current = fees(now, &self.config).unwrap_or(Fees { max: 0, priority: 0 });
         // A run in its turn is replaced with a new list, by the stage that finds it.
@@ -217,7 +227,7 @@ impl Transactions {
             }
             // Nodes forget transactions.
             None => {
-                self.broadcast.send_one(last).await;
+                flight.route(&self.broadcast).send_one(last).await;
             }
         }
     }

@@ -119,7 +119,7 @@ impl Executor {
         let shared = Shared {
             turn: Turn::new(check, alone, signer.address()),
             chain: Batcher::start(rpc.clone(), endpoints.batch),
-            heads: Heads::follow(rpc, Duration::from_millis(endpoints.poll_ms), stop.clone()),
+            heads: Heads::subscribe(rpc, endpoints, stop.clone()),
             account: Arc::new(Account::with_signer(signer, chain, [])),
             fills_gaps: true,
             directory,
@@ -135,7 +135,8 @@ impl Executor {
     /// When the node does not answer, or another contract has this address.
     pub async fn start(shared: Shared, entry_point: Address, config: ExecutorConfig) -> Result<Self, StartError> {
         let Shared { chain, heads, account, fills_gaps, directory, turn, records } = shared;
-        let broadcast = Broadcast::new(chain.rpc().clone(), &[])?;
+        let route = config.route();
+        let broadcast = Broadcast::new(chain.rpc().clone(), &[])?.bundling(account.address(), move || route.clone());
         let node = Node::connect(chain, entry_point, account.address()).await?;
         let checks = directory.and_then(|directory| {
             let (chain, signer) = (node.chain.rpc().chain(), node.signer);

@@ -18,6 +18,11 @@ pub struct Chain {
     pub final_seconds: u64,
     pub slot_seconds: u64,
     pub pin_lag_seconds: u64,
+    /// The slot length and pin lag with which new networks are founded. They rely on the contract's check of the pin.
+    /// Nodes' presets keep the two values above, which existing configurations depend on.
+    pub founding: (u64, u64),
+    /// Block builders that accept bundles.
+    pub builders: &'static [&'static str],
     pub poll_ms: u64,
     pub set_settles_blocks: u64,
     pub confirmations: u64,
@@ -61,6 +66,8 @@ const ANVIL: Chain = Chain {
     final_seconds: 0,
     slot_seconds: 2,
     pin_lag_seconds: 2,
+    founding: (2, 0),
+    builders: &[],
     poll_ms: 250,
     set_settles_blocks: 4,
     confirmations: 0,
@@ -85,11 +92,12 @@ const ETHEREUM: Chain = Chain {
     final_seconds: 1_152,
     slot_seconds: 12,
     pin_lag_seconds: 16,
+    // Slots begin a second after blocks, so a slot's last second is the time of the block that executes it.
+    founding: (12, 1),
+    builders: &["https://relay.flashbots.net", "https://rpc.titanbuilder.xyz", "https://rpc.quasar.win"],
     poll_ms: 1_000,
     set_settles_blocks: 128,
     confirmations: 2,
-    // A single operation pays half of its certificate's cost, which is significant here.
-    submission: &[("worth_percent", 60)],
     priority_fee_wei: 10_000_000,
     // EIP-7607.
     osaka_from: Some(1_764_798_551),
@@ -105,6 +113,7 @@ const BASE: Chain = Chain {
     block_ms: 200,
     final_seconds: 1_200,
     pin_lag_seconds: 3,
+    founding: (1, 1),
     set_settles_blocks: 9_000,
     confirmations: 20,
     data_price: Some(DataPrice::OpStack),
@@ -121,6 +130,7 @@ const ARBITRUM: Chain = Chain {
     mainnet: 42_161,
     block_ms: 250,
     final_seconds: 1_200,
+    founding: (1, 1),
     set_settles_blocks: 7_200,
     confirmations: 8,
     data_price: Some(DataPrice::Arbitrum),
@@ -139,6 +149,8 @@ const POLYGON: Chain = Chain {
     block_ms: 1_500,
     final_seconds: 768,
     pin_lag_seconds: 4,
+    // Blocks come at irregular seconds, so most pins need a successor.
+    founding: (2, 4),
     set_settles_blocks: 600,
     confirmations: 4,
     // Nodes refuse tips below 25 gwei (PIP-35). The base fee was 30 to 280 gwei in 2026, and POL is cheap.
@@ -159,8 +171,12 @@ pub const CHAINS: [Chain; 10] = [
     ARBITRUM,
     POLYGON,
     // Ethereum's developers abandoned it in September 2025, so it lacks later forks.
-    Chain { name: "holesky", id: 17_000, submission: &[], osaka_from: None, pyth: None, ..ETHEREUM },
-    Chain { pyth: Some(address!("Dd24F84d36BF92C65F92307595335bdFab5Bbd21")), ..ETHEREUM.like("sepolia", 11_155_111) },
+    Chain { name: "holesky", id: 17_000, builders: &[], osaka_from: None, pyth: None, ..ETHEREUM },
+    Chain {
+        pyth: Some(address!("Dd24F84d36BF92C65F92307595335bdFab5Bbd21")),
+        builders: &["https://relay-sepolia.flashbots.net"],
+        ..ETHEREUM.like("sepolia", 11_155_111)
+    },
     Chain { pyth: Some(address!("A2aa501b19aff244D90cc15a4Cf739D2725B5729")), ..BASE.like("base-sepolia", 84_532) },
     ARBITRUM.like("arbitrum-sepolia", 421_614),
     ARBITRUM.like("arbitrum-nova", 42_170),
@@ -168,6 +184,12 @@ pub const CHAINS: [Chain; 10] = [
 ];
 
 impl Chain {
+    /// Whether every block has a later timestamp than its parent.
+    #[must_use]
+    pub const fn has_unique_times(&self) -> bool {
+        self.block_ms >= 1_000
+    }
+
     const fn like(self, name: &'static str, id: u64) -> Self {
         Self { name, id, terms_from: Edition::Four, ..self }
     }

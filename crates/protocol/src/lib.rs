@@ -28,6 +28,7 @@
 //! Computes the digest that attesters sign, and checks a certificate as the contracts do:
 //!
 //! ```
+
 #![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 
@@ -59,6 +60,7 @@ pub mod wire;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
+    pub use crate::network::route::Route;
     pub use crate::proposal::checked_pins;
 }
 

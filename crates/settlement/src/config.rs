@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use ditto_chain::{Heads, RpcUrl};
+use ditto_protocol::internal::Route;
 use ditto_runtime::stage::StageConfig;
 use ditto_runtime::store::WriterConfig;
 use serde::{Deserialize, Serialize};
@@ -193,6 +194,15 @@ pub struct SubmissionConfig {
     #[serde(deserialize_with = "ditto_chain::urls")]
     #[schemars(extend("type" = ["array", "string"]))]
     pub rpc: Vec<RpcUrl>,
+    /// Block builders (http or https) that each receive the transactions as bundles. Default: those that the network
+    /// announces, unless `rpc` is set. An empty list uses none.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "ditto_chain::internal::optional_urls")]
+    #[schemars(extend("type" = ["array", "string"]))]
+    pub builders: Option<Vec<RpcUrl>>,
+    /// A batch that this many blocks have left out of its bundles goes to `rpc` or the public pool. Default: never or,
+    /// with the announced builders, as announced.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub public_after_blocks: Option<u64>,
 }
 
 impl Default for SubmissionConfig {
@@ -214,6 +224,8 @@ impl Default for SubmissionConfig {
             worth_percent: 0,
             wait_slots: 1,
             rpc: Vec::new(),
+            builders: None,
+            public_after_blocks: None,
         }
     }
 }
@@ -283,16 +295,26 @@ impl SubmissionConfig {
             return Err(("submission.confirmations", "more blocks than this node remembers; give at most 255"));
         }
         let is_http = |url: &RpcUrl| url.expose().starts_with("http://") || url.expose().starts_with("https://");
-        if !self.rpc.iter().all(is_http) {
-            return Err((
-                "submission.rpc",
-                "an entry is not an http(s) URL; it is not shown, because it may hold a credential",
-            ));
+        let builders = self.builders.as_deref().unwrap_or_default();
+        for (key, urls) in [("submission.rpc", &self.rpc[..]), ("submission.builders", builders)] {
+            if !urls.iter().all(is_http) {
+                return Err((key, "an entry is not an http(s) URL; it is not shown, because it may hold a credential"));
+            }
         }
         if self.min_priority_fee_wei > self.max_fee_wei {
             return Err(("submission.min_priority_fee_wei", "more than `max_fee_wei` beside it; lower it"));
         }
         Ok(())
+    }
+
+    /// This node's builders and fallback, given the announced ones.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn route(&self, announced: Route) -> Route {
+        let own = self.builders.as_ref().map(|urls| urls.iter().map(|url| url.expose().to_owned()).collect());
+        let own = own.or_else(|| (!self.rpc.is_empty()).then(Vec::new));
+        let route = own.map_or(announced, |builders| Route { builders, public_after_blocks: None });
+        Route { public_after_blocks: self.public_after_blocks.or(route.public_after_blocks), ..route }
     }
 
     pub(crate) fn poll(&self) -> Duration {

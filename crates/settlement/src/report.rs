@@ -31,8 +31,8 @@ const SHOWN: usize = 64;
 const TASKS: &str = "ditto_aggregator_tasks_total";
 const STATES: [&str; 8] =
     ["proposed", "certified", "submitted", "executed", "rejected", "failed", "superseded", "expired"];
-const SUBMISSIONS: [&str; 9] =
-    ["sent", "replaced", "cancelled", "filled", "mined", "reverted", "dropped", "lost", "reorganised"];
+const SUBMISSIONS: [&str; 10] =
+    ["sent", "replaced", "cancelled", "filled", "mined", "reverted", "dropped", "lost", "reorganised", "left_out"];
 
 #[derive(Clone, Debug, Default, Serialize)]
 struct SlotReport {
@@ -121,6 +121,7 @@ impl Report {
         counter!("ditto_aggregator_certificates_total").increment(1);
         let took = now_ms.saturating_sub(certified.batch.seen_ms);
         histogram!("ditto_aggregator_proposed_to_quorum_seconds").record(took as f64 / 1000.0);
+        record_step("quorum", certified, now_ms);
         histogram!("ditto_aggregator_certificate_signers").record(certified.signers.len() as f64);
         let done = Done {
             slot: Some(certified.batch.slot()),
@@ -278,6 +279,13 @@ pub async fn log_slots(report: Report, clock: SlotClock, patience: Slot, idle: b
     }
 }
 
+/// Records that a batch has reached a step. Its operations are valid from their pin's timestamp on.
+pub(crate) fn record_step(step: &'static str, certified: &Certified, now_ms: u64) {
+    let Some(task) = certified.batch.proposed.tasks.first() else { return };
+    let since_ms = now_ms.saturating_sub(task.terms.valid_after.saturating_mul(1_000));
+    histogram!("ditto_aggregator_reaction_seconds", "step" => step).record(std::time::Duration::from_millis(since_ms));
+}
+
 /// Describes all metrics that an aggregator exports: its own, its stages', its stores' and its process's.
 pub fn describe_all() {
     telemetry::describe();
@@ -306,6 +314,11 @@ fn describe() {
         "ditto_aggregator_due_to_executed_seconds",
         Unit::Seconds,
         "Time from the start of a task's slot to its observed execution on the chain."
+    );
+    describe_histogram!(
+        "ditto_aggregator_reaction_seconds",
+        Unit::Seconds,
+        "Time from a pin's timestamp to each step of its batches."
     );
     describe_histogram!("ditto_aggregator_certificate_signers", Unit::Count, "Signers of a certificate.");
     describe_counter!("ditto_aggregator_submissions_total", Unit::Count, "Submissions by outcome.");

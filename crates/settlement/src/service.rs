@@ -120,7 +120,9 @@ impl Service {
         report.ended(ledger.written_off(), clock.now_ms());
         let unfinished = ledger.unfinished()?;
         checks.ledger.ready();
-        let broadcast = Broadcast::new(rpc.clone(), &tuning.submission.rpc)?;
+        let (own, announced) = (tuning.submission.clone(), network.adopted.clone());
+        let broadcast =
+            Broadcast::new(rpc.clone(), &own.rpc)?.bundling(signer.address(), move || own.route(announced.route()));
         let evidence = evidence::Store::open(directory, tuning.evidence)?;
         // Nonces of transactions that may still be mined are not used again.
         let open = unfinished.iter().filter_map(|left| left.submission.as_ref());

@@ -204,6 +204,12 @@ impl Account {
         self.nonces().settled(nonce);
     }
 
+    /// The nonce's transaction can no longer be mined, so the next transaction takes the nonce.
+    #[doc(hidden)]
+    pub fn release(&self, nonce: u64) {
+        self.nonces().release(nonce);
+    }
+
     /// As [`Self::sign_transaction`], without waiting. `None` for a remote key.
     #[must_use]
     pub fn sign_call(&self, nonce: u64, call: &Call, fees: Fees, at_ms: u64) -> Option<Signed> {

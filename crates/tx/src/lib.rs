@@ -15,11 +15,13 @@
 
 mod account;
 mod broadcast;
+mod bundles;
 mod fees;
 mod lookup;
 mod node_reply;
 mod nonces;
 mod receipt;
+mod relay;
 mod released;
 pub mod safe;
 pub mod sender;
@@ -33,10 +35,11 @@ mod transmitter;
 pub mod web3signer;
 
 pub use account::{Account, Call, NonceGuard, Payload};
-pub use broadcast::{Broadcast, RelayError};
+pub use broadcast::Broadcast;
 pub use fees::{FeeRule, Fees};
 pub use node_reply::NodeReply;
 pub use receipt::{Log, Receipt};
+pub use relay::RelayError;
 pub use signer::{SignError, Signer};
 pub use state::{Seen, Stage, TxResult};
 pub use submission::{Signed, Submission};

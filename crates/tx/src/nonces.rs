@@ -8,6 +8,8 @@ pub(crate) struct Nonces {
     next: Option<u64>,
     /// Nonces whose transactions are in flight.
     open: BTreeSet<u64>,
+    /// Nonces below `next` that are assigned again, because their transactions can no longer be mined.
+    released: BTreeSet<u64>,
     /// Gaps that the last poll also found.
     suspected: BTreeSet<u64>,
     /// The node's last number of mined transactions.
@@ -27,12 +29,13 @@ impl Nonces {
 
     /// The next nonce, if known.
     pub fn next(&self) -> Option<u64> {
-        self.next
+        self.released.first().copied().or(self.next)
     }
 
     /// Records the node's number of mined transactions; a lower number from a node that is behind changes nothing.
     pub fn mined(&mut self, mined: u64) {
         self.mined = mined;
+        self.released.retain(|nonce| *nonce >= mined);
         let after_open = self.open.last().map_or(0, |last| last.saturating_add(1));
         self.next = Some(self.next.unwrap_or_default().max(mined).max(after_open));
     }
@@ -51,6 +54,7 @@ impl Nonces {
     /// A transaction with this nonce is on the disk.
     pub fn used(&mut self, nonce: u64) {
         self.open.insert(nonce);
+        self.released.remove(&nonce);
         self.next = Some(self.next.unwrap_or_default().max(nonce.saturating_add(1)));
     }
 
@@ -63,6 +67,16 @@ impl Nonces {
         self.open.remove(&nonce);
     }
 
+    /// No transaction with this nonce can be mined, so the next one takes it.
+    pub fn release(&mut self, nonce: u64) {
+        if self.open.remove(&nonce) && nonce >= self.mined {
+            self.released.insert(nonce);
+        }
+        while let Some(last) = self.next.and_then(|next| self.released.take(&next.checked_sub(1)?)) {
+            self.next = Some(last);
+        }
+    }
+
     /// The nonces that none of our transactions will use, and that block all later ones. Only those that the last
     /// poll also found: a poll may fall between a reorganisation and the return of its transactions.
     pub fn gaps(&mut self, mined: u64) -> Vec<u64> {
@@ -71,7 +85,8 @@ impl Nonces {
             .filter(|nonce| !self.open.contains(nonce))
             .take(FILLED_AT_ONCE)
             .collect();
-        let gaps = missing.intersection(&self.suspected).copied().collect();
+        let gaps: Vec<u64> = missing.intersection(&self.suspected).copied().collect();
+        self.released.retain(|nonce| !gaps.contains(nonce));
         self.suspected = missing;
         gaps
     }
@@ -90,6 +105,21 @@ mod tests {
         assert_eq!(nonces.next(), Some(12), "somebody else uses the key");
         nonces.mined(3);
         assert_eq!(nonces.next(), Some(12), "the node is behind");
+    }
+
+    #[test]
+    fn released_nonces_are_used_again_and_are_gaps_only_below_open_ones() {
+        let mut nonces = Nonces::with_open(5..8);
+        nonces.mined(5);
+        nonces.release(5);
+        nonces.release(6);
+        assert_eq!(nonces.next(), Some(5));
+        nonces.used(5);
+        assert_eq!((nonces.gaps(5), nonces.next()), (vec![], Some(6)));
+        assert_eq!((nonces.gaps(5), nonces.next()), (vec![6], Some(8)), "a filler takes it");
+        nonces.used(6);
+        [6, 7, 5].into_iter().for_each(|nonce| nonces.release(nonce));
+        assert!(nonces.are_mined() && nonces.next() == Some(5));
     }
 
     #[test]

@@ -47,6 +47,7 @@ pub struct Faults {
 pub struct Node {
     /// The endpoint with the faults.
     pub rpc: Arc<Rpc>,
+    pub url: String,
     anvil: Arc<Rpc>,
     faults: Arc<Mutex<Faults>>,
     _process: Anvil,
@@ -66,18 +67,19 @@ impl Node {
             let (anvil, faults) = shared.clone();
             async move {
                 let mut answers = Vec::new();
-                for request in serde_json::from_slice::<Vec<Value>>(&body).unwrap() {
+                let body: Value = serde_json::from_slice(&body).unwrap();
+                for request in body.as_array().cloned().unwrap_or_else(|| vec![body.clone()]) {
                     let id = request["id"].clone();
                     answers.push(match answer(&anvil, &faults, request).await {
                         Ok(result) => json!({ "jsonrpc": "2.0", "id": id, "result": result }),
                         Err(why) => json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": why } }),
                     });
                 }
-                Json(answers)
+                Json(if body.is_array() { Value::from(answers) } else { answers.remove(0) })
             }
         };
-        let rpc = connect(&Proxy::start(&process.url, 0, serve).await.unwrap().detach());
-        let node = Self { rpc, anvil, faults, _process: process };
+        let url = Proxy::start(&process.url, 0, serve).await.unwrap().detach();
+        let node = Self { rpc: connect(&url), url, anvil, faults, _process: process };
         node.ask("anvil_setBalance", json!([key().address(), U256::from(10_u128.pow(20))])).await;
         node.mine(1).await;
         node

@@ -79,6 +79,8 @@ pub struct Opener {
     pub journal: Journal,
     /// Statistics of recent slots.
     pub stats: Arc<SlotStats>,
+    /// Whether the contracts check pins, once known.
+    pub(crate) checks_pins: tokio::sync::OnceCell<bool>,
 }
 
 /// An open slot.

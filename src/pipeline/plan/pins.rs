@@ -6,8 +6,11 @@
 //! reason is that a proof of task covers all pins, and must not depend on what a workflow reads. Configure only
 //! chains that are fast enough for the slot's length, or give a slow one a longer pin lag. In the protocol's second
 //! edition, a read-only chain without a block for a minute is left out, and delays only workflows that read it.
+//!
+//! Where the contract checks the target chain's pin, that pin needs no later block: if it is replaced, its batches fail.
 
-use ditto_chain::{Head, Heads, Rpc};
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{Head, Heads, Rpc, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
@@ -19,14 +22,18 @@ use super::open::{NoPlan, Opener};
 const PAUSE_SECONDS: u64 = 60;
 /// A paused chain gets this part of a slot, in thousandths, to continue.
 const PAUSE_PERMILLE: u64 = 100;
+/// After this part of a slot without its pin, in thousandths, the next endpoint is asked.
+const FAIL_OVER_PERMILLE: u64 = 500;
+/// After this part, the chain is assumed to have missed its block. Ethereum's payloads may take half a slot (EIP-7732).
+const MISSED_PERMILLE: u64 = 600;
 
 impl Opener {
-    /// The pins of all chains, and the target chain's with its header. A pin is known as soon as a later block is.
+    /// The pins of all chains, and the target chain's with its header.
     ///
     /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
     pub(super) async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
         let waits = self.heads.iter().map(|(chain_id, heads)| async move {
-            let at = self.network.pin_times(*chain_id, self.configs[chain_id].pin_lag_seconds).at(slot);
+            let at = self.pin_time(*chain_id, slot);
             let may_pause =
                 *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
             let is_paused =
@@ -39,14 +46,7 @@ impl Opener {
                     _ => Ok(None),
                 };
             }
-            let known = async {
-                let timeout = self.clock.until(slot, self.network.slot_seconds * 500);
-                if let Ok(pin) = tokio::time::timeout(timeout, heads.pin(at)).await {
-                    return pin;
-                }
-                fail_over_if_behind(self.chains[chain_id].rpc(), heads, at);
-                heads.pin(at).await
-            };
+            let known = self.pin(*chain_id, heads, slot);
             let pin = match deadline.instant() {
                 Some(instant) => tokio::time::timeout_at(instant.into(), known).await.ok().flatten(),
                 None => known.await,
@@ -65,6 +65,55 @@ impl Opener {
         let head = target.ok_or_else(|| NoPlan::NoPin("the target chain is not followed".into()))?.1;
         let pin = |(chain_id, head): &(u64, Head)| Pin { chain_id: *chain_id, number: head.number, hash: head.hash };
         Ok((head, heads.iter().map(pin).collect()))
+    }
+
+    fn pin_time(&self, chain: u64, slot: Slot) -> u64 {
+        self.network.pin_times(chain, self.configs[&chain].pin_lag_seconds).at(slot)
+    }
+
+    async fn pin(&self, chain: u64, heads: &Heads, slot: Slot) -> Option<Head> {
+        // Before its slot there is time to wait for a successor.
+        let is_urgent = chain == self.network.target_chain && self.clock.until(slot, 0).is_zero();
+        let (at, may_be_head) = (self.pin_time(chain, slot), is_urgent && self.is_pin_checked(heads, slot).await);
+        let pin = async |at| if may_be_head { heads.unconfirmed_pin(at).await } else { heads.pin(at).await };
+        let until = |permille| self.clock.until(slot, self.network.slot_seconds * permille);
+        if let Ok(pin) = tokio::time::timeout(until(FAIL_OVER_PERMILLE), pin(at)).await {
+            return pin;
+        }
+        fail_over_if_behind(self.chains[&chain].rpc(), heads, at);
+        // Only a window without any block is closed early. Otherwise a late block's events could belong to an
+        // occurrence that has already executed.
+        let missed = async {
+            tokio::time::sleep(until(MISSED_PERMILLE)).await;
+            let before = self.pin_time(chain, slot.saturating_sub(1));
+            if may_be_head && heads.latest().is_some_and(|head| head.timestamp == before) {
+                return pin(before).await;
+            }
+            std::future::pending().await
+        };
+        tokio::select! {
+            biased;
+            pin = pin(at) => pin,
+            pin = missed => pin,
+        }
+    }
+
+    /// Whether the contract refuses a slot's batches once their pin is replaced. The contracts that do so were released
+    /// together with the module that records cursors.
+    async fn is_pin_checked(&self, heads: &Heads, slot: Slot) -> bool {
+        let (true, Some(head)) = (self.network.edition(slot).rules().checked_pins, heads.latest()) else {
+            return false;
+        };
+        let (node, module) = (self.chains[&self.network.target_chain].rpc(), self.contracts.validator_module);
+        let asking = self.checks_pins.get_or_try_init(async || {
+            match node.call(module, &DittoValidatorModule::recordsCursorsCall {}, head.hash).await {
+                Ok(_) => Ok(true),
+                Err(RpcError::Reverted(_)) => Ok(false),
+                Err(error) => Err(error),
+            }
+        });
+        let patience = self.clock.until(slot, self.network.slot_seconds * FAIL_OVER_PERMILLE);
+        matches!(tokio::time::timeout(patience, asking).await, Ok(Ok(true)))
     }
 }
 

@@ -22,6 +22,7 @@ use futures::{Stream, StreamExt};
 use crate::load::budget::Budget;
 use crate::load::control::Deferral;
 use crate::observe::failures::Work;
+use crate::observe::metrics::record_step;
 use crate::pipeline::ending::{Ending, NotDue, Run};
 use crate::pipeline::hints::Sleep;
 use crate::pipeline::messages::{Note, SlotContext};
@@ -97,6 +98,9 @@ impl Plan {
             return if due.is_empty() { context.finished.cancel() } else { self.dispatch(due, context).await };
         }
         let due = queue.admit(due).await;
+        if !due.is_empty() {
+            record_step("due", &context.head);
+        }
         self.budget.offer(context).await;
         self.prefetch(&due, context);
         self.dispatch(due, context).await;

@@ -23,6 +23,7 @@ use tokio::sync::{Mutex, mpsc};
 
 use crate::feeds::Feeds;
 use crate::load::budget::Budget;
+use crate::observe::metrics::record_step;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::ending::Finish;
 use crate::pipeline::gate::Gate;
@@ -180,6 +181,7 @@ impl Plan {
         gate: Arc<Gate>,
         deadline: Deadline,
     ) -> Result<Arc<SlotContext>, NoPlan> {
+        record_step("block_seen", &pins.0);
         let Opened { context, rule } = self.opener.open(slot, pins, deadline).await?;
         let (unplanned, early_until) = ((!sits_out(&context)).then(|| self.unplanned.clone()), self.early_until(slot));
         let sponsors = self.budget.sponsors.clone();

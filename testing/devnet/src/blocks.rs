@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use alloy::providers::Provider;
 use anyhow::Context;
-use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::clock::{Clock, Slot, SlotClock, SystemClock};
 use tokio_util::sync::CancellationToken;
 
 use crate::anvil::Chain;
@@ -52,6 +52,16 @@ pub async fn come_late(chain: Chain, seed: String, stop: CancellationToken) -> a
         }
         let mined: Result<serde_json::Value, _> = chain.provider.raw_request("evm_mine".into(), ()).await;
         mined.context("anvil makes no block")?;
+    }
+}
+
+/// Makes a block at every multiple of this many milliseconds, until it is dropped.
+pub(crate) async fn quickly(chain: &Chain, block_ms: Option<u64>) -> anyhow::Result<()> {
+    let Some(block_ms) = block_ms else { return Ok(()) };
+    chain.stop_mining().await?;
+    loop {
+        tokio::time::sleep(Duration::from_millis(block_ms - SystemClock.now_ms() % block_ms)).await;
+        let _: serde_json::Value = chain.provider.raw_request("evm_mine".into(), ()).await?;
     }
 }
 

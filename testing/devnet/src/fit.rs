@@ -65,9 +65,9 @@ mod tests {
             let options = fitted(Options::parse_from(["ditto-devnet", "--slot-seconds", asked]), speed);
             (options.slot_seconds, options.pin_lag(), options.ready_seconds)
         };
-        assert_eq!(fit("2", SLOT_SIGNATURES * 10.0), (2, 3, 60));
-        assert_eq!(fit("2", SLOT_SIGNATURES / 7.5), (8, 9, 240));
+        assert_eq!(fit("2", SLOT_SIGNATURES * 10.0), (2, 0, 60));
+        assert_eq!(fit("2", SLOT_SIGNATURES / 7.5), (8, 0, 240));
         assert_eq!(fit("2", 0.0).0, LONGEST_SECONDS);
-        assert_eq!(fit("100", 0.0), (100, 101, 60));
+        assert_eq!(fit("100", 0.0), (100, 0, 60));
     }
 }

@@ -13,6 +13,7 @@
 //! - [`vaults`] is the second flow, beside all this: workflows that the operators run at a `DittoEntryPoint`;
 //! - [`limit`] finds the most workflows that the machine sustains: it increases their number in one network ([`ramp`]),
 //!   and confirms the result in another; [`overload`] measures the behaviour beyond that limit;
+//! - [`reaction`] counts the blocks from a change to its execution;
 //! - [`report`] compares the executions with the due occurrences, which [`triggers`] computes from the published
 //!   triggers and the clock alone; [`money`] adds up each party's payments and income.
 //!
@@ -39,15 +40,19 @@ pub mod keys;
 pub mod kills;
 pub mod l1;
 pub mod limit;
+mod link;
 pub mod money;
 pub mod new_operator;
 pub mod nodes;
 pub mod observe;
 pub mod options;
 pub mod overload;
+mod private;
 pub mod process;
 pub mod ramp;
 pub mod random;
+#[doc(hidden)]
+pub mod reaction;
 pub mod report;
 pub mod restaking;
 pub mod rewards;

@@ -1,5 +1,6 @@
 //! Starts the nodes: a configuration file, key files and a process for the aggregator and each operator.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -150,7 +151,8 @@ pub fn start(
     let bootstrap = network.bootstrap;
     let (mute, serves_authors) = (options.mute_aggregator, options.keep);
     let (log, sandbox) = (&options.log, &options.sandbox);
-    let written = Writer { dir, network, entry_point, mute, serves_authors, log, sandbox };
+    let links = options.link_ms.map(|ms| (Duration::from_millis(ms), RefCell::default()));
+    let written = Writer { dir, network, entry_point, mute, serves_authors, log, sandbox, links };
     let honest = options.operators.saturating_sub(options.byzantine + options.dissenting);
     let older = honest.saturating_sub(options.older)..honest;
 
@@ -244,9 +246,29 @@ struct Writer<'a> {
     serves_authors: bool,
     log: &'a str,
     sandbox: &'a toml::Table,
+    /// The delay between nodes, and the delayed ports of the nodes so far.
+    links: Option<(Duration, RefCell<Vec<u16>>)>,
 }
 
 impl Writer<'_> {
+    /// With a delay, a node dials all earlier ones through their proxies, and no loopback address that it discovers.
+    fn p2p(&self, port: u16) -> anyhow::Result<P2pConfig> {
+        let address = |port| format!("/ip4/127.0.0.1/tcp/{port}").parse().context("not an address");
+        let mut peers: Vec<u16> = Some(self.network.bootstrap).filter(|meet| *meet != port).into_iter().collect();
+        if let Some((delay, earlier)) = &self.links {
+            peers.clone_from(&earlier.borrow());
+            earlier.borrow_mut().push(crate::link::delayed(port, *delay)?);
+        }
+        Ok(P2pConfig {
+            listen: vec![address(port)?],
+            bootstrap: peers.into_iter().map(address).collect::<Result<_, _>>()?,
+            allow_loopback_colocation: self.links.is_none(),
+            redial_min_ms: 100,
+            redial_max_ms: 1_000,
+            ..P2pConfig::default()
+        })
+    }
+
     fn write(
         &self,
         name: &str,
@@ -264,9 +286,6 @@ impl Writer<'_> {
             keys.insert(*key, SecretSource::file(path));
         }
         let http = free_port()?;
-        let address = |port| format!("/ip4/127.0.0.1/tcp/{port}").parse().context("not an address");
-        let meet = self.network.bootstrap;
-        let bootstrap = if p2p == meet { Vec::new() } else { vec![address(meet)?] };
         let mut network = self.network.config.clone();
         if release == Release::First {
             (network.edition_2_from, network.edition_3_from, network.edition_4_from) = (None, None, None);
@@ -299,14 +318,7 @@ impl Writer<'_> {
                     .map_or(1, |cores| cores.get().div_ceil(self.network.operators.len().max(1))),
             }),
             network,
-            p2p: P2pConfig {
-                listen: vec![address(p2p)?],
-                bootstrap,
-                allow_loopback_colocation: true,
-                redial_min_ms: 100,
-                redial_max_ms: 1_000,
-                ..P2pConfig::default()
-            },
+            p2p: self.p2p(p2p)?,
             telemetry: TelemetryConfig {
                 listen: ([127, 0, 0, 1], http).into(),
                 log: LogConfig { filter: self.log.to_owned(), format: LogFormat::Human },

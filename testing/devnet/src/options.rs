@@ -42,6 +42,24 @@ pub struct Options {
     #[arg(long, value_name = "SCRIPTS", conflicts_with_all = ["find_limit", "overload", "keep", "setup_only"])]
     #[arg(value_parser = clap::value_parser!(u64).range(100..=1_000_000))]
     pub measure_workers: Option<u64>,
+    /// Count the blocks from this many changes to their executions, for events, conditions and scripts, beside a keeper
+    /// bot.
+    #[arg(long, value_name = "CHANGES", conflicts_with_all = ["find_limit", "overload", "measure_workers", "keep", "setup_only"])]
+    #[arg(value_parser = clap::value_parser!(u16).range(1..))]
+    pub reaction: Option<u16>,
+    /// Milliseconds between two blocks during that measurement, for chains with several in a second.
+    #[arg(long, value_name = "MS", requires = "reaction", conflicts_with = "block_seconds")]
+    #[arg(value_parser = clap::value_parser!(u64).range(50..1_000))]
+    pub block_ms: Option<u64>,
+    /// Change nothing that the --watchers watch during that measurement.
+    #[arg(long, requires = "reaction")]
+    pub still_watchers: bool,
+    /// Delay every message between two nodes by this many milliseconds.
+    #[arg(long, value_name = "MS", conflicts_with = "keep", value_parser = clap::value_parser!(u64).range(1..=1_000))]
+    pub link_ms: Option<u64>,
+    /// Announce a local block builder that loses every fifth block, and check that all batches reach the chain through it.
+    #[arg(long, conflicts_with_all = ["older", "full_chain", "reaction"])]
+    pub private: bool,
     /// Give the operators only the processor time that the chain and the aggregator leave, as if these had machines of their own.
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]
@@ -63,8 +81,8 @@ pub struct Options {
     #[arg(long, default_value_t = BLOCK_GAS, value_name = "GAS")]
     #[arg(value_parser = clap::value_parser!(u64).range(30_000_000..=1_000_000_000))]
     pub block_gas: u64,
-    /// Seconds between a slot's pin and its start. Default: longer than a slot, as on real chains, so that a slot
-    /// does not see the effects of the previous one yet.
+    /// Seconds between a slot's pin and its start. Default: the shortest that the blocks allow or, before the fourth
+    /// edition and with irregular blocks or a faulty endpoint, a second more than a slot.
     #[arg(long, value_name = "SECONDS")]
     pub pin_lag_seconds: Option<u64>,
     /// The slot, counted from the network's first one, from which the protocol's second edition is in effect;
@@ -212,7 +230,22 @@ impl Options {
     /// Seconds between a slot's pin and its start.
     #[must_use]
     pub fn pin_lag(&self) -> u64 {
-        self.pin_lag_seconds.unwrap_or(self.slot_seconds + 1)
+        let is_regular = !self.late_blocks && self.slot_seconds.is_multiple_of(self.block_seconds);
+        let is_prompt = self.endpoint == crate::endpoint::Faults::default();
+        let may_be_short = is_regular && is_prompt && self.fourth_edition() == Some(0) && self.older == 0;
+        // A pin among several blocks of one second needs a successor.
+        let shortest = u64::from(self.block_seconds > 1 || self.block_ms.is_some());
+        self.pin_lag_seconds.unwrap_or(if may_be_short { shortest } else { self.slot_seconds + 1 })
+    }
+
+    /// The seconds by which slots begin after a multiple of their length. Pin times are then those of blocks. Where it
+    /// is possible, a full minute is also the time of the block that executes its slot.
+    pub(crate) fn slot_offset(&self) -> u64 {
+        match self.pin_lag() {
+            0 => u64::from(self.slot_seconds == 2 && self.block_seconds == 1),
+            lag if lag < self.block_seconds => lag,
+            _ => 0,
+        }
     }
 
     pub(crate) fn third_edition(&self) -> Option<Slot> {
@@ -241,9 +274,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_default_pin_lag_exceeds_a_slot() {
+    fn the_default_pin_lag_is_short_only_where_pins_are_checked_and_on_time() {
         let lag = |arguments: &[&str]| Options::parse_from([&["ditto-devnet"], arguments].concat()).pin_lag();
-        assert_eq!((lag(&[]), lag(&["--slot-seconds", "12"])), (3, 13));
+        assert_eq!((lag(&[]), lag(&["--slot-seconds", "12"])), (0, 0));
+        assert_eq!(lag(&["--slot-seconds", "12", "--block-seconds", "12"]), 1);
+        assert_eq!((lag(&["--edition-4-from", "9"]), lag(&["--late-blocks"])), (3, 3));
         assert_eq!(lag(&["--pin-lag-seconds", "1"]), 1);
     }
 

@@ -188,6 +188,11 @@ async fn drive(
         say.line(&format!("\n{submissions}"));
         report.ok = submissions.ok() && report.executed_twice == 0 && report.lost == 0;
     }
+    if let Some(builder) = &network.builder {
+        let (is_private, line) = crate::private::check(&network, builder).await?;
+        say.line(&format!("\n{line}"));
+        report.ok &= is_private;
+    }
     report.aggregator = watch.audit(children, &nodes::bin_dir(options)?, dir)?;
     report.ok &= report.aggregator.as_ref().is_none_or(|audit| audit.decided_twice == 0);
     write(options, &report)?;
@@ -348,7 +353,7 @@ async fn starting_with_a_liar(network: &Network, window: Window) -> anyhow::Resu
     Ok(window)
 }
 
-async fn interrupted() {
+pub(crate) async fn interrupted() {
     let terminate = async {
         match signal(SignalKind::terminate()) {
             Ok(mut signal) => drop(signal.recv().await),

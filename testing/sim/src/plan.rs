@@ -139,7 +139,7 @@ const USUAL_FEE: u128 = 1_000_000_000;
 pub const DEEPEST: u64 = 2;
 /// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
 const PIN_LAG: u64 = 1;
-/// Ethereum's slot length, block time and pin lag, in seconds: operators do not see the last slot's effects.
+/// Ethereum's slot length, block time and pin lag on older contracts, in seconds: operators do not see the last slot's effects.
 const ETHEREUM: (u64, u64, u64) = (12, 12, 16);
 /// Enough slots for a performer whose proposals are all wrong to be elected often enough to be detected.
 const DETECTION_SLOTS: u64 = 40;
@@ -180,6 +180,10 @@ impl Setting {
             happenings: Vec::new(),
             story: Vec::new(),
         };
+        let checks_pins = !setting.age.has_old_module && setting.age.fourth_edition_after.is_none();
+        if checks_pins && Random::new(seed, 25).happens(750) {
+            setting.pin_lag = 0;
+        }
         let mut teller = Random::new(seed, 23);
         let has_story = setting.age.fourth_edition_after != Some(NEVER) && teller.happens(800);
         if has_story {

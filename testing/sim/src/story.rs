@@ -201,7 +201,8 @@ impl Teller<'_> {
         // Drawn from the other values, so that it changes no other part of a seed's story.
         let draw = crate::random::mix(second.cast_unsigned() ^ (kind << 32) ^ (version.late_hours << 40));
         if self.stage.has_cursors && self.stage.begins < 0 && !version.follows_feed && draw.is_multiple_of(4) {
-            version.finality = FINALITY + draw / 4 % 6;
+            // An age below the chain's time to finality asks only for confirmations.
+            version.finality = 1 + draw / 4 % (FINALITY + 5);
         }
         version
     }
@@ -283,7 +284,7 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     let numbers =
         [("count", version.count), ("interval", version.interval), ("valid_after", after), ("valid_until", until)];
     parts.extend(numbers.iter().filter(|(_, number)| *number != 0).map(|(name, number)| format!("{name} {number}")));
-    parts.extend((version.finality != 0).then(|| format!("finality_seconds {}", version.finality)));
+    parts.extend((version.finality != 0).then(|| format!("triggers wait {} s", version.finality)));
     parts.push(format!("late_hours {}, script {script:?}", version.late_hours));
     parts
 }

@@ -120,10 +120,12 @@ impl Spec {
         let condition = (0..).zip(&triggers).find(|(_, trigger)| trigger.kind == KIND_CONDITION);
         let crossing = condition.filter(|_| version.condition.is_some_and(|of| of.once_per_crossing));
         let paymaster = |address| Paymaster { address, verification_gas: 60_000, post_op_gas: 0, data: Bytes::new() };
+        let age = u16::try_from(version.finality).ok().and_then(std::num::NonZero::new);
         let options = Options {
             any_event: version.any_event,
             late_hours: version.late_hours,
-            finality_seconds: u16::try_from(version.finality).ok().and_then(std::num::NonZero::new),
+            finality_seconds: age.filter(|_| version.finality >= crate::chain::FINALITY),
+            confirmation_seconds: age.filter(|_| version.finality < crate::chain::FINALITY),
             state: version.keeps_state,
             paymaster: self.paymaster.map(paymaster),
             crossing: crossing.map(|(trigger, _)| Box::new(CrossingOption { trigger, rearm_at: None })),

@@ -73,6 +73,9 @@ pub struct Manifest {
     /// Its events and conditions count only in finalized blocks that are at least this many seconds old.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
     pub finality_seconds: Option<std::num::NonZero<u16>>,
+    /// Its events and conditions count only in blocks that are at least this many seconds old, finalized or not.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
+    pub confirmation_seconds: Option<std::num::NonZero<u16>>,
     /// Whether runs can save a value that later runs read as `ctx.state`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub state: bool,
@@ -401,6 +404,13 @@ impl Manifest {
 pub fn session_of(account: Address, name: &str) -> Address {
     let named = [b"ditto workflow session".as_slice(), account.as_slice(), name.as_bytes()].concat();
     Address::from_slice(&keccak256(named)[12..])
+}
+
+impl Manifest {
+    /// The key that makes its triggers wait for older blocks, if it has one.
+    pub(crate) fn waiting_key(&self) -> Option<&'static str> {
+        self.finality_seconds.map(|_| "finality_seconds").or(self.confirmation_seconds.map(|_| "confirmation_seconds"))
+    }
 }
 
 fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u16>>, D::Error> {

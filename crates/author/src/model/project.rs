@@ -172,7 +172,7 @@ fn plain(text: &str) -> String {
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &str) -> String {
     /// Top-level keys, which must precede the first table in TOML.
-    const TOP: [&str; 13] = [
+    const TOP: [&str; 14] = [
         "state",
         "count",
         "interval",
@@ -181,6 +181,7 @@ fn advised(error: &str) -> String {
         "overlap",
         "any_event",
         "finality_seconds",
+        "confirmation_seconds",
         "late_hours",
         "earlier",
         "account",

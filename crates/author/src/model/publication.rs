@@ -246,7 +246,7 @@ pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(),
     let declares_zone =
         manifest.triggers.iter().any(|table| table.time_zone.as_ref().is_some_and(|zone| zone.contains('=')));
     for (key, what, is_refused) in [
-        ("finality_seconds", "it", manifest.finality_seconds.is_some() && !rules.finality),
+        (manifest.waiting_key().unwrap_or_default(), "it", manifest.waiting_key().is_some() && !rules.finality),
         ("triggers", "a `time_zone` with rules", declares_zone && !rules.zone_rules),
     ] {
         if is_refused {
@@ -321,15 +321,17 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         let problem = "with `state` or `once_per_crossing`, each run must see the result of the last one: remove it";
         return Err(ManifestError::new("overlap", problem));
     }
-    let finality_seconds = manifest.finality_seconds;
-    if overlap && finality_seconds.is_some() {
-        return Err(ManifestError::new(
-            "finality_seconds",
-            "it cannot be combined with `overlap`: leave one of them out",
-        ));
+    let Manifest { finality_seconds, confirmation_seconds, .. } = *manifest;
+    if let Some(key) = manifest.waiting_key().filter(|_| overlap) {
+        return Err(ManifestError::new(key, "it cannot be combined with `overlap`: leave one of them out"));
     }
-    let options_wanted =
-        options::Options { state, crossing: crossing.map(Box::new), finality_seconds, ..options_wanted };
+    let options_wanted = options::Options {
+        state,
+        crossing: crossing.map(Box::new),
+        finality_seconds,
+        confirmation_seconds,
+        ..options_wanted
+    };
     let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
     // Leaves the name out if there is no room for it.
     if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {

@@ -34,6 +34,8 @@ pub(crate) async fn in_words(
         lines.push(format!(
             "its triggers wait {seconds} seconds, and until their blocks are finalized; this run did not"
         ));
+    } else if let Some(seconds) = manifest.confirmation_seconds {
+        lines.push(format!("its triggers wait {seconds} seconds; this run did not"));
     } else if triggers.iter().any(Trigger::reads_a_chain) {
         lines.push("it sleeps until its triggers fire; operators record no runs meanwhile".to_owned());
     }

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use alloy::primitives::map::{AddressSet, HashMap};
 use ditto_evm::StateKey;
@@ -29,6 +30,8 @@ pub(super) struct Recent {
     pub layouts: Layouts,
     /// Accounts whose slots were guessed, and that had no operation since.
     idle: Mutex<AddressSet>,
+    /// The last pin at which superseded entries were dropped.
+    pruned: AtomicU64,
 }
 
 type Entries = HashMap<StateKey, Read>;
@@ -62,7 +65,13 @@ fn shifted(bits: u8, by: u64) -> u8 {
 impl Recent {
     /// Fetches at most this many entries, and remembers twice as many.
     pub(crate) fn new(most: usize) -> Self {
-        Self { keys: Mutex::default(), most, layouts: Layouts::default(), idle: Mutex::default() }
+        Self {
+            keys: Mutex::default(),
+            most,
+            layouts: Layouts::default(),
+            idle: Mutex::default(),
+            pruned: AtomicU64::new(0),
+        }
     }
 
     /// Records a call's reads at a pin. At capacity, new entries wait for the next pin.
@@ -103,7 +112,9 @@ impl Recent {
     /// The entries to prefetch at this pin: the latest of those that were read at the last pin, or at several.
     pub(crate) fn at(&self, pin: u64) -> BTreeSet<StateKey> {
         let mut keys = self.keys.lock();
-        if pin.is_multiple_of(IDLE) {
+        // Not every block is a pin.
+        if pin.abs_diff(self.pruned.load(Ordering::Relaxed)) >= IDLE {
+            self.pruned.store(pin, Ordering::Relaxed);
             drop_superseded(&mut keys, pin);
         }
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);

@@ -8,15 +8,17 @@
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Bloom, BloomInput};
+use alloy::primitives::{Bloom, BloomInput, U64};
 use alloy::rpc::types::Log;
 use backon::{BackoffBuilder, ExponentialBuilder};
 use futures::{StreamExt, TryStreamExt};
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 
 use super::{LogFilter, Reader};
 use crate::headers::BlockBloom;
 use crate::logs::cache::{AllLogs, Cached, RECENT};
+use crate::request::PRUNED;
 use crate::{Anchor, Request, RpcError};
 
 /// Blocks that one search fetches concurrently. Each may have a megabyte of logs.
@@ -83,15 +85,27 @@ impl Reader<'_> {
                 Fetched::Refused => return Ok(Cached::new(None)),
                 Fetched::Incomplete => {}
             }
-            let Some(pause) = pauses.next() else {
-                let cause =
-                    format!("it has block {} but not all of its logs, by the header's bloom", header.block.number);
-                return Err(RpcError::shape(self.rpc.chain(), cause));
-            };
+            let Some(pause) = pauses.next() else { return Err(self.missing(header.block.number).await) };
             tokio::time::sleep(pause).await;
             turn += 1;
             self.rpc.rotate(self.anchor.hash, turn);
         }
+    }
+
+    /// Why a block's logs did not arrive. An endpoint that is late lacks the newest receipts too.
+    async fn missing(&self, number: u64) -> RpcError {
+        let chain = self.rpc.chain();
+        let newest = Request::new("eth_getBlockReceipts", &serde_json::json!(["latest"]));
+        let own = Request::new("eth_getBlockReceipts", &serde_json::json!([U64::from(number)]));
+        let has = async |request| self.rpc.ask_for::<Vec<IgnoredAny>>(request).await.is_ok();
+        if has(newest).await && !has(own).await {
+            return RpcError::Node {
+                chain,
+                code: PRUNED,
+                message: format!("it has pruned the logs of block {number}"),
+            };
+        }
+        RpcError::shape(chain, format!("it has block {number} but not all of its logs, by the header's bloom"))
     }
 
     async fn fetch(&self, header: &BlockBloom) -> Result<Fetched, RpcError> {

@@ -12,6 +12,7 @@ mod mirror;
 mod mirror_seeds;
 mod replace;
 mod slow;
+mod subscription;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -31,7 +31,9 @@ pub async fn examine(findings: &mut Findings, network: &NetworkConfig, chains: &
         }
         let Some(block_ms) = block_ms else { continue };
         let lag = network.pin_times(*id, chain.pin_lag_seconds).announced_lag(u64::MAX);
-        pin_lag(findings, *id, block_ms / 1_000, lag, network.slot_seconds);
+        if !is_on_time(network, *id, head.timestamp, lag) {
+            pin_lag(findings, *id, block_ms / 1_000, lag, network.slot_seconds);
+        }
         // A number of seconds does not depend on the time between blocks.
         let by_blocks = *id == network.target_chain && network.settling().seconds.is_none();
         judge(findings, *id, block_ms, by_blocks.then_some(network.set_settles_blocks));
@@ -50,7 +52,15 @@ fn grace(findings: &mut Findings, network: &NetworkConfig, seconds: u64, block_m
     }
 }
 
-/// A pin is known only once the block after it has arrived.
+/// Whether a block of this time would be a pin without a successor.
+fn is_on_time(network: &NetworkConfig, chain: u64, timestamp: u64, lag: u64) -> bool {
+    let is_pin_time =
+        timestamp.saturating_add(lag).abs_diff(network.genesis_seconds).is_multiple_of(network.slot_seconds);
+    let has_unique_times = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.has_unique_times());
+    is_pin_time && has_unique_times && chain == network.target_chain && network.edition(u64::MAX).rules().checked_pins
+}
+
+/// Other pins are known only once the block after them has arrived.
 fn pin_lag(findings: &mut Findings, chain: u64, block_seconds: u64, lag: u64, slot_seconds: u64) {
     let wait = block_seconds.saturating_sub(lag);
     if wait > slot_seconds / 2 {

@@ -1,6 +1,9 @@
-//! The parts of an announcement that are not keys of a node's configuration: addresses, and changes of rules.
+//! The parts of an announcement that are not keys of a node's configuration: addresses, changes of rules, and the
+//! submitters' route.
 
 use alloy::primitives::Address;
+use alloy::transports::http::reqwest::Url;
+use ditto_protocol::internal::Route;
 use ditto_protocol::network::{Change, Changes, Later};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -28,6 +31,7 @@ pub(super) struct Extensions {
     _later: Later,
     pub addresses: Addresses,
     pub changes: Changes,
+    pub submission: Route,
 }
 
 impl Extensions {
@@ -38,7 +42,24 @@ impl Extensions {
         if l1_chain.is_none() && avs_governance.or(l1_obls).is_some() {
             return Err(loaded.refuse("addresses.l1_chain", "missing; give the id of the chain with the stake"));
         }
+        let builders = &loaded.value.submission.builders;
+        if builders.len() > Route::MAX_BUILDERS {
+            return Err(loaded.refuse("submission.builders", format!("name at most {}", Route::MAX_BUILDERS)));
+        }
         Ok(loaded.value)
+    }
+
+    /// Refuses builders without TLS, because governance could otherwise make nodes post to their private networks.
+    pub(super) fn check_builders(&self, chain: u64) -> Result<(), (String, String)> {
+        let is_local = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.is_local());
+        let is_usable = |url: &String| {
+            let url = url.parse::<Url>();
+            url.is_ok_and(|url| url.scheme() == "https" || (is_local && url.scheme() == "http"))
+        };
+        match self.submission.builders.iter().position(|url| !is_usable(url)) {
+            Some(index) => Err(("submission.builders".into(), format!("entry {index}, from 0, is not an https URL"))),
+            None => Ok(()),
+        }
     }
 
     /// Refuses unknown keys and probable mistakes.
@@ -69,6 +90,7 @@ fn is_known(key: &str) -> bool {
         ["addresses", name] => json!(Addresses::default()).get(name).is_some(),
         ["changes", _, name] => json!(Change::default()).get(name).is_some(),
         ["changes", _, "chains", _, "pin_lag_seconds"] => true,
+        ["submission", "builders" | "public_after_blocks"] => true,
         _ => false,
     }
 }

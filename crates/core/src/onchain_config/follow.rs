@@ -44,6 +44,9 @@ impl Follower {
         let interval = Duration::from_secs(self.network.slot_seconds.saturating_mul(NOTICE_SLOTS / 3));
         tokio::spawn(stop.clone().run_until_cancelled_owned(async move {
             let mut last = None;
+            if self.heads.latest().is_none() {
+                tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();
+            }
             loop {
                 let answered = self.poll(&mut last, &on_change).await;
                 if answered {

@@ -114,7 +114,9 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
 
     let loaded = layers.load::<SharedConfig>()?;
     let SharedConfig { network, chains, registry_first_block: first_block, p2p } = loaded.value;
-    let Extensions { addresses, changes, .. } = Extensions::read(contract, text)?;
+    let extensions = Extensions::read(contract, text)?;
+    extensions.check_builders(chain).map_err(|(key, cause)| refuse(key, cause))?;
+    let Extensions { addresses, changes, .. } = extensions;
     p2p.validate().map_err(|error| refuse(format!("p2p.{}", error.field), error.to_string()))?;
     let target = chains.get(&chain);
     let registry = target.and_then(|target| target.contracts).map_or(Address::ZERO, |contracts| contracts.registry);

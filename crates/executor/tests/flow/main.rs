@@ -89,6 +89,24 @@ async fn a_success_nets_the_reward() {
     assert!(after.transactions == 3 && net > least && net < most, "{before:?} {after:?}");
 }
 
+/// A run that no builder includes costs nothing, also when its turn ends.
+#[tokio::test(flavor = "multi_thread")]
+async fn runs_reach_the_chain_only_through_builders() {
+    let fixture = Fixture::new(1).await;
+    let builder = ditto_support::builder::Builder::start(&fixture.anvil.url, 0).await.unwrap();
+    builder.lose_every(1);
+    let config =
+        ditto_executor::config::ExecutorConfig { builders: vec![builder.url.as_str().into()], ..Default::default() };
+    let executor = fixture.executor_with(0, None, config).await;
+    fixture.mine_until("the epoch's transactions are counted", async || executor.totals().transactions == 2).await;
+    fixture.vault(PAYEE, 0, 400 * GWEI).await;
+    fixture.mine_until("it is sent for many blocks", async || builder.bundles() >= 16).await;
+    assert_eq!(fixture.anvil.balance(PAYEE).await, U256::ZERO);
+    builder.lose_every(0);
+    fixture.mine_until("it has run", async || executor.totals().succeeded == 1).await;
+    assert_eq!((builder.included().await.len(), fixture.anvil.balance(PAYEE).await), (1, U256::ONE));
+}
+
 /// While the base fee is too high for a transaction, it is replaced under the same nonce; no second nonce is used.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_late_transaction_is_replaced() {

@@ -251,8 +251,17 @@ impl Confirm {
             }
             Status::Lost | Status::NoReceipt => (None, Seen::NonceUsed),
         };
+        let bundled = submission.signed.last().and_then(|last| self.broadcast.block_of(last));
+        if seen == Seen::NoReceipt && bundled.is_some_and(|block| block <= head.number) {
+            self.left_out(&flight.flight).await?;
+            return Ok(false);
+        }
         let stage = submission.stage.after(&seen);
         if stage != submission.stage {
+            let is_new = receipt.is_some() && !matches!(submission.stage, Stage::Mined { .. });
+            if let Some(certified) = flight.flight.certified.as_ref().filter(|_| is_new) {
+                crate::report::record_step("included", certified, self.clock.now_ms());
+            }
             let reorganised = matches!(submission.stage, Stage::Mined { .. }) && stage == Stage::Sent;
             let mut moved = submission.clone();
             moved.stage = stage;
@@ -285,7 +294,18 @@ impl Confirm {
             self.account.settled(flight.flight.submission.nonce);
             return Ok(false);
         }
-        Ok(receipt.is_some() || !self.requests_replacement(flight, head))
+        Ok(receipt.is_some() || bundled.is_some() || !self.requests_replacement(flight, head))
+    }
+
+    /// Ends a submission whose bundle's block has passed. That cost nothing, so it does not count as an attempt.
+    async fn left_out(&mut self, InFlight { certified, submission }: &InFlight) -> Result<(), LedgerError> {
+        if let Some(certified) = certified {
+            self.ledger.submit(certified.id(), &Submission { stage: Stage::Expired, ..submission.clone() }).await?;
+            self.watched.waiting.at_once(certified.clone(), submission.attempt);
+        }
+        count("left_out");
+        self.account.release(submission.nonce);
+        Ok(())
     }
 
     async fn receipt(&self, flight: &InFlight, receipt: &Receipt, head: Head) -> Seen {
@@ -374,6 +394,11 @@ impl Confirm {
     async fn send_again(&mut self) {
         let now = Instant::now();
         let mut due = self.watched.due_again(Duration::from_millis(self.config.rebroadcast_ms), now);
+        // Builders keep an accepted bundle until its block.
+        due.retain(|Flight { flight: InFlight { submission, .. }, .. }| {
+            submission.stage == Stage::Prepared
+                || submission.signed.last().is_none_or(|last| self.broadcast.block_of(last).is_none())
+        });
         // One whose pin was replaced gets stuck, and is then cancelled.
         let mut allowed = join_all(due.iter().map(|due| may_resend(&self.rpc, &due.flight))).await.into_iter();
         due.retain(|_| allowed.next() == Some(true));

@@ -127,6 +127,7 @@ impl Submit {
             Order::Submit { certified, attempt } => match self.submit(&certified, attempt).await {
                 Ok(submission) => {
                     count("sent");
+                    crate::report::record_step("sent", &certified, self.clock.now_ms());
                     self.watch(Watch::Flight(InFlight { certified: Some(certified), submission })).await;
                     "sent"
                 }

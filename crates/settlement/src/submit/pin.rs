@@ -1,9 +1,12 @@
 //! Checks that a batch was computed on the present chain. After a reorganisation, its operations may pay for events
 //! that no longer exist.
 
-use alloy::primitives::B256;
+use alloy::eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
+use alloy::primitives::{B256, U256};
 use ditto_chain::{Request, Rpc};
+use ditto_protocol::proposal::Pin;
 use serde::Deserialize;
+use serde_json::{Value, json};
 
 use super::{InFlight, SubmitError};
 use crate::batch::Certified;
@@ -13,12 +16,31 @@ struct Block {
     hash: B256,
 }
 
+/// EIP-2935's getter without its check of the range: returns the storage at `calldata % 8191`.
+const ANY_HISTORY: &str = "0x611fff5f3506545f5260205ff3";
+
+fn target_pin(chain: u64, certified: &Certified) -> Option<&Pin> {
+    certified.batch.proposed.pins.iter().find(|pin| pin.chain_id == chain)
+}
+
+/// Whether a certificate's pin may be the endpoint's latest block, or not have reached it, given the last known head.
+pub(super) fn is_fresh(chain: u64, certified: &Certified, head: Option<u64>) -> bool {
+    target_pin(chain, certified).is_some_and(|pin| head <= Some(pin.number))
+}
+
+/// A call at the latest block cannot read that block's hash, which the next block can. This state override adds it.
+pub(super) fn history_override(chain: u64, certified: &Certified) -> Option<(String, Value)> {
+    let pin = target_pin(chain, certified)?;
+    let key = B256::from(U256::from(pin.number % HISTORY_SERVE_WINDOW as u64)).to_string();
+    Some((HISTORY_STORAGE_ADDRESS.to_string(), json!({ "code": ANY_HISTORY, "stateDiff": { key: pin.hash } })))
+}
+
 /// Asks the endpoint, because the last known head may be a poll old. Call it right before sending.
 ///
 /// # Errors
 /// When the target chain has another block in the pin's place, or the endpoint has none.
 pub(crate) async fn ensure_canonical(rpc: &Rpc, certified: &Certified) -> Result<(), SubmitError> {
-    let Some(pin) = certified.batch.proposed.pins.iter().find(|pin| pin.chain_id == rpc.chain()) else { return Ok(()) };
+    let Some(pin) = target_pin(rpc.chain(), certified) else { return Ok(()) };
     match rpc.ask_for::<Option<Block>>(Request::block(pin.number)).await? {
         Some(block) if block.hash == pin.hash => Ok(()),
         Some(_) => Err(SubmitError::WouldRevert(format!("a reorganisation replaced its pin, block {}", pin.number))),

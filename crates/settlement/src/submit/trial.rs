@@ -18,7 +18,7 @@ use ditto_protocol::verdict::Verdict;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
-use super::{Submit, SubmitError, call, gas};
+use super::{Submit, SubmitError, call, gas, pin};
 use crate::batch::Certified;
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
@@ -60,6 +60,10 @@ impl Submit {
     /// # Errors
     /// When the call would revert or settle no operation, or no endpoint answers.
     pub(super) async fn attempt(&self, certified: &Certified, data: &Bytes) -> Result<Trial, SubmitError> {
+        // On a state before the pin, operations would seem to be out of time.
+        if self.has_fresh_pin(certified) {
+            pin::ensure_canonical(&self.rpc, certified).await?;
+        }
         let required = self.required_gas(certified).await?;
         let mut gas = call::gas_limit(certified, data, required, self.config.gas_margin_percent);
         if let Some(trial) = self.attempt_measured(certified, data, required).await? {
@@ -107,6 +111,10 @@ impl Submit {
             Some((_, trial)) => Ok(trial),
             None => Err(self.settles_nothing(certified, approved).await?),
         }
+    }
+
+    fn has_fresh_pin(&self, certified: &Certified) -> bool {
+        pin::is_fresh(self.rpc.chain(), certified, self.heads.latest().map(|head| head.number))
     }
 
     /// Tries the call with less than the `required` gas, and derives the limit from the gas that it uses. `None` if an
@@ -201,7 +209,7 @@ impl Submit {
         let base = self.heads.latest().map_or(0, |head| head.base_fee);
         let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
         let submitter = self.account.address();
-        let asked = json!([
+        let mut asked = json!([
             {
                 "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),
                 "gas": U64::from(gas.saturating_add(around)), "maxFeePerGas": fee, "maxPriorityFeePerGas": "0x0",
@@ -209,6 +217,10 @@ impl Submit {
             "latest",
             { submitter.to_string(): { "code": SubmitProbe::DEPLOYED_BYTECODE }, CALLER.to_string(): { "balance": PLENTY } },
         ]);
+        let history = pin::history_override(self.rpc.chain(), certified).filter(|_| self.has_fresh_pin(certified));
+        if let Some((address, account)) = history {
+            asked[2][address] = account;
+        }
         self.rpc.ask_for(Request::new("eth_call", &asked)).await
     }
 

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
 mod at_once;
+mod bundles;
 mod late;
 mod missing_data;
 mod nonces;

@@ -114,7 +114,9 @@ impl Rig {
         let open: Vec<u64> = open.filter(|sub| sub.is_in_flight()).map(|sub| sub.nonce).collect();
         let account = Arc::new(Account::new(setting.signer.clone(), CHAIN, open));
         let clock = SlotClock::new(chain.network.schedule(), setting.clock.clone());
+        let route = setting.config.route(Default::default());
         let broadcast = Broadcast::new(rpc.clone(), &setting.config.rpc).unwrap();
+        let broadcast = broadcast.bundling(setting.signer.address(), move || route.clone());
         let stages = StagesConfig::default();
         let mut pipeline = Pipeline::new("rig", Duration::from_secs(2));
         let (submit, to_submit) = pipeline.queue("submit", &stages.submit);

@@ -67,6 +67,9 @@ pub struct Options {
     /// Its events and conditions count only in finalized blocks of at least this age. Needs the fourth edition.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub finality_seconds: Option<NonZero<u16>>,
+    /// The same, but the blocks need not be finalized.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub confirmation_seconds: Option<NonZero<u16>>,
 }
 
 /// The Unix times from which a new version's triggers count, in place of its publication.
@@ -136,6 +139,7 @@ impl Default for Options {
             feeds: BTreeMap::new(),
             feed_triggers: BTreeSet::new(),
             finality_seconds: None,
+            confirmation_seconds: None,
         }
     }
 }
@@ -161,8 +165,9 @@ impl Options {
         if options.overlap && (options.state || options.crossing.is_some()) {
             return Err(OptionsError::Shape("`state` and `crossing` cannot be combined with `overlap`".to_owned()));
         }
-        if options.overlap && options.finality_seconds.is_some() {
-            return Err(OptionsError::Shape("`finality_seconds` cannot be combined with `overlap`".to_owned()));
+        if options.overlap && options.finality_seconds.or(options.confirmation_seconds).is_some() {
+            let problem = "`finality_seconds` and `confirmation_seconds` cannot be combined with `overlap`";
+            return Err(OptionsError::Shape(problem.to_owned()));
         }
         // A paymaster that cannot be encoded would not be the same for all operators.
         if options.paymaster.as_ref().is_some_and(|one| Paymaster::decode(&one.encode()).is_none()) {
@@ -237,6 +242,7 @@ mod tests {
             feeds: [("nav".into(), Source::Signer(Address::repeat_byte(8)))].into(),
             feed_triggers: ["nav".into()].into(),
             finality_seconds: NonZero::new(900),
+            confirmation_seconds: NonZero::new(24),
         };
         let args = options.write(r#"{"amount":"5"}"#).unwrap();
         assert_eq!(Options::read(&args).unwrap(), options);
@@ -269,6 +275,7 @@ mod tests {
             (r#"{"crossing":null}"#, "leave out"),
             (r#"{"state":true,"overlap":true}"#, "cannot be combined"),
             (r#"{"finality_seconds":900,"overlap":true}"#, "cannot be combined"),
+            (r#"{"confirmation_seconds":24,"overlap":true}"#, "cannot be combined"),
             (r#"{"finality_seconds":0}"#, "nonzero"),
             (r#"{"takes_over":null}"#, "invalid type"),
             (r#"{"takes_over":{},"overlap":true}"#, "cannot be combined"),

@@ -1,7 +1,8 @@
-//! The option `finality_seconds`: a workflow's triggers see each chain as it was that long before the pin.
+//! The options `confirmation_seconds` and `finality_seconds`: a workflow's triggers see each chain as it was that long
+//! before the pin.
 //!
-//! Endpoints learn of finality at different times, so the age decides what is due. An operator whose endpoint has not
-//! finalized a block behind the run abstains.
+//! Endpoints learn of finality at different times, so the age decides what is due. With `finality_seconds`, an operator
+//! whose endpoint has not finalized a block behind the run abstains.
 
 use alloy::primitives::U64;
 use ditto_chain::Request;
@@ -37,7 +38,8 @@ impl Occurrences {
         seen: &[Observation],
         logs: &[Event],
     ) -> Result<(), Stop> {
-        for (chain, node) in self.reads.chains().iter().filter(|_| finality(workflow) != 0) {
+        let is_required = workflow.options.as_ref().is_ok_and(|options| options.finality_seconds.is_some());
+        for (chain, node) in self.reads.chains().iter().filter(|_| is_required) {
             let blocks = seen.iter().map(|seen| (seen.chain_id, seen.block_number));
             let blocks = blocks.chain(logs.iter().map(|log| (log.chain_id, log.block_number)));
             let Some((_, last)) = blocks.filter(|(of, _)| of == chain).max() else { continue };

@@ -28,7 +28,7 @@ use crate::transactions::{Sender, TxGroup};
 /// The deposit of an account for its operations' gas: 10 ether.
 const DEPOSIT: u128 = 10 * 10_u128.pow(18);
 /// An account's tokens: a million.
-const TOKENS: u128 = 1_000_000 * 10_u128.pow(18);
+pub(crate) const TOKENS: u128 = 1_000_000 * 10_u128.pow(18);
 /// The session's limits on call gas, and on the fee per gas.
 const MAX_CALL_GAS: u128 = 500_000;
 const MAX_FEE_PER_GAS: u128 = 500_000_000_000;

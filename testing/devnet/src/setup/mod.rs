@@ -1,6 +1,6 @@
 //! Sets up a network on an empty chain: contracts, operators, accounts, workflows.
 
-mod accounts;
+pub(crate) mod accounts;
 mod contracts;
 mod example;
 pub mod growth;
@@ -60,6 +60,7 @@ pub struct Network {
     /// Sends the owners' operations.
     pub bundler: Sender,
     pub governance: Governance,
+    pub(crate) builder: Option<ditto_support::builder::Builder>,
 }
 
 /// Sets up a network on the chain.
@@ -76,7 +77,11 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
     let founder = seed.ecdsa(Role::Governance, 0)?;
     fund(&chain, founder.address()).await?;
     let governance = Governance::new(&chain, founder);
-    let file = network_file(options, &config, chain.provider.get_block_number().await?, bootstrap);
+    let mut file = network_file(options, &config, chain.provider.get_block_number().await?, bootstrap);
+    let builder = if options.private { Some(crate::private::start(&chain.url).await?) } else { None };
+    if let Some(builder) = &builder {
+        file["submission"] = json!({ "builders": [builder.url] });
+    }
     chain.automining(governance.apply(file)).await?;
     let (ditto, factory) = (governance.spec()?.layout().contracts(), governance.address(Kind::AccountFactory)?);
     let mut bundler = Sender::funded(&chain, seed.ecdsa(Role::Bundler, 0)?).await?;
@@ -115,6 +120,7 @@ pub async fn prepare(chain: Chain, options: &Options) -> anyhow::Result<Network>
         wrong_node,
         stake: None,
         pool: None,
+        builder,
         submitter,
         bundler,
         governance,
@@ -164,7 +170,7 @@ fn rules(options: &Options, aggregator: Address, now: u64) -> anyhow::Result<Net
         "name": "devnet",
         "target_chain": CHAIN_ID,
         // Slots start now; the first counted one is chosen when everything runs.
-        "genesis_seconds": now - now % options.slot_seconds,
+        "genesis_seconds": now - (now - options.slot_offset()) % options.slot_seconds,
         "slot_seconds": options.slot_seconds,
         "aggregator": aggregator,
         // An elected operator that shares its cores with all others may just be slow.

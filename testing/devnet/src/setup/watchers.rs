@@ -21,7 +21,7 @@ const MINT_GAS: u64 = 80_000;
 /// One in this many watchers sees a change in each slot, as in the benchmark.
 const TOUCHED: u64 = 100;
 /// The registry's number of the comparison "greater than".
-const GREATER: u8 = 1;
+pub(crate) const GREATER: u8 = 1;
 
 /// Publishes `count` watchers, shared among the accounts.
 ///

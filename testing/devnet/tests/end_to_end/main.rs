@@ -154,7 +154,7 @@ fn assert_all_agree(report: &Value) {
 fn workflows_survive_liars_and_crashes_and_power_follows_stake() {
     let slots = ["--slots", "18", "--move-stake-at", "4", "--kill-aggregator", "3", "--lose-aggregator-at", "14"];
     let workflows = ["--workflows", "4", "--hostile-workflow", "--runs-dry-after", "3"];
-    let operators = ["--byzantine", "1", "--keep"];
+    let operators = ["--byzantine", "1", "--private", "--keep"];
     let mut devnet = Devnet::start("life", &[&slots[..], &workflows, &operators].concat());
     devnet.read_until("ditto-operator workflow list");
     let report = devnet.report();
@@ -181,6 +181,7 @@ fn workflows_survive_liars_and_crashes_and_power_follows_stake() {
     assert_eq!((number(audit, "kills"), number(audit, "decided_twice")), (4, 0), "{audit:#}");
     assert!(number(&audit["tasks"], "executed") > 0, "the aggregator worked in between: {audit:#}");
     let by = audit["taken_over_by"].as_object().unwrap();
+    assert!(devnet.printed.contains("; 0 through the public pool"), "they use the announced builder, too");
     assert!(!by.is_empty() && by.keys().all(|name| name.starts_with("operator-")), "{audit:#}");
 
     // The hostile workflow ran and failed, each time in one of the two ways that it was written for.
@@ -215,6 +216,18 @@ fn other_operators_replace_a_killed_one_and_vaults_lose_nothing() {
     // In one of thirty runs, the dead one is elected for no slot.
     let killed = &report["killed"];
     assert!(killed.is_null() || killed["rank"].as_u64() >= Some(1), "a fallback performed: {killed}");
+    devnet.end();
+}
+
+/// The devnet fails unless every change is paid once.
+#[test]
+#[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
+fn reactions_are_measured_beside_a_keeper_bot() {
+    let arguments = "--reaction 2 --operators 2 --workflows 8 --link-ms 50";
+    let mut devnet = Devnet::start("reaction", &arguments.split(' ').collect::<Vec<_>>());
+    devnet.read_until("| keeper bot | 2 |");
+    let report = devnet.report();
+    assert_eq!(report.as_array().unwrap().iter().filter(|row| number(row, "value") >= 1).count(), 3, "{report:#}");
     devnet.end();
 }
 

@@ -244,6 +244,12 @@ impl Fixture {
 
     /// The same; it keeps its checks of others' turns in this directory.
     pub async fn executor_that_keeps(&self, index: usize, directory: Option<&Path>) -> Running {
+        self.executor_with(index, directory, ExecutorConfig::default()).await
+    }
+
+    /// The same with a configuration.
+    pub async fn executor_with(&self, index: usize, directory: Option<&Path>, config: ExecutorConfig) -> Running {
+        let route = config.route();
         let rpc = Arc::new(Rpc::new(CHAIN, &chain_config(&self.anvil.url)).unwrap());
         let stop = CancellationToken::new();
         let heads = Heads::follow(rpc.clone(), Duration::from_millis(10), stop.clone());
@@ -258,13 +264,13 @@ impl Fixture {
         let alone = copy.check("alone");
         alone.ready();
         let parts = Parts {
-            config: ExecutorConfig { confirmations: 0, ..ExecutorConfig::default() },
+            config: ExecutorConfig { confirmations: 0, ..config },
             node,
             heads,
             turn: Turn::new(ready.check("executor"), alone.clone(), signer.address()),
-            account: Arc::new(Account::new(signer, CHAIN, [])),
+            account: Arc::new(Account::new(signer.clone(), CHAIN, [])),
             fills_gaps: true,
-            broadcast: Broadcast::new(rpc, &[]).unwrap(),
+            broadcast: Broadcast::public(rpc).bundling(signer.address(), move || route.clone()),
             tally: tally.clone(),
             flying: Default::default(),
             checks,

@@ -50,9 +50,11 @@ impl Chain {
         block: &Block,
         (from, to): (Address, Address),
         data: &[u8],
-        overridden: bool,
+        overrides: Option<&serde_json::Value>,
     ) -> Result<Bytes, Bytes> {
-        if overridden && let Some(returned) = self.call_injected(block, to, data)? {
+        if let Some(overrides) = overrides
+            && let Some(returned) = self.call_injected(block, to, data, overrides)?
+        {
             return Ok(returned.into());
         }
         let (contracts, state) = (self.terms.contracts, &block.state);
@@ -156,7 +158,13 @@ impl Chain {
     }
 
     /// Answers a call of the code that a node injects by a state override; `None` for another function.
-    fn call_injected(&mut self, block: &Block, to: Address, data: &[u8]) -> Result<Option<Vec<u8>>, Bytes> {
+    fn call_injected(
+        &mut self,
+        block: &Block,
+        to: Address,
+        data: &[u8],
+        overrides: &serde_json::Value,
+    ) -> Result<Option<Vec<u8>>, Bytes> {
         let state = &block.state;
         Ok(Some(match selector(data) {
             SubmitProbe::probeCall::SELECTOR => {
@@ -164,7 +172,14 @@ impl Chain {
                 let name = (call.proposal, call.index);
                 let done = |state: &State| state.done.get(&name).copied().unwrap_or_default();
                 let (before, mut after) = (done(state), State::clone(state));
-                let went = self.submit(&mut after, (block.number + 1, block.time + 1), to, &call.submission);
+                // A call does not see its own block's hash, unless it overrides the history contract.
+                let has_history = overrides.get(alloy::eips::eip2935::HISTORY_STORAGE_ADDRESS.to_string()).is_some();
+                let went = self.submit(
+                    &mut after,
+                    (block.number + u64::from(has_history), block.time + 1),
+                    to,
+                    &call.submission,
+                );
                 let (gas_used, earned) = market::bill(&call.submission, went.as_deref().unwrap_or_default());
                 SubmitProbe::probeCall::abi_encode_returns(&SubmitProbe::Outcome {
                     ok: went.is_ok(),

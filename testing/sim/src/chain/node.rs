@@ -174,7 +174,7 @@ impl Chain {
                     return Ok(json!(loaded));
                 }
                 let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
-                let called = self.call(&block, (from, to), &data, params.get(2).is_some());
+                let called = self.call(&block, (from, to), &data, params.get(2));
                 let returned = called.map_err(|data| Refusal {
                     code: 3,
                     message: "execution reverted".to_owned(),

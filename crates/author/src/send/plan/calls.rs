@@ -76,10 +76,12 @@ impl Plan {
 
     pub(crate) async fn operation(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
         let Inputs { network: Network { rpc, contracts, .. }, found, known, .. } = inputs;
-        anyhow::ensure!(
-            inputs.manifest.finality_seconds.is_none() || succession::logs_cursors(inputs.network).await,
-            "`finality_seconds`: this network's module is from an earlier release, and cannot record which events still wait"
-        );
+        if let Some(key) = inputs.manifest.waiting_key() {
+            anyhow::ensure!(
+                succession::logs_cursors(inputs.network).await,
+                "`{key}`: this network's module is from an earlier release, and cannot record which events still wait"
+            );
+        }
         let (mut calls, mut parts) = self.session(inputs).await?;
         let (wanted, keep_earlier) = (&self.wanted, inputs.options.keep_earlier);
         // Only a new version ends a suspension, or changes the SDK.

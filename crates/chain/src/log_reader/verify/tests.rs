@@ -26,6 +26,8 @@ struct Habits {
     /// The index catches up after this many requests for logs.
     late_answers: Option<usize>,
     no_receipts: bool,
+    /// Logs and receipts of earlier blocks are silently missing.
+    pruned_before: u64,
     needs_address: bool,
     /// This many batches go to a backend that has only the first block.
     lagging_batches: usize,
@@ -79,7 +81,12 @@ impl Node {
             "eth_getBlockByHash" => json!(by_hash(&params[0]).map(|(header, _)| header)),
             "eth_getBlockByNumber" => json!(known().map(|(header, _)| header).nth(number(&params[0]) as usize)),
             "eth_call" => by_hash(&params[1]["blockHash"]).map(|_| json!("0x")).ok_or("header for hash not found")?,
-            "eth_getBlockReceipts" if !habits.no_receipts => json!([{ "logs": by_hash(&params[0]).unwrap().1 }]),
+            "eth_getBlockReceipts" if !habits.no_receipts => {
+                let numbered = || known().nth(if params[0] == "latest" { head } else { number(&params[0]) } as usize);
+                let block = by_hash(&params[0]).or_else(numbered);
+                let kept = block.filter(|(header, _)| header.number >= habits.pruned_before);
+                json!(kept.map(|(_, logs)| [json!({ "logs": logs })]))
+            }
             "eth_getLogs" if habits.needs_address && params[0]["address"].is_null() => return Err("name an address"),
             "eth_getLogs" => {
                 let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
@@ -89,7 +96,10 @@ impl Node {
                 let indexed = habits.indexed.filter(|_| habits.late_answers != Some(0)).unwrap_or((HEAD, u64::MAX));
                 habits.late_answers = habits.late_answers.map(|left| left.saturating_sub(1));
                 let logs = known().flat_map(|(_, logs)| logs).filter(|log| filter.admits_log(log));
-                json!(logs.filter(|log| position(log) <= indexed).collect::<Vec<_>>())
+                json!(
+                    logs.filter(|log| ((habits.pruned_before, 0)..=indexed).contains(&position(log)))
+                        .collect::<Vec<_>>()
+                )
             }
             _ => return Err("the method does not exist"),
         })
@@ -268,4 +278,18 @@ async fn a_lagging_backend_does_not_move_the_head_back() {
         }
     };
     tokio::time::timeout(Duration::from_secs(60), rewound).await.unwrap();
+}
+
+#[tokio::test]
+async fn logs_that_only_an_old_block_lacks_count_as_pruned() {
+    for (habits, is_pruned) in [
+        (Habits { pruned_before: 5, ..Habits::default() }, true),
+        (Habits { pruned_before: HEAD + 1, ..Habits::default() }, false),
+    ] {
+        let rpc = Node::new(1, habits).connect().await.0;
+        let anchor = rpc.log_anchor(3).await.unwrap();
+        let filter = LogFilter { address: vec![CONTRACT], from: 0, to: 3, ..LogFilter::default() };
+        let error = rpc.logs(&filter, anchor).await.unwrap_err();
+        assert_eq!(error.is_pruned(), is_pruned, "{error}");
+    }
 }

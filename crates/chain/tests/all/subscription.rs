@@ -1,0 +1,60 @@
+//! New blocks arrive by subscription, and a block at a pin's exact time can be the pin.
+
+use ditto_chain::Heads;
+use ditto_support::anvil::Anvil;
+use ditto_support::wait::eventually;
+use futures::FutureExt;
+use tokio_util::sync::CancellationToken;
+
+use super::*;
+
+async fn mine(rpc: &Rpc, time: u64) {
+    rpc.ask(Request::new("evm_mine", &json!([time]))).await.unwrap();
+}
+
+#[tokio::test]
+async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
+    let port = ditto_runtime::ports::free_port().unwrap();
+    let start = || Anvil::start_at(port, "--no-mining --timestamp 1000");
+    let (mut anvil, stop) = (start(), CancellationToken::new());
+    // The first endpoint has no WebSockets.
+    let plain = ditto_support::proxy::Proxy::start(&anvil.url, 0, async |_, _| "no").await.unwrap();
+    let ws = [&plain.url, &anvil.url].map(|url| url.replace("http", "ws").into()).into();
+    let config = ChainConfig { poll_ms: 3_600_000, ws: Some(ws), ..ChainConfig::new(vec![anvil.url.as_str().into()]) };
+    let rpc = rpc(&config);
+    let mut heads = Heads::subscribe(rpc.clone(), &config, stop.clone());
+    assert!(heads.changed().await);
+    for since in [2_000, 5_000] {
+        let mut time = since;
+        let has_arrived = async || {
+            time += 1;
+            rpc.ask(Request::new("evm_mine", &json!([time]))).await.ok();
+            heads.latest().is_some_and(|head| head.timestamp > since)
+        };
+        eventually("a block arrives", has_arrived).await;
+        drop(anvil);
+        anvil = start();
+    }
+    stop.cancel();
+}
+
+#[tokio::test]
+async fn only_a_chain_with_unique_timestamps_has_pins_without_a_successor() {
+    for (chain, step, is_known) in
+        [(1, 12, true), (CHAIN, 1, true), (CHAIN, 0, false), (8_453, 2, false), (77, 2, false)]
+    {
+        let anvil = Anvil::start(&format!("--no-mining --timestamp 1000 --chain-id {chain}"));
+        let rpc = Arc::new(Rpc::new(chain, &ChainConfig::new(vec![anvil.url.as_str().into()])).unwrap());
+        let last = 2_000 + 9 * step;
+        for block in 0..10 {
+            mine(&rpc, 2_000 + block * step).await;
+        }
+        let stop = CancellationToken::new();
+        let mut heads = Heads::follow(rpc, LONG, stop.clone());
+        assert!(heads.changed().await);
+        let pin = heads.unconfirmed_pin(last).now_or_never().flatten();
+        assert_eq!(pin.map(|pin| pin.number), is_known.then_some(10), "chain {chain}, {step} s");
+        assert!(heads.pin(last).now_or_never().is_none() && heads.unconfirmed_pin(last + 1).now_or_never().is_none());
+        stop.cancel();
+    }
+}
