@@ -80,6 +80,8 @@ pub struct SlotContext {
     pub votes_until: Deadline,
     /// In a slot that was planned before it began: until then, its work counts as early.
     pub early_until: Option<Instant>,
+    /// Whether a late block could still replace the target chain's pin as the last one before the pin time.
+    pub is_pin_assumed: bool,
     /// Holds results back until the slot has begun.
     pub gate: Arc<Gate>,
     /// Findings for the scheduler.
@@ -146,6 +148,7 @@ impl SlotContext {
             results_until: Deadline::none(),
             votes_until: Deadline::none(),
             early_until: None,
+            is_pin_assumed: false,
             gate: Arc::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),

@@ -196,6 +196,7 @@ impl Wiring {
                 journal: self.journal.clone(),
                 stats: stats.clone(),
                 checks_pins: Default::default(),
+                assumed_empty: Default::default(),
             },
             budget: self.budget.clone(),
             simulate,

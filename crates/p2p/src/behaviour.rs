@@ -72,6 +72,8 @@ pub(super) fn build(config: &P2pConfig, realm: &Realm, keypair: Keypair) -> Resu
             swarm
                 .with_idle_connection_timeout(Duration::from_secs(365 * 24 * 3600))
                 .with_max_negotiating_inbound_streams(MAX_STREAMS)
+                // Each vote has its own stream, and would otherwise wait a round trip for the protocol's confirmation.
+                .with_substream_upgrade_protocol_override(libp2p::core::upgrade::Version::V1Lazy)
         })
         .build();
     Ok(swarm)

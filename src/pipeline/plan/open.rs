@@ -2,6 +2,7 @@
 //! performers.
 
 use std::collections::BTreeMap;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use alloy::primitives::Bytes;
@@ -81,6 +82,8 @@ pub struct Opener {
     pub stats: Arc<SlotStats>,
     /// Whether the contracts check pins, once known.
     pub(crate) checks_pins: tokio::sync::OnceCell<bool>,
+    /// The last slot whose block on the target chain did not come in time.
+    pub(crate) assumed_empty: AtomicU64,
 }
 
 /// An open slot.
@@ -210,6 +213,7 @@ impl Opener {
             results_until: Deadline::after(self.clock.until(slot, slot_ms + slot_ms / 2)),
             votes_until: Deadline::after(self.clock.until(slot, validity)),
             early_until: None,
+            is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,
             gate: Arc::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),

@@ -8,6 +8,10 @@
 //! edition, a read-only chain without a block for a minute is left out, and delays only workflows that read it.
 //!
 //! Where the contract checks the target chain's pin, that pin needs no later block: if it is replaced, its batches fail.
+//! If its block does not come, the slot keeps the previous pin, so that schedules run on time. The block may only be
+//! late, so event and condition triggers wait for a later slot.
+
+use std::sync::atomic::Ordering;
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{Head, Heads, Rpc, RpcError};
@@ -81,12 +85,11 @@ impl Opener {
             return pin;
         }
         fail_over_if_behind(self.chains[&chain].rpc(), heads, at);
-        // Only a window without any block is closed early. Otherwise a late block's events could belong to an
-        // occurrence that has already executed.
         let missed = async {
             tokio::time::sleep(until(MISSED_PERMILLE)).await;
             let before = self.pin_time(chain, slot.saturating_sub(1));
             if may_be_head && heads.latest().is_some_and(|head| head.timestamp == before) {
+                self.assumed_empty.store(slot, Ordering::Relaxed);
                 return pin(before).await;
             }
             std::future::pending().await

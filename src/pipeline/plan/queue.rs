@@ -25,7 +25,7 @@ use crate::observe::failures::Work;
 use crate::observe::metrics::record_step;
 use crate::pipeline::ending::{Ending, NotDue, Run};
 use crate::pipeline::hints::Sleep;
-use crate::pipeline::messages::{Note, SlotContext};
+use crate::pipeline::messages::{LocalResult, Note, SlotContext, Trouble};
 use crate::pipeline::plan::due::{Candidate, TriggerCheck, sort};
 use crate::pipeline::plan::sleep::sleeps_on_events;
 use crate::pipeline::plan::stage::must_be_known;
@@ -152,6 +152,9 @@ impl Plan {
     }
 
     async fn check(&self, check: TriggerCheck, context: &SlotContext, source: Source) -> Checked {
+        if context.is_pin_assumed && check.workflow.chains().next().is_some() {
+            return (check.occurrence, Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger))));
+        }
         let result = match self.occurrences.decide(&check, context).await {
             Ok(due) if source == Source::Proposed || self.is_paid_for(&due, context).await => Ok(due),
             Ok(_) => Err(Ending::Unsponsored),

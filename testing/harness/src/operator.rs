@@ -111,6 +111,7 @@ impl Fixture {
             end: Deadline::none(),
             proposed_until: Deadline::none(),
             early_until: None,
+            is_pin_assumed: false,
             gate: Arc::default(),
             sponsors: Arc::default(),
             hints: Arc::default(),

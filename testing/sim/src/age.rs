@@ -51,7 +51,9 @@ impl Age {
 
 /// Lets the first workflows execute in a chain's next block, which has this time.
 pub fn execute(chain: &mut Chain, workflows: u64, time: u64) {
-    let slot = chain.terms.network.schedule().slot_at_ms(time * 1_000).unwrap_or_default();
+    // No operation executes in its own pin.
+    let decided = time - u64::from(chain.terms.pin_lag == 0);
+    let slot = chain.terms.network.schedule().slot_at_ms(decided * 1_000).unwrap_or_default();
     chain.actions.extend((1..=workflows).map(|id| AdminAction::PastOperation(workflows::account(id), id, slot)));
     chain.actions.push(AdminAction::PastBatch(slot));
 }

@@ -219,7 +219,9 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
         world.checker.mined(&block, before);
     });
     // The chains' blocks do not come together.
-    world.every(3_u64.saturating_sub(block).max(1) * SECOND, |world| {
+    // Without a lag, the other chain's pin needs its successor within the slot.
+    let other = if setting.pin_lag == 0 { 1 } else { 3_u64.saturating_sub(block).max(1) };
+    world.every(other * SECOND, |world| {
         let halted = os::now() < world.halted[1];
         if let Some(source) = world.source.as_mut().filter(|_| !halted) {
             source.mine(BEGINNING + os::now() / SECOND);

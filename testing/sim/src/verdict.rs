@@ -27,7 +27,12 @@ impl World {
         let Some((_, spec)) = self.authors.get(id).cloned() else { return };
         let is_conditional = spec.version.condition.is_some_and(|of| of.chain == spec.chain);
         let holds = |chain: &mut Chain| {
-            chain.pins(slot).any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= LEAST)
+            // A script also runs at the previous pin if the slot's block is late.
+            let earlier = (!is_conditional && chain.terms.pin_lag == 0).then(|| chain.pins(slot - 1));
+            chain
+                .pins(slot)
+                .chain(earlier.into_iter().flatten())
+                .any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= LEAST)
         };
         if (is_conditional || spec.script == Script::ReadsGauge) && !self.chain_of(spec.chain).is_none_or(holds) {
             self.checker.violation(format!("(2) {node} ran workflow {id}, whose condition does not hold"));
@@ -135,7 +140,9 @@ impl World {
         let ran = self.checker.run_of(executed);
         let batch = self.checker.batches.get(&BatchId { proposal: executed.batch.0, index: executed.batch.1 });
         let is_pinned = |(_, chain): (u64, &Chain)| {
-            batch.is_none_or(|batch| batch.pins.iter().any(|pin| pin.hash == chain.pin(executed.slot).hash))
+            let is_at = |slot| batch.is_none_or(|batch| batch.pins.iter().any(|pin| pin.hash == chain.pin(slot).hash));
+            // Without a lag, a slot whose block is late keeps the previous pin. The model judges it at the right one.
+            is_at(executed.slot) || (chain.terms.pin_lag == 0 && is_at(executed.slot - 1))
         };
         Execution {
             id: executed.workflow(),

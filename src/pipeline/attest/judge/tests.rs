@@ -114,6 +114,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         results_until: later(),
         votes_until: later(),
         early_until: None,
+        is_pin_assumed: false,
         gate: Arc::default(),
         hints: Arc::default(),
         unplanned: None,
