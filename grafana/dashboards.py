@@ -184,6 +184,7 @@ def operator():
         graph("Runs by outcome", "Outcomes of simulated workflows. The sandbox's dashboard has details.", rates("ditto_operator_simulations_total", O, "outcome"), "ops"),
         row("Proposing and attesting"),
         graph("Proposed", "Tasks that this operator proposed.", [(rate("ditto_operator_proposed_total", O), "proposed")], "ops"),
+        graph("From the pinned block to each step", "Time from the pin's timestamp until its block was seen, runs were due, were simulated, and were proposed. The aggregator's dashboard continues.", quantiles("ditto_operator_reaction_seconds", O, "step"), "s"),
         graph("From a slot's start to this operator's proposal", "Later ranks wait longer, as intended.", quantiles("ditto_operator_proposal_delay_seconds", O), "s"),
         graph("Proposals received, by outcome", "How this operator judged others' proposals. Parked ones arrived before the slot was planned here.",
               rates("ditto_stage_items_total", f'{judge},outcome!="noted"', "outcome")
@@ -279,6 +280,7 @@ def aggregator():
         graph("Batches by outcome", "Accepted proposals, and refused ones by reason.", rates("ditto_aggregator_batches_total", A, "fate"), "ops"),
         graph("From proposal to quorum", "Time from a batch's arrival to its certificate.", quantiles("ditto_aggregator_proposed_to_quorum_seconds", A), "s"),
         graph("From due to executed", "Time from the start of a task's slot to its observed execution on the chain.", quantiles("ditto_aggregator_due_to_executed_seconds", A), "s"),
+        graph("From the pinned block to each step", "Time from the pin's timestamp until a batch had its quorum, was sent, and was seen in a block.", quantiles("ditto_aggregator_reaction_seconds", A, "step"), "s"),
         row("Votes"),
         graph("Votes by outcome", "Received votes; then accepted ones, and refused ones by reason; then counted or late ones.", rates("ditto_aggregator_votes_total", A, "fate"), "ops"),
         graph("Direct votes", "The network layer's answers to direct votes.", rates("ditto_p2p_votes_total", f'{A},direction="in"', "outcome"), "ops"),
@@ -367,6 +369,7 @@ def chain():
         row("Chains"),
         graph("Age of the head", "Measured with the node's own clock.",
               [(f"ditto_clock_seconds{{{BOTH}}} - on (job, instance) group_right ditto_chain_head_timestamp_seconds{{{BOTH}}}", "{{instance}} {{chain}}")], "s", 8, min=None),
+        graph("Subscribed to new blocks", "At 0 the node only polls, and sees blocks up to poll_ms later.", each("ditto_chain_subscribed", BOTH, "{{instance}} {{chain}}"), "none", 8),
         graph("Latest block", "Its number. Nodes whose curves separate are on different forks, or behind.", each("ditto_chain_head_number", BOTH, "{{instance}} {{chain}}"), "none", 8, min=None),
         graph("Pins", "Set aside: an endpoint did not know the pinned block, or had a different one. Outvoted: most endpoints had a different block from the first one.",
               rates("ditto_rpc_set_aside_total", BOTH, "endpoint, reason")
@@ -390,7 +393,8 @@ def chain():
         graph("Cached answers", "Answers in the cache.", each("ditto_reads_cache_entries", O), "short", 8),
         graph("Memory of the cache", "Size of the cached answers.", each("ditto_reads_cache_bytes", O), "bytes", 8),
         row("Submissions"),
-        graph("Submissions by state", "Sent, replaced with a higher fee, mined; or reverted, dropped, lost, cancelled, reorganised.", rates("ditto_aggregator_submissions_total", A, "outcome"), "ops"),
+        graph("Bundles", "Requests to block builders, by outcome.", rates("ditto_tx_bundles_total", BOTH, "outcome"), "ops"),
+        graph("Submissions by state", "Sent, replaced with a higher fee, mined; or reverted, dropped, lost, cancelled, reorganised, left out of a bundle's block.", rates("ditto_aggregator_submissions_total", A, "outcome"), "ops"),
         graph("Submit errors", "Submissions that could not be sent, by reason. Most are tried again.", rates("ditto_aggregator_hindrances_total", A, "hindrance"), "ops"),
         graph("Nonce", "The last one used for a submission. If it does not change while batches are open, transactions are stuck.", each("ditto_aggregator_nonce", A), "none", min=None),
         graph("Open batches", "Batches with tasks that have no final state yet.", each("ditto_aggregator_open_batches", A)),

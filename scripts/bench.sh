@@ -33,6 +33,14 @@ if [ $# -eq 0 ] || [[ " $* " == *" watchers "* ]]; then
   scripts/chaos/build-release.sh eb6ccadc --release
   node benches/watchers/main.mjs --bin target/release --released target/chaos/eb6ccadc--release
 fi
+if [ $# -eq 0 ] || [[ " $* " == *" reaction "* ]]; then
+  echo "== reaction"
+  cargo build --quiet --release --workspace --bins
+  reaction=(target/release/ditto-devnet --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
+  "${reaction[@]}" --reaction 100 --slot-seconds 1 --report target/bench/reaction-1000.json
+  "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 --report target/bench/reaction-200.json
+  "${reaction[@]}" --reaction 20 --slot-seconds 12 --block-seconds 12 --report target/bench/reaction-12000.json
+fi
 node -e '
 const fs = require("fs");
 const fields = ["name", "value", "unit", "peer", "peer_value", "ratio", "note"];

@@ -52,9 +52,19 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
     );
     check_target(chain, "--preset")?;
     let head = planner.head(chain)?;
-    let text = template(founding, head.number, head.timestamp);
+    let text = without_builders_on_forks(planner, template(founding, head.number, head.timestamp))?;
     parse(Path::new("the new file"), &text)?;
     Ok(text)
+}
+
+/// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
+pub(crate) fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
+    let remote = planner.fork(planner.target_chain())?.remote();
+    let asked = remote.rpc.ask_for::<String>(ditto_chain::Request::new("web3_clientVersion", &serde_json::json!([])));
+    let client = tokio::runtime::Handle::current().block_on(asked).unwrap_or_default().to_lowercase();
+    let is_local = ["anvil", "hardhat"].iter().any(|name| client.starts_with(name));
+    let commented = "# Unused, because this file was written for a local node.\n# builders = [\"";
+    Ok(if is_local { text.replace("builders = [\"", commented) } else { text })
 }
 
 pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
@@ -314,8 +324,8 @@ mod tests {
             ("set_settles_blocks", "set_settle_blocks", "set_settles_blocks"),
             ("set_settles_blocks = 128", "set_settles_blocks = 8", "network.set_settles_blocks"),
             ("grace_seconds = 3072", "grace_seconds = 600", "sets.grace_seconds"),
-            ("pin_lag_seconds = 16", "pin_lag_seconds = 1", "pin_lag_seconds"),
-            ("pin_lag_seconds = 16", "pin_lag_seconds = 99", "pin_lag_seconds"),
+            ("edition_4_from = 0", "edition_4_from = 9", "pin_lag_seconds"),
+            ("pin_lag_seconds = 1", "pin_lag_seconds = 99", "pin_lag_seconds"),
             ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),
             ("79C8", "79C9", "`founder`: the address has a wrong checksum"),

@@ -1,20 +1,11 @@
 //! Describes the operator's metrics, with units and help texts.
 
 use ditto_core::telemetry;
-use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{self, Handler};
 use ditto_runtime::store;
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram};
 
 use crate::pipeline::simulate::Simulate;
-
-const REACTION: &str = "ditto_operator_reaction_seconds";
-
-/// Records that the work at a pin has reached a step.
-pub(crate) fn record_step(step: &'static str, pin: &ditto_chain::Head) {
-    let since_ms = SystemClock.now_ms().saturating_sub(pin.timestamp.saturating_mul(1_000));
-    metrics::histogram!(REACTION, "step" => step).record(std::time::Duration::from_millis(since_ms));
-}
 
 /// Describes all metrics that an operator exports: its own, its stages', its stores' and its process's.
 pub fn describe_all() {
@@ -43,7 +34,11 @@ pub fn describe() {
     describe_counter!("ditto_operator_equivocations_total", "Second proposals of one performer for one slot.");
     describe_planning();
     describe_histogram!("ditto_operator_slot_lag_seconds", Unit::Seconds, "Time from a slot's start to its planning.");
-    describe_histogram!(REACTION, Unit::Seconds, "Time from a pin's timestamp to each step of its slot.");
+    describe_histogram!(
+        "ditto_operator_reaction_seconds",
+        Unit::Seconds,
+        "Time from a pin's timestamp to each step of its slot."
+    );
     describe_counter!("ditto_operator_simulations_total", "Finished runs, by outcome.");
     describe_histogram!("ditto_operator_simulation_seconds", Unit::Seconds, "Wall-clock time of a run in the sandbox.");
     describe_histogram!("ditto_operator_simulation_memory_bytes", Unit::Bytes, "Largest resident set of a run.");

@@ -12,5 +12,6 @@ pub mod history;
 pub mod income;
 pub mod metrics;
 pub mod performances;
+pub(crate) mod reaction;
 pub mod slot_stats;
 pub mod status;

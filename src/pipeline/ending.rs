@@ -122,7 +122,7 @@ impl Finish {
             }
             Ending::Result(result) => {
                 if matches!(result, LocalResult::Operation { .. }) {
-                    crate::observe::metrics::record_step("simulated", &context.head);
+                    crate::observe::reaction::record_step("simulated", &context.head);
                 }
                 self.count(occurrence, slot, result)
             }

@@ -302,7 +302,7 @@ impl Propose {
         tracing::debug!(rank, tasks, "proposed");
         metrics::counter!("ditto_operator_proposed_total").increment(tasks);
         metrics::histogram!("ditto_operator_proposal_delay_seconds").record(self.clock.since_ms(slot) as f64 / 1000.0);
-        crate::observe::metrics::record_step("proposed", &context.head);
+        crate::observe::reaction::record_step("proposed", &context.head);
         self.stats.note(slot, |counts| counts.proposed += tasks);
         for (task, hashes) in batch.tasks.iter().zip(hashes) {
             let event = || Event::Proposed { rank, operation: hashes.operation };

@@ -142,6 +142,9 @@ def found(net: Client) -> None:
     bootstrap, sending = free_port(), ("--key", "founder.key", "--yes")
     keys = ("--founder", net.key("founder.key"), "--aggregator", net.key("submitter.key"))
     net.run("ditto-network", "init", "--preset", "ethereum", "--bootstrap", f"/ip4/127.0.0.1/tcp/{bootstrap}", *keys)
+    # This chain has Ethereum's id, and its transactions must not reach Ethereum's builders.
+    file = net.directory / "network.toml"
+    file.write_text(file.read_text().replace("\nbuilders = ", "\n# builders = "))
     # `apply` takes the EntryPoint from there.
     (net.directory / "node_modules").symlink_to(ROOT / "node_modules")
     net.run("ditto-network", "apply", *sending)

@@ -98,7 +98,7 @@ fn check_finds_what_differs_and_apply_repairs_it() {
     founder.refuses_edit("[network]\n", "[network]\nbatch_tasks = 8\n", "changes.SLOT.batch_tasks");
     founder.refuses_edit("slot_seconds = 12", "slot_seconds = 24", "restore 12");
     founder.refuses_edit("target_chain = 1", "target_chain = 5", "`network.target_chain`");
-    founder.refuses_edit("pin_lag_seconds = 16", "pin_lag_seconds = 20", "The chain has: pin_lag_seconds = 16");
+    founder.refuses_edit("pin_lag_seconds = 1", "pin_lag_seconds = 20", "The chain has: pin_lag_seconds = 1");
     succeed(founder.command("check").env("DITTO_CONTRACT_ADDR", center.to_string()).current_dir("/"));
     let mistyped = founder.command("check --file none").env("DITTO_CONTRACT_ADDR", center.to_string()).output();
     assert!(!mistyped.unwrap().status.success());

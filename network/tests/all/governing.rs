@@ -83,7 +83,7 @@ fn a_safe_takes_over_and_governs() {
 
     founder.refused("schedule attempts=2 --after 5", "`--after`");
     founder.refused("schedule validity_slots=1", "use at least 2");
-    founder.refused("schedule pin_lag_seconds=5", "use at least 13");
+    founder.refused("schedule pin_lag_seconds=25", "more than two slots");
     founder.run("schedule pin_lag_seconds=20");
     founder.run("schedule network.validity_slots=4");
     founder.run("apply --safe-file late.json");

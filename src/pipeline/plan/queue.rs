@@ -22,7 +22,7 @@ use futures::{Stream, StreamExt};
 use crate::load::budget::Budget;
 use crate::load::control::Deferral;
 use crate::observe::failures::Work;
-use crate::observe::metrics::record_step;
+use crate::observe::reaction::record_step;
 use crate::pipeline::ending::{Ending, NotDue, Run};
 use crate::pipeline::hints::Sleep;
 use crate::pipeline::messages::{LocalResult, Note, SlotContext, Trouble};

@@ -23,7 +23,7 @@ use tokio::sync::{Mutex, mpsc};
 
 use crate::feeds::Feeds;
 use crate::load::budget::Budget;
-use crate::observe::metrics::record_step;
+use crate::observe::reaction::record_step;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::ending::Finish;
 use crate::pipeline::gate::Gate;

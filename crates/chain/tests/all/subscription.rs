@@ -14,6 +14,8 @@ async fn mine(rpc: &Rpc, time: u64) {
 
 #[tokio::test]
 async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
+    let subscribed = || ditto_core::telemetry::measured("ditto_chain_subscribed", &[("chain", "31337")]);
+    assert!(subscribed() >= 0.0, "this installs the recorder");
     let port = ditto_runtime::ports::free_port().unwrap();
     let start = || Anvil::start_at(port, "--no-mining --timestamp 1000");
     let (mut anvil, stop) = (start(), CancellationToken::new());
@@ -32,6 +34,7 @@ async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
             heads.latest().is_some_and(|head| head.timestamp > since)
         };
         eventually("a block arrives", has_arrived).await;
+        assert!(subscribed() > 0.0);
         drop(anvil);
         anvil = start();
     }

@@ -343,7 +343,7 @@ fn a_preset_has_the_lowest_priority_and_is_named_as_the_origin() {
     }
     let unnamed =
         preset("network.target_chain = 11155111\nchains.11155111.a = 0\nchains.137.a = 0", &[]).unwrap().value;
-    assert_eq!(unnamed.submission, [("confirmations".into(), 2), ("worth_percent".into(), 60)].into());
+    assert_eq!(unnamed.submission, [("confirmations".into(), 2)].into());
     assert_eq!((unnamed.network.len(), unnamed.chains[&137].len()), (1, 2), "no rule of the network changes");
     let message = preset("preset = 'bse'", &[]).unwrap_err().to_string();
     assert!(

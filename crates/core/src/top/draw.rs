@@ -111,6 +111,8 @@ fn title(status: &Status) -> String {
 }
 
 /// The state of this node: slot and role, set and power, votes and balance, chains and peers.
+// Inlined into `frame`, it compiles to different code from one build to the next.
+#[inline(never)]
 fn node_state(status: &Status) -> Vec<String> {
     let mut slot = match status.slot {
         Some(slot) => format!("slot {slot}, {:.1} of {} s", status.slot_elapsed_ms as f64 / 1e3, status.slot_seconds),

@@ -289,7 +289,7 @@ async fn logs_that_only_an_old_block_lacks_count_as_pruned() {
         let rpc = Node::new(1, habits).connect().await.0;
         let anchor = rpc.log_anchor(3).await.unwrap();
         let filter = LogFilter { address: vec![CONTRACT], from: 0, to: 3, ..LogFilter::default() };
-        let error = rpc.logs(&filter, anchor).await.unwrap_err();
+        let error = rpc.logs(anchor, &filter).await.unwrap_err();
         assert_eq!(error.is_pruned(), is_pruned, "{error}");
     }
 }
