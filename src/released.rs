@@ -27,10 +27,10 @@ pub use ditto_author::workflow;
 pub use ditto_workflow::{curated, dry_run, policy, reads, registry};
 pub mod activation {
     pub use crate::config::Activation;
-    pub use crate::duties::activation::*;
+    pub use crate::duties::activation::Presence;
 }
 pub mod attest {
-    pub use crate::pipeline::attest::*;
+    pub use crate::pipeline::attest::{Cast, Judge, Sign, late_gossip, resend, verdict};
     pub use crate::pipeline::attest::{late_gossip as reveal, resend as sent};
     pub use crate::pipeline::messages::{Ballot, JudgeInput as Item, Judged};
     pub use crate::slashing_protection::{Entry, Journal, JournalError, rollback_guard as since};
@@ -75,7 +75,7 @@ pub mod board {
     pub use crate::observe::slot_stats::{SlotCounts, SlotStats as Board, log_slots};
 }
 pub mod build {
-    pub use crate::pipeline::build::*;
+    pub use crate::pipeline::build::{Build, NoPolicy, Reading, Signed};
     pub use crate::pipeline::messages::LocalResult as Finding;
     pub use ditto_workflow::dry_run::with_margin;
     pub use ditto_workflow::policy;
@@ -97,15 +97,22 @@ pub mod document {
 }
 pub mod history {
     pub use crate::commands::trace as command;
-    pub use crate::observe::history::*;
+    pub use crate::observe::history::{
+        DROPPED, Event, History, HistoryConfig, Line, Recent, chain, ends, is_ended, recent, trace,
+    };
 }
 pub mod ingest {
     pub mod due {
         pub use crate::pipeline::in_flight::InFlight as Turns;
-        pub use crate::pipeline::plan::due::*;
+        pub use crate::pipeline::plan::due::{
+            Candidate, Checked, Events, InFlight, Occurrences, Position, REVERTS, TriggerCheck, Unknown,
+        };
         pub use crate::pipeline::plan::due::{Checked as Looked, TriggerCheck as Look};
     }
-    pub use crate::pipeline::plan::*;
+    pub use crate::pipeline::plan::{
+        Admission, Ahead, Checks, Delegation, Finder, Opener, PROPOSED_QUEUE, Plan, QueuedSlot, Scheduler,
+        evaluate_proposed, plan_ahead, slots,
+    };
     pub use ditto_workflow::registry::{
         CodeError, PublishedTrigger, Registry, Trigger, TriggerError, Workflow, options, triggers,
     };
@@ -119,10 +126,10 @@ pub mod keys {
 }
 pub mod propose {
     pub use crate::pipeline::messages::ProposeInput as Item;
-    pub use crate::pipeline::propose::*;
+    pub use crate::pipeline::propose::{OpenSlot, Propose};
 }
 pub mod simulate {
-    pub use crate::pipeline::simulate::*;
+    pub use crate::pipeline::simulate::{Costs, Done, Reader, Runs, Simulate, Simulated};
     pub use ditto_workflow::reads::{ReadCache, ReadsConfig, SlotReads, prefetch};
 }
 pub mod slot {
@@ -133,12 +140,12 @@ pub mod slot {
 }
 pub mod standby {
     pub use crate::duties::standby::Deps as Means;
-    pub use crate::duties::standby::*;
+    pub use crate::duties::standby::{Deps, Ends, Feed, Heard, Standby, StandbyConfig};
     pub use crate::pipeline::messages::FIRST_STANDBYS as FIRST;
 }
 pub mod status {
     pub use crate::observe::status::StatusSource as Vitals;
-    pub use crate::observe::status::*;
+    pub use crate::observe::status::StatusSource;
 }
 pub mod terminal {
     pub use ditto_core::terminal::with_causes as in_full;

@@ -28,9 +28,6 @@ use crate::status::Vitals;
 /// Most events of the p2p service that wait for the first stage. The service's own limits bound what each peer
 /// adds.
 const EVENTS: usize = 16_384;
-/// Longest wait for the announced builders before stored transactions are sent again. It is short, because health and
-/// metrics must answer while the endpoint is down.
-const FIRST_READING: Duration = Duration::from_secs(2);
 
 /// Why an aggregator does not start, or cannot continue. An unavailable endpoint is not an error: the aggregator
 /// waits for it.
@@ -103,7 +100,7 @@ pub async fn run_with_signer(
     let (around, peers) = (CancellationToken::new(), CancellationToken::new());
     // Before anything else is asked: an endpoint on another chain would make all reads wrong.
     clients.watch(readiness.check("endpoints"), around.clone()).await?;
-    let heads = Heads::subscribe(rpc.clone(), &chain, around.clone());
+    let heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &chain, around.clone());
 
     let sets = AcceptedSets::new();
     let governance = Governance::new(sets.clone());
@@ -114,8 +111,7 @@ pub async fn run_with_signer(
         () = stop.cancelled() => return Ok(true),
         waited = prepare_disk(&config, &metrics) => waited?,
     }
-    let announcement = start_checks(&config, (rpc.clone(), &heads, contracts), (&signer, &clock), &readiness, &around);
-    tokio::time::timeout(FIRST_READING, announcement).await.ok();
+    start_checks(&config, (rpc.clone(), &heads, contracts), (&signer, &clock), &readiness, &around);
     let keypair = p2p::load_or_create(&config.state_dir)?;
     let (to_events, events) = mpsc::channel(EVENTS);
     let (network, p2p_service) = p2p::spawn(
@@ -208,15 +204,14 @@ async fn prepare_disk(config: &AggregatorConfig, metrics: &Metrics) -> Result<()
     Ok(telemetry::disk::wait_for_space(&config.telemetry, metrics, known).await?)
 }
 
-/// Starts the tasks that follow the disk, the announcement, the head, the term and a remote signer. The returned task
-/// ends with the first reading of the announcement.
+/// Starts the tasks that follow the disk, the announcement, the head, the term and a remote signer.
 fn start_checks(
     config: &AggregatorConfig,
     (rpc, heads, contracts): (Arc<Rpc>, &Heads, ContractsConfig),
     (signer, clock): (&Signer, &SlotClock),
     readiness: &Readiness,
     around: &CancellationToken,
-) -> tokio::task::JoinHandle<()> {
+) {
     telemetry::disk::follow(readiness.check("disk"), around.clone());
     telemetry::reload::report_to(readiness.check("configuration"));
     let follower = Follower {
@@ -226,7 +221,9 @@ fn start_checks(
         contract: contracts.attestation_center,
         check: readiness.check("announcement"),
     };
-    let announcement = tokio::spawn(follower.start(|_| (), around.clone()));
+    // Not awaited: health and metrics must answer while the endpoint is down. Transactions wait for the builders.
+    ditto_protocol::internal::await_route(&config.network.adopted);
+    tokio::spawn(follower.start(|_| (), around.clone()));
     let max_age = config.submission.max_head_age_seconds;
     let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
     tokio::spawn(around.clone().run_until_cancelled_owned(head));
@@ -237,7 +234,6 @@ fn start_checks(
     if let Signer::Remote(remote) = signer {
         tokio::spawn(around.clone().run_until_cancelled_owned(remote.clone().monitor(readiness)));
     }
-    announcement
 }
 
 /// Fails the check once another key has taken over, and the last operations of this one have expired.

@@ -5,12 +5,14 @@ pub use ditto_settlement::{
 };
 
 pub mod aggregate {
-    pub use ditto_settlement::aggregate::*;
+    pub use ditto_settlement::aggregate::Aggregate;
     pub use ditto_settlement::claims::Claims;
 }
 
 pub mod collect {
-    pub use ditto_settlement::collect::*;
+    pub use ditto_settlement::collect::{
+        AdmissionError, Collect, NoRoom, ProposalRejection, Screening, Unfit, contradict, listen,
+    };
     pub use ditto_settlement::votes::{
         Contradiction as Suspicion, RequestedParts as Asked, ScreenedVote as Ballot, SignedStatement as Said,
         VoteOrigin as Came, VoteRejection as Unwanted,
@@ -19,28 +21,37 @@ pub mod collect {
 
 pub mod ledger {
     pub use ditto_settlement::ledger::TaskTransition as Moved;
-    pub use ditto_settlement::ledger::*;
+    pub use ditto_settlement::ledger::{
+        BatchRecord, CertificateRecord, Ledger, LedgerError, Recorded, TaskRecord, TaskState, TaskTransition,
+        Unfinished, identity, list, path,
+    };
 }
 
 pub mod pipeline {
     pub use ditto_settlement::pipeline::Deps as Surroundings;
-    pub use ditto_settlement::pipeline::*;
+    pub use ditto_settlement::pipeline::{Deps, start};
 }
 
 pub mod service {
     pub use ditto_settlement::service::Deps as Means;
-    pub use ditto_settlement::service::*;
+    pub use ditto_settlement::service::{Checks, Deps, Service, ServiceError};
 }
 
 pub mod submit {
-    pub use ditto_settlement::submit::*;
+    pub use ditto_settlement::submit::{
+        AtHead, Backlog, ContractDeadline, Hindrance, InFlight, NoTurn, Order, RightOfWay, Submit, SubmitError, Watch,
+        call, gas,
+    };
     pub use ditto_settlement::tx::{
         Account, Broadcast, Fees, NodeReply as Handed, RelayError, Seen, Signed, Stage, Submission, TxResult,
     };
 }
 
 pub mod verify {
-    pub use ditto_settlement::verify::*;
+    pub use ditto_settlement::verify::{
+        ContestedBatch, Job, ReadyGroup, Sender, SharedVotePool, Tally, UnverifiedVotes, Verified, Verify,
+        VerifyOutput, bisect, gossiped_votes, timer,
+    };
     pub use ditto_settlement::verify::{
         ContestedBatch as Contested, Job as Due, ReadyGroup as Ripe, SharedVotePool as Gathering, VerifyOutput as Made,
         bisect as blame,
@@ -54,8 +65,10 @@ pub mod verify {
 }
 
 pub mod votes {
-    pub use ditto_settlement::vote_metrics::*;
-    pub use ditto_settlement::votes::*;
+    pub use ditto_settlement::vote_metrics::{checked, count, count_many, count_split, describe, group};
+    pub use ditto_settlement::votes::{
+        Contradiction, RequestedParts, ScreenedVote, SignedStatement, SplitRequest, VoteOrigin, VoteRejection,
+    };
 }
 
 /// Every public item of release 0.1. One that is gone does not compile.

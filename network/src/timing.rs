@@ -31,7 +31,7 @@ pub struct Timing<'a> {
 
 /// Refuses a pin lag below the block time on contracts that do not check pins. Nodes would wait for the next block, and
 /// miss their slots.
-pub fn check_short_lag(planner: &mut Planner, center: Contract, announced: &Announced) -> Result<()> {
+pub(crate) fn check_short_lag(planner: &mut Planner, center: Contract, announced: &Announced) -> Result<()> {
     let (chain, founding) = (center.chain, announced.pin_lags.get(&center.chain).copied().unwrap_or_default());
     let lag = announced.network.pin_times(chain, founding).announced_lag(u64::MAX);
     let least = Chain::of(chain).map_or(0, |known| known.block_ms.div_ceil(1_000));

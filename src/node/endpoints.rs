@@ -29,7 +29,7 @@ impl Endpoints {
         let started = started.collect::<Result<Vec<_>, RpcConfigError>>()?;
         clients.watch(readiness.check("endpoints"), stop.clone()).await?;
         for (id, chain, rpc) in started {
-            heads.insert(*id, Heads::subscribe(rpc.clone(), chain, stop.clone()));
+            heads.insert(*id, ditto_chain::internal::subscribe_heads(rpc.clone(), chain, stop.clone()));
             chains.insert(*id, Batcher::start(rpc, chain.batch));
         }
         let heads = Arc::new(heads);

@@ -109,7 +109,7 @@ pub(super) struct Endpoint {
     chain: u64,
     /// Host and port, for display. The URL may contain credentials.
     pub(super) name: String,
-    url: reqwest::Url,
+    pub(super) url: reqwest::Url,
     transport: Transport,
     response_bytes: usize,
     permits: Semaphore,

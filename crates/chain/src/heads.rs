@@ -63,16 +63,6 @@ impl Heads {
         Self::poll(rpc, poll, Arc::default(), stop)
     }
 
-    /// As [`Self::follow`], and with a subscription where an endpoint offers one.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn subscribe(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationToken) -> Self {
-        let arrived = Arc::<Notify>::default();
-        let subscribing = subscription::follow(rpc.chain(), config.clone(), arrived.clone());
-        tokio::spawn(stop.clone().run_until_cancelled_owned(subscribing));
-        Self::poll(rpc, Duration::from_millis(config.poll_ms), arrived, stop)
-    }
-
     fn poll(rpc: Arc<Rpc>, poll: Duration, arrived: Arc<Notify>, stop: CancellationToken) -> Self {
         let (publish, seen) = watch::channel(Arc::new(BTreeMap::new()));
         let came = Arc::new(Mutex::new([None; 2]));
@@ -221,13 +211,6 @@ impl Heads {
         self.last_at(seconds, false).await
     }
 
-    /// As [`Self::pin`], but where timestamps are unique, a block of exactly this time needs no successor. Such a block
-    /// is often replaced, so what is computed at it must be bound to its hash.
-    #[doc(hidden)]
-    pub async fn unconfirmed_pin(&self, seconds: u64) -> Option<Head> {
-        self.last_at(seconds, true).await
-    }
-
     /// Whether no block has the timestamp of its parent. A local chain's owner chooses that.
     fn has_unique_times(&self, blocks: &BTreeMap<u64, Head>) -> bool {
         let mut times = blocks.values().rev().map(|head| head.timestamp);
@@ -264,6 +247,21 @@ impl Heads {
             }
         }
     }
+}
+
+/// As [`Heads::follow`], and with a subscription where an endpoint offers one.
+#[must_use]
+pub fn subscribe_heads(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationToken) -> Heads {
+    let arrived = Arc::<Notify>::default();
+    let subscribing = subscription::follow(rpc.clone(), config.clone(), arrived.clone());
+    tokio::spawn(stop.clone().run_until_cancelled_owned(subscribing));
+    Heads::poll(rpc, Duration::from_millis(config.poll_ms), arrived, stop)
+}
+
+/// As [`Heads::pin`], but where timestamps are unique, a block of exactly this time needs no successor. Such a block is
+/// often replaced, so what is computed at it must be bound to its hash.
+pub async fn unconfirmed_pin(heads: &Heads, seconds: u64) -> Option<Head> {
+    heads.last_at(seconds, true).await
 }
 
 /// Detects a stall of the chain or its node. If the newest block is old, this waits for the next one, because with a

@@ -14,7 +14,7 @@ use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 
-use crate::{ChainConfig, RpcUrl, http};
+use crate::{ChainConfig, Rpc, RpcUrl, http};
 
 const SUBSCRIBE: &str = r#"{"jsonrpc":"2.0","id":1,"method":"eth_subscribe","params":["newHeads"]}"#;
 /// RFC 6455 wants 16 bytes in base64. They only keep caches from answering, and the subscription's answer shows that too.
@@ -42,19 +42,26 @@ enum Ended {
     Refused,
     #[error("it is silent or has closed the connection")]
     Silent,
+    #[error("it is no longer configured")]
+    Replaced,
 }
 
 /// Notifies `arrived` of every new block, for ever, by the first endpoint that has subscriptions.
-pub(crate) async fn follow(chain: u64, config: ChainConfig, arrived: Arc<Notify>) {
+pub(crate) async fn follow(rpc: Arc<Rpc>, config: ChainConfig, arrived: Arc<Notify>) {
+    // A reload may replace the endpoints.
+    let current =
+        || config.ws.clone().unwrap_or_else(|| rpc.endpoints().iter().map(|one| one.url.as_str().into()).collect());
+    let chain = rpc.chain();
     let subscribed = metrics::gauge!("ditto_chain_subscribed", "chain" => chain.to_string());
     subscribed.set(0.0);
-    let (urls, mut pause) = (config.ws.as_ref().unwrap_or(&config.rpc), FIRST_PAUSE);
+    let mut pause = FIRST_PAUSE;
     loop {
-        for url in urls {
+        for url in &current() {
             let on_block = || {
                 subscribed.set(1.0);
                 pause = FIRST_PAUSE;
                 arrived.notify_one();
+                current().contains(url)
             };
             let Err(cause) = listen(url, Duration::from_millis(config.timeout_ms), on_block).await;
             subscribed.set(0.0);
@@ -72,7 +79,7 @@ pub(crate) async fn follow(chain: u64, config: ChainConfig, arrived: Arc<Notify>
 async fn listen(
     url: &RpcUrl,
     patience: Duration,
-    mut on_block: impl FnMut(),
+    mut on_block: impl FnMut() -> bool,
 ) -> Result<std::convert::Infallible, Ended> {
     let text = url.expose();
     let text = text.strip_prefix("ws").map_or_else(|| text.to_owned(), |rest| format!("http{rest}"));
@@ -102,7 +109,9 @@ async fn listen(
     }
     loop {
         timeout(SILENCE, next_text()).await.ok().flatten().ok_or(Ended::Silent)?;
-        on_block();
+        if !on_block() {
+            return Err(Ended::Replaced);
+        }
         sleep(SPACING).await;
     }
 }

@@ -17,6 +17,13 @@ mod validation;
 
 use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolCall;
+use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::internal::released;
+use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::internal::{adopt_route, announced_route};
+use ditto_protocol::network::{Changes, Later, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -28,12 +35,6 @@ use self::guarded::{Rules, is_guarded};
 use self::notice::{NODE_SEARCH, Notice, QUICK_SEARCH};
 pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};
 use crate::config::{ConfigError, Difference, Layers};
-use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::bindings::hook::DittoHook;
-use ditto_chain::internal::released;
-use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
-use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::{Changes, Later, NetworkConfig};
 
 const NO_HISTORY: &str = "the announcement is less than seven days old, and the endpoint does not return the one before it, \
                           whose fees and registry apply until then; use an endpoint that keeps older logs";
@@ -250,18 +251,25 @@ impl Announcement {
     /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
     /// they have.
     pub fn adopt(&self, network: &NetworkConfig) {
+        self.adopt_route(network);
         let (Some(_), Ok((later, changes))) = (&self.text, self.rules_for(network)) else { return };
         let lines = extension_lines(&Addresses::default(), &changes);
         if network.adopted.replace(later) {
             tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
         }
-        let route = self.extensions(self.text()).submission;
-        if network.adopted.replace_route(&route) {
-            tracing::info!(route = %json!(route), "adopted the announced route of submissions");
-        }
         if network.adopt_changes(changes) {
             tracing::info!(changes = lines.trim_end(), "adopted the announced changes of rules");
         }
+    }
+
+    fn adopt_route(&self, network: &NetworkConfig) {
+        let (known, extensions) = (announced_route(&network.adopted), self.extensions(self.text()));
+        let is_good = self.text.is_some() && extensions.check_builders(self.chain).is_ok();
+        let route = if is_good { extensions.submission } else { known.clone().unwrap_or_default() };
+        if known.unwrap_or_default() != route {
+            tracing::info!(route = %json!(route), "adopted the announced route of submissions");
+        }
+        adopt_route(&network.adopted, route);
     }
 
     /// The network's settings without any other source.

@@ -65,13 +65,3 @@ fn builders<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Vec<dit
         None => Ok(urls),
     }
 }
-
-impl ExecutorConfig {
-    /// The route of runs.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn route(&self) -> ditto_protocol::internal::Route {
-        let builders = self.builders.iter().map(|url| url.expose().to_owned()).collect();
-        ditto_protocol::internal::Route { builders, public_after_blocks: self.public_after_blocks }
-    }
-}

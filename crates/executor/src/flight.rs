@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes};
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_tx::internal::Private;
 use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Signed, Submission, Transmitter};
 use parking_lot::Mutex;
 

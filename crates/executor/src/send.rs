@@ -8,6 +8,7 @@ use std::sync::Arc;
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
+use ditto_tx::internal::{Private, release_nonce};
 use ditto_tx::{Account, Broadcast, Call, Fees, NodeReply, Poll, Receipt, Status, Tracker};
 use metrics::counter;
 
@@ -199,13 +200,11 @@ impl Transactions {
     async fn wait_on(&mut self, now: &Situation, flight: Flight) {
         let over = !matches!(now.role, Role::OnDuty | Role::Ending);
         let Some(last) = flight.submission.signed.last() else { return };
-        // A bundle needs no cancellation: it is valid for one block.
+        // A bundle is valid for one block, so it needs no cancellation. Runs that are still due are found again.
         if let Some(block) = self.broadcast.block_of(last) {
-            if block <= now.head.number && over {
+            if block <= now.head.number {
                 self.flying.set(None);
-                self.account.release(flight.nonce());
-            } else if block <= now.head.number {
-                self.broadcast.send_one(last).await;
+                release_nonce(&self.account, flight.nonce());
             }
             return;
         }

@@ -10,6 +10,7 @@ use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc, RpcConfigError, Rpc
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
+use ditto_tx::internal::Private;
 use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError, Signer};
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -119,7 +120,7 @@ impl Executor {
         let shared = Shared {
             turn: Turn::new(check, alone, signer.address()),
             chain: Batcher::start(rpc.clone(), endpoints.batch),
-            heads: Heads::subscribe(rpc, endpoints, stop.clone()),
+            heads: ditto_chain::internal::subscribe_heads(rpc, endpoints, stop.clone()),
             account: Arc::new(Account::with_signer(signer, chain, [])),
             fills_gaps: true,
             directory,
@@ -135,8 +136,10 @@ impl Executor {
     /// When the node does not answer, or another contract has this address.
     pub async fn start(shared: Shared, entry_point: Address, config: ExecutorConfig) -> Result<Self, StartError> {
         let Shared { chain, heads, account, fills_gaps, directory, turn, records } = shared;
-        let route = config.route();
-        let broadcast = Broadcast::new(chain.rpc().clone(), &[])?.bundling(account.address(), move || route.clone());
+        let builders = config.builders.iter().map(|url| url.expose().to_owned()).collect();
+        let route = ditto_protocol::internal::Route { builders, public_after_blocks: config.public_after_blocks };
+        let broadcast =
+            Broadcast::new(chain.rpc().clone(), &[])?.bundling(account.clone(), move || Some(route.clone()));
         let node = Node::connect(chain, entry_point, account.address()).await?;
         let checks = directory.and_then(|directory| {
             let (chain, signer) = (node.chain.rpc().chain(), node.signer);

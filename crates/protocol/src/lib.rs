@@ -60,7 +60,7 @@ pub mod wire;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
-    pub use crate::network::route::Route;
+    pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
 }
 

@@ -144,7 +144,7 @@ impl Later {
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
 /// running node.
 #[derive(Clone, Debug, Default)]
-pub struct Adopted(Arc<RwLock<Later>>, Arc<RwLock<Changes>>, Arc<RwLock<route::Route>>);
+pub struct Adopted(Arc<RwLock<Later>>, Arc<RwLock<Changes>>, Arc<RwLock<route::Known>>);
 
 impl Adopted {
     /// Stores the current announcement. Returns whether it is new.

@@ -14,6 +14,7 @@ pub mod health;
 pub mod owner;
 pub mod panics;
 pub mod ports;
+mod released;
 pub mod stage;
 pub mod store;
 pub mod threads;

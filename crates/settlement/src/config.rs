@@ -307,17 +307,40 @@ impl SubmissionConfig {
         Ok(())
     }
 
-    /// This node's builders and fallback, given the announced ones.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn route(&self, announced: Route) -> Route {
+    /// This node's builders and fallback, given the announced ones. `None` while it waits for those.
+    pub(crate) fn route(&self, announced: Option<Route>) -> Option<Route> {
         let own = self.builders.as_ref().map(|urls| urls.iter().map(|url| url.expose().to_owned()).collect());
         let own = own.or_else(|| (!self.rpc.is_empty()).then(Vec::new));
-        let route = own.map_or(announced, |builders| Route { builders, public_after_blocks: None });
-        Route { public_after_blocks: self.public_after_blocks.or(route.public_after_blocks), ..route }
+        let route = own.map(|builders| Route { builders, public_after_blocks: None }).or(announced)?;
+        Some(Route { public_after_blocks: self.public_after_blocks.or(route.public_after_blocks), ..route })
     }
 
     pub(crate) fn poll(&self) -> Duration {
         Duration::from_millis(self.poll_ms)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_nodes_own_route_replaces_the_announced_one_and_its_fallback() {
+        let of = |builder: Option<&str>, public_after_blocks| Route {
+            builders: builder.into_iter().map(str::to_owned).collect(),
+            public_after_blocks,
+        };
+        for (own, expected) in [
+            ("{}", of(Some("https://a"), Some(2))),
+            (r#"{"public_after_blocks":1}"#, of(Some("https://a"), Some(1))),
+            (r#"{"builders":"https://b/KEY"}"#, of(Some("https://b/KEY"), None)),
+            (r#"{"builders":[]}"#, of(None, None)),
+            (r#"{"rpc":["https://relay"]}"#, of(None, None)),
+        ] {
+            let route =
+                serde_json::from_str(own).map(|own: SubmissionConfig| own.route(Some(of(Some("https://a"), Some(2)))));
+            assert_eq!(route.ok().flatten(), Some(expected), "{own}");
+        }
+        assert_eq!(SubmissionConfig::default().route(None), None);
     }
 }

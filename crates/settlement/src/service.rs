@@ -12,21 +12,21 @@ use ditto_core::telemetry::Check;
 use ditto_p2p::{Event, Network, Transport};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::announced_route;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Pipeline, PoolError};
-use ditto_tx::Signer;
-use ditto_tx::{Account, Broadcast, RelayError};
+use ditto_tx::internal::Private;
+use ditto_tx::{Account, Broadcast, RelayError, Signer};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Tuning;
-use crate::evidence;
 use crate::governance::{self, Following, Governance};
 use crate::ledger::{self, Ledger, LedgerError};
-use crate::pipeline;
 use crate::report::Report;
 use crate::submit::RightOfWay;
+use crate::{evidence, pipeline};
 
 /// Why the service does not start.
 #[derive(Debug, thiserror::Error)]
@@ -120,14 +120,14 @@ impl Service {
         report.ended(ledger.written_off(), clock.now_ms());
         let unfinished = ledger.unfinished()?;
         checks.ledger.ready();
-        let (own, announced) = (tuning.submission.clone(), network.adopted.clone());
-        let broadcast =
-            Broadcast::new(rpc.clone(), &own.rpc)?.bundling(signer.address(), move || own.route(announced.route()));
         let evidence = evidence::Store::open(directory, tuning.evidence)?;
         // Nonces of transactions that may still be mined are not used again.
         let open = unfinished.iter().filter_map(|left| left.submission.as_ref());
         let open = open.filter(|submission| submission.is_in_flight()).map(|submission| submission.nonce);
         let account = Arc::new(Account::with_signer(signer.clone(), network.target_chain, open));
+        let (own, announced) = (tuning.submission.clone(), network.adopted.clone());
+        let broadcast = Broadcast::new(rpc.clone(), &own.rpc)?
+            .bundling(account.clone(), move || own.route(announced_route(&announced)));
         let following = tokio::spawn(governance::follow(
             Following {
                 rpc: rpc.clone(),

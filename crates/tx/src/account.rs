@@ -16,6 +16,7 @@ use crate::lookup;
 use crate::nonces::Nonces;
 use crate::signer::{SignError, Signer};
 use crate::submission::Signed;
+use crate::unmined::Unmined;
 
 #[doc(hidden)]
 pub use crate::released::Payload;
@@ -28,6 +29,8 @@ pub struct Account {
     /// Held by the caller that assigns the next nonce.
     turns: Mutex<()>,
     nonces: StdMutex<Nonces>,
+    /// All senders of the account share it, because a bundle needs every earlier nonce.
+    pub(crate) bundled: parking_lot::Mutex<Vec<Unmined>>,
 }
 
 impl std::fmt::Debug for Account {
@@ -89,6 +92,11 @@ impl NonceGuard<'_> {
     }
 }
 
+/// Gives a nonce to the account's next transaction, because its own can no longer be mined.
+pub fn release_nonce(account: &Account, nonce: u64) {
+    account.nonces().release(nonce);
+}
+
 impl Account {
     /// The account of this key; `open` lists the nonces of an earlier run that may still be mined.
     #[must_use]
@@ -100,7 +108,7 @@ impl Account {
     #[must_use]
     pub fn with_signer(signer: Signer, chain_id: u64, open: impl IntoIterator<Item = u64>) -> Self {
         let nonces = StdMutex::new(Nonces::with_open(open));
-        Self { signer, chain_id, delegate: None, turns: Mutex::new(()), nonces }
+        Self { signer, chain_id, delegate: None, turns: Mutex::new(()), nonces, bundled: Default::default() }
     }
 
     #[must_use]
@@ -202,12 +210,6 @@ impl Account {
     /// The nonce's transaction is final, or lost.
     pub fn settled(&self, nonce: u64) {
         self.nonces().settled(nonce);
-    }
-
-    /// The nonce's transaction can no longer be mined, so the next transaction takes the nonce.
-    #[doc(hidden)]
-    pub fn release(&self, nonce: u64) {
-        self.nonces().release(nonce);
     }
 
     /// As [`Self::sign_transaction`], without waiting. `None` for a remote key.

@@ -5,12 +5,12 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::Address;
 use ditto_chain::{Answer, Rpc, RpcError, RpcUrl};
 use ditto_protocol::internal::Route;
 use futures::future::join_all;
 use serde_json::json;
 
+use crate::account::Account;
 use crate::bundles::Bundles;
 use crate::relay::{Relay, RelayError};
 use crate::submission::Signed;
@@ -37,27 +37,6 @@ impl Broadcast {
     pub fn new(rpc: Arc<Rpc>, relays: &[RpcUrl]) -> Result<Self, RelayError> {
         let relays = relays.iter().enumerate().map(|(index, url)| Relay::new(index, url));
         Ok(Self { relays: relays.collect::<Result<_, _>>()?, ..Self::public(rpc) })
-    }
-
-    /// Sends this account's transactions as bundles, whenever the route has builders.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn bundling(self, account: Address, route: impl Fn() -> Route + Send + Sync + 'static) -> Self {
-        Self { bundles: Some(Arc::new(Bundles::new(account, Box::new(route)))), ..self }
-    }
-
-    /// The same without relays and builders.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn to_public(&self) -> Self {
-        Self::public(self.rpc.clone())
-    }
-
-    /// The only block that can include a transaction, if it was sent in a bundle.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn block_of(&self, signed: &Signed) -> Option<u64> {
-        self.bundles.as_ref()?.block_of(signed)
     }
 
     /// Sends transactions; the answers are in the same order.
@@ -88,11 +67,39 @@ impl Broadcast {
     }
 }
 
+/// The methods of [`Broadcast`] for bundles.
+pub trait Private {
+    /// Sends this account's transactions as bundles, whenever the route has builders. Sends nothing while it is unknown.
+    #[must_use]
+    fn bundling(self, account: Arc<Account>, route: impl Fn() -> Option<Route> + Send + Sync + 'static) -> Self;
+
+    /// The same without relays and builders.
+    #[must_use]
+    fn to_public(&self) -> Self;
+
+    /// The only block that can include a transaction, if it was sent in a bundle.
+    fn block_of(&self, signed: &Signed) -> Option<u64>;
+}
+
+impl Private for Broadcast {
+    fn bundling(self, account: Arc<Account>, route: impl Fn() -> Option<Route> + Send + Sync + 'static) -> Self {
+        Self { bundles: Some(Arc::new(Bundles::new(account, Box::new(route)))), ..self }
+    }
+
+    fn to_public(&self) -> Self {
+        Self::public(self.rpc.clone())
+    }
+
+    fn block_of(&self, signed: &Signed) -> Option<u64> {
+        self.bundles.as_ref()?.block_of(signed)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::testing::{CHAIN, Node, key};
-    use crate::{Account, Call, Fees};
+    use crate::{Call, Fees};
 
     /// Flashbots Protect takes an empty transfer to its sender as a request to withdraw, and does not forward it.
     #[tokio::test]
@@ -100,7 +107,10 @@ mod tests {
         let (node, relay) = (Node::start().await, Node::start().await);
         let broadcast = Broadcast::new(node.rpc.clone(), &[relay.url.as_str().into()]).unwrap();
         let (account, fees) = (Account::new(key(), CHAIN, []), Fees { max: 9_000_000_000, priority: 1 });
-        let calls = [Call::new(Address::repeat_byte(9), Default::default(), 21_000), Call::cancel(key().address())];
+        let calls = [
+            Call::new(alloy::primitives::Address::repeat_byte(9), Default::default(), 21_000),
+            Call::cancel(key().address()),
+        ];
         let [call, cancel] = calls.map(|call| account.sign_call(0, &call, fees, 0).unwrap());
         assert!(broadcast.send(&[&call, &cancel]).await.iter().all(Result::is_ok));
         let sent = [relay, node].map(|node| node.requests("eth_sendRawTransaction"));

@@ -32,6 +32,7 @@ mod submission;
 mod testing;
 mod tracker;
 mod transmitter;
+mod unmined;
 pub mod web3signer;
 
 pub use account::{Account, Call, NonceGuard, Payload};
@@ -45,3 +46,10 @@ pub use state::{Seen, Stage, TxResult};
 pub use submission::{Signed, Submission};
 pub use tracker::{NonceUser, Poll, SentAt, Status, Tracker, receipts};
 pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::account::release_nonce;
+    pub use crate::broadcast::Private;
+}

@@ -55,6 +55,8 @@ impl Nonces {
     pub fn used(&mut self, nonce: u64) {
         self.open.insert(nonce);
         self.released.remove(&nonce);
+        // Earlier ones were released while this one was signed.
+        self.released.extend(self.next.unwrap_or(nonce)..nonce);
         self.next = Some(self.next.unwrap_or_default().max(nonce.saturating_add(1)));
     }
 
@@ -120,6 +122,8 @@ mod tests {
         nonces.used(6);
         [6, 7, 5].into_iter().for_each(|nonce| nonces.release(nonce));
         assert!(nonces.are_mined() && nonces.next() == Some(5));
+        nonces.used(6);
+        assert_eq!(nonces.next(), Some(5), "it was assigned before the release");
     }
 
     #[test]

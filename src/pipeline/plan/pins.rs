@@ -14,6 +14,7 @@
 use std::sync::atomic::Ordering;
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::internal::unconfirmed_pin;
 use ditto_chain::{Head, Heads, Rpc, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
@@ -79,7 +80,7 @@ impl Opener {
         // Before its slot there is time to wait for a successor.
         let is_urgent = chain == self.network.target_chain && self.clock.until(slot, 0).is_zero();
         let (at, may_be_head) = (self.pin_time(chain, slot), is_urgent && self.is_pin_checked(heads, slot).await);
-        let pin = async |at| if may_be_head { heads.unconfirmed_pin(at).await } else { heads.pin(at).await };
+        let pin = async |at| if may_be_head { unconfirmed_pin(heads, at).await } else { heads.pin(at).await };
         let until = |permille| self.clock.until(slot, self.network.slot_seconds * permille);
         if let Ok(pin) = tokio::time::timeout(until(FAIL_OVER_PERMILLE), pin(at)).await {
             return pin;
@@ -88,7 +89,11 @@ impl Opener {
         let missed = async {
             tokio::time::sleep(until(MISSED_PERMILLE)).await;
             let before = self.pin_time(chain, slot.saturating_sub(1));
-            if may_be_head && heads.latest().is_some_and(|head| head.timestamp == before) {
+            // An older pin could hide the result of the previous attempt.
+            let is_recent =
+                self.network.schedule().start_seconds(slot).saturating_sub(before) < self.network.longest_pin_lag();
+            if may_be_head && is_recent && heads.latest().is_some_and(|head| head.timestamp == before) {
+                tracing::info!(slot, "the slot's block has not come; keeping the previous pin");
                 self.assumed_empty.store(slot, Ordering::Relaxed);
                 return pin(before).await;
             }

@@ -10,6 +10,11 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 #[schemars(with = "String", inline, extend("type" = ["string", "integer"]))]
 pub struct Amount(pub U256);
 
+/// An amount with its unit, also if it is zero.
+pub(crate) fn ether(amount: Amount) -> String {
+    if amount.0.is_zero() { "0 ether".into() } else { amount.to_string() }
+}
+
 /// Why a text is not an amount.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is not an amount: write a number and wei, gwei or ether, such as \"0.1 ether\"")]

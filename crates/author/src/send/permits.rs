@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::chain::block::Block;
 use crate::chain::cost;
 use crate::chain::rehearsal::Change;
-use crate::model::amount::Amount;
+use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
@@ -217,11 +217,6 @@ impl Permits {
         report["run"]["changes"] = json!(self.changes);
         report["runs_left"] = json!(self.runs.to_string());
     }
-}
-
-/// An amount with its unit, also if it is zero.
-fn ether(amount: Amount) -> String {
-    if amount.0.is_zero() { "0 ether".into() } else { amount.to_string() }
 }
 
 /// An entry of the policy.

@@ -1,6 +1,7 @@
 //! New blocks arrive by subscription, and a block at a pin's exact time can be the pin.
 
 use ditto_chain::Heads;
+use ditto_chain::internal::unconfirmed_pin;
 use ditto_support::anvil::Anvil;
 use ditto_support::wait::eventually;
 use futures::FutureExt;
@@ -24,7 +25,7 @@ async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
     let ws = [&plain.url, &anvil.url].map(|url| url.replace("http", "ws").into()).into();
     let config = ChainConfig { poll_ms: 3_600_000, ws: Some(ws), ..ChainConfig::new(vec![anvil.url.as_str().into()]) };
     let rpc = rpc(&config);
-    let mut heads = Heads::subscribe(rpc.clone(), &config, stop.clone());
+    let mut heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &config, stop.clone());
     assert!(heads.changed().await);
     for since in [2_000, 5_000] {
         let mut time = since;
@@ -55,9 +56,9 @@ async fn only_a_chain_with_unique_timestamps_has_pins_without_a_successor() {
         let stop = CancellationToken::new();
         let mut heads = Heads::follow(rpc, LONG, stop.clone());
         assert!(heads.changed().await);
-        let pin = heads.unconfirmed_pin(last).now_or_never().flatten();
+        let pin = unconfirmed_pin(&heads, last).now_or_never().flatten();
         assert_eq!(pin.map(|pin| pin.number), is_known.then_some(10), "chain {chain}, {step} s");
-        assert!(heads.pin(last).now_or_never().is_none() && heads.unconfirmed_pin(last + 1).now_or_never().is_none());
+        assert!(heads.pin(last).now_or_never().is_none() && unconfirmed_pin(&heads, last + 1).now_or_never().is_none());
         stop.cancel();
     }
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_chain::{Heads, Rpc};
+use ditto_protocol::internal::{adopt_route, announced_route, await_route};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
@@ -39,6 +40,7 @@ impl Follower {
         stop: CancellationToken,
     ) {
         self.check.ready();
+        await_route(&self.network.adopted);
         let has_read = CancellationToken::new();
         let first = has_read.clone();
         let interval = Duration::from_secs(self.network.slot_seconds.saturating_mul(NOTICE_SLOTS / 3));
@@ -71,13 +73,20 @@ impl Follower {
             Ok(stored) if last.as_ref() == Some(&stored) => {}
             Ok(stored) => {
                 let Ok(announcement) = stored.clone().in_force(&self.rpc, head.hash, NODE_SEARCH).await else {
+                    // Submissions wait for the route, which needs no earlier text.
+                    if announced_route(&self.network.adopted).is_none() {
+                        stored.adopt_route(&self.network);
+                    }
                     return false;
                 };
                 self.adopt(&announcement);
                 on_change(Ok(&announcement));
                 *last = Some(stored);
             }
-            Err(error @ AnnouncementError::Contract { .. }) => on_change(Err(&error)),
+            Err(error @ AnnouncementError::Contract { .. }) => {
+                adopt_route(&self.network.adopted, announced_route(&self.network.adopted).unwrap_or_default());
+                on_change(Err(&error));
+            }
             Err(_) => return false,
         }
         true

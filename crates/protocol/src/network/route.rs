@@ -21,17 +21,35 @@ impl Route {
     pub const MAX_BUILDERS: usize = 16;
 }
 
-impl Adopted {
-    /// The announced route.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn route(&self) -> Route {
-        self.2.read().clone()
-    }
+/// What a node knows of the announced route.
+#[derive(Debug, Default)]
+pub(super) enum Known {
+    /// It does not follow an announcement.
+    #[default]
+    Nothing,
+    Awaited,
+    Read(Route),
+}
 
-    /// Stores the announced route. Returns whether it is new.
-    #[doc(hidden)]
-    pub fn replace_route(&self, route: &Route) -> bool {
-        std::mem::replace(&mut *self.2.write(), route.clone()) != *route
+/// The announced route; `None` until the announcement has been read.
+#[must_use]
+pub fn announced_route(adopted: &Adopted) -> Option<Route> {
+    match &*adopted.2.read() {
+        Known::Nothing => Some(Route::default()),
+        Known::Awaited => None,
+        Known::Read(route) => Some(route.clone()),
     }
+}
+
+/// Marks the route as unknown, unless it has been read.
+pub fn await_route(adopted: &Adopted) {
+    let mut known = adopted.2.write();
+    if matches!(*known, Known::Nothing) {
+        *known = Known::Awaited;
+    }
+}
+
+/// Stores the announced route.
+pub fn adopt_route(adopted: &Adopted, route: Route) {
+    *adopted.2.write() = Known::Read(route);
 }

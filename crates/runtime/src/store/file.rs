@@ -313,31 +313,6 @@ impl Store {
     }
 }
 
-// Released names.
-#[doc(hidden)]
-impl Store {
-    pub fn open_witnessed(path: impl Into<PathBuf>, identity: &StoreIdentity) -> Result<Self, StoreError> {
-        Self::open_with_marks(path, identity)
-    }
-
-    pub fn create_witnessed(
-        path: impl Into<PathBuf>,
-        identity: &StoreIdentity,
-        within: impl FnOnce(&WriteTransaction) -> Result<(), redb::Error>,
-    ) -> Result<Self, StoreError> {
-        Self::create_with_marks(path, identity, within)
-    }
-
-    pub fn open_witnessed_on(
-        storage: impl StorageBackend,
-        marks: Box<dyn Marks>,
-        identity: &StoreIdentity,
-        cache_bytes: usize,
-    ) -> Result<Self, StoreError> {
-        Self::open_with_marks_on(storage, marks, identity, cache_bytes)
-    }
-}
-
 impl std::fmt::Debug for Store {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Store").field("path", &self.path).field("identity", &self.identity).finish_non_exhaustive()

@@ -19,12 +19,13 @@ mod watched;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::U256;
-use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError};
+use alloy::primitives::{U64, U256};
+use ditto_chain::{Anchor, ContractsConfig, Head, Heads, Request, Rpc, RpcError, at};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
+use ditto_tx::internal::{Private, release_nonce};
 use ditto_tx::{Account, Broadcast, NodeReply, Poll, Receipt, Seen, Signed, Stage, Status, Submission, TxResult};
 use futures::future::join_all;
 use metrics::{counter, gauge, histogram};
@@ -41,9 +42,8 @@ use crate::submit::{self, InFlight, Order, Watch};
 use crate::tx::Costs;
 use crate::verify::SharedVotePool;
 use outcome::read;
-use watched::{Flight, Missing};
-
 pub use watched::Watched;
+use watched::{Flight, Missing};
 
 /// Pause between two reads of the balance.
 const BALANCE_EVERY: Duration = Duration::from_secs(10);
@@ -168,7 +168,8 @@ impl Confirm {
             self.watched.age_at = now + GAP_CHECK_INTERVAL;
             self.rotate_stale_endpoint(head);
         }
-        let known = self.watched.last_response.take().filter(|(at, poll)| *at == head.hash && self.is_conclusive(poll));
+        let known =
+            self.watched.last_response.take().filter(|(hash, poll)| *hash == head.hash && self.is_conclusive(poll));
         let idle = self.watched.flights.is_empty() && self.account.rests();
         let poll = match known {
             known if idle && now < self.watched.ask_at => {
@@ -253,8 +254,7 @@ impl Confirm {
         };
         let bundled = submission.signed.last().and_then(|last| self.broadcast.block_of(last));
         if seen == Seen::NoReceipt && bundled.is_some_and(|block| block <= head.number) {
-            self.left_out(&flight.flight).await?;
-            return Ok(false);
+            return self.left_out(&flight.flight, head).await.map(|has_ended| !has_ended);
         }
         let stage = submission.stage.after(&seen);
         if stage != submission.stage {
@@ -297,15 +297,21 @@ impl Confirm {
         Ok(receipt.is_some() || bundled.is_some() || !self.requests_replacement(flight, head))
     }
 
-    /// Ends a submission whose bundle's block has passed. That cost nothing, so it does not count as an attempt.
-    async fn left_out(&mut self, InFlight { certified, submission }: &InFlight) -> Result<(), LedgerError> {
+    /// Ends a submission whose bundle's block has passed, unless the head shows its nonce as used: the poll's node may be
+    /// behind. That cost nothing, so it does not count as an attempt.
+    async fn left_out(&mut self, InFlight { certified, submission }: &InFlight, head: Head) -> Result<bool, PollError> {
+        let asked = Request::new("eth_getTransactionCount", &json!([self.account.address(), at(head.hash)]));
+        if self.rpc.ask_for::<U64>(asked.anchored(Anchor::Hash(head.hash))).await? > U64::from(submission.nonce) {
+            return Ok(false);
+        }
         if let Some(certified) = certified {
             self.ledger.submit(certified.id(), &Submission { stage: Stage::Expired, ..submission.clone() }).await?;
-            self.watched.waiting.at_once(certified.clone(), submission.attempt);
         }
         count("left_out");
-        self.account.release(submission.nonce);
-        Ok(())
+        release_nonce(&self.account, submission.nonce);
+        // In the order of the flights, so that the oldest batch gets the first nonce and can fall back to the public pool.
+        certified.iter().for_each(|certified| self.order(certified.clone(), submission.attempt));
+        Ok(true)
     }
 
     async fn receipt(&self, flight: &InFlight, receipt: &Receipt, head: Head) -> Seen {

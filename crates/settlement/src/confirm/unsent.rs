@@ -55,12 +55,16 @@ impl Confirm {
                 self.watched.waiting.behind_others(wait, &self.config);
                 continue;
             }
-            let order = Order::Submit { certified: wait.certified.clone(), attempt: wait.attempt };
-            if self.submit.try_send(order, Deadline::NONE).is_ok() {
-                self.watched.ordered.insert(wait.certified.id());
-            } else {
-                self.watched.waiting.at_once(wait.certified, wait.attempt);
-            }
+            self.order(wait.certified, wait.attempt);
+        }
+    }
+
+    /// Passes a certificate back to the submit stage, now or at the next poll.
+    pub(super) fn order(&mut self, certified: Arc<Certified>, attempt: u32) {
+        if self.submit.try_send(Order::Submit { certified: certified.clone(), attempt }, Deadline::NONE).is_ok() {
+            self.watched.ordered.insert(certified.id());
+        } else {
+            self.watched.waiting.at_once(certified, attempt);
         }
     }
 

@@ -24,6 +24,7 @@ use ditto_settlement::report::Report;
 use ditto_settlement::submit::{InFlight, Order, RightOfWay, Submit, Watch};
 use ditto_settlement::tx::{Account, Broadcast, Submission};
 use ditto_settlement::verify::SharedVotePool;
+use ditto_tx::internal::Private;
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -114,9 +115,11 @@ impl Rig {
         let open: Vec<u64> = open.filter(|sub| sub.is_in_flight()).map(|sub| sub.nonce).collect();
         let account = Arc::new(Account::new(setting.signer.clone(), CHAIN, open));
         let clock = SlotClock::new(chain.network.schedule(), setting.clock.clone());
-        let route = setting.config.route(Default::default());
+        let builders = setting.config.builders.iter().flatten().map(|url| url.expose().to_owned()).collect();
+        let route =
+            ditto_protocol::internal::Route { builders, public_after_blocks: setting.config.public_after_blocks };
         let broadcast = Broadcast::new(rpc.clone(), &setting.config.rpc).unwrap();
-        let broadcast = broadcast.bundling(setting.signer.address(), move || route.clone());
+        let broadcast = broadcast.bundling(account.clone(), move || Some(route.clone()));
         let stages = StagesConfig::default();
         let mut pipeline = Pipeline::new("rig", Duration::from_secs(2));
         let (submit, to_submit) = pipeline.queue("submit", &stages.submit);

@@ -25,6 +25,7 @@ use ditto_runtime::stage::Pipeline;
 use ditto_settlement::tx::{Account, Broadcast};
 use ditto_support::{anvil, wait};
 use ditto_testing::entry_point::{self, RecurringCall};
+use ditto_tx::internal::Private;
 use serde_json::{Value, json};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -249,7 +250,8 @@ impl Fixture {
 
     /// The same with a configuration.
     pub async fn executor_with(&self, index: usize, directory: Option<&Path>, config: ExecutorConfig) -> Running {
-        let route = config.route();
+        let builders = config.builders.iter().map(|url| url.expose().to_owned()).collect();
+        let route = ditto_protocol::internal::Route { builders, public_after_blocks: config.public_after_blocks };
         let rpc = Arc::new(Rpc::new(CHAIN, &chain_config(&self.anvil.url)).unwrap());
         let stop = CancellationToken::new();
         let heads = Heads::follow(rpc.clone(), Duration::from_millis(10), stop.clone());
@@ -263,14 +265,15 @@ impl Fixture {
         let (ready, copy) = (Readiness::new(), Readiness::new());
         let alone = copy.check("alone");
         alone.ready();
+        let account = Arc::new(Account::new(signer.clone(), CHAIN, []));
         let parts = Parts {
             config: ExecutorConfig { confirmations: 0, ..config },
             node,
             heads,
             turn: Turn::new(ready.check("executor"), alone.clone(), signer.address()),
-            account: Arc::new(Account::new(signer.clone(), CHAIN, [])),
+            account: account.clone(),
             fills_gaps: true,
-            broadcast: Broadcast::public(rpc).bundling(signer.address(), move || route.clone()),
+            broadcast: Broadcast::public(rpc).bundling(account, move || Some(route.clone())),
             tally: tally.clone(),
             flying: Default::default(),
             checks,

@@ -5,7 +5,7 @@ use anstream::println;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
 use crate::chain::published::times;
-use crate::model::amount::Amount;
+use crate::model::amount::{Amount, ether};
 use crate::model::units::{counted, date, grouped};
 use crate::trial::vaults::next::Next;
 use crate::trial::vaults::payments::{Projection, Tokens, Unpaid};
@@ -54,7 +54,8 @@ pub(crate) fn show(vaults: &Vaults, all: bool) {
 
 /// `0.5 ether and 75 DEMO`.
 fn money(wei: U256, tokens: &[Tokens]) -> String {
-    let all: Vec<String> = std::iter::once(ether(wei)).chain(tokens.iter().map(|one| one.in_words.clone())).collect();
+    let all: Vec<String> =
+        std::iter::once(ether(Amount(wei))).chain(tokens.iter().map(|one| one.in_words.clone())).collect();
     match all.split_last() {
         Some((last, others)) if !others.is_empty() => format!("{} and {last}", others.join(", ")),
         _ => all.concat(),
@@ -109,7 +110,7 @@ fn together(foreseen: &Projection) -> Option<String> {
     };
     let (what, needs, has) = match needs_tokens.as_ref().zip(has_tokens.as_ref()) {
         Some((needs, has)) => ("money", needs.in_words.clone(), has.in_words.clone()),
-        None => ("ether", rounded(*needs_wei), ether(*has_wei)),
+        None => ("ether", rounded(*needs_wei), ether(Amount(*has_wei))),
     };
     let enough = match left {
         0 => format!("the {what} is not enough for the next payment"),
@@ -202,12 +203,7 @@ fn cost(paid: &crate::trial::vaults::runs::Paid) -> String {
 }
 
 fn rounded(wei: U256) -> String {
-    ether(Amount(wei).rounded().0)
-}
-
-/// An amount with its unit, also if it is zero.
-fn ether(wei: U256) -> String {
-    if wei.is_zero() { "0 ether".into() } else { Amount(wei).to_string() }
+    ether(Amount(wei).rounded())
 }
 
 fn many(runs: U256) -> String {
