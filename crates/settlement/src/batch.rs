@@ -166,6 +166,14 @@ pub struct Certified {
 }
 
 impl Certified {
+    /// Records that it has reached a step. Its operations are valid from their pin's timestamp on.
+    pub(crate) fn record_step(&self, step: &'static str, now_ms: u64) {
+        let Some(task) = self.batch.proposed.tasks.first() else { return };
+        let since =
+            std::time::Duration::from_millis(now_ms.saturating_sub(task.terms.valid_after.saturating_mul(1_000)));
+        metrics::histogram!("ditto_aggregator_reaction_seconds", "step" => step).record(since);
+    }
+
     /// The operations that it approves.
     pub(crate) fn approved_operations(&self) -> impl Iterator<Item = &UserOperation> {
         let tasks = self.batch.proposed.tasks.iter().zip(&self.verdicts.0);

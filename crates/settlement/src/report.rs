@@ -121,7 +121,7 @@ impl Report {
         counter!("ditto_aggregator_certificates_total").increment(1);
         let took = now_ms.saturating_sub(certified.batch.seen_ms);
         histogram!("ditto_aggregator_proposed_to_quorum_seconds").record(took as f64 / 1000.0);
-        record_step("quorum", certified, now_ms);
+        certified.record_step("quorum", now_ms);
         histogram!("ditto_aggregator_certificate_signers").record(certified.signers.len() as f64);
         let done = Done {
             slot: Some(certified.batch.slot()),
@@ -277,13 +277,6 @@ pub async fn log_slots(report: Report, clock: SlotClock, patience: Slot, idle: b
             );
         }
     }
-}
-
-/// Records that a batch has reached a step. Its operations are valid from their pin's timestamp on.
-pub(crate) fn record_step(step: &'static str, certified: &Certified, now_ms: u64) {
-    let Some(task) = certified.batch.proposed.tasks.first() else { return };
-    let since_ms = now_ms.saturating_sub(task.terms.valid_after.saturating_mul(1_000));
-    histogram!("ditto_aggregator_reaction_seconds", "step" => step).record(std::time::Duration::from_millis(since_ms));
 }
 
 /// Describes all metrics that an aggregator exports: its own, its stages', its stores' and its process's.

@@ -2,12 +2,12 @@
 
 use std::collections::HashSet;
 
-use alloy::primitives::B256;
+use alloy::primitives::{Address, B256};
 use alloy::providers::Provider;
 use alloy::rpc::types::Filter;
 use ditto_support::builder::Builder;
 
-use crate::setup::Network;
+use crate::anvil::Chain;
 
 /// The builder loses one block in this many. That shares no factor with the usual slots, so it meets all their blocks.
 const LOSES_EVERY: u64 = 5;
@@ -19,8 +19,8 @@ pub(crate) async fn start(node: &str) -> anyhow::Result<Builder> {
 }
 
 /// Whether the builder has included every batch, and a line that says so.
-pub(crate) async fn check(network: &Network, builder: &Builder) -> anyhow::Result<(bool, String)> {
-    let logs = network.chain.provider.get_logs(&Filter::new().address(network.demo.counter).from_block(0)).await?;
+pub(crate) async fn check(chain: &Chain, counter: Address, builder: &Builder) -> anyhow::Result<(bool, String)> {
+    let logs = chain.provider.get_logs(&Filter::new().address(counter).from_block(0)).await?;
     let batches: HashSet<B256> = logs.iter().filter_map(|log| log.transaction_hash).collect();
     let public = batches.difference(&builder.included().await).count();
     let line = format!("{} batches in {} bundles; {public} through the public pool", batches.len(), builder.bundles());

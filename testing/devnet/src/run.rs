@@ -189,7 +189,7 @@ async fn drive(
         report.ok = submissions.ok() && report.executed_twice == 0 && report.lost == 0;
     }
     if let Some(builder) = &network.builder {
-        let (is_private, line) = crate::private::check(&network, builder).await?;
+        let (is_private, line) = crate::private::check(&network.chain, network.demo.counter, builder).await?;
         say.line(&format!("\n{line}"));
         report.ok &= is_private;
     }

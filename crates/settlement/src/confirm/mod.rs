@@ -260,7 +260,7 @@ impl Confirm {
         if stage != submission.stage {
             let is_new = receipt.is_some() && !matches!(submission.stage, Stage::Mined { .. });
             if let Some(certified) = flight.flight.certified.as_ref().filter(|_| is_new) {
-                crate::report::record_step("included", certified, self.clock.now_ms());
+                certified.record_step("included", self.clock.now_ms());
             }
             let reorganised = matches!(submission.stage, Stage::Mined { .. }) && stage == Stage::Sent;
             let mut moved = submission.clone();

@@ -127,7 +127,7 @@ impl Submit {
             Order::Submit { certified, attempt } => match self.submit(&certified, attempt).await {
                 Ok(submission) => {
                     count("sent");
-                    crate::report::record_step("sent", &certified, self.clock.now_ms());
+                    certified.record_step("sent", self.clock.now_ms());
                     self.watch(Watch::Flight(InFlight { certified: Some(certified), submission })).await;
                     "sent"
                 }

@@ -52,9 +52,7 @@ impl Chain {
         data: &[u8],
         overrides: Option<&serde_json::Value>,
     ) -> Result<Bytes, Bytes> {
-        if let Some(overrides) = overrides
-            && let Some(returned) = self.call_injected(block, to, data, overrides)?
-        {
+        if let Some(returned) = self.call_injected(block, to, data, overrides)? {
             return Ok(returned.into());
         }
         let (contracts, state) = (self.terms.contracts, &block.state);
@@ -163,9 +161,9 @@ impl Chain {
         block: &Block,
         to: Address,
         data: &[u8],
-        overrides: &serde_json::Value,
+        overrides: Option<&serde_json::Value>,
     ) -> Result<Option<Vec<u8>>, Bytes> {
-        let state = &block.state;
+        let (state, Some(overrides)) = (&block.state, overrides) else { return Ok(None) };
         Ok(Some(match selector(data) {
             SubmitProbe::probeCall::SELECTOR => {
                 let call = decoded::<SubmitProbe::probeCall>(data)?;
