@@ -57,6 +57,17 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
     Ok(text)
 }
 
+fn submission(builders: &[&str]) -> String {
+    format!(
+        "# The default route of the aggregator and all standbys: batches go to each builder as bundles. The URLs are public.\n\
+         [submission]\n\
+         builders = {}\n\
+         # A batch that this many blocks have left out goes to the public pool. Remove the key to keep it private until it expires.\n\
+         public_after_blocks = 2\n\n",
+        toml::Value::from(builders.to_vec())
+    )
+}
+
 /// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
 pub(crate) fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
     let remote = planner.fork(planner.target_chain())?.remote();
@@ -97,7 +108,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("aggregator", founding.aggregator.to_string()),
         ("bootstrap", toml::Value::from(founding.bootstrap.clone()).to_string()),
         ("short_slots", if slot_seconds == 1 { SHORT_SLOTS } else { "" }.to_owned()),
-        ("builders", toml::Value::from(builders.to_vec()).to_string()),
+        ("submission", if builders.is_empty() { String::new() } else { submission(builders) }),
         ("name", toml::Value::from(founding.name.as_str()).to_string()),
     ];
     let values = numbers.map(|(key, number)| (key, number.to_string())).into_iter().chain(texts);

@@ -26,7 +26,7 @@ pub struct ChainConfig {
     pub poll_ms: u64,
     /// WebSocket endpoints (ws or wss) whose `newHeads` subscription triggers a poll at once. Default: the URLs of
     /// `rpc`, where they accept WebSockets. An empty list disables subscriptions.
-    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "super::url::optional_list")]
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "websockets")]
     #[schemars(extend("type" = ["array", "string"]))]
     pub ws: Option<Vec<RpcUrl>>,
     /// Timeout of a request, in milliseconds.
@@ -44,6 +44,18 @@ pub struct ChainConfig {
     /// Ditto's contracts, on a chain where workflows execute. Workflows can only read a chain without them.
     #[serde(default)]
     pub contracts: Option<ContractsConfig>,
+}
+
+fn websockets<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<RpcUrl>>, D::Error> {
+    let urls = super::url::optional_list(deserializer)?;
+    match urls
+        .iter()
+        .flatten()
+        .position(|url| !["ws://", "wss://"].iter().any(|scheme| url.expose().starts_with(scheme)))
+    {
+        Some(index) => Err(serde::de::Error::custom(format!("URL {} does not begin with ws:// or wss://", index + 1))),
+        None => Ok(urls),
+    }
 }
 
 impl ChainConfig {

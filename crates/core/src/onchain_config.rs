@@ -267,7 +267,7 @@ impl Announcement {
         let is_good = self.text.is_some() && extensions.check_builders(self.chain).is_ok();
         let route = if is_good { extensions.submission } else { known.clone().unwrap_or_default() };
         if known.unwrap_or_default() != route {
-            tracing::info!(route = %json!(route), "adopted the announced route of submissions");
+            tracing::info!(route = %json!(route), "the network announces a route, for submitters without their own");
         }
         adopt_route(&network.adopted, route);
     }

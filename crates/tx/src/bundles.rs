@@ -100,6 +100,10 @@ impl Bundles {
             // A task of its own, so that it continues after another builder has answered.
             let posting = tokio::spawn(async move {
                 let answer = relay.ask(chain, body, Some(header)).await;
+                let answer = answer.map_err(|error| match error {
+                    RpcError::Node { message: cause, .. } | RpcError::Transport { cause, .. } => cause,
+                    error => error.to_string(),
+                });
                 let outcome = if answer.is_ok() { "accepted" } else { "failed" };
                 metrics::counter!("ditto_tx_bundles_total", "outcome" => outcome).increment(1);
                 answer

@@ -49,17 +49,20 @@ impl Extensions {
         Ok(loaded.value)
     }
 
-    /// Refuses builders without TLS, because governance could otherwise make nodes post to their private networks.
+    /// Refuses credentials, and builders without TLS: governance could make nodes post to their private networks.
     pub(super) fn check_builders(&self, chain: u64) -> Result<(), (String, String)> {
         let is_local = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.is_local());
-        let is_usable = |url: &String| {
-            let url = url.parse::<Url>();
-            url.is_ok_and(|url| url.scheme() == "https" || (is_local && url.scheme() == "http"))
+        let problem = |url: &String| match url.parse::<Url>() {
+            Ok(url) if !url.username().is_empty() || url.password().is_some() || url.query().is_some() => Some(
+                "has a user, password or query, which the announcement would publish; set it in each node's own table",
+            ),
+            Ok(url) if url.scheme() == "https" || (is_local && url.scheme() == "http") => None,
+            _ => Some("is not an https URL"),
         };
-        match self.submission.builders.iter().position(|url| !is_usable(url)) {
-            Some(index) => Err(("submission.builders".into(), format!("entry {index}, from 0, is not an https URL"))),
-            None => Ok(()),
-        }
+        let found = (1..).zip(&self.submission.builders).find_map(|(number, url)| Some((number, problem(url)?)));
+        found.map_or(Ok(()), |(number, problem)| {
+            Err(("submission.builders".into(), format!("builder {number} {problem}")))
+        })
     }
 
     /// Refuses unknown keys and probable mistakes.

@@ -276,6 +276,8 @@ mod tests {
             ("network.validity_slots = 0", "`network.validity_slots`"),
             ("network.batch_gas = 30000000", "`network.batch_gas`"),
             ("chains.1.pin_lag_seconds = 25", "`chains.1.pin_lag_seconds`"),
+            ("#: submission.builders = [\"https://a\", \"http://10.0.0.1\"]", "builder 2 is not an https URL"),
+            ("#: submission.builders = [\"https://user:key@a\"]", "the announcement would publish"),
             ("chains.base.pin_lag_seconds = 2", "`chains.base`"),
             ("chains.1.contracts.account_factory = '0x'", "account_factory"),
             ("p2p.bootstrap = ['/ip4/0.0.0.0/tcp/1']", "`p2p.bootstrap`"),
