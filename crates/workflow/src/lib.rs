@@ -9,6 +9,7 @@
 //! - [`history`]: the recorded results of runs.
 //!
 //! It links no JavaScript engine.
+
 #![warn(unreachable_pub)]
 
 pub mod curated;
@@ -30,5 +31,5 @@ pub mod watching;
 pub mod internal {
     pub use crate::registry::published::finality;
     pub use crate::registry::takeover::{events_start, takeover_of_events};
-    pub use crate::registry::triggers::calendar::{declared_rules, zone_correction};
+    pub use crate::registry::triggers::calendar::{declared_rules, local_time, zone_correction};
 }

@@ -87,7 +87,13 @@ pub(crate) async fn triggers(
                     1 => due::next(manifest, &published, now, 3),
                     _ => due::named(std::slice::from_ref(one), (0, 0), manifest.network, now, 3),
                 };
-                let next = next.map(|next| format!("next at {} UTC", due::in_words(&next, false)));
+                let next = next.map(|next| {
+                    format!(
+                        "next at {} UTC{}",
+                        due::in_words(&next, false),
+                        due::in_zone(&next, std::slice::from_ref(one))
+                    )
+                });
                 (holds, next.unwrap_or_else(|| "the times are unknown without `[network]`".into()))
             }
         };

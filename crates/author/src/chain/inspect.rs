@@ -12,7 +12,7 @@ use crate::chain::executions::{Ended, Execution, Operations, occurrences, occurr
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found, Past};
-use crate::chain::{cost, recent};
+use crate::chain::{cost, recent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::state::State;
@@ -138,7 +138,9 @@ pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -
     let account = found.workflow.account;
     let acted = ExecutionHistory::of(network, &found).await?;
     let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
-    Ok(evaluate(network, found, acted, operations.as_ref(), last, known))
+    let mut status = evaluate(network, found, acted, operations.as_ref(), last, known);
+    ask_account(network, account, std::slice::from_mut(&mut status)).await?;
+    Ok(status)
 }
 
 /// Reads an account's publications, in order.
@@ -165,7 +167,21 @@ pub async fn all(
     let operations = operations(network, account, both, last).await?;
     let status =
         looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, operations.as_ref(), last, known));
-    Ok(status.collect())
+    let mut status: Vec<_> = status.collect();
+    ask_account(network, account, &mut status).await?;
+    Ok(status)
+}
+
+/// Adds what only the account itself shows to its workflows that could still run.
+async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
+    let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);
+    let (module, block) = (network.contracts.validator_module, network.block.hash);
+    if !all.iter().all(has_ended) && wallet::is_detached(&network.rpc, module, account, block).await? {
+        for status in all.iter_mut().filter(|status| !has_ended(status)) {
+            status.hindrances.insert(0, wallet::DETACHED.to_owned());
+        }
+    }
+    Ok(())
 }
 
 /// The executions of a workflow, including replaced versions.

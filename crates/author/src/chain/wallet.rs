@@ -24,6 +24,7 @@ alloy::sol! {
     function entryPoint() external view returns (address);
     /// Kernel's spelling.
     function entrypoint() external view returns (address);
+    function isModuleInstalled(uint256 kind, address module, bytes context) external view returns (bool);
     /// Safe.
     function getThreshold() external view returns (uint256);
 }
@@ -155,6 +156,20 @@ fn maker(id: &str) -> Maker {
     let known = [("biconomy.nexus.", Maker::Nexus), ("rhinestone.safe7579.", Maker::Safe), ("kernel.", Maker::Kernel)];
     known.into_iter().find(|(prefix, _)| id.starts_with(prefix)).map_or(Maker::Other, |(_, maker)| maker)
 }
+
+/// Whether an account is a plain wallet whose present code, if it has any, does not use this validator. A wallet's app
+/// can change its delegate (EIP-7702) at any time, while the module keeps the sessions.
+pub(crate) async fn is_detached(rpc: &Rpc, module: Address, account: Address, block: B256) -> Result<bool, RpcError> {
+    let code = code(rpc, account, block).await?;
+    if !code.starts_with(&DELEGATION) {
+        return Ok(code.is_empty());
+    }
+    let question = isModuleInstalledCall { kind: U256::ONE, module, context: Bytes::new() };
+    Ok(optional(rpc.call(account, &question, block).await)? != Some(true))
+}
+
+pub(crate) const DETACHED: &str = "the wallet no longer delegates to code with Ditto's module, so nothing can execute: \
+    `ditto-operator workflow account prepare --replace` delegates it again, and `workflow revoke` ends its sessions";
 
 pub(crate) async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Bytes, RpcError> {
     rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block)]))).await

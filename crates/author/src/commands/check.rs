@@ -191,7 +191,11 @@ fn triggers(project: &Project) -> Finding {
         }
         Some(due) => {
             let times = due::in_words(&due, manifest.network.is_some());
-            Finding::new("triggers", Status::Ok, format!("next due at {times} UTC{limits}"))
+            Finding::new(
+                "triggers",
+                Status::Ok,
+                format!("next due at {times} UTC{}{limits}", due::in_zone(&due, &triggers)),
+            )
         }
     }
 }

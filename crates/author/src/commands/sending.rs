@@ -4,6 +4,7 @@ use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, U256};
+use alloy::signers::local::PrivateKeySigner;
 use anstream::println;
 use anyhow::bail;
 use clap::Args;
@@ -14,13 +15,13 @@ use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
 use serde_json::{Value, json};
 
 use crate::chain::network::{Network, NetworkFlags};
-use crate::chain::wallet::{Maker, Wallet};
+use crate::chain::wallet::{self, Maker, Wallet};
 use crate::chain::{repeated, revision};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::units::grouped;
+use crate::model::units::{counted, grouped};
 use crate::send::options::SigningFlags;
-use crate::send::{operation, owner, plan};
+use crate::send::{modules, operation, owner, plan};
 
 #[derive(Args)]
 pub struct OwnerFlags {
@@ -132,6 +133,12 @@ pub(crate) async fn send_and_report(
         Maker::Safe => None,
         _ => owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)?,
     };
+    if let Some(key) = owner.as_ref().filter(|key| key.address() == account)
+        && wallet::is_detached(rpc, contracts.validator_module, account, block.hash).await?
+        && modules::is_known(network, account).await?
+    {
+        return send_plainly(network, flags, key, what, &calls, next, further).await;
+    }
     wallet.try_key(rpc, owner.as_ref(), block.hash).await?;
     owner.take_if(|_| !wallet.signs_here());
     if owner.is_none() && !flags.dry_run && flags.signing.file().is_none() {
@@ -145,13 +152,7 @@ pub(crate) async fn send_and_report(
     let (known, data) = (Decoder::standard(), operation::call_data(&calls));
     let gas = operation::estimate(rpc, contracts, account, &data).await;
     let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
-    let account_calls: Vec<Value> = calls
-        .iter()
-        .map(|call| {
-            let (data, value) = (alloy::hex::encode_prefixed(&call.data), U256::from_be_bytes(call.value));
-            json!({ "to": Address::from(call.to), "data": data, "value": value.to_string() })
-        })
-        .collect();
+    let account_calls = in_json(&calls);
     if flags.signing.file().is_some() {
         let (from, intents) = crate::send::operation::account_calls(network, account, what, &calls).await?;
         match once {
@@ -218,6 +219,52 @@ pub(crate) async fn send_and_report(
         println!("\n{GOOD}done{GOOD:#}  {}\n{next}", receipt.transaction_hash);
     }
     Ok(())
+}
+
+/// Sends each call as a transaction of the wallet itself, which needs no code at its address.
+async fn send_plainly(
+    network: &Network,
+    flags: &OwnerFlags,
+    key: &PrivateKeySigner,
+    what: &str,
+    calls: &[Call],
+    next: &str,
+    further: &[(&str, Value)],
+) -> anyhow::Result<()> {
+    let account = key.address();
+    let sender =
+        Sender::new(network.rpc.clone(), key.clone(), network.block.base_fee_per_gas.unwrap_or_default()).await?;
+    let intents = operation::plain_intents(what, calls);
+    if !flags.json {
+        println!("{BOLD}{what}{BOLD:#} of account {account}, in {} of its own", counted(intents.len(), "transaction"));
+    }
+    if !flags.dry_run && !flags.yes && !flags.json && !confirmed()? {
+        bail!("nothing was sent");
+    }
+    let mut hashes = Vec::new();
+    for intent in intents.iter().filter(|_| !flags.dry_run) {
+        let gas = sender.estimate(intent).await.map_err(|error| plan::would_fail(what, error, &Decoder::standard()))?;
+        hashes.push(sender.send(intent, gas).await?.transaction_hash);
+    }
+    let mut output = json!({
+        "what": what, "account": account, "from": account, "account_calls": in_json(calls), "transaction": hashes.last(),
+        "transactions": hashes, "next": next,
+    });
+    further.iter().for_each(|(field, value)| output[*field] = value.clone());
+    match hashes.last() {
+        _ if flags.json => println!("{output:#}"),
+        Some(hash) => println!("\n{GOOD}done{GOOD:#}  {hash}\n{next}"),
+        None => println!("\n{DIM}nothing was sent (--dry-run){DIM:#}"),
+    }
+    Ok(())
+}
+
+fn in_json(calls: &[Call]) -> Vec<Value> {
+    let one = |call: &Call| {
+        let (data, value) = (alloy::hex::encode_prefixed(&call.data), U256::from_be_bytes(call.value));
+        json!({ "to": Address::from(call.to), "data": data, "value": value.to_string() })
+    };
+    calls.iter().map(one).collect()
 }
 
 /// Prints the account's calls. Building a transaction needs the owner's key.

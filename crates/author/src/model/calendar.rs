@@ -54,7 +54,9 @@ fn find_zone(written: &str) -> Result<&'static str, String> {
     let zones = || time_zones().filter(|zone| zone.contains('/') || *zone == UTC);
     zones().find(|zone| zone.eq_ignore_ascii_case(&name)).ok_or_else(|| {
         let city = |zone: &str| zone.rsplit('/').next().unwrap_or_default().to_ascii_lowercase();
-        let example = zones().find(|zone| city(zone) == city(&name)).unwrap_or("America/New_York");
+        // `Etc/GMT+3` is three hours behind UTC.
+        let example =
+            zones().find(|zone| city(zone) == city(&name) && !zone.starts_with("Etc/")).unwrap_or("America/New_York");
         format!("{written:?} is not a region and city of the IANA time zone database: write for example {example:?}")
     })
 }
@@ -83,6 +85,7 @@ mod tests {
             ("0 9 * * *", "America/Havana=-4", "time_zone", "POSIX TZ string"),
             ("0 9 * * *", "America/Havana=UTC-4", "time_zone", "westwards"),
             ("0 9 * * *", "EST", "time_zone", "America/New_York"),
+            ("0 9 * * *", "GMT+3", "time_zone", "America/New_York"),
             ("0 9 * * *", "UTC+2", "time_zone", "region and city"),
             ("CRON_TZ=Asia/Tokyo 0 9 * * *", "UTC", "cron", "time_zone ="),
             ("0 24 L * *", "UTC", "cron", "0 to 23"),

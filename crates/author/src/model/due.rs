@@ -7,6 +7,7 @@ use chrono::{DateTime, Utc};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::{Clock, Slot, SlotSchedule, SystemClock};
 use ditto_protocol::network::Edition;
+use ditto_workflow::internal::local_time;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::{Done, Pace};
 use ditto_workflow::registry::triggers::{
@@ -181,6 +182,19 @@ pub(crate) fn in_words(due: &[DueSlot], with_slots: bool) -> String {
     times.collect::<Vec<_>>().join(", ")
 }
 
+/// The same dates in the zone of a schedule that has one, to follow [`in_words`]; otherwise nothing.
+#[must_use]
+pub(crate) fn in_zone(due: &[DueSlot], triggers: &[PublishedTrigger]) -> String {
+    let calendar = triggers.iter().find_map(|one| match Trigger::parse(one.kind, &one.data) {
+        Ok(Trigger::Calendar(calendar)) if calendar.zone() != "UTC" => Some(calendar),
+        _ => None,
+    });
+    let Some(calendar) = calendar else { return String::new() };
+    let local =
+        |(slot, time): &DueSlot| Some((*slot, DateTime::from_timestamp(local_time(&calendar, time.timestamp())?, 0)?));
+    format!(", which is {} in {}", in_words(&due.iter().filter_map(local).collect::<Vec<_>>(), false), calendar.zone())
+}
+
 #[cfg(test)]
 mod tests {
     #![allow(clippy::unwrap_used)]
@@ -193,6 +207,16 @@ mod tests {
         let triggers = publication::triggers(&manifest).unwrap();
         let found = next(&manifest, &triggers, now, 3)?;
         Some(found.into_iter().map(|(_, time)| time.format("%Y-%m-%d %H:%M:%S").to_string()).collect())
+    }
+
+    #[test]
+    fn due_times_are_also_shown_in_the_schedules_zone() {
+        let shown = |data: &str| {
+            let triggers = [PublishedTrigger { kind: KIND_CRON, data: data.into() }];
+            in_zone(&named(&triggers, (0, 0), None, 1_700_000_000, 1).unwrap(), &triggers)
+        };
+        assert_eq!(shown("0 9 * * *@Europe/Berlin"), ", which is Wed 2023-11-15 09:00:00 in Europe/Berlin");
+        assert_eq!(shown("0 9 L * *@UTC") + &shown("0 9 * * *"), "");
     }
 
     #[test]

@@ -90,7 +90,40 @@ pub(crate) fn doubts(manifest: &Manifest) -> Vec<String> {
     schedules
         .filter(|schedule| Trigger::parse(KIND_CRON, format!("{schedule}@UTC").as_bytes()).is_ok())
         .flat_map(of)
+        .chain(manifest.triggers.iter().filter_map(|table| inverted(table.time_zone.as_deref()?)))
         .collect()
+}
+
+/// The database names fixed offsets as POSIX does, with the opposite of the usual sign.
+fn inverted(zone: &str) -> Option<String> {
+    let hours =
+        zone.trim().to_ascii_lowercase().strip_prefix("etc/gmt")?.parse::<i8>().ok().filter(|hours| *hours != 0)?;
+    let side = if hours > 0 { "behind" } else { "ahead of" };
+    Some(format!("{zone} is {} hours {side} UTC, against the usual sign: name a region and city", hours.unsigned_abs()))
+}
+
+/// The days that some of a schedule's months lack, although they have no other day of its last four.
+fn missing_days(days: &str, months: &str) -> Option<String> {
+    const MONTHS: [(&str, u64); 5] =
+        [("February", 28), ("April", 30), ("June", 30), ("September", 30), ("November", 30)];
+    let named = |day: u64, month: &str| {
+        crons_have_a_common_minute(&[&format!("0 0 {days} {months} *"), &format!("0 0 {day} {month} *")])
+    };
+    let latest = (29..=31)
+        .rev()
+        .find(|day| crons_have_a_common_minute(&[&format!("0 0 {days} * *"), &format!("0 0 {day} * *")]))?;
+    let lacks = |(name, length): &&(&str, u64)| {
+        let month = &name[..3];
+        let is_listed = crons_have_a_common_minute(&[&format!("0 0 * {months} *"), &format!("0 0 * {month} *")]);
+        is_listed && latest > *length && !(28..=*length).any(|day| named(day, month))
+    };
+    let without: Vec<&str> = MONTHS.iter().filter(lacks).map(|(name, _)| *name).collect();
+    (!without.is_empty()).then(|| {
+        format!(
+            "day {latest} is left out in {}: for every month, write `L` (its last day) or at most 28",
+            without.join(", ")
+        )
+    })
 }
 
 fn of(schedule: &str) -> Vec<String> {
@@ -114,19 +147,8 @@ fn of(schedule: &str) -> Vec<String> {
             }
         }
     }
-    let listed = || days.split(',').map(|day| day.parse::<u64>().unwrap_or_default());
-    let (last, latest) = (listed().min().unwrap_or_default(), listed().max().unwrap_or_default());
-    if last < 28 && latest > 28 && *months == "*" && *weekdays == "*" {
-        found.push(format!(
-            "the run on day {latest} is left out in months without that day: for every month, write `L` (its last day) or at most 28"
-        ));
-    }
-    if last > 28 && *months == "*" && *weekdays == "*" {
-        let without = if last == 31 { "months of 30 days and February are" } else { "February is" };
-        found.push(format!(
-            "{without} left out, because they have no day {last}: for every month, write `L` (its last day) or at most 28{}",
-            if last == 29 { ", except in leap years" } else { "" }
-        ));
+    if *weekdays == "*" && !days.contains(['*', 'L', 'l']) {
+        found.extend(missing_days(days, months));
     }
     if *days != "*" && *weekdays != "*" {
         found.push(format!(
@@ -219,6 +241,9 @@ mod tests {
         let result_of = |cron: &str| doubts(&load(&GOOD.replace("0 * * * *", cron)).unwrap());
         assert_eq!(result_of("every 5 minutes"), Vec::<String>::new());
         assert_eq!(result_of("*/25 * * * *").len(), 1);
+        assert!(
+            inverted("Etc/GMT+3").is_some_and(|text| text.contains("3 hours behind")) && inverted("Etc/GMT").is_none()
+        );
     }
 
     #[test]
@@ -230,8 +255,10 @@ mod tests {
             ("0 9 1 * MON", "on every Monday as well"),
             ("0 9 1 * 1", "on every Monday as well"),
             ("0 9 1 * 1-5", "on the weekdays 1-5 as well"),
-            ("0 9 31 * *", "months of 30 days and February"),
-            ("0 9 30,31 * *", "February is left out"),
+            ("0 9 31 * *", "day 31 is left out in February, April, June, September, November"),
+            ("0 9 31 3,6,9,12 *", "left out in June, September:"),
+            ("0 9 30 JAN-MAR *", "left out in February:"),
+            ("0 9 30,31 * *", "left out in February:"),
             ("17 9 15,31 * *", "day 31 is left out"),
             ("* 9 * * MON", "60 times an hour: for once an hour, write `0 9 * * MON`"),
             ("* * * * MON", "1,440 times a day: for once a day, write `0 0 * * MON`"),

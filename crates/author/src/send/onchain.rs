@@ -13,6 +13,7 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::index::{Publication, published};
+use crate::chain::wallet;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
@@ -102,6 +103,9 @@ pub(crate) async fn look(
              installs it",
             contracts.validator_module
         );
+    }
+    if wallet::is_detached(rpc, contracts.validator_module, account, block.hash).await? {
+        bail!("account {account}: {}", wallet::DETACHED);
     }
     let request = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
     let code = content(rpc, contracts, block, &request, wanted.code);

@@ -281,13 +281,18 @@ pub(crate) async fn account_calls(
         let execute = || Intent { what: what.to_owned(), to: account, value: U256::ZERO, data: call_data(calls) };
         return Ok((owner.address, (!calls.is_empty()).then(execute).into_iter().collect()));
     }
+    Ok((account, plain_intents(what, calls)))
+}
+
+/// The calls as transactions of the account itself.
+pub(crate) fn plain_intents(what: &str, calls: &[Call]) -> Vec<Intent> {
     let intents = calls.iter().zip(1..).map(|(call, number)| Intent {
         what: format!("{what} ({number} of {})", calls.len()),
         to: call.to.into(),
         value: U256::from_be_bytes(call.value),
         data: call.data.clone().into(),
     });
-    Ok((account, intents.collect()))
+    intents.collect()
 }
 
 impl Wallet {

@@ -62,10 +62,11 @@ pub async fn run(options: &TopOptions) -> Result<(), TopError> {
         let frame = draw::frame(&first, None, "", draw::WIDTH);
         // Removes colours when the output is not a terminal.
         let mut out = anstream::stdout().lock();
-        for line in frame {
-            writeln!(out, "{line}")?;
-        }
-        return Ok(());
+        return match writeln!(out, "{}", frame.join("\n")) {
+            // `head` has read enough.
+            Err(error) if error.kind() == std::io::ErrorKind::BrokenPipe => Ok(()),
+            written => Ok(written?),
+        };
     }
     if !std::io::stdout().is_terminal() {
         return Err(TopError::NoTerminal);

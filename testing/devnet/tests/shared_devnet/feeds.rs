@@ -32,12 +32,17 @@ pub fn each_message_of_a_webhook_is_paid_once(shared: &SharedDevnet) {
     let url = line.trim().strip_prefix("listening on ").unwrap();
     let post = |token: &str, body: String| {
         devnet.wait(async {
-            reqwest::Client::new().post(url).bearer_auth(token).body(body).send().await.unwrap().status().as_u16()
+            let request = reqwest::Client::new().post(url).header("Idempotency-Key", body.len().to_string());
+            request.bearer_auth(token).body(body).send().await.unwrap().status().as_u16()
         })
     };
     let order = |amount: u64| json!({ "amount": amount }).to_string();
     assert_eq!([post("wrong", order(1)), post(TOKEN, "a".repeat(4_001))], [401, 400]);
-    assert_eq!([post(TOKEN, order(7)), post(TOKEN, order(1_000))], [202, 202]);
+    assert_eq!(
+        [7, 7, 8, 1_000].map(|amount| post(TOKEN, order(amount))),
+        [202, 202, 422, 202],
+        "the first three share a key"
+    );
     let paid = shared
         .eventually("the second payment", || Some(devnet.wait(devnet.tokens(payee))).filter(|paid| *paid >= 1_000));
     assert_eq!(paid, 1_007, "the first value applied for many slots");

@@ -106,7 +106,13 @@ describe("existing wallets", { concurrency: true }, () => {
     const receives = "onERC721Received(address,address,uint256,bytes) returns (bytes4)";
     assert.equal(await read(owner.address, receives, token, token, 1, "0x"), "0x150b7a02");
 
+    const key = await keystore(owner);
+    project.write("[]", 'cron = "17 9 1 1 *"');
+    await project.run(`publish ${key}`);
     await delegate(owner, await fixture("AccountOnV8"));
+    assert.match((await project.status()).hindrances[0], /no longer delegates/);
+    await project.run(`revoke ${key}`);
+    assert.equal((await project.status()).state, "revoked");
     await project.refuses("account prepare --dry-run", /EntryPoint v0\.8.*--replace/);
     await signFile(await project.file("account prepare --replace --unsigned"), owner);
     assert.match(await project.run("account prepare --dry-run"), /prepared already/);

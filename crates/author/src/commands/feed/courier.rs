@@ -177,7 +177,23 @@ fn select(json: &str, pointer: &str) -> Option<String> {
             Err(_) => *serde_json::from_str::<Vec<&RawValue>>(part.get()).ok()?.get(key.parse::<usize>().ok()?)?,
         };
     }
-    serde_json::from_str(part.get()).unwrap_or_else(|_| Some(part.get().to_owned()))
+    serde_json::from_str(part.get())
+        .unwrap_or_else(|_| Some(plain(part.get()).unwrap_or_else(|| part.get().to_owned())))
+}
+
+/// A JSON number with an exponent, as the plain decimal that `parseUnits` and `BigInt` read.
+fn plain(number: &str) -> Option<String> {
+    let (sign, number) = number.strip_prefix('-').map_or(("", number), |rest| ("-", rest));
+    let (digits, exponent) =
+        number.split_once(['e', 'E']).filter(|_| number.starts_with(|c: char| c.is_ascii_digit()))?;
+    let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
+    // No double has a larger exponent.
+    let exponent = exponent.parse::<isize>().ok().filter(|exponent| exponent.unsigned_abs() <= 324)?;
+    let zeros = "0".repeat(exponent.unsigned_abs());
+    let padded = format!("{zeros}{whole}{fraction}{zeros}");
+    let (whole, fraction) = padded.split_at_checked((zeros.len() + whole.len()).checked_add_signed(exponent)?)?;
+    let (whole, fraction) = (whole.trim_start_matches('0'), fraction.trim_end_matches('0'));
+    Some(format!("{sign}{whole:0>1}{}{fraction}", if fraction.is_empty() { "" } else { "." }))
 }
 
 #[cfg(test)]
@@ -203,5 +219,8 @@ mod tests {
         assert_eq!(select(json, "/a/0/n").as_deref(), Some("123456789012345678901234.50"));
         assert_eq!(select(json, "b~1c").as_deref(), Some("x\"y"));
         assert_eq!(["/d", "/e", "/a/1"].map(|pointer| select(json, pointer)), [None, None, None]);
+        let numbers = r#"[1.2e-05, -1.25E+1, 5e21, 0e3, 1e999, true, "1e3", {"e": 1}]"#;
+        let texts: Vec<String> = (0..8).filter_map(|index| select(numbers, &index.to_string())).collect();
+        assert_eq!(texts, ["0.000012", "-12.5", "5000000000000000000000", "0", "1e999", "true", "1e3", r#"{"e": 1}"#]);
     }
 }

@@ -1,6 +1,7 @@
 //! `workflow feed`: signs what an API or a webhook delivers, or fetches Pyth's prices, and hands the values to operators.
 
-pub(crate) mod courier;
+pub(crate) mod answered;
+mod courier;
 pub(crate) mod webhook;
 
 use std::net::SocketAddr;

@@ -94,11 +94,19 @@ impl Names {
         let exports = all_exports(modules, index);
         let entries = exports.iter().filter_map(|export| {
             let key = exported(modules, index, &Imported::Name(export.clone()), "").ok()?;
-            let is_value = match &key {
-                Key::Own(from, name) => modules.get(*from)?.values.contains(name),
-                _ => true,
+            // A namespace shows later assignments. Files without variables keep the text that earlier releases published.
+            let (is_value, may_change) = match &key {
+                Key::Own(from, name) => {
+                    let module = modules.get(*from)?;
+                    let mut words = module.text.split(|c: char| !c.is_alphanumeric());
+                    (module.values.contains(name), words.any(|word| matches!(word, "let" | "var")))
+                }
+                _ => (true, false),
             };
-            is_value.then(|| format!("{export}: {}", self.of(&key)))
+            let name = self.of(&key);
+            is_value.then(|| {
+                if may_change { format!("get {export}() {{ return {name}; }}") } else { format!("{export}: {name}") }
+            })
         });
         Some(format!("const {name} = {{ {} }};\n", entries.collect::<Vec<_>>().join(", ")))
     }

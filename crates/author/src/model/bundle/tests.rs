@@ -128,3 +128,12 @@ fn unsupported_imports_are_rejected_by_name() {
         assert!(error.contains(words), "{words}: {error}");
     }
 }
+
+#[test]
+fn a_namespace_shows_later_assignments() {
+    let code = code(&[
+        ("workflow.ts", "import * as rates from './rates';\nrates.set(5);\nexport default { run: () => rates.rate };"),
+        ("rates.ts", "export let rate = 1;\nexport const set = (to: number) => { rate = to; };"),
+    ]);
+    assert!(code.contains("{ get rate() { return rate; }, get set() { return set; } }"), "{code}");
+}

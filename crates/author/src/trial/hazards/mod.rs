@@ -71,6 +71,7 @@ pub(crate) fn of(project: &Project) -> Vec<Hazard> {
         let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
         found.push(Hazard::new(Severity::Doubtful, problem));
     }
+    found.extend(written::compared_by_case(&project.manifest, &project.code));
     match &project.declared {
         Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
         None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),

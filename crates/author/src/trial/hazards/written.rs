@@ -51,6 +51,25 @@ pub(crate) fn of(manifest: &Manifest, path: &Path) -> Vec<Hazard> {
     found
 }
 
+/// Reports an address in the arguments that `===` would find different from `ctx.account`, which has a checksum.
+pub(crate) fn compared_by_case(manifest: &Manifest, code: &str) -> Option<Hazard> {
+    let code: String = code.split_whitespace().collect();
+    let mut without_checksum = None;
+    walk("args", &Value::Object(manifest.args.clone()), &mut |key, value| {
+        let text = value.as_str().unwrap_or_default();
+        if text.starts_with("0x") && text.parse::<Address>().is_ok_and(|address| address.to_checksum(None) != text) {
+            without_checksum.get_or_insert_with(|| key.to_owned());
+        }
+    });
+    let compares =
+        ["ctx.account==", "ctx.account!=", "==ctx.account", "!=ctx.account"].iter().any(|text| code.contains(text));
+    let problem = format!(
+        "`{}` has no checksum, and `ctx.account` has one, so they differ as text: compare addresses with viem's `isAddressEqual`",
+        without_checksum.filter(|_| compares)?
+    );
+    Some(Hazard::new(Severity::Doubtful, problem))
+}
+
 /// Reports a fee without a unit: a bare number means wei, and no chain's fee is that low.
 fn cheap(manifest: &Manifest) -> Option<String> {
     let fee = manifest.policy.max_fee_per_gas;
@@ -154,6 +173,18 @@ mod tests {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
         of(&load(text).unwrap(), file.path()).into_iter().map(|hazard| hazard.problem).collect()
+    }
+
+    #[test]
+    fn an_address_without_a_checksum_is_not_compared_with_the_account() {
+        let warns = |owner: &str, code| {
+            let mut manifest = load(GOOD).unwrap();
+            manifest.args = [("owner".to_owned(), owner.into())].into_iter().collect();
+            compared_by_case(&manifest, code).is_some()
+        };
+        let (checked, compared) = (STAND_IN.to_checksum(None), "ctx.args.owner !== ctx.account");
+        assert!(warns(&checked.to_lowercase(), compared) && !warns(&checked, compared));
+        assert!(!warns(&checked.to_lowercase(), "isAddressEqual(ctx.args.owner, ctx.account)"));
     }
 
     #[test]

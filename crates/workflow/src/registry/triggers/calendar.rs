@@ -112,6 +112,12 @@ impl Calendar {
     }
 }
 
+/// The reading of the wall clock in a schedule's zone at a Unix time, in seconds since 1970.
+#[must_use]
+pub fn local_time(calendar: &Calendar, time: i64) -> Option<i64> {
+    calendar.local(time)
+}
+
 /// The `TZ` string that a schedule declares for its zone.
 #[must_use]
 pub fn declared_rules(calendar: &Calendar) -> Option<&str> {
