@@ -342,7 +342,11 @@ impl<'a> Watcher<'a> {
                 patience: self.options.patience.unwrap_or_else(|| patience(network)),
                 published: self.published.get(&status.found.id).copied().unwrap_or_default(),
             };
-            found.extend(self.memory.missed(&look, status).await.map(|text| (Kind::Missed, text)));
+            let missed = match status.hindrances.iter().find(|problem| *problem == crate::chain::wallet::DETACHED) {
+                Some(problem) => Some(format!("cannot run: {problem}")),
+                None => self.memory.missed(&look, status).await,
+            };
+            found.extend(missed.map(|text| (Kind::Missed, text)));
             found.extend(self.feed_trouble(status).await);
         }
         let left = status.runs_left().filter(|left| *left < U256::from(self.options.low));

@@ -74,12 +74,17 @@ impl ChainWatch {
                     .from_block(next)
                     .to_block(latest);
                 let logs = self.provider.get_logs(&filter).await.context("cannot fetch the logs")?;
-                for log in &logs {
+                // Signals decide what is due, and the block that makes a pin final can already contain the executions.
+                let (signals, others): (Vec<_>, Vec<_>) = logs.iter().partition(|log| log.address() == self.signal);
+                for log in signals {
                     self.note(log, seen_ms).await?;
                 }
                 let block = self.provider.get_block_by_number(latest.into()).await.context("cannot fetch the block")?;
                 let time = block.context("the chain's last block is gone")?.header.timestamp;
                 lock(&self.ledger).reached(time)?;
+                for log in others {
+                    self.note(log, seen_ms).await?;
+                }
                 next = latest + 1;
             }
             tokio::time::sleep(POLL).await;
