@@ -226,6 +226,8 @@ fn reactions_are_measured_beside_a_keeper_bot() {
     let arguments = "--reaction 2 --operators 2 --workflows 8 --link-ms 50";
     let mut devnet = Devnet::start("reaction", &arguments.split(' ').collect::<Vec<_>>());
     devnet.read_until("| keeper bot | 2 |");
+    // The report is written after the table.
+    assert!(devnet.process.wait().unwrap().success());
     let report = devnet.report();
     assert_eq!(report.as_array().unwrap().iter().filter(|row| number(row, "value") >= 1).count(), 3, "{report:#}");
     devnet.end();
