@@ -104,7 +104,8 @@ impl Reader {
         let l1 = L1State::read(&self.l1, self.config.governance, block).await.map_err(ReadError::from)?;
 
         let patience = Duration::from_secs(self.config.round_seconds) / 2;
-        let pin = tokio::time::timeout(patience, self.heads.pin(time.saturating_sub(self.pin_lag))).await;
+        // This pin needs a later block. Without a lag, a short round would wait too long for that.
+        let pin = tokio::time::timeout(patience, self.heads.pin(time.saturating_sub(self.pin_lag.max(1)))).await;
         let pin = pin.ok().flatten().ok_or(Abstention::NoPin)?;
         let handler = self.target.call(self.obls, &OBLS::powerSourceCall {}, pin.hash).await?;
         match self.target.call(handler, &oblsCall {}, pin.hash).await {

@@ -51,8 +51,7 @@ mod private;
 pub mod process;
 pub mod ramp;
 pub mod random;
-#[doc(hidden)]
-pub mod reaction;
+mod reaction;
 pub mod report;
 pub mod restaking;
 pub mod rewards;
@@ -69,6 +68,12 @@ pub mod vaults;
 pub mod watch;
 pub mod workers;
 pub mod wrong_node;
+
+/// For the binary. Not covered by the compatibility promise.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::reaction::show as show_reaction;
+}
 
 // Released names.
 #[doc(hidden)]

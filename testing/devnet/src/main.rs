@@ -2,7 +2,7 @@ use std::process::ExitCode;
 
 use clap::Parser;
 use ditto_devnet::options::Options;
-use ditto_devnet::{limit, overload, reaction, run, workers};
+use ditto_devnet::{internal, limit, overload, run, workers};
 
 // The devnet itself needs few threads: most of the machine is for its child processes.
 #[tokio::main(worker_threads = 2)]
@@ -19,7 +19,7 @@ async fn main() -> ExitCode {
     } else if let Some(scripts) = options.measure_workers {
         workers::measure::show(&options, scripts).await
     } else if let Some(changes) = options.reaction {
-        reaction::show(&options, changes.into()).await
+        internal::show_reaction(&options, changes.into()).await
     } else if options.overload {
         overload::show(&options).await
     } else {
