@@ -1,4 +1,4 @@
-// Trades at a pool at the price of the block that it sees.
+// Trades at the price of the block before the one that it sees. If contested, that passes the dry run and reverts in any later block.
 import { defineWorkflow } from "@ditto/workflow";
 import { encodeFunctionData, parseAbi, type Address } from "viem";
 
@@ -9,7 +9,7 @@ interface Args { chainId: number; pool: Address }
 export default defineWorkflow<Args>({
   async run(ctx) {
     const { chainId, pool } = ctx.args;
-    const quotedAt = await ctx.chain(chainId).getBlockNumber();
+    const quotedAt = (await ctx.chain(chainId).getBlockNumber()) - 1n;
     return [{ to: pool, data: encodeFunctionData({ abi, functionName: "trade", args: [quotedAt] }) }];
   },
 });
