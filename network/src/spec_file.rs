@@ -85,7 +85,12 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
     let fixed_fee = 5_000 * tip;
     let known = Chain::of(preset.chain);
     let (slot_seconds, pin_lag) = known.map_or((preset.slot_seconds, preset.pin_lag_seconds), |chain| chain.founding);
-    let genesis = if pin_lag % slot_seconds == 0 { genesis } else { (genesis + pin_lag).saturating_sub(slot_seconds) };
+    let genesis = match pin_lag % slot_seconds {
+        // A full minute is a slot's last second, so that its schedules are ready for the block of that time.
+        0 => genesis.saturating_sub((genesis + slot_seconds - 1) % slot_seconds),
+        // The pins' times are those of blocks.
+        _ => (genesis + pin_lag).saturating_sub(slot_seconds),
+    };
     let builders = known.map_or(&[][..], |chain| chain.builders);
     let numbers = [
         ("first_block", first_block),

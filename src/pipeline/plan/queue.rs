@@ -38,6 +38,9 @@ const SCHEDULER_PERCENT: u64 = 15;
 /// It then waits for their checks during this part. An honest endpoint needs some milliseconds, and due workflows must
 /// still be simulated, built and proposed.
 const CHECKS_PERCENT: u64 = 25;
+/// An overloaded operator waits as long again, unless no result arrives during this part. Otherwise quick checks would
+/// take the places of earlier ones in the quota, and operators would attempt different runs.
+const SILENCE_PERCENT: u64 = 5;
 /// Additions in progress at once, so that a slow one does not hold up the others.
 pub(super) const ADDITIONS: usize = 16;
 /// Most checks of one addition.
@@ -83,7 +86,14 @@ impl Plan {
         let is_listed = woken.is_done();
         let deferred = if sits_out { Arc::default() } else { self.limit(&mut checks, context, rule).await };
         let mut queue = RunQueue::new(self, checks, Source::Woken, context);
-        let checked = collect_until(self.after(CHECKS_PERCENT), &mut queue.results).await;
+        let mut checked = collect_until(self.after(CHECKS_PERCENT), &mut queue.results).await;
+        for _ in (0..CHECKS_PERCENT / SILENCE_PERCENT).filter(|_| !deferred.is_empty()) {
+            let more = collect_until(self.after(SILENCE_PERCENT), &mut queue.results).await;
+            if more.is_empty() {
+                break;
+            }
+            checked.extend(more);
+        }
         let mut due = queue.screen(checked).await;
         let pending = queue.pending.keys().copied();
         let planned = due.iter().map(|due| due.occurrence).chain(pending).collect();

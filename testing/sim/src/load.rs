@@ -22,8 +22,6 @@ const FIRST: u64 = 4;
 /// next performer proposes later when the slow one is elected.
 const LEAST_PERCENT: f64 = 90.0;
 const LEAST_PERCENT_SLOW: f64 = 80.0;
-/// The first run misses the target of 90% in some seeds (docs/scale.md), so it is only kept from getting worse.
-const LEAST_PERCENT_FIRST: f64 = 80.0;
 
 /// The result of a run under load.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -79,11 +77,7 @@ pub fn compare(seed: u64) -> anyhow::Result<ExitCode> {
     {
         let machines = if *slower == 1 { "equal".to_owned() } else { format!("one 1/{slower}") };
         println!("{workflows:>9} {machines:>9} {lag:>6} s {:>14.0} {rate:>15.1} {served:>7}", due(*workflows));
-        let least = match (*workflows, *slower, *lag) {
-            run if run == RUNS[0] => LEAST_PERCENT_FIRST,
-            (_, 1, _) => LEAST_PERCENT,
-            _ => LEAST_PERCENT_SLOW,
-        };
+        let least = if *slower == 1 { LEAST_PERCENT } else { LEAST_PERCENT_SLOW };
         if !run.status.success() || rate * 100.0 < best(*lag) * least {
             well = false;
             println!("less than {least} % of the best, or broken:\n{outputs}{}", String::from_utf8_lossy(&run.stderr));

@@ -4,6 +4,7 @@
 use std::sync::Arc;
 
 use ditto_chain::Heads;
+use ditto_chain::internal::unconfirmed_pin;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::proposal::Pin;
 use tokio_util::sync::CancellationToken;
@@ -27,8 +28,8 @@ pub async fn follow_pins(
     let mut slot = clock.current().map_or(0, |slot| slot + 1);
     loop {
         let ahead = async {
-            // A slot's pin is known at about the slot's start, and never before its time.
-            let Some(head) = heads.pin(pin_time(slot)).await else { return };
+            // Answers are cached by block hash, so a block that is replaced does no harm.
+            let Some(head) = unconfirmed_pin(&heads, pin_time(slot)).await else { return };
             let pin = Pin { chain_id, number: head.number, hash: head.hash };
             let count = cache.prefetch(slot, pin).await;
             tracing::debug!(chain = chain_id, slot, count, "prefetched");
