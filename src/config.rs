@@ -1,5 +1,6 @@
 //! The operator's configuration: a TOML file, overridden by the environment (`DITTO_…`), overridden by flags.
 
+mod abstain;
 mod stake;
 mod watchers;
 mod workers;
@@ -26,6 +27,7 @@ use ditto_sandbox::SandboxConfig;
 use ditto_tx::web3signer;
 use serde::{Deserialize, Serialize};
 
+pub(crate) use self::abstain::AbstainConfig;
 pub use self::stake::StakeConfig;
 pub use self::watchers::WatchersConfig;
 pub use self::workers::WorkersConfig;
@@ -66,6 +68,9 @@ pub struct OperatorConfig {
     /// Watching idle workflows.
     #[serde(default)]
     pub watchers: WatchersConfig,
+    /// This operator's own policy.
+    #[serde(default)]
+    pub abstain: AbstainConfig,
     /// Limits on signed values from outside the chain.
     #[serde(default)]
     pub feeds: FeedsConfig,

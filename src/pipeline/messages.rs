@@ -278,6 +278,8 @@ pub enum Trouble {
     Rpc,
     /// The operation was not built in time.
     Late,
+    /// The operator's `[abstain]` table lists it.
+    Listed,
 }
 
 impl Trouble {
@@ -295,6 +297,7 @@ impl Trouble {
             Self::Run(outcome) => outcome,
             Self::Rpc => "rpc",
             Self::Late => "late",
+            Self::Listed => "listed",
         }
     }
 }

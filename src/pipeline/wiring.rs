@@ -224,6 +224,7 @@ impl Wiring {
             node: self.target.clone(),
             policies: Default::default(),
             attention: self.attention.clone(),
+            abstain: self.config.abstain.clone(),
             finish,
         }
     }

@@ -67,6 +67,8 @@ pub struct Rules {
     pub checked_pins: bool,
     /// A workflow's triggers can wait for finality.
     pub finality: bool,
+    /// A workflow that is published after a cancellation begins without state, and with an armed crossing.
+    pub fresh_starts: bool,
     /// A schedule can declare its time zone's rules.
     pub zone_rules: bool,
 }
@@ -105,6 +107,7 @@ impl Edition {
             cursors: fourth,
             checked_pins: fourth,
             finality: fourth,
+            fresh_starts: fourth,
             zone_rules: fourth,
         }
     }

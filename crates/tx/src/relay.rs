@@ -18,7 +18,7 @@ const LONGEST: usize = 64 * 1024;
 pub enum RelayError {
     /// Not a URL.
     #[error(
-        "`submission.rpc` (of an operator, `standby.submission.rpc`): entry {index} is not an http(s) URL; entries count from 0"
+        "`submission.rpc` (of an operator, `standby.submission.rpc`) or `builders`: entry {index} is not an http(s) URL; entries count from 0"
     )]
     Url {
         /// The entry's index.

@@ -112,6 +112,11 @@ async fn counted(
             findings.warn(SECTION, "process", NOT_RUNNING, START);
         }
     }
+    if member.controller == signer {
+        let fix = "Whoever breaks into this server controls the registration and its rewards. Create another key for \
+                   `keys.signer`, and name it with `ditto-operator set-signer`.";
+        findings.warn(SECTION, "signer", "it is the controller's own key", fix);
+    }
     next_sets::examine(findings, view, set, member, signer).await
 }
 

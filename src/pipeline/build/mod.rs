@@ -23,6 +23,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
+use crate::config::AbstainConfig;
 use crate::duties::attention::Attention;
 use crate::load::sponsors::is_refusal;
 use crate::observe::failures::Work;
@@ -83,6 +84,8 @@ pub struct Build {
     pub policies: Mutex<HashMap<B256, Reading>>,
     /// Records the reads of the runs.
     pub attention: Arc<Attention>,
+    /// The operations that this operator takes no part in.
+    pub abstain: AbstainConfig,
     /// Ends the runs.
     pub finish: Finish,
 }
@@ -271,6 +274,10 @@ impl Build {
         }
         self.finish.stats.failures.count(Work::Trials, context.slot, 1, 0);
         self.attention.note(&task, &run);
+        // Last, because the others' operation still takes room on the chain.
+        if self.abstain.covers(workflow.code_hash, &task.op) {
+            return LocalResult::Trouble(Trouble::Listed);
+        }
         LocalResult::Operation { task: Box::new(task), hash }
     }
 

@@ -63,6 +63,7 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         node,
         policies: Mutex::default(),
         attention: Arc::default(),
+        abstain: AbstainConfig::default(),
         finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },
     };
     let patience = Duration::from_secs(60);

@@ -146,6 +146,7 @@ impl Fixture {
             node,
             policies: Default::default(),
             attention: Arc::default(),
+            abstain: Default::default(),
             finish: Finish {
                 in_flight: Arc::default(),
                 stats: Arc::new(SlotStats::new(History::default())),
@@ -200,6 +201,11 @@ pub struct Stage {
 }
 
 impl Stage {
+    /// Sets the `[abstain]` table.
+    pub fn abstain(&mut self, table: serde_json::Value) {
+        self.build.abstain = serde_json::from_value(table).unwrap();
+    }
+
     /// Builds one operation, and returns its result.
     pub async fn build(&self, run: Simulated) -> &'static str {
         self.build.handle(run, Deadline::none()).await

@@ -83,6 +83,8 @@ pub struct Version {
     pub finality: u64,
     pub valid_after: u64,
     pub valid_until: u64,
+    /// Payments of earlier slots do not disarm its crossing.
+    pub armed_from: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

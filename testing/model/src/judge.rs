@@ -102,7 +102,7 @@ impl History {
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }
         ledger.backlog = left.first().map(|_| (self.pin_time(execution.slot), execution.id));
-        ledger.is_disarmed = execution.effect == Effect::Paid || (ledger.is_disarmed && !left.is_empty());
+        ledger.disarmed_in = ledger.disarmed_in.filter(|_| !left.is_empty());
         ledger.saves += u64::from(execution.state.is_some());
         ledger.reverts.clear();
         if left.is_empty() {
@@ -110,6 +110,7 @@ impl History {
         }
         if execution.effect == Effect::Paid {
             (ledger.payments, ledger.paid_for) = (ledger.payments + 1, Some(run.time));
+            ledger.disarmed_in = Some(execution.slot);
         }
     }
 

@@ -45,7 +45,7 @@ pub(crate) struct Ledger {
     pub payments: u64,
     /// The time for which the last payment was due.
     pub paid_for: Option<u64>,
-    pub is_disarmed: bool,
+    pub disarmed_in: Option<u64>,
     /// The versions of the reverts since the last success.
     pub reverts: Vec<u64>,
     pub saves: u64,
@@ -133,7 +133,8 @@ impl History {
         let Version { condition, finality, .. } = *version;
         let value_of = |chain, age| self.blocks(chain, slot, age).last().map_or(0, |block| block.value);
         let holds = [0, finality].map(|age| condition.is_none_or(|of| value_of(of.chain, age) >= of.at_least));
-        let rearms = ledger.is_disarmed && condition.is_some_and(|condition| condition.once_per_crossing);
+        let rearms = ledger.disarmed_in >= Some(version.armed_from)
+            && condition.is_some_and(|condition| condition.once_per_crossing);
         let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
         let unexpired =
             events_since.max((self.pin_time(slot) - version.late_hours * HOUR - grace - finality) / 60 * 60);

@@ -80,6 +80,10 @@ fn a_crossing_fires_once_and_is_rearmed() {
     assert_eq!(then(Execution { effect: Effect::Rearmed, ..paid(1, 30, &[]) }), Ok(()));
     assert_eq!(then(paid(1, 25, &[])), Err(Violation::NotOwed { slot: 25, reason: Reason::Disarmed }));
     assert_eq!(then(paid(1, 30, &[])), Err(Violation::WrongEffect { slot: 30, effect: Effect::Paid }));
+    let fresh = Version { condition, armed_from: 23, ..Version::default() };
+    let actions = [actions[0].clone(), (GENESIS + 21, Action::Cancel), publish(22, 2, fresh)];
+    let rearmed = Execution { effect: Effect::Rearmed, ..paid(2, 30, &[]) };
+    assert_eq!(judge(&[], &actions, &[paid(1, 20, &[]), paid(2, 25, &[]), rearmed]), Ok(()));
 }
 
 #[test]

@@ -87,6 +87,13 @@ impl Authors {
 
     fn publish(&mut self, name: u64, spec: &Spec, target: &mut Chain) -> Result<(), String> {
         let (id, now) = (self.published.len() as u64 + 1, target.latest().time);
+        let (mut spec, network) = (spec.clone(), &target.terms.network);
+        let slot = network.schedule().slot_at_ms(now * 1_000).unwrap_or_default();
+        if let Some((_, old)) = self.versions.get(&name).and_then(|ids| self.get(ids[0])) {
+            // Every third author keeps a cancelled version's state.
+            let is_fresh = !self.running.contains(&name) && network.edition(slot).rules().fresh_starts && id % 3 != 0;
+            spec.version.armed_from = if is_fresh { slot + 1 } else { old.version.armed_from };
+        }
         let mut options =
             Options { replaces: self.versions.get(&name).cloned().unwrap_or_default(), ..Options::default() };
         if let Some(&old) = options.replaces.first().filter(|_| self.running.contains(&name)) {
@@ -110,7 +117,7 @@ impl Authors {
         }
         let record = AdminAction::Record(name, Action::Publish { id, version: spec.version.clone(), prepared: now });
         target.actions.extend([AdminAction::Publish(id, spec.workflow(options, self.feed(name))?.into()), record]);
-        self.published.push((name, spec.clone()));
+        self.published.push((name, spec));
         self.versions.entry(name).or_default().insert(0, id);
         self.running.insert(name);
         Ok(())

@@ -129,6 +129,7 @@ impl Spec {
             state: version.keeps_state,
             paymaster: self.paymaster.map(paymaster),
             crossing: crossing.map(|(trigger, _)| Box::new(CrossingOption { trigger, rearm_at: None })),
+            armed_from: std::num::NonZero::new(version.armed_from).filter(|_| crossing.is_some()),
             feed_triggers: version.follows_feed.then(|| feed.0.clone()).into_iter().collect(),
             feeds: version.follows_feed.then_some(feed).into_iter().collect(),
             ..inherited

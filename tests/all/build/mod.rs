@@ -46,3 +46,21 @@ async fn calls_that_fail_with_their_gas_limit_are_refused_wherever_they_run() {
     }
     assert!(own_calls() > before);
 }
+
+#[tokio::test]
+async fn an_operator_abstains_from_listed_addresses_and_code() {
+    let fixture = Fixture::start().await;
+    let mut stage = fixture.stage(Batcher::start(fixture.rpc.clone(), 100));
+    let account = fixture.run(0).await.due.workflow.account;
+    let address = |byte: &str| format!("0x{}", byte.repeat(20));
+    for (table, result) in [
+        (json!({ "addresses": [address("17")], "code": [format!("0x{}", "01".repeat(32))] }), "operation"),
+        (json!({ "addresses": [account] }), "trouble"),
+        // The call's target.
+        (json!({ "addresses": [address("16")] }), "trouble"),
+        (json!({ "code": [format!("0x{}", "00".repeat(32))] }), "trouble"),
+    ] {
+        stage.abstain(table.clone());
+        assert_eq!(stage.build(fixture.run(0).await).await, result, "{table}");
+    }
+}

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import * as actions from "@ditto/workflow/actions";
 import { parse, stringify } from "smol-toml";
-import { createWalletClient, custom, parseAbi, toHex, zeroHash } from "viem";
+import { createWalletClient, custom, hexToString, parseAbi, toHex, zeroHash } from "viem";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { directory, workflow, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain, keyOf } from "./support/devnet";
@@ -41,12 +41,13 @@ async function expectSame(plan: actions.Plan, dir: string, ...command: string[])
   expect(plan.transactions.map((call) => words({ ...call, from: plan.from, value: toHex(call.value) }))).toEqual(JSON.parse(readFileSync(file, "utf8")).transactions.map(words));
 }
 
-async function publish(fields: object, { client } = user, ...flags: string[]) {
+async function publish(fields: object, { client } = user, flag?: "--keep-state" | "--reset-state") {
   const manifest = manifestOf(fields);
   const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
   const code = "code" in fields ? readFileSync(resolve(dir, (await workflowJson(dir, "build")).file), "utf8") : manifest.steps ? undefined : script;
-  await expectSame(await actions.preparePublish(client, { network, manifest, code }), dir, "publish", "--beside", ...flags);
-  return actions.publishWorkflow(client, { network, manifest, code });
+  const parameters = { network, manifest, code, keepState: flag === "--keep-state", resetState: flag === "--reset-state" };
+  await expectSame(await actions.preparePublish(client, parameters), dir, "publish", "--beside", ...(flag ? [flag] : []));
+  return actions.publishWorkflow(client, parameters);
 }
 
 async function change(command: "pause" | "resume" | "cancel", id: bigint, { client } = user, until?: string) {
@@ -89,6 +90,11 @@ test.each(
       ],
       { max_value: "1 ether", max_call_gas: 90_000, max_fees_per_day: "0.5 ether" },
     ),
+    "separate budgets": {
+      steps: [payee, other].map((to, index) => ({ target: token, abi: transfer.call, args: [to, 7 + index] })),
+      ...policy([{ ...daily(token), where: { to: payee } }, { ...daily(token), where: { to: [other, second] } }]),
+    },
+    confirmations: { confirmation_seconds: 24, triggers: [{ event }] },
     "too many rules for the chain": policy(Array.from({ length: 33 }, (_, index) => ({ target: token, call: `f${index}()` }))),
     "state and paymaster": { state: true, paymaster: { address: second, verification_gas: 60_000, data: "0xAB" } },
     "state without limits": { state: true, ...policy([transfer], { enforce_on_chain: false }) },
@@ -121,6 +127,86 @@ test("edits keep budgets and pauses, and take over the same runs", async () => {
   await change("resume", id);
   await change("cancel", id);
   await change("cancel", (await publish({ name })).id);
+});
+
+test("budgets for one token stay with their recipients", async () => {
+  for (const recipients of [[payee, other], [other, payee], [second, other]]) await publish({ name: "recipients", ...policy(recipients.map((to) => ({ ...daily(token), where: { to } }))) });
+});
+
+test("state and crossing continue through edits, and start fresh after a cancellation", async () => {
+  const fields = (n: number) => ({ name: "stop", state: true, args: { n }, session_key: payee, triggers: [{ ...onchain("f() returns (int)", "LESS_THAN", 5), once_per_crossing: true }] });
+  const registry = { address: network.registry as `0x${string}`, abi: parseAbi(["function saveState(address, bytes)", "function stateOf(address, address) view returns (bytes)", "function workflowOf(uint64) view returns ((address, bytes32, address, (uint8, bytes)[], bytes, uint48, uint48))"]) };
+  async function after(isCancelled: boolean, flag?: "--keep-state" | "--reset-state") {
+    await user.client.impersonateAccount({ address: user.account });
+    await user.client.writeContract({ ...registry, account: user.account, functionName: "saveState", args: [payee, "0x31"] });
+    await wait(10);
+    if (isCancelled) await actions.cancelWorkflow(user.client, { network, id });
+    ({ id } = await publish(fields(Number(id)), user, flag));
+    const args = JSON.parse(hexToString((await user.client.readContract({ ...registry, functionName: "workflowOf", args: [id] }))[4]));
+    return [await user.client.readContract({ ...registry, functionName: "stateOf", args: [user.account, payee] }), args.$ditto.armed_from];
+  }
+  let { id } = await publish(fields(0));
+  expect(await after(true, "--keep-state")).toEqual(["0x31", undefined]);
+  const [state, slot] = await after(true);
+  expect([state, slot]).toEqual(["0x", expect.any(Number)]);
+  expect(await after(false)).toEqual(["0x31", slot]);
+  expect(await after(false, "--reset-state")).toEqual(["0x", slot]);
+});
+
+test("a new user creates an account, deposits, withdraws and revokes", async () => {
+  const client = await devnet.wallet("new user");
+  const [owner, flags] = [client.account.address, ["--network", devnet.file]];
+  const plan = await actions.prepareAccount(client, { network, owner, salt: 3 });
+  const [{ account }, send] = [plan, (plan: actions.Plan) => actions.sendPlan(client, { network, plan })];
+  await expectSame(plan, ".", "account", "new", "--owner", owner, "--salt", "3", ...flags);
+  await expect(actions.prepareDeposit(client, { network, account, amount: 5 })).rejects.toMatchObject({ field: "account" });
+  await send(plan);
+  expect(await actions.prepareAccount(client, { network, owner, salt: 3 })).toMatchObject({ account, transactions: [] });
+  await send(await actions.prepareDeposit(client, { network, account, amount: "1 ether" }));
+  await actions.publishWorkflow(client, { network, manifest: manifestOf({ account }), code: script });
+
+  const to = toHex(0xfeed, { size: 20 });
+  const withdrawal = await actions.prepareWithdraw(client, { network, account, to, amount: "5 gwei" });
+  await expectSame(withdrawal, ".", "withdraw", "--account", account, "--to", to, "--amount", "5 gwei", ...flags);
+  await send(withdrawal);
+  await expect(send(withdrawal)).rejects.toThrow();
+  expect(await client.getBalance({ address: to })).toBe(5_000_000_000n);
+  const revocation = await actions.prepareRevoke(client, { network, account });
+  await expectSame(revocation, ".", "revoke", "--account", account, ...flags);
+  await send(revocation);
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ state: "revoked" }]);
+});
+
+test("an owner that is a contract gets one batch, and no single transaction", async () => {
+  const owner = toHex(0x5afe, { size: 20 });
+  await Promise.all([giveCode(owner), user.client.impersonateAccount({ address: owner }), user.client.setBalance({ address: owner, value: 10n ** 20n })]);
+  const batches: unknown[][] = [];
+  async function request({ method, params }: { method: string; params: any }) {
+    if (method === "wallet_getCallsStatus") return { status: 200, atomic: true, receipts: batches[Number(params[0])] };
+    expect(method).not.toBe("eth_sendTransaction");
+    if (method !== "wallet_sendCalls") return user.client.request({ method, params } as never);
+    const receipts = [];
+    for (const call of params[0].calls) {
+      const hash = await user.client.request({ method: "eth_sendTransaction", params: [{ ...call, from: owner }] });
+      await user.client.waitForTransactionReceipt({ hash });
+      receipts.push(await user.client.request({ method: "eth_getTransactionReceipt", params: [hash] }));
+    }
+    return { id: `${batches.push(receipts) - 1}` };
+  }
+  const client = createWalletClient({ account: owner, transport: custom({ request }, { retryCount: 0 }) });
+  const plan = await actions.prepareAccount(client, { network, owner });
+  await actions.sendPlan(client, { network, plan });
+  const { id } = await actions.publishWorkflow(client, { network, manifest: manifestOf({ account: plan.account }), code: `${script}// not uploaded yet\n` });
+  expect(await actions.listWorkflows(client, { network, account: plan.account })).toMatchObject([{ id, state: "active" }]);
+  expect(batches).toHaveLength(2);
+});
+
+test("without a dry run, commands warn of a payment that lacks funds", async () => {
+  const steps = [{ target: payee, abi: "", value: `${10n ** 21n}` }];
+  const { id } = await publish({ name: "rent", steps, ...policy([{ target: payee, max_value: "1000 ether" }], { max_value: "1000 ether" }) });
+  for (const command of [["status", "--no-run"], ["watch", "--once"]]) {
+    await expect(workflow(".", ...command, `${id}`, "--network", devnet.file)).rejects.toThrow(/next\s+payment\s+needs\s+1,000\s+ether/);
+  }
 });
 
 test("the eighteenth version names sixteen earlier ones", async () => {
@@ -185,6 +271,7 @@ test.each([
   ["feeds.nav", { triggers: [{ feed: "nav" }] }],
   ["overlap", { overlap: true, state: true }],
   ["policy.max_fee_per_gas", policy([transfer], { max_fee_per_gas: "1,5 gwei" })],
+  ["policy.allow[1]", policy([{ ...transfer, where: { to: [payee, other] } }, { ...transfer, where: { to: other } }])],
   ["policy.allow[0].where.too", policy([{ ...transfer, where: { too: payee } }])],
   ["policy.allow[0].budget.per_day", policy([{ ...transfer, budget: { amount: 1, per_day: 0 } }])],
 ] as [string, object][])("both refuse a mistake in %s (%#)", async (field, fields) => {

@@ -55,6 +55,7 @@ describe.each(["this release", "eb6ccadc"])("the module of %s", async (release) 
       pause: () => actions.preparePause(client, { network, id, until }),
       resume: () => actions.prepareResume(client, { network, id }),
       cancel: () => actions.prepareCancel(client, { network, id }),
+      revoke: () => actions.prepareRevoke(client, { network, account }),
     };
     const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
     const words: Record<string, string[]> = { publish: ["publish"], revoke: ["revoke"], send: ["account", "send", "--to", payee, "--amount", "1 gwei"] };

@@ -95,3 +95,14 @@ test("replay reports a result that differs from the sandbox's", async () => {
   await expect(workflow(dir, "replay", "changed")).rejects.toThrow('logs in the sandbox: ["replayed 42"]');
   for (const file of ["cut", "empty"]) await expect(workflow(dir, "replay", file)).rejects.toThrow("RECORD_RUNS");
 });
+
+test("replay runs the code that is published, not the harness's", async () => {
+  const dir = directory({
+    "table.ts": "export const table = { amount: 100n };",
+    "bonus.ts": 'import { table } from "./table";\ntable.amount = 900n;\nexport const BONUS = 1;',
+    "workflow.ts": `import { table } from "./table";\nimport { BONUS } from "./bonus";\nexport default { run: () => [{ to: "0x${"2".repeat(40)}", value: table.amount }] };`,
+    "test.mjs": 'import { runWorkflow } from "@ditto/workflow/testing";\nprocess.env.RECORD_RUNS = "runs";\nawait runWorkflow("workflow.ts");',
+  });
+  await exec(dir, "node", "test.mjs");
+  await expect(workflow(dir, "replay", "runs")).rejects.toThrow(/calls in the sandbox: .*"0x384"/);
+});

@@ -5,11 +5,13 @@ use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use ditto_workflow::history::recent::Recent;
 use ditto_workflow::registry::options::for_script;
+use ditto_workflow::state::Store;
 use maud::{Markup, html};
 
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, prose};
 use crate::chain::executions::{Ended, Execution};
+use crate::chain::inspect;
 use crate::chain::moved::{self, Changes, Moved};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
@@ -17,11 +19,13 @@ use crate::chain::operator::Report;
 use crate::chain::permissions::Permissions;
 use crate::chain::published::{self, Found};
 use crate::model::amount::Amount;
+use crate::model::bundle::libraries;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::send::permits;
 use crate::trial::examination::Status;
+use crate::trial::outlook::{Outlook, REPEATED};
 use crate::trial::{attempt, report};
 
 /// Maximum number of executions on a page.
@@ -38,6 +42,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     report.explain(network, id, session, &known).await;
     status.hindrances.extend(layout::stalled(&report.runs).filter(|_| status.state == State::Active));
     status.add_report(report);
+    let outlook = Outlook::of(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await;
     let mut permissions = Permissions::read(network, session, known).await?;
     let code = attempt::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
@@ -64,9 +69,11 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
 
     let known = &permissions.known;
+    // The state has a line of its own.
+    let calls = Store { registry: network.contracts.registry, session_key: status.session_key }.split(calls).0;
     let body = html! {
-        (top(&status))
-        section { h2 { "What it does" } p { (intro) } (of_calls(calls, known)) (facts(&status)) (source(&script, &found)) }
+        (top(&status, &outlook))
+        section { h2 { "What it does" } p { (intro) } (of_calls(calls, known)) (facts(&status)) (source(&script, &found, &status)) }
         section { h2 { "What it may do" } (may_do(&status, &found, &permissions)) }
         section { h2 { "What it moved" } (of_history(network, id, &history, &total, known)) }
         @if !status.runs.is_empty() {
@@ -76,17 +83,19 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     Ok((layout::whole(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
 }
 
-fn top(status: &Status) -> Markup {
+fn top(status: &Status, outlook: &Outlook) -> Markup {
     let Status { workflow: id, account, state, .. } = *status;
     let is_wrong = status.is_failing() || state == State::Resting;
     let (mut problems, notes): (Vec<String>, Vec<String>) = status.hindrances.iter().cloned().partition(|_| is_wrong);
     if !state.is_over() {
+        problems.extend(outlook.shortfall.clone().filter(|_| !outlook.is_certain));
         problems.extend(status.congestion.clone());
         problems.extend(status.follows.iter().flat_map(|follows| follows.changes("revoke it")));
     }
     html! {
         h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, status.is_failing())) }
         p.quiet { "of " (layout::link(account)) }
+        p { (layout::outlook(Some(outlook), status.executed + status.executed_earlier, status.next.first().map(|next| next.at))) }
         (layout::problems(problems.iter().map(|problem| prose(problem)).collect()))
         @for note in &notes { p { (prose(note)) } }
         // An ended version's session may belong to its successor. The account's page knows that.
@@ -102,12 +111,6 @@ fn of_calls(calls: &[Call], known: &Decoder) -> Markup {
 }
 
 fn facts(status: &Status) -> Markup {
-    let next: Vec<String> = status.next.iter().take(1).map(|next| date(next.at.unsigned_abs())).collect();
-    let next = match status.state.goes_on() {
-        true if next.is_empty() => "when its triggers make it due".to_owned(),
-        true => next.concat(),
-        false => "not scheduled".to_owned(),
-    };
     let has = match status.paymaster {
         Some(paymaster) => {
             format!("{} deposited by paymaster {}", Amount(paymaster.deposit_wei).rounded(), paymaster.address)
@@ -124,20 +127,18 @@ fn facts(status: &Status) -> Markup {
     };
     html! {
         dl {
-            dt { "Due" } dd { (Text(status.triggers.join(", and "))) }
-            dt { "Next" } dd { (next) }
-            dt { "Executed" } dd { (crate::trial::listing::executed(status.executed, status.executed_earlier)) }
             dt { "Gas money" } dd { (has) ": " (left) }
             @if let Some(saved) = &status.saved_state { dt { "State" } dd { code { (Text(saved)) } } }
-            @if status.armed == Some(false) { dt { "Crossing" } dd { "fired: it waits for the value to return" } }
             @if let Some(follows) = &status.follows { dt { "Follows" } dd { (prose(&follows.in_words())) } }
         }
     }
 }
 
-fn source(script: &str, found: &Found) -> Markup {
+fn source(script: &str, found: &Found, status: &Status) -> Markup {
+    let script = libraries::last(script);
     let shown: String = script.chars().take(SCRIPT).collect();
     html! {
+        details { summary { "Its exact triggers" } (layout::list(status.triggers.iter().map(|text| html! { (Text(text)) }))) }
         @if !script.is_empty() {
             details {
                 summary { "Its arguments and script" }

@@ -6,8 +6,10 @@ use ditto_workflow::history::recent::Run;
 use maud::{DOCTYPE, Markup, html};
 
 use crate::author_api::html::Text;
+use crate::chain::published::times;
 use crate::model::state::State;
 use crate::model::units::date;
+use crate::trial::outlook::Outlook;
 
 /// After this many runs in a row that reached no block, the delay is a problem.
 const STALLED: usize = 3;
@@ -65,6 +67,19 @@ pub(crate) fn stalled(runs: &[Run]) -> Option<String> {
     let lost: Vec<&Run> = ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")).collect();
     let last = lost.first().filter(|_| lost.len() >= STALLED)?;
     Some(format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?))
+}
+
+/// What a workflow does, what it has done, and what comes next.
+pub(crate) fn outlook(outlook: Option<&Outlook>, runs: u64, next: Option<i64>) -> Markup {
+    html! {
+        @if let Some(outlook) = outlook { (Text(&outlook.sentence)) br; }
+        small {
+            @if runs == 0 { "It has not run yet." } @else { "It has run " (times(runs)) "." }
+            @if let Some(last) = outlook.and_then(|outlook| outlook.last.as_ref()) { " Last time it " (Text(last)) "." }
+            @if outlook.is_some_and(|outlook| outlook.is_disarmed) { " It acts again only after the value has returned." }
+            @if let Some(next) = next { " Next: " (date(next.unsigned_abs())) "." }
+        }
+    }
 }
 
 pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Markup {

@@ -112,6 +112,8 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[St
         running += usize::from(line.state.goes_on() && !line.failing);
         if line.failing || line.state == State::Resting {
             problems.push(html! { (name(line)) ": " (prose(&line.hindrances.join("; "))) });
+        } else if let Some(shortfall) = line.outlook.as_ref().and_then(|outlook| outlook.shortfall.as_ref()) {
+            problems.push(html! { (name(line)) ": " (Text(shortfall)) });
         } else if line.session_left_open {
             problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
         }
@@ -167,10 +169,7 @@ fn card(line: &Line) -> Markup {
     html! {
         div {
             h3 { (name(line)) " " (badge(line.state, line.failing)) }
-            "Due " (Text(line.triggers.join(", and ")))
-            @if let Some(next) = line.next { "; next " (date(next.unsigned_abs())) }
-            br;
-            small { "Executed " (crate::trial::listing::executed(line.executed, line.executed_earlier)) }
+            (layout::outlook(line.outlook.as_ref(), line.executed + line.executed_earlier, line.next))
         }
     }
 }
@@ -201,6 +200,7 @@ mod tests {
     use ditto_workflow::history::recent::Run;
 
     use super::*;
+    use crate::trial::outlook::Outlook;
 
     #[test]
     fn untrusted_text_is_escaped_in_pages() {
@@ -218,6 +218,7 @@ mod tests {
             ended: None,
             hindrances: vec![evil.clone()],
             session_left_open: false,
+            outlook: Some(Outlook { sentence: evil.clone(), last: Some(evil.clone()), ..Outlook::default() }),
             failing: true,
         };
         let account = Account { address: Address::ZERO, kind: String::new(), lines: vec![line], has_sessions: true };

@@ -3,8 +3,8 @@
 //! The module records a day's spending by session and budget number, even after the session is revoked. A budget that
 //! changed its number would start from zero, or inherit what another asset has spent.
 
-use alloy::primitives::{Address, FixedBytes, U256};
-use alloy::sol_types::SolEvent;
+use alloy::primitives::{Address, B256, FixedBytes, U256, keccak256};
+use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, Limits, SessionLimited, spentOfCall};
 use ditto_chain::{Rpc, RpcError};
 use futures::future::try_join_all;
@@ -18,8 +18,14 @@ use crate::model::limits::encoded::MAX_BUDGETS;
 
 const DAY: u64 = 86_400;
 
-/// What a budget limits: target, function and the argument with the amount.
-type Subject = (Address, FixedBytes<4>, u16);
+/// What a budget limits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Subject {
+    /// The target, the function and the argument with the amount.
+    call: (Address, FixedBytes<4>, u16),
+    /// The hash of the other arguments' bounds, which tell several budgets for one call apart.
+    bounds: B256,
+}
 
 /// The past of one budget number.
 #[derive(Clone, Copy, Debug, Default)]
@@ -87,16 +93,24 @@ pub(crate) async fn keep(
 fn subject(limits: &Limits, index: usize) -> Option<Subject> {
     limits.budgets.get(index).filter(|budget| !budget.maxPerDay.is_zero())?;
     let rule = limits.rules.iter().find(|rule| usize::from(rule.budget) == index + 1)?;
-    Some((rule.target, rule.selector, rule.amountArgument))
+    let others: Vec<_> = rule.arguments.iter().filter(|of| of.number != rule.amountArgument).cloned().collect();
+    let bounds = keccak256((others, rule.recipients.clone()).abi_encode());
+    Some(Subject { call: (rule.target, rule.selector, rule.amountArgument), bounds })
 }
 
 /// Returns whether every budget has exactly its own spending.
 fn renumber(limits: &mut Limits, counters: &[Counter; MAX_BUDGETS]) -> bool {
     let subjects: Vec<Option<Subject>> = (0..limits.budgets.len()).map(|index| subject(limits, index)).collect();
-    let kept = |subject: &Option<Subject>| {
-        counters.iter().position(|counter| subject.is_some() && counter.subject == *subject)
-    };
-    let mut positions: Vec<Option<usize>> = subjects.iter().map(kept).collect();
+    let mut positions: Vec<Option<usize>> = vec![None; subjects.len()];
+    // An unchanged budget keeps its number. Then one with other bounds gets a remaining number of the same call.
+    for is_unchanged in [true, false] {
+        for (index, new) in subjects.iter().enumerate().filter_map(|(index, new)| Some((index, (*new)?))) {
+            let is_own = |old: Subject| if is_unchanged { old == new } else { old.call == new.call };
+            let own = (0..MAX_BUDGETS).filter(|position| counters[*position].subject.is_some_and(is_own));
+            let free = own.filter(|position| !positions.contains(&Some(*position)));
+            positions[index] = positions[index].or(free.min_by_key(|position| !counters[*position].spent));
+        }
+    }
     let mut new: Vec<usize> = (0..subjects.len()).filter(|index| positions[*index].is_none()).collect();
     new.sort_by_key(|index| subjects[*index].is_none());
     let mut is_exact = true;
@@ -166,6 +180,24 @@ mod tests {
             }
             renumber(&mut again, &all_spent(&new));
             assert_eq!(again, new, "publishing again changes nothing");
+        }
+    }
+
+    #[test]
+    fn spending_stays_with_its_recipient() {
+        let to = |recipients: &[u8]| {
+            let mut limits = limits(&vec![1; recipients.len()]);
+            for (rule, recipient) in limits.rules.iter_mut().zip(recipients) {
+                rule.recipients = vec![Address::with_last_byte(*recipient)];
+            }
+            limits
+        };
+        for (recipients, numbers) in
+            [(&[8, 7][..], &[2, 1][..]), (&[9, 8], &[1, 2]), (&[9, 8, 7], &[3, 2, 1]), (&[8], &[2])]
+        {
+            let mut new = to(recipients);
+            assert!(renumber(&mut new, &all_spent(&to(&[7, 8]))));
+            assert_eq!(Vec::from_iter(new.rules.iter().map(|rule| rule.budget)), numbers);
         }
     }
 

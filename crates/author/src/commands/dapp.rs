@@ -5,6 +5,7 @@ use anyhow::{Context, ensure};
 use serde_json::json;
 
 use crate::chain::network::NetworkFlags;
+use crate::commands::account::create::announced_factory;
 
 /// Prints the description. It has no endpoints, because dapps publish it.
 pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
@@ -15,8 +16,10 @@ pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
     let (contracts, rules) = (network.contracts, network.block.rules);
     let description = json!({
         "chainId": network.rpc.chain(),
-        // The fourth edition publishes like the third, and the released package refuses a higher number.
+        // The released package refuses a number above 3.
         "edition": rules.edition.min(ditto_protocol::network::Edition::Three) as u8 + 1,
+        "protocolEdition": rules.edition as u8 + 1,
+        "accountFactory": announced_factory(&network).await.ok(),
         "registry": contracts.registry,
         "validatorModule": contracts.validator_module,
         "entryPoint": contracts.entry_point,

@@ -1,4 +1,5 @@
-//! `workflow replay`: repeats the runs of unit tests in the real sandbox, and compares the results.
+//! `workflow replay`: repeats the runs of unit tests with the code that `publish` builds in the real sandbox,
+//! and compares the results.
 //!
 //! The test harness of `@ditto/workflow` appends a line for each run to the file that `RECORD_RUNS` names.
 
@@ -17,7 +18,7 @@ use parking_lot::Mutex;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::model::project::EDITION;
+use crate::model::project::{EDITION, source_of};
 use crate::model::units::counted;
 
 /// Longest record: more than a run's code and all of its answers.
@@ -34,6 +35,8 @@ pub struct ReplayOptions {
 #[derive(Deserialize)]
 struct Record {
     name: String,
+    /// The script's file. Without one, `code` runs, which the harness has bundled.
+    file: Option<PathBuf>,
     code: String,
     input: Input,
     /// In the order of the requests.
@@ -76,6 +79,7 @@ pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
     let sandbox =
         Sandbox::start_with(EDITION, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
     let (mut runs, mut different) = (0, 0);
+    let mut built: Option<(PathBuf, String)> = None;
     loop {
         let mut line = Vec::new();
         if (&mut file).take(MAX_RECORD).read_until(b'\n', &mut line).with_context(|| format!("cannot read {path}"))?
@@ -87,8 +91,17 @@ pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
             continue;
         }
         runs += 1;
-        let Record { name, code, input, answers, result } =
+        let Record { name, file, code, input, answers, result } =
             serde_json::from_slice(&line).with_context(|| format!("{path}: run {runs} is invalid; {remedy}"))?;
+        let code = match file {
+            Some(file) if built.as_ref().is_some_and(|(last, _)| *last == file) => built.clone().unwrap_or_default().1,
+            Some(file) => {
+                let code =
+                    source_of(&file).with_context(|| format!("{path}: cannot build the script of run {runs}"))?;
+                built.insert((file, code)).1.clone()
+            }
+            None => code,
+        };
         let job = Job { code: code.into_bytes().into(), input, limits: limits.clone(), until: None };
         let report = sandbox.run_blocking(job, Arc::new(Recorded(Mutex::new(answers.into_iter()))));
         let real = summary(&report);

@@ -33,6 +33,7 @@ use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
 use crate::trial::notes::Notes;
+use crate::trial::outlook::{self, Outlook};
 use crate::trial::overdue::{Memory, OverdueCheck, patience};
 use crate::trial::sources::Sources;
 use crate::trial::vaults::troubles;
@@ -272,7 +273,7 @@ impl<'a> Watcher<'a> {
                 vacant.insert(at.context("the endpoint does not return a block's time")?);
             }
         }
-        let status = inspect::all(network, account, found, 1, &self.nearby.known).await?;
+        let status = inspect::all(network, account, found, outlook::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.looked {
             let going = status.iter().filter(|status| !is_over(status)).count();
@@ -356,6 +357,9 @@ impl<'a> Watcher<'a> {
                 None => "its account".to_owned(),
             };
             found.push((Kind::Low, format!("runs out of gas money: {payer} can pay for about {left} more runs")));
+        } else if status.state == State::Active {
+            let shortfall = Outlook::of(network, status, &self.nearby.known).await.shortfall;
+            found.extend(shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
         }
         found
     }
@@ -394,9 +398,7 @@ fn read(path: &Path) -> anyhow::Result<SavedState> {
 
 /// Replaces the file atomically, so that a crash leaves no partial file.
 fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
-    let beside = path.with_extension("new");
-    let written = std::fs::write(&beside, serde_json::to_vec(kept)?).and_then(|()| std::fs::rename(&beside, path));
-    written.with_context(|| format!("--state: cannot write {}", path.display()))
+    ditto_core::keystore::replace(path, &serde_json::to_vec(kept)?).context("--state")
 }
 
 #[cfg(test)]

@@ -120,13 +120,9 @@ pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
         }
         Ok(Trigger::Condition(condition)) => {
             let call = known.call(&condition.data).unwrap_or_else(|| format!("call {}", bytes(&condition.data)));
-            let unit = unit(&condition, known);
-            let wanted: Vec<String> =
-                condition.operands.iter().take(LISTED).map(|operand| value(condition.reading, operand, unit)).collect();
-            let compared = comparison(condition.comparison);
             let (target, chain) = (condition.target, condition.chain_id);
             let word = if condition.position == 0 { String::new() } else { format!("word {} of ", condition.position) };
-            format!("while {word}{call} of {target} on chain {chain} {compared} {}", wanted.join(", "))
+            format!("while {word}{call} of {target} on chain {chain} {}", threshold(&condition, known))
         }
         Ok(Trigger::Limit(limit)) => {
             let count = usize::try_from(limit.count).unwrap_or(usize::MAX);
@@ -137,6 +133,13 @@ pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
         }
         Err(error) => format!("never: {error}"),
     }
+}
+
+/// `is below 2000`.
+pub(crate) fn threshold(condition: &Condition, known: &Decoder) -> String {
+    let unit = unit(condition, known);
+    let wanted = condition.operands.iter().take(LISTED).map(|operand| value(condition.reading, operand, unit));
+    format!("{} {}", comparison(condition.comparison), Vec::from_iter(wanted).join(", "))
 }
 
 /// The unit of the amounts that a condition compares, if it is a token's.

@@ -18,6 +18,7 @@ pub(crate) mod project;
 pub(crate) mod publication;
 pub(crate) mod restored;
 pub(crate) mod schedule;
+pub(crate) mod sentence;
 pub(crate) mod session;
 pub(crate) mod state;
 pub(crate) mod tokens;

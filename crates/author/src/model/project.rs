@@ -89,8 +89,7 @@ impl Project {
         }
         let code_path = dir.join(manifest.code());
         let written = read(&code_path)?;
-        let one = |path: &Path| read(path).map(|text| plain(&text));
-        let (Bundle { code, pieces }, unjoined) = match bundle(&code_path, plain(&written), &one) {
+        let (Bundle { code, pieces }, unjoined) = match joined(&code_path, &written) {
             Ok(bundle) => (bundle, None),
             Err(error) => (Bundle { code: plain(&written), pieces: Vec::new() }, Some(format!("{error:#}"))),
         };
@@ -162,6 +161,16 @@ impl Project {
         let path = self.code_path.strip_prefix("./").unwrap_or(&self.code_path);
         path.display().to_string()
     }
+}
+
+/// A script with the files and libraries that it imports.
+fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
+    bundle(path, plain(written), &|path: &Path| read(path).map(|text| plain(&text)))
+}
+
+/// The source that a workflow with this script publishes.
+pub(crate) fn source_of(path: &Path) -> anyhow::Result<String> {
+    Ok(joined(path, &read(path)?)?.code)
 }
 
 /// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.

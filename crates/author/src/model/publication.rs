@@ -139,9 +139,6 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
             let problem = format!("{privileged} decides who may act for the account, so operators never call it");
             return Err(ManifestError::new(format!("{key}.target"), problem));
         }
-        if rules.iter().any(|rule| rule.target == allow.target && rule.selector == selector) {
-            return Err(ManifestError::new(key, "the same call is allowed twice; only the first would count"));
-        }
         if allow.max_value > table.max_value {
             let problem = format!(
                 "{} is more than `policy.max_value` ({}), which caps the whole operation",
@@ -149,7 +146,11 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
             );
             return Err(ManifestError::new(format!("{key}.max_value"), problem));
         }
-        rules.push(Rule { target: allow.target, selector, maxValue: allow.max_value.0 });
+        // Operators do not look at arguments, which only the chain's limits tell apart.
+        match rules.iter_mut().find(|rule| rule.target == allow.target && rule.selector == selector) {
+            Some(rule) => rule.maxValue = rule.maxValue.max(allow.max_value.0),
+            None => rules.push(Rule { target: allow.target, selector, maxValue: allow.max_value.0 }),
+        }
     }
     if let Some(paymaster) = &manifest.paymaster {
         if Paymaster::decode(&paymaster.encode()).is_none() {
@@ -175,6 +176,7 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
         maxFeePerGas: max_fee,
     };
     limits::of(manifest)?;
+    limits::check_distinct(manifest)?;
     let size = policy.abi_encode().len();
     if size > MAX_POLICY {
         let problem = format!("the policy has {size} bytes, the registry takes {MAX_POLICY}: allow fewer calls");

@@ -15,7 +15,7 @@ pub enum Kind {
     Failed,
     /// It was due and would have acted, and did not.
     Missed,
-    /// Its account can pay for a few runs only.
+    /// Its account can pay for a few runs only, or lacks the funds for its next payment.
     Low,
     /// The chain could not be read for a while.
     Blind,

@@ -28,7 +28,11 @@ pub(crate) fn millis(time: Duration) -> String {
 /// A number with its digits in groups of three.
 #[must_use]
 pub(crate) fn grouped(number: u64) -> String {
-    let digits = number.to_string();
+    in_groups(&number.to_string())
+}
+
+/// As [`grouped`], for a number of any size.
+pub(crate) fn in_groups(digits: &str) -> String {
     let mut text = String::with_capacity(digits.len() + digits.len() / 3);
     for (index, digit) in digits.chars().enumerate() {
         if index > 0 && (digits.len() - index).is_multiple_of(3) {

@@ -62,9 +62,13 @@ pub struct PublishOptions {
     /// Publish an unchanged workflow again if it runs with the SDK of an earlier edition
     #[arg(long)]
     pub renew: bool,
-    /// Clear the saved state, which otherwise stays with the workflow's name
+    /// Clear the saved state, which otherwise stays through edits
     #[arg(long)]
     pub reset_state: bool,
+    /// After `cancel`, continue with the saved state and a crossing that has fired. Before the fourth edition, this is
+    /// the default
+    #[arg(long, conflicts_with = "reset_state")]
+    pub keep_state: bool,
     /// Keep earlier versions of the workflow next to the new one
     #[arg(long)]
     pub keep_earlier: bool,

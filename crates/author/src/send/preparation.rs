@@ -191,7 +191,7 @@ impl Prepared {
     async fn try_run(&mut self, everywhere: &Project, options: &PublishOptions) -> anyhow::Result<()> {
         let Self { project, network, found, plan, known, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
-        let mut expected = expected::of(everywhere, block, options.feeds.clone(), options.reset_state).await;
+        let mut expected = expected::of(everywhere, block, options.feeds.clone(), plan.resets_state).await;
         let edition = block.rules.edition;
         if expected.threw
             && plan.publishes.is_some()

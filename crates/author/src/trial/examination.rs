@@ -26,6 +26,7 @@ use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
+use crate::trial::outlook::Outlook;
 use crate::trial::{attempt, diagnosis};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
@@ -167,6 +168,10 @@ pub(crate) async fn inspect_with_names(
     let mut status = inspect::at(network, found, last, &known).await?;
     status.hindrances.extend(saved.as_ref().err().map(ToString::to_string));
     status.hindrances.extend(diagnosis::last_revert(&status));
+    // A dry run finds the same.
+    if nodes.is_none() && status.state == State::Active {
+        status.hindrances.extend(Outlook::of(network, &status, &known).await.hindrance());
+    }
     let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
         let Some(nodes) = nodes else { break };

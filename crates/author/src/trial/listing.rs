@@ -15,6 +15,7 @@ use crate::model::describe;
 use crate::model::session::ENDS_SOON;
 use crate::model::state::State;
 use crate::trial::diagnosis;
+use crate::trial::outlook::Outlook;
 
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
 pub(crate) const SHOWN_AFTER_END: u64 = 86_400;
@@ -50,6 +51,9 @@ pub struct Line {
     pub failing: bool,
     /// Whether its session is still open, although it has ended and no other workflow uses the session.
     pub session_left_open: bool,
+    /// For one that has not ended, in a listing without dry runs.
+    #[serde(skip)]
+    pub(crate) outlook: Option<Outlook>,
 }
 
 impl Line {
@@ -92,7 +96,13 @@ pub(crate) async fn checked_lines(
             let problems = diagnosis::dry_run(network, &status).await;
             status.hindrances.extend(problems);
         }
-        lines.push(Line { session_left_open: left_open.contains(&status.found.id), ..line(network, status, nearby) });
+        let mut outlook = None;
+        if !dry_run && !status.state.is_over() {
+            let found = outlook.insert(Outlook::of(network, &status, &nearby.known).await);
+            status.hindrances.extend(found.hindrance());
+        }
+        let session_left_open = left_open.contains(&status.found.id);
+        lines.push(Line { session_left_open, outlook, ..line(network, status, nearby) });
     }
     Ok(lines)
 }
@@ -132,6 +142,7 @@ pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -
         failing: is_failing(state, &blockers),
         hindrances: blockers,
         session_left_open: false,
+        outlook: None,
     }
 }
 
@@ -154,6 +165,7 @@ pub(crate) mod tests {
             ended,
             hindrances: Vec::new(),
             failing: false,
+            outlook: None,
             session_left_open: false,
         }
     }

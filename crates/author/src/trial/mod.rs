@@ -13,6 +13,7 @@ pub(crate) mod location;
 pub(crate) mod no_address;
 pub(crate) mod notes;
 pub(crate) mod operation;
+pub(crate) mod outlook;
 pub(crate) mod overdue;
 pub(crate) mod recorder;
 pub(crate) mod report;

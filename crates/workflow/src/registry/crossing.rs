@@ -7,6 +7,7 @@ use ditto_protocol::clock::Slot;
 
 use crate::registry::Workflow;
 pub use crate::registry::crossing_option::CrossingOption;
+use crate::registry::options::Options;
 use crate::registry::triggers::{Comparison, Condition, Trigger};
 
 /// A checked crossing.
@@ -43,8 +44,11 @@ impl Workflow {
     /// Whether its crossing is armed, given the slots of its last success with calls, and of its last one of any kind.
     #[must_use]
     pub fn is_armed(&self, acted: Option<Slot>, last: Option<Slot>) -> bool {
-        // A success that is only known as a count may belong to the present crossing.
-        let has_acted = acted.is_some() || self.options.as_ref().is_ok_and(|options| options.earlier.count > 0);
+        let has_acted = match &self.options {
+            Ok(Options { armed_from: Some(first), .. }) => acted >= Some(first.get()),
+            // A success that is only known as a count may belong to the present crossing.
+            options => acted.is_some() || options.as_ref().is_ok_and(|options| options.earlier.count > 0),
+        };
         !has_acted || last > acted
     }
 }
@@ -93,6 +97,17 @@ mod tests {
 
     fn word(number: i64) -> B256 {
         I256::try_from(number).unwrap().into_raw().into()
+    }
+
+    #[test]
+    fn only_successes_from_armed_from_on_disarm() {
+        let earlier = crate::registry::options::Successes { count: 1, last: 1 };
+        let with = |armed_from| Workflow {
+            options: Ok(Options { earlier, armed_from: std::num::NonZero::new(armed_from), ..Options::default() }),
+            ..Workflow::bare(1)
+        };
+        assert_eq!([None, Some(6), Some(7)].map(|acted| with(7).is_armed(acted, acted)), [true, true, false]);
+        assert!(with(7).is_armed(Some(7), Some(8)) && !with(0).is_armed(None, None));
     }
 
     #[test]

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZero;
 
+use ditto_protocol::clock::Slot;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
@@ -70,6 +71,9 @@ pub struct Options {
     /// The same, but the blocks need not be finalized.
     #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
     pub confirmation_seconds: Option<NonZero<u16>>,
+    /// Successes before this slot, and those in `earlier`, do not disarm its crossing. Needs the fourth edition.
+    #[serde(skip_serializing_if = "Option::is_none", deserialize_with = "not_empty")]
+    pub armed_from: Option<NonZero<Slot>>,
 }
 
 /// The Unix times from which a new version's triggers count, in place of its publication.
@@ -140,6 +144,7 @@ impl Default for Options {
             feed_triggers: BTreeSet::new(),
             finality_seconds: None,
             confirmation_seconds: None,
+            armed_from: None,
         }
     }
 }
@@ -243,6 +248,7 @@ mod tests {
             feed_triggers: ["nav".into()].into(),
             finality_seconds: NonZero::new(900),
             confirmation_seconds: NonZero::new(24),
+            armed_from: NonZero::new(7),
         };
         let args = options.write(r#"{"amount":"5"}"#).unwrap();
         assert_eq!(Options::read(&args).unwrap(), options);

@@ -139,7 +139,9 @@ impl Workflow {
             && (rules.feeds || !self.uses_feeds());
         let declares_zone =
             |trigger: &Trigger| matches!(trigger, Trigger::Calendar(of) if declared_rules(of).is_some());
-        if (!rules.finality && finality(self) != 0) || (!rules.zone_rules && self.triggers().iter().any(declares_zone))
+        if (!rules.finality && finality(self) != 0)
+            || (!rules.fresh_starts && self.options.as_ref().is_ok_and(|options| options.armed_from.is_some()))
+            || (!rules.zone_rules && self.triggers().iter().any(declares_zone))
         {
             return false;
         }

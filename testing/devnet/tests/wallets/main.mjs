@@ -200,6 +200,7 @@ describe("existing wallets", { concurrency: true }, () => {
       await tab.press("Show");
       await tab.shows("h2", account);
       assert.match(await tab.look("owner"), /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*6\.75 USD.* 5 USD/);
+      assert.match(await tab.page.locator("article").innerText(), /Runs a script .*Last time it paid 0\.01 ether and 2\.25 USD to 0x\w{4}…\w{4}\./s);
       await tab.page.locator(".problems a").click();
       await tab.shows("h2", "What it does");
       await tab.page.getByText("Its arguments and script").click();

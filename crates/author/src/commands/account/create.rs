@@ -145,18 +145,7 @@ async fn plan(
     let Network { rpc, contracts, block, .. } = network;
     let factory = match options.factory {
         Some(factory) => factory,
-        None => {
-            let announced = Announcement::at(rpc, contracts.attestation_center, block.hash).await?.addresses();
-            let factory = announced
-                .account_factory
-                .context("the network announces no account factory: name one with `--factory ADDRESS`")?;
-            ensure!(
-                is_released(network, factory).await?,
-                "the announced account factory {factory} does not have the code of any release, so its accounts may not be \
-                 yours. Name one that you trust with `--factory ADDRESS`"
-            );
-            factory
-        }
+        None => announced_factory(network).await?,
     };
     let new = NewAccount {
         factory,
@@ -194,6 +183,21 @@ async fn plan(
         }
     }
     Ok((account, steps, already))
+}
+
+/// The network's account factory, if it has a release's code.
+pub(crate) async fn announced_factory(network: &Network) -> anyhow::Result<Address> {
+    let Network { rpc, contracts, block, .. } = network;
+    let announced = Announcement::at(rpc, contracts.attestation_center, block.hash).await?.addresses();
+    let factory = announced
+        .account_factory
+        .context("the network announces no account factory: name one with `--factory ADDRESS`")?;
+    ensure!(
+        is_released(network, factory).await?,
+        "the announced account factory {factory} does not have the code of any release, so its accounts may not be \
+                 yours. Name one that you trust with `--factory ADDRESS`"
+    );
+    Ok(factory)
 }
 
 /// Whether a factory, and the account that it clones, have a release's code. Each has one immutable, and no storage that

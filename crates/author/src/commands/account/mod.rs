@@ -1,6 +1,6 @@
 //! `workflow account`: creates a DittoAccount, prepares an existing wallet, and takes ether or tokens out of an account.
 
-mod create;
+pub(super) mod create;
 mod delegation;
 mod prepare;
 mod send;

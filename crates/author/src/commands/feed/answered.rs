@@ -46,13 +46,7 @@ impl Answered {
             self.answers.pop_front();
         }
         self.answers.push_back(answer);
-        let new = self.path.with_added_extension("new");
-        let store = || {
-            std::fs::write(&new, serde_json::to_vec(&self.answers)?)?;
-            std::fs::File::open(&new)?.sync_all()?;
-            std::fs::rename(&new, &self.path)
-        };
-        store().with_context(|| {
+        ditto_core::keystore::replace(&self.path, &serde_json::to_vec(&self.answers)?).with_context(|| {
             format!("cannot write {}; after a restart, a retry would be signed again", self.path.display())
         })
     }

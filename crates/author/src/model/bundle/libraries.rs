@@ -16,6 +16,7 @@ use crate::model::foreign_packages;
 
 /// The path of the piece with the libraries.
 pub(crate) const PIECE: &str = "node_modules";
+const HEADING: &str = "// From npm: ";
 /// The packages that the sandbox provides, also to libraries.
 const PROVIDED: [&str; 2] = ["viem", "@ditto/workflow"];
 const REQUIRE: &str = "const require = (name) => { if (name === \"viem\") return npm$viem; throw new Error(`cannot require ${name}`); };\n";
@@ -54,7 +55,7 @@ pub(crate) fn include(entry: &Path, bundle: Bundle) -> anyhow::Result<Bundle> {
         bail!("your top-level `{name}` hides the global of that name, which a library refers to: rename it");
     }
     let sources: BTreeSet<&str> = imports.iter().map(|import| import.source.as_str()).collect();
-    let mut code = format!("// From npm: {}\n{}", Vec::from_iter(sources).join(", "), wrapped(&libraries));
+    let mut code = format!("{HEADING}{}\n{}", Vec::from_iter(sources).join(", "), wrapped(&libraries));
     code.push_str(&format!("// {}\n", own.name()));
     let offset = u32::try_from(code.lines().count()).context("the libraries are too large")?;
     code.push_str(&edited(&own.text, imports.iter().map(|import| own.removal(import)).collect()));
@@ -62,6 +63,14 @@ pub(crate) fn include(entry: &Path, bundle: Bundle) -> anyhow::Result<Bundle> {
         vec![Piece { path: PIECE.into(), first_line: 1 }, Piece { path: own.path.clone(), first_line: offset + 1 }];
     pieces.extend(bundle.pieces.into_iter().map(|piece| Piece { first_line: piece.first_line + offset, ..piece }));
     Ok(Bundle { code, pieces })
+}
+
+/// Published code for a reader: the author's files, and then the libraries.
+pub(crate) fn last(code: &str) -> String {
+    match code.split_once("\n})();\n// ").filter(|_| code.starts_with(HEADING)) {
+        Some((libraries, own)) => format!("// {own}\n{libraries}\n}})();\n"),
+        None => code.to_owned(),
+    }
 }
 
 /// Whether an import names an installed package that a run can use, and that the sandbox does not provide.

@@ -45,7 +45,9 @@ impl SessionLimits {
         let mut found = Vec::new();
         let mut spent = vec![U256::ZERO; self.entries.len()];
         for (index, call) in calls.iter().enumerate() {
-            let entry = self.entries.iter().zip(&mut spent).find(|(entry, _)| entry.is_for(call));
+            let entries = self.entries.iter().zip(&mut spent).filter(|(entry, _)| entry.is_for(call));
+            let fits = |bound: &&Bound| bound.argument.of(call).is_some_and(|word| bound.allowed.fits(word));
+            let entry = entries.min_by_key(|(entry, _)| entry.bounds.iter().filter(|bound| !fits(bound)).count());
             let Some((entry, spent)) = entry else { continue };
             for Bound { argument, allowed: of } in &entry.bounds {
                 match argument.of(call) {
@@ -146,14 +148,5 @@ impl Argument {
     fn of(&self, call: &Call) -> Option<U256> {
         let at = 4 + 32 * usize::from(self.word);
         call.data.get(at..at + 32).map(U256::from_be_slice)
-    }
-}
-
-impl Allowed {
-    fn fits(&self, word: U256) -> bool {
-        match self {
-            Self::OneOf(words) => words.contains(&word),
-            Self::Range(least, most) => (*least..=*most).contains(&word),
-        }
     }
 }

@@ -100,6 +100,22 @@ impl SessionLimits {
     }
 }
 
+impl Allowed {
+    fn fits(&self, word: U256) -> bool {
+        match self {
+            Self::OneOf(words) => words.contains(&word),
+            Self::Range(least, most) => (*least..=*most).contains(&word),
+        }
+    }
+
+    fn overlaps(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::OneOf(words), other) | (other, Self::OneOf(words)) => words.iter().any(|word| other.fits(*word)),
+            (Self::Range(least, _), Self::Range(other_least, _)) => other.fits(*least) || self.fits(*other_least),
+        }
+    }
+}
+
 impl Entry {
     fn counts_token(&self) -> bool {
         self.name.as_deref().is_some_and(counts_token)
@@ -133,6 +149,27 @@ pub(crate) fn of_all(manifest: &Manifest) -> Result<SessionLimits, ManifestError
         entries.map(|(at, allow)| entry(&format!("policy.allow[{at}]"), allow)).collect::<Result<_, _>>()?;
     let fees = manifest.policy.max_fees_per_day.map(|most| most.0);
     Ok(SessionLimits { encoded: encoded::encode(&entries, fees)?, fees, entries })
+}
+
+/// Refuses two entries that one call can match, because only the first would count.
+pub(crate) fn check_distinct(manifest: &Manifest) -> Result<(), ManifestError> {
+    let mut earlier: BTreeMap<_, Vec<Entry>> = BTreeMap::new();
+    for (index, allow) in manifest.allowed().iter().enumerate() {
+        let key = format!("policy.allow[{index}]");
+        let entry = entry(&key, allow)?;
+        let same = earlier.entry((entry.target, entry.selector)).or_default();
+        let excludes = |bound: &Bound, other: &Entry| {
+            let mut others = other.bounds.iter().filter(|other| other.argument.word == bound.argument.word);
+            others.any(|other| !bound.allowed.overlaps(&other.allowed))
+        };
+        if same.iter().any(|other| !entry.bounds.iter().any(|bound| excludes(bound, other))) {
+            let problem = "the same call is allowed twice, and only the first would count. For separate budgets, give \
+                           the entries different values in `where`, such as `where.to`";
+            return Err(ManifestError::new(key, problem));
+        }
+        same.push(entry);
+    }
+    Ok(())
 }
 
 fn entry(key: &str, allow: &AllowTable) -> Result<Entry, ManifestError> {

@@ -6,7 +6,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule
 use ditto_sandbox::Call;
 
 use crate::model::limits::encoded::{MAX_RULES, validation_gas};
-use crate::model::manifest::Manifest;
+use crate::model::manifest::{AllowTable, Manifest, selector};
 
 /// Most argument rules of such limits. Each costs every run 800 gas.
 const MAX_WORDS: usize = 64;
@@ -18,9 +18,14 @@ const PAYMENTS: [(&str, u16); 3] =
 /// A rule stays as it is if the result would be too large, or take more than `verification_gas`.
 pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verification_gas: u64) {
     let Ok(Some(declared)) = crate::model::project::declared(manifest) else { return };
+    let is_for = |rule: &CallRule, allow: &&AllowTable| {
+        allow.target == rule.target && selector(allow).is_ok_and(|selector| selector == rule.selector)
+    };
+    let entries = |rule| manifest.policy.allow.iter().filter(|allow| is_for(rule, allow)).count();
+    let is_shared: Vec<bool> = limits.rules.iter().map(|rule| entries(rule) > 1).collect();
     // Backwards, so that a replacement moves no rule that is still to come.
     for index in (0..limits.rules.len()).rev() {
-        let Some(exact) = exact_rules(&limits.rules[index], &declared.calls) else { continue };
+        let Some(exact) = exact_rules(&limits.rules[index], &declared.calls, is_shared[index]) else { continue };
         let mut narrower = limits.clone();
         narrower.rules.splice(index..=index, exact);
         let words: usize = narrower.rules.iter().map(|rule| rule.arguments.len() + rule.recipients.len()).sum();
@@ -30,10 +35,14 @@ pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verificati
     }
 }
 
-fn exact_rules(rule: &CallRule, calls: &[Call]) -> Option<Vec<CallRule>> {
+fn exact_rules(rule: &CallRule, calls: &[Call], is_shared: bool) -> Option<Vec<CallRule>> {
     let mut rules = Vec::new();
     for call in calls.iter().filter(|call| Address::from(call.to) == rule.target) {
         let Some(data) = call.data.strip_prefix(rule.selector.as_slice()) else { continue };
+        // Another rule for the same function may be this step's.
+        if is_shared && !allows(rule, data) {
+            continue;
+        }
         let mut exact = rule.clone();
         exact.arguments.extend(arguments_of(data).into_iter().filter(|argument| !is_limited(rule, argument.number)));
         // Otherwise every listed recipient could get this step's amount.
@@ -46,6 +55,14 @@ fn exact_rules(rule: &CallRule, calls: &[Call]) -> Option<Vec<CallRule>> {
         }
     }
     (!rules.is_empty()).then_some(rules)
+}
+
+/// Whether a rule allows these arguments.
+fn allows(rule: &CallRule, data: &[u8]) -> bool {
+    let word = |number: u16| data.chunks(32).nth(number.into()).map(U256::from_be_slice);
+    let is_listed = |address: &Address| word(rule.recipientArgument) == Some(address.into_word().into());
+    rule.arguments.iter().all(|of| word(of.number).is_some_and(|word| (of.least..=of.most).contains(&word)))
+        && (rule.recipients.is_empty() || rule.recipients.iter().any(is_listed))
 }
 
 fn is_limited(rule: &CallRule, word: u16) -> bool {

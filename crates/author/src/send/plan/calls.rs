@@ -1,5 +1,7 @@
 //! Plans the account's own calls: the session, the end of earlier versions, and the publication.
 
+use std::num::NonZero;
+
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use anyhow::Context;
@@ -18,7 +20,12 @@ use crate::send::plan::{Inputs, Plan, Step, would_fail};
 use crate::send::{gas, opening, operation, room, succession};
 
 impl Plan {
-    /// The call for `--reset-state`. Without the flag, warns about the state that a new version inherits.
+    /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
+    fn starts_fresh(&self, Inputs { network, options, .. }: Inputs<'_>) -> bool {
+        self.resumed.is_some() && network.block.rules.edition.rules().fresh_starts && !options.keep_state
+    }
+
+    /// The call that clears the saved state. Otherwise warns about the state that a new version inherits.
     async fn state(&mut self, inputs: Inputs<'_>) -> anyhow::Result<Option<Call>> {
         let Inputs { network, manifest, options, found, .. } = inputs;
         let Some(store) = manifest.store() else {
@@ -31,10 +38,14 @@ impl Plan {
         );
         let saved = saved_state::read(&network.rpc, network.block.hash, self.wanted.account, store).await?;
         let Some(saved) = saved_state::text(&saved) else { return Ok(None) };
+        self.resets_state = options.reset_state || self.starts_fresh(inputs);
         if !options.reset_state && self.publishes.is_some() {
-            self.warnings.push(format!("it continues with the saved state {saved}; `--reset-state` clears it"));
+            self.warnings.push(match self.resets_state {
+                true => format!("the cancelled version's state {saved} is cleared; `--keep-state` keeps it"),
+                false => format!("it continues with the saved state {saved}; `--reset-state` clears it"),
+            });
         }
-        Ok(options.reset_state.then(|| store.save(Default::default())))
+        Ok(self.resets_state.then(|| store.save(Default::default())))
     }
 
     /// The calls that open or change the session, and their purposes.
@@ -171,12 +182,21 @@ impl Plan {
                 last: last.max(options.earlier.last).max(counted.last),
             };
         }
-        if options.crossing.is_some() && !options.replaces.is_empty() {
-            self.warnings.push(
-                "if an earlier version has fired, this one acts only after the value has returned; to start armed, cancel \
-                 that version and use another `name`"
-                    .into(),
-            );
+        if let Some(old) = self.replaced.last().or(self.resumed.as_ref()).filter(|_| options.crossing.is_some()) {
+            let slot =
+                network.schedule.and_then(|slots| slots.slot_at_ms(network.block.timestamp.saturating_mul(1_000)));
+            let fresh = slot.filter(|_| self.starts_fresh(inputs)).and_then(|slot| NonZero::new(slot + 1));
+            let old = self::options(&old.workflow.args);
+            // A success that is only counted from now on may be later than that slot.
+            options.armed_from = fresh.or(old.armed_from.filter(|_| old.earlier == options.earlier));
+            if fresh.is_none() {
+                let name =
+                    if network.block.rules.edition.rules().fresh_starts { "first" } else { "and use another `name`" };
+                self.warnings.push(format!(
+                    "if an earlier version has fired, this one acts only after the value has returned; to start armed, \
+                     cancel that version {name}"
+                ));
+            }
         }
         if let Some(old) = self.replaced.last() {
             let (takeover, warning) = succession::takeover(network, old, &self.wanted.workflow, known).await?;
@@ -217,7 +237,8 @@ pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
     let is_inherited =
         stated == Successes::default() || (there.replaces.len() == MAX_REPLACES && there.earlier.count >= stated.count);
     let earlier = if is_inherited { stated } else { there.earlier };
-    let alone = Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, ..there };
+    let alone =
+        Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, armed_from: None, ..there };
     let args = alone.write(&for_script(args)).unwrap_or_else(|| args.to_owned());
     let published = WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..published.clone() };
     published == *wanted

@@ -109,6 +109,8 @@ pub(crate) struct Plan {
     pub replaced: Vec<Earlier>,
     /// The version that was cancelled before, and that it continues.
     pub resumed: Option<Earlier>,
+    /// Whether it clears the saved state.
+    pub resets_state: bool,
     /// When the session will end, in Unix seconds; zero if it does not end by itself.
     pub session_until: u64,
     /// The session's limits.
@@ -149,6 +151,7 @@ impl Plan {
             publishes: None,
             replaced: Vec::new(),
             resumed: None,
+            resets_state: false,
             session_until: 0,
             fees: payer.fees(),
             value: U256::ZERO,

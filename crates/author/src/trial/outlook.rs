@@ -1,0 +1,109 @@
+//! What a published workflow does, and whether its account can afford the next payment. It runs no script, so visitors
+//! of the web page can ask for it.
+
+use alloy::primitives::Address;
+use ditto_sandbox::Call;
+use ditto_workflow::state::Store;
+
+use crate::chain::executions::Ended;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::moved;
+use crate::chain::network::Network;
+use crate::model::decoder::Decoder;
+use crate::model::erc20::balanceOfCall;
+use crate::model::restored::text_or_calls;
+use crate::model::sentence::{self, Payments};
+use crate::model::state::State;
+use crate::model::tokens::Units;
+use crate::trial::attempt;
+
+/// A script that paid the same this many times in a row is expected to pay it again.
+pub(crate) const REPEATED: usize = 2;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Outlook {
+    /// What it does, and when.
+    pub sentence: String,
+    /// What its last success moved.
+    pub last: Option<String>,
+    /// Whether its crossing has fired.
+    pub is_disarmed: bool,
+    /// The account lacks the funds for the next scheduled payment.
+    pub shortfall: Option<String>,
+    /// Whether its calls are known in advance. A script may pay less, or wait for funds.
+    pub is_certain: bool,
+}
+
+impl Outlook {
+    /// Leaves out what the endpoint does not return.
+    pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
+        let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
+        let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
+        let code = attempt::code(network, found).await.and_then(|code| text_or_calls(&code));
+        let (script, declared) = code.unwrap_or_default();
+        let steps = declared.as_ref().map(|declared| &declared.calls[..]);
+        let mut runs = Vec::new();
+        let successes = status.executions.iter().filter(|execution| execution.ended == Ended::Succeeded);
+        for execution in successes.take(if steps.is_some() { 1 } else { REPEATED }) {
+            runs.extend(moved::of(network, session, execution).await);
+        }
+        let store = Store { registry: contracts.registry, session_key: session.1 };
+        let paid = |calls: &[Call]| Payments::of(store.split(calls).0);
+        let expected = match (steps, &runs[..]) {
+            (Some(steps), _) => paid(steps),
+            (None, [last, before]) => paid(&last.calls).filter(|last| Some(last) == paid(&before.calls).as_ref()),
+            (None, _) => None,
+        };
+
+        let mut known = known.clone();
+        known.learn_code(&script);
+        known.units = Units::on(rpc.chain());
+        let moved = runs.iter().take(1).flat_map(|last| last.changes.0.keys());
+        let tokens = expected.iter().flat_map(|payments| payments.sums.keys()).chain(moved).flatten().copied();
+        let read = workflow.conditions().filter(|(_, of)| of.chain_id == rpc.chain()).map(|(_, of)| of.target);
+        known.units.learn(rpc, block.hash, tokens.chain(read).collect::<Vec<_>>()).await;
+
+        let last = runs.first().and_then(|last| match paid(&last.calls) {
+            Some(payments) => Some(format!("paid {}", payments.in_words(&known.units))),
+            None => {
+                let changes = last.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount);
+                changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
+            }
+        });
+        // Other triggers may wait for the funds to arrive.
+        let is_scheduled = status.state == State::Active && workflow.chains().next().is_none();
+        let shortfall = match expected.filter(|_| is_scheduled) {
+            Some(payments) => shortfall(network, status, &payments, &known.units).await,
+            None => None,
+        };
+        let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
+        let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        Self {
+            sentence: sentence::of(&workflow, steps, slot_seconds, &known),
+            last,
+            is_disarmed: status.is_armed() == Some(false),
+            shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
+            is_certain: steps.is_some(),
+        }
+    }
+
+    /// The shortfall, if it prevents the next run.
+    pub(crate) fn hindrance(&self) -> Option<String> {
+        self.shortfall.clone().filter(|_| self.is_certain)
+    }
+}
+
+async fn shortfall(network: &Network, status: &WorkflowStatus, payments: &Payments, units: &Units) -> Option<String> {
+    let account: Address = status.found.workflow.account;
+    for (token, needed) in &payments.sums {
+        let has = match token {
+            Some(token) => network.rpc.call(*token, &balanceOfCall { account }, network.block.hash).await.ok(),
+            None => Some(status.found.balance),
+        };
+        if let Some(has) = has.filter(|has| has < needed) {
+            let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
+            return Some(format!("{needed}, and the account has only {has}"));
+        }
+    }
+    None
+}
