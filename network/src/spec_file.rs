@@ -85,9 +85,10 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
     let fixed_fee = 5_000 * tip;
     let known = Chain::of(preset.chain);
     let (slot_seconds, pin_lag) = known.map_or((preset.slot_seconds, preset.pin_lag_seconds), |chain| chain.founding);
-    let genesis = match pin_lag % slot_seconds {
+    let genesis = match (pin_lag, pin_lag % slot_seconds) {
         // A full minute is a slot's last second, so that its schedules are ready for the block of that time.
-        0 => genesis.saturating_sub((genesis + slot_seconds - 1) % slot_seconds),
+        (0, _) => genesis.saturating_sub((genesis + slot_seconds - 1) % slot_seconds),
+        (_, 0) => genesis - genesis % slot_seconds,
         // The pins' times are those of blocks.
         _ => (genesis + pin_lag).saturating_sub(slot_seconds),
     };
@@ -324,6 +325,14 @@ mod tests {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
             assert_eq!((announced.network.later().edition_4_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
+        }
+    }
+
+    #[test]
+    fn slots_are_aligned_with_blocks_or_minutes() {
+        for (chain, phase) in [("ethereum", 1), ("polygon", 0), ("anvil", 1)] {
+            let network = parse(Path::new("file"), &text(Preset::named(chain).unwrap())).unwrap().network;
+            assert_eq!(network.genesis_seconds % network.slot_seconds, phase, "{chain}");
         }
     }
 

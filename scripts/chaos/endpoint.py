@@ -39,6 +39,12 @@ class Handler(BaseHTTPRequestHandler):
         with contextlib.closing(self.upstream), contextlib.suppress(OSError):
             super().handle()
 
+    def do_GET(self) -> None:
+        """Refuses a subscription, so that the node polls."""
+        self.send_response_only(405)
+        self.send_header("content-length", "0")
+        self.end_headers()
+
     def do_POST(self) -> None:
         request = self.rfile.read(int(self.headers["content-length"]))
         faults, head = set(self.server.faults), self.server.chain.head - LAG_BLOCKS

@@ -181,7 +181,7 @@ test("an owner that is a contract gets one batch, and no single transaction", as
   const owner = toHex(0x5afe, { size: 20 });
   await Promise.all([giveCode(owner), user.client.impersonateAccount({ address: owner }), user.client.setBalance({ address: owner, value: 10n ** 20n })]);
   const batches: unknown[][] = [];
-  async function request({ method, params }: { method: string; params: any }) {
+  async function request({ method, params }: { method: string; params: [{ calls: object[] }] }) {
     if (method === "wallet_getCallsStatus") return { status: 200, atomic: true, receipts: batches[Number(params[0])] };
     expect(method).not.toBe("eth_sendTransaction");
     if (method !== "wallet_sendCalls") return user.client.request({ method, params } as never);

@@ -11,7 +11,7 @@ fn sim(arguments: &[&str]) -> String {
 /// These seeds edit a filter during a backlog. After a change of the stories, `--seeds 200 --third-edition` finds others.
 #[test]
 fn the_model_finds_the_faults_of_the_third_edition() {
-    for (seed, fault) in [("32", "BROKEN: EventTwice"), ("14", "BROKEN: EventSkipped")] {
+    for (seed, fault) in [("28", "BROKEN: EventTwice"), ("14", "BROKEN: EventSkipped")] {
         let text = sim(&["--seed", seed, "--third-edition"]);
         assert!(text.contains(fault), "{text}");
     }
