@@ -202,6 +202,8 @@ pub struct Events {
     pub follows_backlog: bool,
     /// The encoded cursor after these logs. Empty if operations record none.
     pub cursor: Bytes,
+    /// The same for an operation that covers all waiting events.
+    pub final_cursor: Bytes,
 }
 
 /// A finished run.

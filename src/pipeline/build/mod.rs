@@ -29,7 +29,6 @@ use crate::load::sponsors::is_refusal;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
 use crate::pipeline::cursor;
-use crate::pipeline::cursor::Cursor;
 use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{Due, LocalResult, Simulated, SlotContext, Trouble};
@@ -381,10 +380,8 @@ fn share(due: &Due, calls: &[Call]) -> Share {
 
 /// The account's `execute` with these calls, followed by the cursor if operations record one.
 fn call_data(due: &Due, calls: &[Call], is_kernel: bool) -> Bytes {
-    let mut cursor = due.events.cursor.clone();
-    if !cursor.is_empty() && declared_calls(&due.code).is_some() {
-        cursor = Cursor::before([], &due.workflow, &due.context.pins).encode();
-    }
+    let cursor =
+        if declared_calls(&due.code).is_some() { &due.events.final_cursor } else { &due.events.cursor }.clone();
     let needs_selector = is_kernel || !cursor.is_empty();
     let execute = if calls.is_empty() && needs_selector { account::empty_batch() } else { account::execute(calls) };
     if cursor.is_empty() { execute } else { [execute, cursor].concat().into() }

@@ -95,7 +95,7 @@ fn top(status: &Status, outlook: &Outlook) -> Markup {
     html! {
         h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, status.is_failing())) }
         p.quiet { "of " (layout::link(account)) }
-        p { (layout::outlook(Some(outlook), status.executed + status.executed_earlier, status.next.first().map(|next| next.at))) }
+        p { (layout::outlook(Some(outlook), status.executed + status.executed_earlier)) }
         (layout::problems(problems.iter().map(|problem| prose(problem)).collect()))
         @for note in &notes { p { (prose(note)) } }
         // An ended version's session may belong to its successor. The account's page knows that.

@@ -70,14 +70,14 @@ pub(crate) fn stalled(runs: &[Run]) -> Option<String> {
 }
 
 /// What a workflow does, what it has done, and what comes next.
-pub(crate) fn outlook(outlook: Option<&Outlook>, runs: u64, next: Option<i64>) -> Markup {
+pub(crate) fn outlook(outlook: Option<&Outlook>, runs: u64) -> Markup {
     html! {
         @if let Some(outlook) = outlook { (Text(&outlook.sentence)) br; }
         small {
             @if runs == 0 { "It has not run yet." } @else { "It has run " (times(runs)) "." }
             @if let Some(last) = outlook.and_then(|outlook| outlook.last.as_ref()) { " Last time it " (Text(last)) "." }
             @if outlook.is_some_and(|outlook| outlook.is_disarmed) { " It acts again only after the value has returned." }
-            @if let Some(next) = next { " Next: " (date(next.unsigned_abs())) "." }
+            @if let Some(next) = outlook.and_then(|outlook| outlook.next) { " Next: " (date(next)) "." }
         }
     }
 }

@@ -169,7 +169,7 @@ fn card(line: &Line) -> Markup {
     html! {
         div {
             h3 { (name(line)) " " (badge(line.state, line.failing)) }
-            (layout::outlook(line.outlook.as_ref(), line.executed + line.executed_earlier, line.next))
+            (layout::outlook(line.outlook.as_ref(), line.executed + line.executed_earlier))
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use alloy::dyn_abi::DynSolValue;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use chrono::DateTime;
@@ -82,13 +83,14 @@ pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64,
     };
     let feeds = workflow.options.iter().flat_map(|options| &options.feed_triggers);
     let mut when: Vec<String> = feeds.map(|name| format!("on each new value of {name}")).collect();
+    let mut times = Vec::new();
     let (crossing, mut limits) = (workflow.crossing().map(|crossing| crossing.trigger), String::new());
     for (index, trigger) in (0..=u8::MAX).zip(workflow.triggers.as_deref().unwrap_or_default()) {
         match trigger {
             Trigger::Interval { every: 1, .. } => {}
-            Trigger::Interval { every, .. } => when.push(self::every(every.saturating_mul(slot_seconds))),
-            Trigger::Cron(cron) => when.push(schedule(cron.as_str(), "UTC")),
-            Trigger::Calendar(calendar) => when.push(schedule(calendar.fields(), calendar.zone())),
+            Trigger::Interval { every, .. } => times.push(self::every(every.saturating_mul(slot_seconds))),
+            Trigger::Cron(cron) => times.push(schedule(cron.as_str(), "UTC")),
+            Trigger::Calendar(calendar) => times.push(schedule(calendar.fields(), calendar.zone())),
             Trigger::Event(event) => {
                 let name = known.event(event.signature).unwrap_or_else(|| "an event".to_owned());
                 when.push(format!("after {} of {}", name.split('(').next().unwrap_or_default(), short(event.emitter)));
@@ -112,16 +114,23 @@ pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64,
             }
         }
     }
-    if when.is_empty() {
-        when.push(if limits.is_empty() { every(slot_seconds) } else { "as soon as possible".to_owned() });
-    }
     let has_any = workflow.options.as_ref().is_ok_and(|options| options.any_event);
-    format!("{what} {}{limits}.", when.join(if has_any { ", " } else { " and " }))
+    let (times, when) = (times.join(", if also "), when.join(if has_any { ", or " } else { " and " }));
+    match (times.is_empty(), when.is_empty()) {
+        (true, true) if limits.is_empty() => format!("{what} {}.", every(slot_seconds)),
+        (true, true) => format!("{what} as soon as possible{limits}."),
+        (false, false) => format!("{what} {times}, but only {when}{limits}."),
+        _ => format!("{what} {times}{when}{limits}."),
+    }
 }
 
 fn condition(condition: &Condition, known: &Decoder) -> String {
     let name = condition.data.first_chunk().and_then(|selector| known.name(*selector)).unwrap_or("a value");
-    format!("{name} of {} {}", short(condition.target), describe::threshold(condition, known))
+    let subject = match known.arguments(&condition.data).as_ref().map(|(_, arguments)| &arguments[..]) {
+        Some([DynSolValue::Address(holder), ..]) => format!("{} at ", short(*holder)),
+        _ => String::new(),
+    };
+    format!("{name} of {subject}{} {}", short(condition.target), describe::threshold(condition, known))
 }
 
 /// `every 5 minutes`.
@@ -180,7 +189,11 @@ fn days(days: &str, months: &str, weekdays: &str) -> Option<String> {
         let numbers = values(2, &numbers.join(","), (0, DAY), 31);
         let mut names: Vec<String> = numbers.iter().map(|day| ordinal(day + 1)).collect();
         names.extend(last.first().map(|_| "last".to_owned()));
-        let days = if names.len() > LISTED { counted(names.len(), "day") } else { format!("the {} day", list(names)) };
+        let days = if names.len() > LISTED {
+            format!("up to {} days", names.len())
+        } else {
+            format!("the {} day", list(names))
+        };
         format!("on {days} of {}", months.as_deref().unwrap_or("each month"))
     });
     let of_week = (weekdays != "*").then(|| match &values(4, weekdays, in_weeks, 7)[..] {
@@ -220,7 +233,7 @@ mod tests {
             ("30 8,17 * * MON-FRI", "America/New_York", "every weekday, 08:30 and 17:30 New York"),
             ("0 0 * * 0,6", "UTC", "every Saturday and Sunday, 00:00 UTC"),
             ("0 12 1,22,L jan,12 *", "UTC", "on the 1st, 22nd and last day of January and December, 12:00 UTC"),
-            ("0 9 1-7 * MON", "UTC", "on 7 days of each month and every Monday, 09:00 UTC"),
+            ("0 9 1-7 * MON", "UTC", "on up to 7 days of each month and every Monday, 09:00 UTC"),
             ("* 9 * * MON", "UTC", "every Monday, every minute from 09:00 to 09:59 UTC"),
             ("*/5 * * * *", "UTC", "every 5 minutes"),
             ("7 */2 * * *", "UTC", "every 2 hours"),

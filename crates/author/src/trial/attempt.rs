@@ -167,6 +167,8 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
     manifest.network = network.schedule;
     let options = found.options();
     (manifest.any_event, manifest.overlap) = (options.any_event, options.overlap);
+    (manifest.finality_seconds, manifest.confirmation_seconds) =
+        (options.finality_seconds, options.confirmation_seconds);
     let triggers = workflow.triggers.iter().filter(|trigger| trigger.kind != KIND_LIMIT);
     let published = |trigger: &WorkflowRegistry::Trigger| {
         let published = PublishedTrigger { kind: trigger.kind, data: trigger.data.to_vec() };

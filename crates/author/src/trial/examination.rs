@@ -169,8 +169,10 @@ pub(crate) async fn inspect_with_names(
     status.hindrances.extend(saved.as_ref().err().map(ToString::to_string));
     status.hindrances.extend(diagnosis::last_revert(&status));
     // A dry run finds the same.
+    let mut outlook = Outlook::default();
     if nodes.is_none() && status.state == State::Active {
-        status.hindrances.extend(Outlook::of(network, &status, &known).await.hindrance());
+        outlook = Outlook::of(network, &status, &known).await;
+        status.hindrances.extend(outlook.hindrance());
     }
     let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
@@ -195,10 +197,11 @@ pub(crate) async fn inspect_with_names(
     };
     status.hindrances.extend(feeds.iter().filter_map(FeedStatus::problem));
     let at = (network.block.hash, network.block.timestamp);
-    let warnings = match status.state.is_over() {
+    let mut warnings = match status.state.is_over() {
         true => Vec::new(),
         false => outdated::warnings(&network.rpc, at, &status.found.workflow.triggers, &status.found.options()).await,
     };
+    warnings.extend(outlook.shortfall.filter(|_| !outlook.is_certain));
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
     let saved_state = saved.unwrap_or_default();

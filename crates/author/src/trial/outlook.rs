@@ -3,6 +3,7 @@
 
 use alloy::primitives::Address;
 use ditto_sandbox::Call;
+use ditto_workflow::registry::triggers::KIND_CRON;
 use ditto_workflow::state::Store;
 
 use crate::chain::executions::Ended;
@@ -26,6 +27,8 @@ pub(crate) struct Outlook {
     pub sentence: String,
     /// What its last success moved.
     pub last: Option<String>,
+    /// The next scheduled time, in Unix seconds.
+    pub next: Option<u64>,
     /// Whether its crossing has fired.
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
@@ -78,9 +81,12 @@ impl Outlook {
         };
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        // A slot may begin before its scheduled minute.
+        let unit = if found.workflow.triggers.iter().any(|trigger| trigger.kind == KIND_CRON) { 60 } else { 1 };
         Self {
             sentence: sentence::of(&workflow, steps, slot_seconds, &known),
             last,
+            next: status.next(network, 1).first().map(|next| next.at.unsigned_abs().next_multiple_of(unit)),
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),

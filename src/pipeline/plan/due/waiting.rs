@@ -111,10 +111,12 @@ impl Occurrences {
         let has_fired = follows_backlog && last.is_some_and(|(last, _)| last.workflow == workflow.id);
         let logs = self.logs(workflow, from, 1, has_fired, context).await?;
         let (run, rest) = next_run(&logs);
-        let next = Cursor::before(rest, workflow, &self.horizons(workflow, context).await?);
-        let (more, cursor) =
-            (!rest.is_empty(), if finality(workflow) == 0 { next } else { next.not_before(cursor) }.encode());
-        Ok(Events { logs: run.into(), more, part: more, follows_backlog, cursor, ..Events::default() })
+        let (more, horizons) = (!rest.is_empty(), self.horizons(workflow, context).await?);
+        let [cursor, final_cursor] = [rest, &[]].map(|left| {
+            let next = Cursor::before(left, workflow, &horizons);
+            if finality(workflow) == 0 { next } else { next.not_before(cursor) }.encode()
+        });
+        Ok(Events { logs: run.into(), more, part: more, follows_backlog, cursor, final_cursor, ..Events::default() })
     }
 
     /// The time up to which a chain's events are too old in a slot.

@@ -66,6 +66,27 @@ pub fn edits_during_backlogs_pay_what_the_model_owes(shared: &SharedDevnet) {
     }
     let paid: Vec<usize> = history.workflows[0].executions.iter().map(|one| one.events.len()).collect();
     assert_eq!(paid, [500, 100, 500, 30, 1]);
+    steps_leave_unconfirmed_events(&author);
+}
+
+/// One execution of steps covers all waiting events, but none in a block that is still too young.
+fn steps_leave_unconfirmed_events(author: &Author<'_>) {
+    const SECONDS: u64 = 12;
+    let Author { shared, shops, .. } = author;
+    let path = shared.dir.path().join("orders/workflow.toml");
+    let text = std::fs::read_to_string(&path).unwrap().replace("\ncode = ", "\n# code = ");
+    let step = format!("[[steps]]\ntarget = \"{shops}\"\nabi = \"pay(bytes ids)\"\nargs = [\"0xffff\"]\n");
+    std::fs::write(path, format!("confirmation_seconds = {SECONDS}\n{text}\n{step}")).unwrap();
+    shared.publish("orders");
+    author.order(2, 1_357..1_358);
+    author.wait_for(0xffff);
+    let account: Address = shared.account.parse().unwrap();
+    let last =
+        author.logs(Filter::new().event_signature(CursorRecorded::SIGNATURE_HASH).topic1(account)).pop().unwrap();
+    let cursor = CursorRecorded::decode_log(&last.inner).unwrap().data.cursor;
+    let handled = u64::from_be_bytes(cursor[8..16].try_into().unwrap()) - 1;
+    let block = shared.devnet.wait(shared.devnet.provider().get_block_by_number(handled.into()).into_future());
+    assert!(block.unwrap().unwrap().header.timestamp + SECONDS <= last.block_timestamp.unwrap());
 }
 
 impl<'a> Author<'a> {

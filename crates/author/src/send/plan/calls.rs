@@ -189,14 +189,17 @@ impl Plan {
             let old = self::options(&old.workflow.args);
             // A success that is only counted from now on may be later than that slot.
             options.armed_from = fresh.or(old.armed_from.filter(|_| old.earlier == options.earlier));
-            if fresh.is_none() {
-                let name =
-                    if network.block.rules.edition.rules().fresh_starts { "first" } else { "and use another `name`" };
-                self.warnings.push(format!(
-                    "if an earlier version has fired, this one acts only after the value has returned; to start armed, \
-                     cancel that version {name}"
-                ));
-            }
+            let remedy = match (network.block.rules.edition.rules().fresh_starts, &self.resumed) {
+                (true, Some(_)) => "leave out `--keep-state`",
+                (true, None) => "cancel that version first",
+                (false, _) => "cancel that version and use another `name`",
+            };
+            self.warnings.push(match fresh {
+                Some(_) => "it starts armed, even if the cancelled version has fired; `--keep-state` prevents that".into(),
+                None => format!(
+                    "if an earlier version has fired, this one acts only after the value has returned; to start armed, {remedy}"
+                ),
+            });
         }
         if let Some(old) = self.replaced.last() {
             let (takeover, warning) = succession::takeover(network, old, &self.wanted.workflow, known).await?;
