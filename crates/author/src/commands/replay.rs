@@ -94,6 +94,11 @@ pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
         let Record { name, file, code, input, answers, result } =
             serde_json::from_slice(&line).with_context(|| format!("{path}: run {runs} is invalid; {remedy}"))?;
         let code = match file {
+            // It was temporary, or the recording is from another machine.
+            Some(file) if !file.exists() => {
+                println!("{WARNING}note{WARNING:#}  run {runs} uses the harness's bundle, because {file:?} is missing");
+                code
+            }
             Some(file) if built.as_ref().is_some_and(|(last, _)| *last == file) => built.clone().unwrap_or_default().1,
             Some(file) => {
                 let code =
