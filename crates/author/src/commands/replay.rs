@@ -96,7 +96,9 @@ pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
         let code = match file {
             // It was temporary, or the recording is from another machine.
             Some(file) if !file.exists() => {
-                println!("{WARNING}note{WARNING:#}  run {runs} uses the harness's bundle, because {file:?} is missing");
+                println!(
+                    "{WARNING}note{WARNING:#}  run {runs} uses the harness's bundle, because its script is missing"
+                );
                 code
             }
             Some(file) if built.as_ref().is_some_and(|(last, _)| *last == file) => built.clone().unwrap_or_default().1,
