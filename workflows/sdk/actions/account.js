@@ -3,6 +3,7 @@ import { encodeFunctionData, isAddressEqual, toHex, zeroAddress } from "viem";
 import { getCode, readContract, simulateContract } from "viem/actions";
 import { FieldError, address, bounded, only } from "../fields.js";
 import { factoryAbi, moduleAbi } from "./abi.js";
+import { nonZero } from "./options.js";
 import { once, revisionOf, supersede } from "./revision.js";
 import { revoke } from "./session.js";
 import { Snapshot, optional } from "./snapshot.js";
@@ -14,13 +15,6 @@ import { callTo, execute, planOf, walletOf } from "./wallet.js";
 
 /** A plan that anybody can send. @param {Address} account @param {Address} from @param {Call[]} transactions @returns {Plan} */
 const sentBy = (account, from, transactions) => ({ account, from, uploads: transactions, calls: [], transactions, warnings: [] });
-
-/** @param {string} field @param {unknown} value */
-function recipient(field, value) {
-  const to = address(field, value);
-  if (to === zeroAddress) throw new FieldError(field, "write an address other than zero");
-  return to;
-}
 
 /** @param {unknown} value */
 function positive(value) {
@@ -34,7 +28,7 @@ export async function prepareAccount(client, parameters) {
   only("parameters", parameters, ["network", "owner", "salt"]);
   const chain = await Snapshot.take(client, parameters.network);
   if (!chain.network.accountFactory) throw new FieldError("network.accountFactory", "it is missing: write the file again with `ditto-operator workflow network`");
-  const [owner, { blockNumber }] = [recipient("owner", parameters.owner), chain];
+  const [owner, { blockNumber }] = [nonZero("owner", parameters.owner), chain];
   const salt = toHex(bounded("salt", parameters.salt ?? 0), { size: 32 });
   const factory = /** @type {const} */ ({ address: address("network.accountFactory", chain.network.accountFactory), abi: factoryAbi, args: [owner, chain.module.address, [], salt] });
   const account = await readContract(client, { ...factory, functionName: "accountOf", blockNumber });
@@ -59,7 +53,7 @@ export async function prepareWithdraw(client, parameters) {
   only("parameters", parameters, ["network", "account", "to", "amount"]);
   const [chain, account] = [await Snapshot.take(client, parameters.network), address("account", parameters.account)];
   const [wallet, deposit] = await Promise.all([walletOf(chain, account), readContract(client, { ...chain.entryPoint, functionName: "balanceOf", args: [account] })]);
-  const [to, value] = [recipient("to", parameters.to ?? account), parameters.amount === undefined ? deposit : positive(parameters.amount)];
+  const [to, value] = [nonZero("to", parameters.to ?? account), parameters.amount === undefined ? deposit : positive(parameters.amount)];
   if (isAddressEqual(to, chain.entryPoint.address)) throw new FieldError("to", "it is the EntryPoint, and nobody could take the ether out again");
   if (value > deposit) throw new FieldError("amount", `the account's deposit is only ${deposit} wei`);
   if (value === 0n) return planOf(wallet, []);

@@ -172,7 +172,7 @@ pub(crate) async fn inspect_with_names(
     let mut outlook = Outlook::default();
     if nodes.is_none() && status.state == State::Active {
         outlook = Outlook::of(network, &status, &known).await;
-        status.hindrances.extend(outlook.hindrance());
+        status.hindrances.extend(outlook.certain_shortfall());
     }
     let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {

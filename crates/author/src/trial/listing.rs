@@ -99,7 +99,7 @@ pub(crate) async fn checked_lines(
         let mut outlook = None;
         if !dry_run && !status.state.is_over() {
             let found = outlook.insert(Outlook::of(network, &status, &nearby.known).await);
-            status.hindrances.extend(found.hindrance());
+            status.hindrances.extend(found.certain_shortfall());
         }
         let session_left_open = left_open.contains(&status.found.id);
         lines.push(Line { session_left_open, outlook, ..line(network, status, nearby) });

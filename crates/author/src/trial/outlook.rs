@@ -94,7 +94,7 @@ impl Outlook {
     }
 
     /// The shortfall, if it prevents the next run.
-    pub(crate) fn hindrance(&self) -> Option<String> {
+    pub(crate) fn certain_shortfall(&self) -> Option<String> {
         self.shortfall.clone().filter(|_| self.is_certain)
     }
 }
