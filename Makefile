@@ -70,6 +70,7 @@ e2e: setup
 # Leaves the tested tarball in target/npm.
 .PHONY: npm
 npm: setup
+	@scripts/setup.sh browser
 	cargo build --workspace --bins
 	workflows/package-tests/run.sh
 

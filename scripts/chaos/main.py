@@ -37,7 +37,7 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1, help="determines the faults (default: 1)")
     parser.add_argument("--minutes", type=int, default=15, help="without the setup (default: 15)")
-    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release eb6ccadc")
+    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release 0.2 (eb6ccadc) or later")
     parser.add_argument("--new", type=Path, default=system.ROOT / "target/debug", help="folder with the binaries under test")
     parser.add_argument("--dir", type=Path, help="new folder for logs and report.json (default: below target/chaos)")
     parser.add_argument("--only", nargs="+", choices=faults.KINDS, default=faults.KINDS, help="the kinds of faults")
@@ -61,6 +61,8 @@ class Soak:
         instructions = found(options.old, options.dir, SLOT_SECONDS)
         settings = tomllib.loads((options.dir / "network.toml").read_text())
         self.slots = Slots(settings["network"]["genesis_seconds"], SLOT_SECONDS)
+        # Later releases announce their editions on the chain, and nodes must not contradict that.
+        self.new_editions = () if "edition_3_from" in settings["network"] else (3, 4)
         self.chain = Chain(settings["chains"][str(CHAIN_ID)]["rpc"][0])
         self.workload = Workload(self.chain, options.dir, instructions)
         self.nodes = {name: Node(name, options.dir, options.old, self.chain) for name in NAMES}
@@ -96,7 +98,7 @@ class Soak:
                 self.workload.act(slot)
 
     def upgrade(self) -> faults.Round:
-        """Replaces one node after the other. Then the third edition begins."""
+        """Replaces one node after the other. Then the new editions begin."""
         order = random.Random(self.options.seed).sample(NAMES, len(NAMES))
         end = self.due.start + len(order) * UPGRADE_SLOTS
         for index, name in enumerate(order):
@@ -105,8 +107,7 @@ class Soak:
             node = self.nodes[name]
             node.stop(signal.SIGTERM)
             node.binaries = self.options.new
-            node.settings["network.edition_3_from"] = end
-            node.settings["network.edition_4_from"] = end
+            node.settings |= {f"network.edition_{edition}_from": end for edition in self.new_editions}
             node.start()
         return faults.Round(self.due.start, end, [faults.Fault("upgrade", order)])
 

@@ -10,7 +10,7 @@ export REPOSITORY="$root" RECORD_RUNS="$project/runs.jsonl" PATH="$root/target/d
 export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false npm_config_loglevel=error
 
 tarball="$("$root/scripts/pack.sh")"
-cp -r "$root/workflows/package-tests/." "$root/workflows/examples" "$project"
+cp -r "$root/workflows/package-tests/." "$root/workflows/examples" "$root/workflows/dapp" "$project"
 cd "$project"
 npm install "$tarball" </dev/null
 node_modules/.bin/vitest run "$@"

@@ -1,9 +1,10 @@
 // Plans what concerns a whole account: creating it, its deposit, and the end of all its sessions.
-import { encodeFunctionData, isAddressEqual, toHex, zeroAddress } from "viem";
+import { encodeFunctionData, getAddress, isAddressEqual, toHex, zeroAddress } from "viem";
 import { getCode, readContract, simulateContract } from "viem/actions";
 import { FieldError, address, bounded, only } from "../fields.js";
 import { factoryAbi, moduleAbi } from "./abi.js";
 import { nonZero } from "./options.js";
+import { ether } from "./permits.js";
 import { once, revisionOf, supersede } from "./revision.js";
 import { revoke } from "./session.js";
 import { Snapshot, optional } from "./snapshot.js";
@@ -13,8 +14,14 @@ import { callTo, execute, planOf, walletOf } from "./wallet.js";
 /** @import { Address } from "viem" */
 /** @import { Call, Plan } from "./index.js" */
 
-/** A plan that anybody can send. @param {Address} account @param {Address} from @param {Call[]} transactions @returns {Plan} */
-const sentBy = (account, from, transactions) => ({ account, from, uploads: transactions, calls: [], transactions, warnings: [] });
+/** A plan that anybody can send. @param {Address} account @param {Address} from @param {Call[]} transactions @param {string[]} permits @returns {Plan} */
+const sentBy = (account, from, transactions, permits = []) => ({ account, from, uploads: transactions, calls: [], transactions, permits, warnings: [] });
+
+/** @param {Snapshot} chain @param {Address} account @param {bigint} value */
+export function depositOf({ entryPoint }, account, value) {
+  const call = { ...callTo(entryPoint, encodeFunctionData({ ...entryPoint, functionName: "depositTo", args: [account] })), value };
+  return { call, sentence: `You deposit ${ether(value)} for the account's gas. Its owner can withdraw what is left.` };
+}
 
 /** @param {unknown} value */
 function positive(value) {
@@ -32,7 +39,8 @@ export async function prepareAccount(client, parameters) {
   const salt = toHex(bounded("salt", parameters.salt ?? 0), { size: 32 });
   const factory = /** @type {const} */ ({ address: address("network.accountFactory", chain.network.accountFactory), abi: factoryAbi, args: [owner, chain.module.address, [], salt] });
   const account = await readContract(client, { ...factory, functionName: "accountOf", blockNumber });
-  if (!(await getCode(client, { address: account, blockNumber }))) return sentBy(account, owner, [callTo(factory, encodeFunctionData({ ...factory, functionName: "createAccount" }))]);
+  const creation = callTo(factory, encodeFunctionData({ ...factory, functionName: "createAccount" }));
+  if (!(await getCode(client, { address: account, blockNumber }))) return sentBy(account, owner, [creation], [`You create the account ${account}, which ${getAddress(owner)} owns.`]);
   const current = (await walletOf(chain, account)).owner;
   if (current && !isAddressEqual(current, owner)) throw new FieldError("salt", `account ${account} now belongs to ${current}: choose another salt`);
   return sentBy(account, owner, []);
@@ -44,8 +52,8 @@ export async function prepareDeposit(client, parameters) {
   const [chain, account, value] = [await Snapshot.take(client, parameters.network), address("account", parameters.account), positive(parameters.amount)];
   // Nobody could withdraw it.
   if (!(await readContract(client, { ...chain.module, functionName: "isInitialized", args: [account] }))) throw new FieldError("account", `${account} has not installed Ditto's validator module`);
-  const deposit = callTo(chain.entryPoint, encodeFunctionData({ ...chain.entryPoint, functionName: "depositTo", args: [account] }));
-  return sentBy(account, client.account?.address ?? (await walletOf(chain, account)).owner ?? account, [{ ...deposit, value }]);
+  const { call, sentence } = depositOf(chain, account, value);
+  return sentBy(account, client.account?.address ?? (await walletOf(chain, account)).owner ?? account, [call], [sentence]);
 }
 
 /** @type {typeof import("./index.js").prepareWithdraw} */
@@ -56,9 +64,9 @@ export async function prepareWithdraw(client, parameters) {
   const [to, value] = [nonZero("to", parameters.to ?? account), parameters.amount === undefined ? deposit : positive(parameters.amount)];
   if (isAddressEqual(to, chain.entryPoint.address)) throw new FieldError("to", "it is the EntryPoint, and nobody could take the ether out again");
   if (value > deposit) throw new FieldError("amount", `the account's deposit is only ${deposit} wei`);
-  if (value === 0n) return planOf(wallet, []);
+  if (value === 0n) return planOf(wallet, [], []);
   const calls = [callTo(chain.entryPoint, encodeFunctionData({ ...chain.entryPoint, functionName: "withdrawTo", args: [to, value] }))];
-  return planOf(wallet, [...(await once(chain, account, execute(calls))), ...calls]);
+  return planOf(wallet, [...(await once(chain, account, execute(calls))), ...calls], [`You withdraw ${ether(value)} of the gas deposit to ${getAddress(to)}.`]);
 }
 
 /** @type {typeof import("./index.js").prepareRevoke} */
@@ -76,5 +84,5 @@ export async function prepareRevoke(client, parameters) {
     : (await readContract(client, { ...chain.module, functionName: "sessionKeysOf", args: [account] })).map((key) => revoke(chain, key));
   if (hasNotMoved) calls.push(callTo({ address: old }, all));
   if (hasNotMoved || (await revisionOf(chain, account, zeroAddress)) === undefined) calls.push(supersede(chain, zeroAddress));
-  return planOf(await walletOf(chain, account), calls, [], ["Token allowances that workflows gave stay, and so do vault workflows."]);
+  return planOf(await walletOf(chain, account), calls, ["Operators can do nothing more for this account."], [], ["Token allowances that workflows gave stay, and so do vault workflows."]);
 }

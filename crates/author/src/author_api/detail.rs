@@ -21,6 +21,7 @@ use crate::chain::published::{self, Found};
 use crate::model::amount::Amount;
 use crate::model::bundle::libraries;
 use crate::model::decoder::Decoder;
+use crate::model::grant::Grant;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::send::permits;
@@ -35,7 +36,7 @@ const SCRIPT: usize = 20_000;
 
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
-    let (mut status, known) =
+    let (mut status, known, _) =
         crate::trial::examination::inspect_with_names(network, id, EXECUTIONS, &Nearby::nothing(), None).await?;
     let (found, session) = (published::find(network, id).await?, (status.account, status.session_key));
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
@@ -104,7 +105,9 @@ fn top(status: &Status, outlook: &Outlook) -> Markup {
 }
 
 fn of_calls(calls: &[Call], known: &Decoder) -> Markup {
-    layout::list(report::of_calls(calls, known).iter().map(|call| match &call.decoded {
+    // The sentence above describes a grant.
+    let calls: Vec<Call> = calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).cloned().collect();
+    layout::list(report::of_calls(&calls, known).iter().map(|call| match &call.decoded {
         Some(words) if call.value.is_zero() => html! { code { (Text(words)) } br; small { "of " (call.to) } },
         _ => html! { (Text(report::in_words(call))) },
     }))

@@ -73,6 +73,7 @@ pub(crate) fn stalled(runs: &[Run]) -> Option<String> {
 pub(crate) fn outlook(outlook: Option<&Outlook>, runs: u64) -> Markup {
     html! {
         @if let Some(outlook) = outlook { (Text(&outlook.sentence)) br; }
+        @if let Some(grant) = outlook.and_then(|outlook| outlook.grant.as_ref()) { "It takes " (Text(grant)) "." br; }
         small {
             @if runs == 0 { "It has not run yet." } @else { "It has run " (times(runs)) "." }
             @if let Some(last) = outlook.and_then(|outlook| outlook.last.as_ref()) { " Last time it " (Text(last)) "." }

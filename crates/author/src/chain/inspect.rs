@@ -9,6 +9,7 @@ use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 
 use crate::chain::executions::{Ended, Execution, Operations, occurrences, occurrences_in};
+use crate::chain::grant::GrantStatus;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found, Past};
@@ -64,6 +65,8 @@ pub struct WorkflowStatus {
     done: Done,
     /// The operations of all versions that count towards no limit.
     pub(crate) uncounted: Uncounted,
+    /// The wallet's permission that funds it.
+    pub(crate) grant: Option<GrantStatus>,
     /// The cost of a run, estimated from the latest ones.
     pub run_wei: U256,
     /// The funds that a run needs at its start.
@@ -172,7 +175,7 @@ pub async fn all(
     Ok(status)
 }
 
-/// Adds what only the account itself shows to its workflows that could still run.
+/// Adds what only the account and its wallet show to its workflows that could still run.
 async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
     let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);
     let (module, block) = (network.contracts.validator_module, network.block.hash);
@@ -180,6 +183,10 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
         for status in all.iter_mut().filter(|status| !has_ended(status)) {
             status.hindrances.insert(0, wallet::DETACHED.to_owned());
         }
+    }
+    for status in all.iter_mut().filter(|status| !has_ended(status)) {
+        status.grant = GrantStatus::of(network, &status.found).await?;
+        status.hindrances.extend(status.grant.as_ref().and_then(|grant| grant.state.problem()).map(str::to_owned));
     }
     Ok(())
 }
@@ -278,6 +285,7 @@ fn evaluate(
         hindrances: blockers,
         done,
         uncounted: acted.uncounted,
+        grant: None,
         run_wei,
         prefund,
     }

@@ -8,6 +8,7 @@ pub(crate) mod executions;
 pub(crate) mod feeds;
 pub(crate) mod following;
 pub(crate) mod governance;
+pub(crate) mod grant;
 pub(crate) mod holding;
 pub(crate) mod index;
 pub(crate) mod inspect;

@@ -10,6 +10,7 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
+use crate::chain::grant::GrantStatus;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::{Network, NetworkFlags};
 use crate::chain::nodes::RpcFlag;
@@ -50,6 +51,14 @@ pub struct StatusOptions {
     pub json: bool,
 }
 
+#[derive(serde::Serialize)]
+struct Report<'a> {
+    #[serde(flatten)]
+    status: &'a Status,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    grant: Option<GrantStatus>,
+}
+
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
 ///
 /// # Errors
@@ -68,7 +77,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
         }
     };
     let (status, runs) = tokio::join!(inspect_with_names(&network, id, options.last.into(), &nearby, nodes), runs);
-    let (mut status, known) = status?;
+    let (mut status, known, grant) = status?;
     if let Some(mut report) = runs? {
         report.explain(&network, id, (status.account, status.session_key), &known).await;
         status.add_report(report);
@@ -88,14 +97,14 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     // A workflow that has finished is in a good state.
     let good = (status.hindrances.is_empty() && status.missed.is_none()) || status.state == State::Done;
     if options.json {
-        println!("{}", serde_json::to_string_pretty(&status)?);
+        println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant })?);
     } else {
-        show(&network, &status);
+        show(&network, &status, grant.as_ref());
     }
     Ok(good)
 }
 
-fn show(network: &Network, status: &Status) {
+fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>) {
     let style = if status.is_failing() {
         BAD
     } else if status.state == State::Active {
@@ -173,6 +182,7 @@ fn show(network: &Network, status: &Status) {
         None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
     };
     entry("gas", &format!("{has}{left}"));
+    grant.into_iter().for_each(|grant| entry("grant", &grant.in_words));
     let (end, now) = (status.session_until, network.block.timestamp);
     let session = match status.session_open {
         true => session::in_words(status.state, end, now, (status.workflow, &network.flags)),

@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::amount::Amount;
 use crate::model::document::signature::{self, Structs};
+use crate::model::grant::GrantTable;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
@@ -100,6 +101,9 @@ pub struct Manifest {
     /// The contract that pays for the operations' gas. Default: the account pays.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paymaster: Option<Paymaster>,
+    /// A wallet's permission (ERC-7715), from which each run takes its funds. Default: the account has them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grant: Option<GrantTable>,
     /// The network's slots, which determine `ctx.slot` and the meaning of `--slot`.
     #[serde(default)]
     pub network: Option<SlotSchedule>,

@@ -11,6 +11,8 @@ pub(crate) mod due;
 pub(crate) mod erc20;
 pub(crate) mod excerpt;
 pub(crate) mod foreign_packages;
+pub(crate) mod funding;
+pub(crate) mod grant;
 pub(crate) mod limits;
 pub(crate) mod manifest;
 pub(crate) mod outcome;

@@ -11,7 +11,7 @@ use ditto_sandbox::{Call, Edition};
 use crate::model::bundle::{Bundle, Piece, bundle, libraries};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
-use crate::model::{document, schedule};
+use crate::model::{document, funding, schedule};
 
 /// File name of the manifest in a workflow's directory.
 pub const MANIFEST: &str = "workflow.toml";
@@ -77,7 +77,7 @@ impl Project {
             manifest.code = Some(script.into());
         }
         let dir = manifest_path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let declared = declared(&manifest).with_context(|| manifest_path.display().to_string())?;
+        let declared = with_grant(&mut manifest).with_context(|| manifest_path.display().to_string())?;
         let dir = dir.to_owned();
         if manifest.follow.is_some() && (declared.is_some() || manifest.code.is_some()) {
             bail!("`follow`: the code is the curator's, so remove `code` and [[steps]], or this table");
@@ -161,6 +161,13 @@ impl Project {
         let path = self.code_path.strip_prefix("./").unwrap_or(&self.code_path);
         path.display().to_string()
     }
+}
+
+/// Completes a manifest that has a grant, and returns its declared calls.
+fn with_grant(manifest: &mut Manifest) -> Result<Option<Declared>, ManifestError> {
+    let written = declared(manifest)?;
+    funding::add_grant(manifest, written.as_ref().map(|written| &written.calls[..]))?;
+    if manifest.grant.is_some() { declared(manifest) } else { Ok(written) }
 }
 
 /// A script with the files and libraries that it imports.

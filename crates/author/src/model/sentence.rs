@@ -14,6 +14,7 @@ use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::describe;
 use crate::model::erc20::transferCall;
+use crate::model::grant::Grant;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, in_groups};
 
@@ -31,10 +32,10 @@ pub(crate) struct Payments {
 }
 
 impl Payments {
-    /// `None` unless every call is a transfer. Another call may provide the funds.
+    /// `None` unless every call is a transfer or redeems a grant. Another call may provide the funds.
     pub(crate) fn of(calls: &[Call]) -> Option<Self> {
         let mut payments = Self::default();
-        for call in calls {
+        for call in calls.iter().filter(|call| Grant::redeemed_by(call).is_none()) {
             let (target, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
             let (token, to, amount) = match transferCall::abi_decode(&call.data) {
                 Ok(transferCall { to, amount }) if value.is_zero() => (Some(target), to, amount),
@@ -45,7 +46,7 @@ impl Payments {
             *sum = sum.saturating_add(amount);
             payments.recipients.insert(to);
         }
-        (!calls.is_empty()).then_some(payments)
+        (!payments.sums.is_empty()).then_some(payments)
     }
 
     /// `3,800 USDC to 0x3333…3333`.
@@ -68,6 +69,16 @@ pub(crate) fn amount(token: Option<Address>, amount: U256, units: &Units) -> Str
     };
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     format!("{}{}", in_groups(&text[..digits]), &text[digits..])
+}
+
+/// `up to 10 USDC every day from wallet 0x3333…3333`.
+pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
+    let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), every);
+    format!(
+        "up to {} {period} from wallet {}",
+        amount(grant.token, grant.allowance, units),
+        short(grant.delegation.delegator)
+    )
 }
 
 /// One sentence about a workflow. `steps` are its calls, unless a script decides them.

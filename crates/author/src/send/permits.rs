@@ -10,10 +10,12 @@ use crate::chain::cost;
 use crate::chain::rehearsal::Change;
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
+use crate::model::grant::{Grant, MANAGER};
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
+use crate::model::tokens::Units;
 use crate::model::units::{counted, date, grouped};
-use crate::model::{due, limits};
+use crate::model::{due, limits, sentence};
 use crate::send::onchain::OnChain;
 use crate::trial::expected::Expected;
 
@@ -85,9 +87,18 @@ impl Permits {
             Some(_) => sponsored.unwrap_or_default(),
             None => found.deposit.saturating_add(found.balance),
         };
+        let grant = manifest.grant.as_ref().and_then(|table| Grant::read(&table.context).ok());
+        let mut units = Units::on(manifest.target_chain);
+        units
+            .asked
+            .extend(expected.units.iter().map(|(token, unit)| ((manifest.target_chain, *token), Some(unit.clone()))));
+        let permitted = |allow: &AllowTable| match grant.as_ref().filter(|_| allow.target == MANAGER) {
+            Some(grant) => format!("taking {}, into the account", sentence::grant(grant, &units)),
+            None => allowed(allow, known),
+        };
         Self {
             account,
-            calls: manifest.allowed().iter().map(|allow| allowed(allow, known)).collect(),
+            calls: manifest.allowed().iter().map(permitted).collect(),
             value: manifest.policy.max_value,
             changes: expected.changes.clone(),
             limits: on_chain,

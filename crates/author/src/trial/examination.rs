@@ -13,6 +13,7 @@ use crate::chain::block::Block;
 use crate::chain::executions::Execution;
 use crate::chain::feeds::FeedStatus;
 use crate::chain::following::Following;
+use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::{self, Next, WorkflowStatus};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
@@ -149,14 +150,14 @@ pub async fn look(
     Ok(inspect_with_names(network, id, last, nearby, nodes).await?.0)
 }
 
-/// Like [`look`], with the names that the workflow's code contains.
+/// Like [`look`], with the names that the workflow's code contains, and its grant.
 pub(crate) async fn inspect_with_names(
     network: &Network,
     id: WorkflowId,
     last: usize,
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
-) -> anyhow::Result<(Status, Decoder)> {
+) -> anyhow::Result<(Status, Decoder, Option<GrantStatus>)> {
     let found = published::find(network, id).await?;
     let code = attempt::code(network, &found).await;
     let mut known = nearby.known.clone();
@@ -204,7 +205,7 @@ pub(crate) async fn inspect_with_names(
     warnings.extend(outlook.shortfall.filter(|_| !outlook.is_certain));
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
-    let saved_state = saved.unwrap_or_default();
+    let (saved_state, grant) = (saved.unwrap_or_default(), status.grant.take());
     Ok((
         Status {
             saved_state,
@@ -216,6 +217,7 @@ pub(crate) async fn inspect_with_names(
             ..assemble(network, status, &known, nearby, attempt)
         },
         known,
+        grant,
     ))
 }
 

@@ -25,6 +25,8 @@ pub(crate) const REPEATED: usize = 2;
 pub(crate) struct Outlook {
     /// What it does, and when.
     pub sentence: String,
+    /// What its wallet has granted, and what is left of that.
+    pub grant: Option<String>,
     /// What its last success moved.
     pub last: Option<String>,
     /// The next scheduled time, in Unix seconds.
@@ -85,6 +87,7 @@ impl Outlook {
         let unit = if found.workflow.triggers.iter().any(|trigger| trigger.kind == KIND_CRON) { 60 } else { 1 };
         Self {
             sentence: sentence::of(&workflow, steps, slot_seconds, &known),
+            grant: status.grant.as_ref().map(|grant| grant.in_words.clone()),
             last,
             next: status.next(network, 1).first().map(|next| next.at.unsigned_abs().next_multiple_of(unit)),
             is_disarmed: status.is_armed() == Some(false),
@@ -106,9 +109,11 @@ async fn shortfall(network: &Network, status: &WorkflowStatus, payments: &Paymen
             Some(token) => network.rpc.call(*token, &balanceOfCall { account }, network.block.hash).await.ok(),
             None => Some(status.found.balance),
         };
-        if let Some(has) = has.filter(|has| has < needed) {
+        let granted = status.grant.as_ref().filter(|grant| grant.token == *token).map(|grant| grant.provides);
+        let holder = if granted.is_some() { "the wallet and the account have" } else { "the account has" };
+        if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed) {
             let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
-            return Some(format!("{needed}, and the account has only {has}"));
+            return Some(format!("{needed}, and {holder} only {has}"));
         }
     }
     None

@@ -5,6 +5,7 @@ use alloy::primitives::{Address, U256, keccak256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits};
 use ditto_sandbox::Call;
 
+use crate::model::grant::MANAGER;
 use crate::model::limits::encoded::{MAX_RULES, validation_gas};
 use crate::model::manifest::{AllowTable, Manifest, selector};
 
@@ -25,6 +26,10 @@ pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verificati
     let is_shared: Vec<bool> = limits.rules.iter().map(|rule| entries(rule) > 1).collect();
     // Backwards, so that a replacement moves no rule that is still to come.
     for index in (0..limits.rules.len()).rev() {
+        // The grant limits its own redemption, whose many words would leave no room for the other steps'.
+        if manifest.grant.is_some() && limits.rules[index].target == MANAGER {
+            continue;
+        }
         let Some(exact) = exact_rules(&limits.rules[index], &declared.calls, is_shared[index]) else { continue };
         let mut narrower = limits.clone();
         narrower.rules.splice(index..=index, exact);
@@ -106,7 +111,7 @@ pub(crate) fn open_repeats(limits: &Limits) -> Option<String> {
         let budget = usize::from(rule.budget).checked_sub(1).and_then(|index| limits.budgets.get(index));
         budget.is_some_and(|budget| !budget.maxPerDay.is_zero())
     };
-    let is_open = limits.rules.iter().any(|rule| !rule.target.is_zero() && !is_daily(rule));
+    let is_open = limits.rules.iter().any(|rule| ![Address::ZERO, MANAGER].contains(&rule.target) && !is_daily(rule));
     is_open.then(|| "NOT how often: a dishonest quorum can repeat any call that has no `budget.per_day`".to_owned())
 }
 

@@ -19,6 +19,7 @@ pub(crate) mod written;
 
 use std::ops::Range;
 
+use crate::model::manifest::AllowTable;
 use crate::model::project::Project;
 
 /// How certain the mistake is.
@@ -69,6 +70,12 @@ pub(crate) fn of(project: &Project) -> Vec<Hazard> {
     }
     if !project.manifest.state && project.code.contains("ctx.state") {
         let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
+        found.push(Hazard::new(Severity::Doubtful, problem));
+    }
+    let is_redemption = |allow: &AllowTable| allow.call.as_ref().is_some_and(|call| call.contains("redeemDelegations"));
+    if project.manifest.grant.is_none() && project.manifest.policy.allow.iter().any(is_redemption) {
+        let problem = "no limit can look into `redeemDelegations`, so a quorum of operators may be able to send the wallet's \
+                       funds anywhere: use [grant], which checks the permission";
         found.push(Hazard::new(Severity::Doubtful, problem));
     }
     found.extend(written::compared_by_case(&project.manifest, &project.code));

@@ -1,0 +1,144 @@
+//! What is left of a published workflow's [grant](crate::model::grant), and whether its wallet still honours it.
+
+use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::{SolCall, SolError};
+use ditto_chain::{Request, RpcError, at};
+use ditto_sandbox::Call;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::chain::following;
+use crate::chain::network::Network;
+use crate::chain::published::Found;
+use crate::model::erc20::balanceOfCall;
+use crate::model::grant::{ARGUMENT, Grant, MANAGER, getDelegationHashCall};
+use crate::model::restored::text_or_calls;
+use crate::model::sentence;
+use crate::model::tokens::Units;
+use crate::model::units::digits;
+
+alloy::sol! {
+    function getAvailableAmount(bytes32 delegation, address manager, bytes terms) returns (uint256);
+    error CannotUseADisabledDelegation();
+    error EnforcedPause();
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum GrantState {
+    Active,
+    Waiting,
+    Expired,
+    Revoked,
+    /// The manager's owner has paused it.
+    Paused,
+    Unusable,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct GrantStatus {
+    pub state: GrantState,
+    pub wallet: Address,
+    /// `None` is ether.
+    pub token: Option<Address>,
+    /// What can be taken until the period ends.
+    #[serde(serialize_with = "digits")]
+    pub left: U256,
+    /// What a run would get from the wallet's present balance.
+    #[serde(skip)]
+    pub provides: U256,
+    #[serde(skip)]
+    pub in_words: String,
+}
+
+impl GrantStatus {
+    /// `None` for a workflow without a grant.
+    pub(crate) async fn of(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
+        let Some((grant, amount)) = published(network, found).await? else { return Ok(None) };
+        let (rpc, block, wallet) = (&network.rpc, network.block.hash, grant.delegation.delegator);
+        let (state, left) = read(network, &grant).await?;
+        let balance = match grant.token {
+            Some(token) => {
+                word(network, Request::call(token, &balanceOfCall { account: wallet }.abi_encode(), block)).await?
+            }
+            None => rpc.ask_for(Request::new("eth_getBalance", &json!([wallet, at(block)]))).await?,
+        };
+        let mut units = Units::on(rpc.chain());
+        units.learn(rpc, block, grant.token).await;
+        let rest = sentence::amount(grant.token, left, &units);
+        let in_words =
+            format!("{}; {}", sentence::grant(&grant, &units), state.problem().unwrap_or(&format!("{rest} left now")));
+        Ok(Some(Self { state, wallet, token: grant.token, left, provides: amount.min(balance), in_words }))
+    }
+}
+
+impl GrantState {
+    /// Why no run can redeem the grant.
+    pub(crate) fn problem(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Active | Self::Waiting => return None,
+            Self::Expired => "the wallet's permission has expired: grant a new one, and publish again",
+            Self::Revoked => "the wallet's permission was revoked: grant a new one, and publish again",
+            Self::Paused => "MetaMask has paused all permissions on this chain",
+            Self::Unusable => {
+                "the wallet's permission cannot be redeemed: is the wallet still a MetaMask smart account?"
+            }
+        })
+    }
+
+    fn after_revert(data: &[u8]) -> Self {
+        let reason = String::from_utf8_lossy(data);
+        match () {
+            () if data == CannotUseADisabledDelegation::SELECTOR || reason.contains(":invalid-nonce") => Self::Revoked,
+            () if data == EnforcedPause::SELECTOR => Self::Paused,
+            () if reason.contains(":expired-delegation") => Self::Expired,
+            () if reason.contains(":transfer-not-started") || reason.contains(":early-delegation") => Self::Waiting,
+            () => Self::Unusable,
+        }
+    }
+}
+
+/// The grant in a workflow's arguments or steps, and the amount that a run takes.
+async fn published(network: &Network, found: &Found) -> anyhow::Result<Option<(Grant, U256)>> {
+    if found.cancelled || !found.policy.iter().flat_map(|policy| &policy.rules).any(|rule| rule.target == MANAGER) {
+        return Ok(None);
+    }
+    let args: Value = serde_json::from_slice(&found.workflow.args).unwrap_or_default();
+    let calls = match args[ARGUMENT]["data"].as_str().and_then(|data| alloy::hex::decode(data).ok()) {
+        Some(data) => vec![Call { to: MANAGER.into_array(), value: [0; 32], data }],
+        None => {
+            let Network { rpc, contracts, block, .. } = network;
+            let code = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+            text_or_calls(&code).unwrap_or_default().1.map(|steps| steps.calls).unwrap_or_default()
+        }
+    };
+    Ok(calls.iter().find_map(Grant::redeemed_by))
+}
+
+/// Redeems nothing, which tries the signature, every caveat and the wallet's present code.
+async fn read(network: &Network, grant: &Grant) -> Result<(GrantState, U256), RpcError> {
+    let block = network.block.hash;
+    let hashing = getDelegationHashCall { delegation: grant.delegation.clone() }.abi_encode();
+    let hash = word(network, Request::call(MANAGER, &hashing, block)).await?;
+    if hash.is_zero() {
+        return Ok((GrantState::Unusable, U256::ZERO));
+    }
+    let data = Bytes::from(grant.redemption(U256::ZERO).abi_encode());
+    let call = json!([{ "from": grant.delegation.delegate, "to": MANAGER, "data": data }, at(block)]);
+    match network.rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
+        Ok(_) => {}
+        Err(RpcError::Reverted(data)) => return Ok((GrantState::after_revert(&data), U256::ZERO)),
+        Err(error) => return Err(error),
+    }
+    let left = getAvailableAmountCall { delegation: hash.into(), manager: MANAGER, terms: grant.counter.terms.clone() };
+    Ok((GrantState::Active, word(network, Request::call(grant.counter.enforcer, &left.abi_encode(), block)).await?))
+}
+
+/// The first word of a call's result. It is zero if the call reverts, or the chain lacks the contract.
+async fn word(network: &Network, call: Request) -> Result<U256, RpcError> {
+    match network.rpc.ask_for::<Bytes>(call).await {
+        Ok(result) => Ok(result.first_chunk().map_or(U256::ZERO, |word| U256::from_be_bytes::<32>(*word))),
+        Err(RpcError::Reverted(_)) => Ok(U256::ZERO),
+        Err(error) => Err(error),
+    }
+}

@@ -1,0 +1,50 @@
+//! Adds what a manifest's `[grant]` stands for: the call that redeems it, and the policy's entry for that call.
+
+use alloy::primitives::Bytes;
+use alloy::sol_types::SolCall;
+use serde_json::json;
+
+use crate::model::grant::{ARGUMENT, Grant, MANAGER, redeemDelegationsCall};
+use crate::model::limits;
+use crate::model::manifest::{AllowTable, Manifest, ManifestError};
+use crate::model::sentence::Payments;
+
+/// `steps` are the calls that the manifest declares, if it has no script.
+pub(crate) fn add_grant(manifest: &mut Manifest, steps: Option<&[ditto_sandbox::Call]>) -> Result<(), ManifestError> {
+    let Some(table) = manifest.grant.clone() else { return Ok(()) };
+    let refuse = |key: &str, problem: String| Err(ManifestError::new(key, problem));
+    let grant = Grant::read(&table.context).map_err(|why| ManifestError::new("grant.context", why.to_string()))?;
+    let delegate = grant.delegation.delegate;
+    if manifest.account.is_some_and(|account| account != delegate) {
+        return refuse("grant.context", format!("it was granted to {delegate}, which is not this workflow's account"));
+    }
+    if manifest.follow.is_some() || manifest.policy.enforce_on_chain == Some(false) {
+        return refuse("grant", "it needs limits of your own: remove `follow` and `enforce_on_chain = false`".into());
+    }
+    if let Some(open) = limits::steps::open_recipients(&limits::of_all(manifest)?.encoded).first() {
+        return refuse("policy.allow", format!("a quorum of operators could send the granted funds to {open}"));
+    }
+    let paid = || Payments::of(steps?)?.sums.get(&grant.token).copied();
+    let Some(amount) = table.amount.map(|amount| amount.0).or_else(paid) else {
+        return refuse("grant.amount", "write how much of the granted token a run takes from the wallet".into());
+    };
+    if amount.is_zero() || amount > grant.allowance {
+        return refuse("grant.amount", format!("a run takes {amount}, and the wallet allows 1 to {}", grant.allowance));
+    }
+    let call = json!({ "data": Bytes::from(grant.redemption(amount).abi_encode()), "to": MANAGER.to_string() });
+    if steps.is_some() {
+        manifest.steps.insert(0, grant.step(amount));
+    } else if manifest.args.insert(ARGUMENT.into(), call).is_some() {
+        return refuse("args.grant", "[grant] sets it: choose another name".into());
+    }
+    manifest.args.sort_keys();
+    manifest.policy.enforce_on_chain = Some(true);
+    manifest.policy.allow.push(AllowTable {
+        target: MANAGER,
+        call: Some(redeemDelegationsCall::SIGNATURE.into()),
+        max_value: Default::default(),
+        bounds: serde_json::Map::new(),
+        budget: None,
+    });
+    Ok(())
+}

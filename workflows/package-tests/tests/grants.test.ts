@@ -1,0 +1,177 @@
+// Workflows that take their funds from a wallet's permission, on MetaMask's bytecode and a network of real processes.
+import { existsSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import * as actions from "@ditto/workflow/actions";
+import { decodeDelegations } from "@metamask/delegation-core";
+import { stringify } from "smol-toml";
+import { type Address, createWalletClient, custom, parseAbi, parseEther, toHex } from "viem";
+import { beforeAll, expect, inject, test } from "vitest";
+import { directory, exec, root, workflow, workflowJson } from "./support/commands";
+import { type Client, connect } from "./support/devnet";
+import { at, deployMetaMask, manager, metaMask } from "./support/metamask";
+
+const devnet = await connect();
+const { network } = devnet;
+const demo = JSON.parse(readFileSync(`${root}/abi/DemoToken.json`, "utf8"));
+const TRANSFER = "transfer(address to, uint256 amount)";
+const eventually = <T>(read: () => Promise<T>) => expect.poll(read, { timeout: 100_000, interval: 500 });
+const oneLine = (text: string) => text.replace(/\s+/g, " ");
+let bank: Client;
+let token: Address;
+
+const balanceOf = (holder: Address) => bank.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] });
+
+beforeAll(async () => {
+  bank = await devnet.wallet("grants");
+  await deployMetaMask(bank);
+  const hash = await bank.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] });
+  token = (await bank.waitForTransactionReceipt({ hash })).contractAddress as Address;
+});
+
+/** A user with MetaMask and 100 tokens, and no account yet. */
+async function newUser(name: string, ignored?: string[]) {
+  const key = await devnet.wallet(name);
+  const [owner, provider] = [key.account.address, await metaMask(key, ignored)];
+  await key.waitForTransactionReceipt({ hash: await key.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [owner, parseEther("100")] }) });
+  const client = createWalletClient({ account: owner, transport: custom(provider, { retryCount: 0 }), pollingInterval: 200 });
+  const after = await actions.prepareAccount(client, { network, owner });
+  return { key, owner, provider, client, after, account: after.account };
+}
+
+const paying = (account: Address, to: Address, grant: object, more = {}) =>
+  ({
+    name: "rent",
+    account,
+    triggers: [{ every: 1 }],
+    count: 2,
+    interval: 86_400,
+    steps: [{ target: token, abi: TRANSFER, args: [to, `${parseEther("4")}`] }],
+    policy: { max_fee_per_gas: "100 gwei", allow: [{ target: token, call: TRANSFER, where: { to } }] },
+    grant,
+    ...more,
+    ...devnet.tables,
+  }) as actions.Manifest;
+
+test.for([
+  ["a desktop", { viewport: { width: 1280, height: 800 } }, 0xd1],
+  ["a phone", { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true }, 0xd2],
+] as const)("on %s, the example dapp starts a new user's payments with two confirmations", async ([name, device, recipient], { onTestFinished }) => {
+  const [{ owner, provider }, to] = [await newUser(name), toHex(recipient * 2 ** 32, { size: 20 })];
+  const files = {
+    "/": readFileSync("dapp/index.html", "utf8"),
+    "/main.js": await exec(".", "node_modules/.bin/esbuild", "--bundle", "--format=esm", "--tsconfig-raw={}", "dapp/main.ts"),
+    "/network.json": JSON.stringify(network),
+  };
+  const executablePath = `${process.env.PATH}`.split(":").flatMap((dir) => ["chromium", "chromium-browser", "google-chrome"].map((name) => `${dir}/${name}`)).find(existsSync);
+  const browser = await createRequire(`${root}/`)("playwright-core").chromium.launch({ executablePath, args: ["--disable-gpu"] });
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage(device);
+  page.setDefaultTimeout(100_000);
+  await page.route("**/*", (route) => {
+    const path = new URL(route.request().url()).pathname;
+    return route.fulfill({ body: files[path] ?? "", contentType: path.endsWith(".js") ? "text/javascript" : "text/html" });
+  });
+  await page.exposeFunction("ask", (request) => provider.request(request).then((result) => ({ result }), ({ code, details, data }) => ({ error: { code, message: details, data } })));
+  await page.addInitScript("window.ethereum = { request: (request) => ask(request).then(({ result, error }) => error ? Promise.reject(error) : result) }");
+  await page.goto("http://127.0.0.1/");
+  const shown = async (text: string) => {
+    await page.getByText(text).or(page.locator("[role=alert]:not(:empty)")).waitFor();
+    expect(await page.locator("body").innerText()).toContain(text);
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(device.viewport.width);
+  };
+  for (const [label, value] of [["Token", token], ["Recipient", to], ["Amount", "9.5"]]) await page.getByLabel(label).fill(value);
+  await page.getByRole("button", { name: "Continue" }).click();
+  await shown("at most 9.5 USD every day.");
+  await page.getByRole("button", { name: "Start paying" }).click();
+  await shown("It is active.");
+  await eventually(() => balanceOf(to)).toBe(parseEther("9.5"));
+  expect([provider.confirmations, await balanceOf(owner)]).toEqual([["wallet_requestExecutionPermissions", "wallet_sendCalls"], parseEther("90.5")]);
+  expect(await bank.getCode({ address: owner })).toContain(at.EIP7702StatelessDeleGatorImpl.slice(2).toLowerCase());
+  await page.getByRole("button", { name: "Pause" }).click();
+  await shown("It is paused. Payments made: 1.");
+  await page.getByRole("button", { name: "Cancel" }).click();
+  await shown("You have no payments.");
+});
+
+test("every view shows what is left of a grant, and that it was revoked", async () => {
+  const [{ key, client, after, account }, to] = [await newUser("views"), toHex(0xd3 * 2 ** 32, { size: 20 })];
+  const grant = await actions.requestGrant(client, { network, account, token, amount: parseEther("10"), periodSeconds: 86_400, expiry: 4_000_000_000 });
+  const parameters = { network, manifest: paying(account, to, grant), after, deposit: "1 ether" };
+  expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x\w+/g, "…"))).toEqual([
+    "You create the account …, which … owns.",
+    "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
+    "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day.",
+    "Operators may send USD (…) to ….",
+    "The account pays for the gas: at most 100 gwei a unit.",
+    "This holds until you cancel the workflow.",
+  ]);
+  const { id } = await actions.publishWorkflow(client, parameters);
+  await eventually(() => balanceOf(to)).toBe(parseEther("4"));
+  const dir = directory({ "workflow.toml": stringify(parameters.manifest) });
+  // The command line would publish the same bytes.
+  const same = await workflowJson(dir, "publish", "--dry-run");
+  expect([same.workflow, same.steps]).toEqual([Number(id), []]);
+
+  const page = async (path: string) => (await fetch(`${inject("devnet").operator}/${path}`)).text();
+  const listed = async () => (await actions.listWorkflows(client, { network, account }))[0];
+  expect(await listed()).toMatchObject({ hindrances: [], grant: { state: "active", left: parseEther("6") } });
+  expect(oneLine(await workflow(dir, "status", "rent").catch(String))).toMatch(/up to 10 USD every day from wallet \S+; 6 USD left now/);
+  await eventually(() => page(`workflow/${id}`)).toMatch(/Pays 4 USD to .* 6 USD left now/);
+
+  const [delegation] = decodeDelegations(grant.context);
+  await key.waitForTransactionReceipt({ hash: await key.writeContract({ ...manager, functionName: "disableDelegation", args: [delegation] }) });
+  expect(await listed()).toMatchObject({ hindrances: ["The wallet's permission was revoked."], grant: { state: "revoked", left: 0n } });
+  for (const command of [["status", "rent"], ["list"], ["watch", "--once"]]) expect(oneLine(await workflow(dir, ...command).catch(String))).toContain("permission was revoked");
+  await eventually(() => page(`account/${account}`)).toContain("permission was revoked");
+});
+
+test("a script redeems a grant of ether, until the wallet revokes all or replaces its code", async () => {
+  const [{ key, owner, client, after, account }, to] = [await newUser("script"), toHex(0xd4 * 2 ** 32, { size: 20 })];
+  await actions.sendPlan(client, { network, plan: after });
+  await actions.sendPlan(client, { network, plan: await actions.prepareDeposit(client, { network, account, amount: "1 ether" }) });
+  const grant = await actions.requestGrant(client, { network, account, amount: "1 ether", periodSeconds: 3600 });
+  const manifest = paying(account, to, { ...grant, amount: "0.25 ether" }, { steps: undefined, args: { to }, policy: { max_value: "1 ether", max_fee_per_gas: "100 gwei", allow: [{ target: to, max_value: "1 ether" }] } });
+  const code = "export default { run: (ctx: any) => [ctx.args.grant, { to: ctx.args.to, value: 10n ** 18n / 4n }] };\n";
+  const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": code });
+  const plan = await actions.preparePublish(client, { network, manifest, code });
+  const planned = await workflowJson(dir, "publish", "--dry-run");
+  const words = ({ data }) => data.match(/.{1,64}/g);
+  expect(planned.account_calls.map(words)).toEqual(plan.calls.map(words));
+  expect(planned.permits.calls.join()).toContain("taking up to 1 ether every hour from wallet");
+  await actions.sendPlan(client, { network, plan });
+  await eventually(() => bank.getBalance({ address: to })).toBe(parseEther("0.25"));
+
+  const states = async () => {
+    const status = JSON.parse(/{.*}/s.exec(await workflow(dir, "status", "rent", "--no-run", "--json").catch(String))?.[0] as string);
+    return [status.grant.state, status.grant.left, (await actions.listWorkflows(client, { network, account }))[0].grant?.state];
+  };
+  expect(await states()).toEqual(["active", `${parseEther("0.75")}`, "active"]);
+  const nonces = { address: at.NonceEnforcer, abi: parseAbi(["function incrementNonce(address)"]) };
+  await key.waitForTransactionReceipt({ hash: await key.writeContract({ ...nonces, args: [manager.address] }) });
+  expect(await states()).toEqual(["revoked", "0", "revoked"]);
+  await key.setCode({ address: owner, bytecode: `0xef0100${token.slice(2)}` });
+  await eventually(states).toEqual(["unusable", "0", "unusable"]);
+});
+
+test("whatever would let a quorum choose the recipient is refused", async () => {
+  const [{ client, provider, after, account }, to] = [await newUser("refused", ["payee"]), toHex(0xd5 * 2 ** 32, { size: 20 })];
+  await expect(actions.requestGrant(client, { network, account, token, amount: 5, periodSeconds: 60 })).rejects.toThrow("choose the recipient");
+  const permission = { data: { tokenAddress: token, periodAmount: toHex(parseEther("10")), periodDuration: 60 } };
+  const ask = async (wallet: typeof provider, payee: Address, delegate = account) => {
+    const [{ context }] = await wallet.request({ method: "wallet_requestExecutionPermissions", params: [{ to: delegate, permission, rules: [{ type: "payee", data: { addresses: [payee] } }] }] });
+    return { context };
+  };
+  const careful = (await newUser("careful")).provider;
+  const good = await ask(careful, account);
+  for (const [field, manifest] of [
+    ["grant.context", paying(account, to, await ask(provider, account))],
+    ["grant.context", paying(account, to, await ask(careful, to))],
+    ["grant.context", paying(account, to, await ask(careful, to, to))],
+    ["grant.context", paying(account, to, { context: good.context.slice(0, 600) })],
+    ["grant.amount", paying(account, to, { ...good, amount: "11 ether" })],
+    ["policy.allow", paying(account, to, good, { policy: { max_fee_per_gas: "1 gwei", allow: [{ target: token, call: TRANSFER }] } })],
+  ] as const) {
+    await expect(actions.preparePublish(client, { network, manifest, after })).rejects.toMatchObject({ field });
+    await expect(workflow(directory({ "workflow.toml": stringify(manifest) }), "check")).rejects.toThrow(field);
+  }
+});
