@@ -10,6 +10,7 @@
 //! - [`slashing_protection`]: the journal that prevents contradictory signatures;
 //! - [`duties`]: work beside the pipeline, such as standing by for the aggregator;
 //! - [`observe`]: history, statistics, status and readiness checks;
+//! - `verification`: checking executed batches as an outsider;
 //! - [`node`], [`config`], [`keyring`]: start-up;
 //! - [`commands`], [`transactions`]: the command line, and its calls to contracts.
 
@@ -28,6 +29,7 @@ pub mod pipeline;
 mod released;
 pub mod slashing_protection;
 pub mod transactions;
+mod verification;
 pub mod workers;
 
 #[doc(hidden)]
@@ -36,6 +38,7 @@ pub use released::*;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::commands::verify::{VerifyOptions, verify};
     pub use crate::load::sponsors::Sponsors;
     pub use crate::pipeline::ending::Finish;
 }

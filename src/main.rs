@@ -18,6 +18,7 @@ use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::worker::{self, WorkerOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
+use ditto_operator::internal::{VerifyOptions, verify};
 use ditto_operator::observe::metrics;
 use ditto_sandbox::HostAllocator;
 use mimalloc::MiMalloc;
@@ -65,7 +66,7 @@ enum Command {
     /// Tools for authors: create, check, run, build and publish a workflow
     Workflow {
         #[command(subcommand)]
-        what: WorkflowCommand,
+        what: WorkflowTool,
     },
     /// Create, check or move the sign-once journal. The operator must not be running
     Journal {
@@ -213,6 +214,14 @@ enum ConfigCommand {
     },
 }
 
+#[derive(Subcommand)]
+enum WorkflowTool {
+    #[command(flatten)]
+    Author(Box<WorkflowCommand>),
+    /// Check an execution: verify its certificate, and compare its calls with a run of the published code at the pin
+    Verify(VerifyOptions),
+}
+
 fn main() -> ExitCode {
     // Before any thread starts: in a process that was started as a zygote, this never returns.
     ditto_sandbox::enter_if_zygote();
@@ -240,7 +249,8 @@ fn act(command: Command) -> anyhow::Result<bool> {
                 None => doctor::run(&options, source.loaded()),
             };
         }
-        Command::Workflow { what } => return workflow::act(what),
+        Command::Workflow { what: WorkflowTool::Author(what) } => return workflow::act(*what),
+        Command::Workflow { what: WorkflowTool::Verify(options) } => return verify(&options),
         Command::Run { source, options } => match source.entry_point()? {
             Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,
             None => run::run(&options, || source.load())?,

@@ -5,7 +5,7 @@ groups:
   - name: ditto-process
     rules:
       - alert: DittoDown
-        expr: up{job=~"ditto-(operator|aggregator)"} == 0
+        expr: up{job=~"ditto-(operator|aggregator|verifier)"} == 0
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -487,6 +487,23 @@ groups:
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittogovernancechange"
 
   # Operators that run vaults' workflows at a DittoEntryPoint.
+  - name: ditto-verifier
+    rules:
+      - alert: DittoQuorumDiffers
+        expr: ditto_verifier_operations_total{result="different"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A quorum certified calls that {{ $labels.instance }} does not get from the published code"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoquorumdiffers"
+
+      - alert: DittoVerifierBlind
+        expr: increase(ditto_verifier_operations_total{result="unknown"}[15m]) > 0 or changes(ditto_verifier_block[15m]) == 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot verify some batches"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoverifierblind"
+
   - name: ditto-executor
     rules:
       # In whole coins of the chain. An executor begins with 0.01, and the price of a transaction must be there in advance.

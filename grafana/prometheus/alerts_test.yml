@@ -1436,6 +1436,32 @@ tests:
             exp_annotations:
               summary: "bad missed a change that mattered to a sleeping workflow"
               runbook: docs/runbook.md#dittosleeperdiffers
+  - name: 'A verifier that finds a difference, and then stops advancing'
+    interval: 1m
+    input_series:
+      - series: ditto_verifier_operations_total{job="ditto-verifier",instance="v",result="different"}
+        values: 0x5 1x60
+      - series: ditto_verifier_block{job="ditto-verifier",instance="v"}
+        values: 1+5x20 101x40
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: DittoQuorumDiffers
+      - eval_time: 20m
+        alertname: DittoVerifierBlind
+      - eval_time: 10m
+        alertname: DittoQuorumDiffers
+        exp_alerts:
+          - exp_labels: { severity: critical, result: different, job: ditto-verifier, instance: v }
+            exp_annotations:
+              summary: "A quorum certified calls that v does not get from the published code"
+              runbook: docs/runbook.md#dittoquorumdiffers
+      - eval_time: 50m
+        alertname: DittoVerifierBlind
+        exp_alerts:
+          - exp_labels: { severity: warning, job: ditto-verifier, instance: v }
+            exp_annotations:
+              summary: "v cannot verify some batches"
+              runbook: docs/runbook.md#dittoverifierblind
   - name: 'DittoCallsDiffer: from the first difference until the next start'
     interval: 1m
     input_series:

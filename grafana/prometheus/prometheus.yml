@@ -22,3 +22,6 @@ scrape_configs:
   - job_name: ditto-aggregator
     file_sd_configs:
       - files: ["targets/aggregators.yml"]
+  - job_name: ditto-verifier
+    file_sd_configs:
+      - files: ["targets/verifiers.yml"]

@@ -15,4 +15,5 @@ pub mod stake;
 pub mod status;
 pub mod top;
 pub mod trace;
+pub(crate) mod verify;
 pub mod worker;

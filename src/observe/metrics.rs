@@ -16,6 +16,20 @@ pub fn describe_all() {
     ditto_settlement::report::describe_all();
     ditto_executor::metrics::describe();
     describe();
+    describe_verifier();
+}
+
+/// The metrics of `workflow verify --follow`.
+pub(crate) fn describe_verifier() {
+    describe_counter!(
+        "ditto_verifier_operations_total",
+        "Operations that `workflow verify` checked, by result. A batch that it cannot read counts as one unknown operation."
+    );
+    describe_gauge!("ditto_verifier_block", "The last block that `workflow verify` has checked.");
+    for result in ["same", "unverifiable", "unknown", "different"] {
+        counter!("ditto_verifier_operations_total", "result" => result).increment(0);
+    }
+    metrics::gauge!("ditto_verifier_block").set(0.0);
 }
 
 pub fn describe() {

@@ -1,4 +1,4 @@
-//! The input of a script's run, built alike by the simulate stage and by workers.
+//! The input of a script's run, built alike by the simulate stage, workers and verifiers.
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::clock::Slot;
@@ -10,7 +10,7 @@ use ditto_workflow::slot::seed;
 use ditto_workflow::state::Store;
 use serde::{Deserialize, Serialize};
 
-use crate::pipeline::messages::SlotContext;
+use crate::pipeline::messages::{Due, SlotContext};
 
 /// The part of the input that all runs of a slot share.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -73,4 +73,11 @@ impl SlotInput {
             ..first
         }
     }
+}
+
+/// The whole input of a due run.
+pub(crate) fn input_of(due: &Due, network: &NetworkConfig, registry: Address) -> Input {
+    let mut input = SlotInput::new(network, registry, &due.context).of(&due.workflow, due.occurrence);
+    input.additions.extend(due.events.inputs.for_script(&due.workflow));
+    Input { events: due.events.logs.to_vec(), more_events: due.events.more, ..input }
 }

@@ -124,9 +124,8 @@ impl SlotContext {
         self.early_until.is_some_and(|until| Instant::now() < until)
     }
 
-    /// A slot without operators, whose deadlines never end: the basis of tests.
-    #[cfg(test)]
-    pub fn bare(slot: Slot) -> Self {
+    /// A slot without operators, whose deadlines never end.
+    pub(crate) fn bare(slot: Slot) -> Self {
         Self {
             slot,
             edition: Edition::One,

@@ -57,6 +57,7 @@
 
 pub mod attest;
 pub mod build;
+pub(crate) mod calls;
 mod cursor;
 pub(crate) mod ending;
 pub mod engines;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
-use ditto_sandbox::{Busy, Input, Job, Limits, Observed, ReadRequest, Reads, Report, Sandbox};
+use ditto_sandbox::{Busy, Job, Limits, Observed, ReadRequest, Reads, Report, Sandbox};
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tracing::Span;
@@ -18,12 +18,12 @@ use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral};
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::calls::without_script;
 use crate::pipeline::ending::{Ending, Finish};
-use crate::pipeline::input::SlotInput;
+use crate::pipeline::input::input_of;
 pub use crate::pipeline::messages::Simulated;
 use crate::pipeline::messages::{Due, Trouble};
 pub use ditto_workflow::reads::Reader;
-use ditto_workflow::registry::declared_calls;
 
 /// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
 const ATTESTER_TIME_FACTOR: u32 = 3;
@@ -116,8 +116,7 @@ impl Handler for Simulate {
             return DEFERRED;
         }
         context.sponsors.runs(due.workflow.id);
-        let rearming = due.events.rearms.then(|| ditto_sandbox::Outcome::Calls(Vec::new()));
-        if let Some(outcome) = rearming.or_else(|| declared(&due.code)) {
+        if let Some(outcome) = without_script(&due) {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
             self.stats.note(due.context.slot, |counts| counts.simulated += 1);
@@ -128,7 +127,7 @@ impl Handler for Simulate {
         let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(time_factor);
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
         let until = due.context.results_until.instant();
-        let job = Job { code: due.code.clone(), input: self.input(&due), limits, until };
+        let job = Job { code: due.code.clone(), input: input_of(&due, &self.network, self.registry), limits, until };
         let reader =
             Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::current() });
         let (done, ended) = oneshot::channel();
@@ -194,22 +193,6 @@ fn detail(outcome: &ditto_sandbox::Outcome) -> String {
         ditto_sandbox::Outcome::ForbiddenImport { specifier } => specifier.clone(),
         ditto_sandbox::Outcome::UnsupportedChain { id } => id.to_string(),
         _ => String::new(),
-    }
-}
-
-/// The outcome of declared calls, which need no run; `None` for a script.
-fn declared(code: &[u8]) -> Option<ditto_sandbox::Outcome> {
-    Some(match declared_calls(code)? {
-        Ok(calls) => ditto_sandbox::Outcome::Calls(calls),
-        Err(error) => ditto_sandbox::Outcome::BadOutput { message: error.to_string() },
-    })
-}
-
-impl Simulate {
-    fn input(&self, due: &Due) -> Input {
-        let mut input = SlotInput::new(&self.network, self.registry, &due.context).of(&due.workflow, due.occurrence);
-        input.additions.extend(due.events.inputs.for_script(&due.workflow));
-        Input { events: due.events.logs.to_vec(), more_events: due.events.more, ..input }
     }
 }
 

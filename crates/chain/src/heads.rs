@@ -258,6 +258,14 @@ pub fn subscribe_heads(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationTo
     Heads::poll(rpc, Duration::from_millis(config.poll_ms), arrived, stop)
 }
 
+/// The block that a request returns.
+///
+/// # Errors
+/// When the node does not return one.
+pub async fn read_head(rpc: &Rpc, request: Request) -> Result<Head, RpcError> {
+    rpc.ask_for::<RawHead>(request).await.map(Head::from)
+}
+
 /// As [`Heads::pin`], but where timestamps are unique, a block of exactly this time needs no successor. Such a block is
 /// often replaced, so what is computed at it must be bound to its hash.
 pub async fn unconfirmed_pin(heads: &Heads, seconds: u64) -> Option<Head> {

@@ -76,7 +76,7 @@ pub use url::{RpcUrl, list as urls};
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::heads::{subscribe_heads, unconfirmed_pin};
+    pub use crate::heads::{read_head, subscribe_heads, unconfirmed_pin};
     pub use crate::registration::registration;
     pub use crate::released_code::released;
     pub use crate::url::optional_list as optional_urls;

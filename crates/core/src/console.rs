@@ -39,8 +39,14 @@ fn output_may_end(binary: &'static str) {
 /// in its environment, so that no message shows them.
 pub fn begin(binary: &'static str) {
     output_may_end(binary);
+    let verifies =
+        std::env::args_os().skip_while(|word| word != "workflow").nth(1).is_some_and(|word| word == "verify");
     for (index, typed) in std::env::args_os().enumerate().skip(1) {
         let typed = typed.to_string_lossy();
+        // A transaction's hash looks like a key.
+        if verifies && typed.starts_with("0x") {
+            continue;
+        }
         exposed::typed(&typed);
         if holds_key(&typed) {
             eprintln!(

@@ -62,6 +62,7 @@ pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
+    pub use crate::target_pin::pinned_number;
 }
 
 /// The types of addresses, hashes and numbers.

@@ -12,6 +12,12 @@ pub(crate) fn pack(number: u64, block: B256, all: B256) -> B256 {
     B256::from_slice(&[MARKER, &number.to_be_bytes()[3..], &block[..15], &all[..8]].concat())
 }
 
+/// The number of the target chain's pin, if a proposal's `pins` have this form.
+#[must_use]
+pub fn pinned_number(pins: B256) -> Option<u64> {
+    Some(pins.strip_prefix(MARKER)?.iter().take(5).fold(0, |number, byte| number << 8 | u64::from(*byte)))
+}
+
 #[cfg(test)]
 mod tests {
     use alloy_core::primitives::b256;

@@ -15,7 +15,7 @@ use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::MAX_CALL_DATA;
-use ditto_protocol::task::{ConsentTerms, ProofOfTask, Share, Task};
+use ditto_protocol::task::{ConsentTerms, ProofOfTask, Task};
 use ditto_protocol::verdict::Reason;
 use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_sandbox::Call;
@@ -28,6 +28,7 @@ use crate::duties::attention::Attention;
 use crate::load::sponsors::is_refusal;
 use crate::observe::failures::Work;
 use crate::observe::history::Event;
+use crate::pipeline::calls::{call_data, share, with_events};
 use crate::pipeline::cursor;
 use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::engines::Engines;
@@ -36,9 +37,7 @@ use ditto_runtime::eviction::keep_most;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::operation::{Draft, Prices};
-use ditto_workflow::policy::account;
 use ditto_workflow::policy::{Breach, Policy};
-use ditto_workflow::registry::declared_calls;
 use ditto_workflow::state::Store;
 
 /// Most policies kept in memory.
@@ -148,12 +147,11 @@ impl Build {
         }
         let (session, nonce) = (state.session, state.nonce);
         let store = Store { registry: self.contracts.registry, session_key: workflow.session_key };
-        let has_state = context.edition.rules().third_sdk;
-        if has_state && let Err(error) = store.check(calls) {
+        if context.edition.rules().third_sdk
+            && let Err(error) = store.check(calls)
+        {
             return Ok(self.refuse(due, Reason::Policy, &error));
         }
-        // Saving state counts towards no limit.
-        let own_calls = if has_state && workflow.keeps_state() { store.split(calls).0 } else { calls };
         let is_kernel = nonce >> 64 == ditto_protocol::userop::kernel_key(self.contracts.validator_module, lane);
         if is_kernel && !context.edition.rules().kernel_accounts {
             return Ok(self.refuse(due, Reason::Session, &"Kernel accounts need the protocol's third edition"));
@@ -162,7 +160,7 @@ impl Build {
             session_key: workflow.session_key,
             valid_after: context.head.timestamp,
             valid_until: self.network.valid_until(context.slot),
-            share: share(due, own_calls),
+            share: share(due, calls, self.contracts.registry),
         };
         let open = session.sessionKey == workflow.session_key
             && session.validAfter.to::<u64>() <= terms.valid_after
@@ -351,40 +349,6 @@ impl Build {
 /// Whether the EntryPoint blames the bundle or its beneficiary (ERC-4337's codes AA9x), not the account or its paymaster.
 fn is_fault_of_bundle(revert: &[u8]) -> bool {
     Revert::abi_decode(revert).is_ok_and(|revert| revert.reason.starts_with("AA9"))
-}
-
-/// Decides whether a run without calls needs an operation, which records on the chain that its events are handled.
-fn with_events(outcome: ditto_sandbox::Outcome, due: &Due) -> ditto_sandbox::Outcome {
-    use ditto_sandbox::Outcome::{BadOutput, Calls, NothingToDo};
-    match outcome {
-        // Otherwise these events would hide the later ones.
-        NothingToDo if due.events.part => Calls(Vec::new()),
-        Calls(calls) if calls.is_empty() && !due.context.edition.rules().discards => {
-            BadOutput { message: "\"discard\" needs the third edition".to_owned() }
-        }
-        Calls(calls) if calls.is_empty() && due.events.logs.is_empty() && !due.events.rearms => NothingToDo,
-        outcome => outcome,
-    }
-}
-
-/// The share of the waiting events that an operation with these calls handles. Declared calls do not depend on single
-/// events: one execution covers all waiting ones.
-fn share(due: &Due, calls: &[Call]) -> Share {
-    match (calls, due.events.part && declared_calls(&due.code).is_none()) {
-        ([], true) => Share::Idle,
-        ([], false) => Share::Discarded,
-        (_, true) => Share::Part,
-        (_, false) => Share::Whole,
-    }
-}
-
-/// The account's `execute` with these calls, followed by the cursor if operations record one.
-fn call_data(due: &Due, calls: &[Call], is_kernel: bool) -> Bytes {
-    let cursor =
-        if declared_calls(&due.code).is_some() { &due.events.final_cursor } else { &due.events.cursor }.clone();
-    let needs_selector = is_kernel || !cursor.is_empty();
-    let execute = if calls.is_empty() && needs_selector { account::empty_batch() } else { account::execute(calls) };
-    if cursor.is_empty() { execute } else { [execute, cursor].concat().into() }
 }
 
 async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {

@@ -8,12 +8,10 @@ pub struct History {
     pub genesis: u64,
     pub slot_seconds: u64,
     pub pin_lag: u64,
-    pub chains: BTreeMap<u64, Chain>,
+    /// Each chain's blocks, in order.
+    pub chains: BTreeMap<u64, Vec<Block>>,
     pub workflows: Vec<Workflow>,
 }
-
-/// A chain's blocks, in order.
-pub type Chain = Vec<Block>;
 
 #[derive(Clone, Debug, Default)]
 pub struct Block {
@@ -75,6 +73,8 @@ pub struct Version {
     pub follows_feed: bool,
     /// Whether its script counts its saves in the workflow's state.
     pub keeps_state: bool,
+    /// Whether it declares its calls. They execute once for all waiting events.
+    pub has_steps: bool,
     /// 0: no limit. The same holds for `interval` and `valid_until`.
     pub count: u64,
     pub interval: u64,

@@ -81,6 +81,8 @@ impl History {
                 return Err(Violation::EventTwice { slot, event });
             }
             let run = self.owed(workflow, &ledger, slot).map_err(|reason| Violation::NotOwed { slot, reason })?;
+            let all = (run.version.has_steps && !run.rearms).then(|| run.events.iter().map(|event| event.id).collect());
+            let execution = &Execution { events: all.unwrap_or_else(|| execution.events.clone()), ..execution.clone() };
             check(execution, &run, &ledger)?;
             if execution.effect == Effect::Reverted {
                 ledger.reverts.push(execution.id);
@@ -97,7 +99,8 @@ impl History {
     fn settle(&self, ledger: &mut Ledger, execution: &Execution, run: &Run) {
         let left: Vec<_> = run.events.iter().filter(|event| !execution.events.contains(&event.id)).collect();
         for &chain in self.chains.keys() {
-            let seen: usize = self.blocks(chain, execution.slot, run.finality).map(|block| block.events.len()).sum();
+            let seen: usize =
+                self.blocks(chain, execution.slot, run.version.finality).map(|block| block.events.len()).sum();
             let seen = seen.max(ledger.cursor.get(&chain).copied().unwrap_or(0));
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }
@@ -132,7 +135,7 @@ impl History {
             // A due time is closed once its script had nothing to do, or its schedule found the other triggers idle.
             let is_open = |run: &Run| {
                 let was_empty = workflow.empty_runs.iter().any(|empty| (run.due..=slot).contains(empty));
-                let was_idle = run.is_scheduled && did_not_fire >= Some(run.due);
+                let was_idle = run.version.schedule.is_some() && did_not_fire >= Some(run.due);
                 !was_empty && !was_idle && slot - run.due < patience.max_age
             };
             let can_execute = patience.healthy.contains(&slot) && !workflow.failed_runs.contains(&slot);

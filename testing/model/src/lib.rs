@@ -9,9 +9,7 @@ mod history;
 mod judge;
 mod owed;
 
-pub use history::{
-    Action, Block, Chain, Condition, Effect, Event, Execution, Filter, History, Schedule, Version, Workflow,
-};
+pub use history::{Action, Block, Condition, Effect, Event, Execution, Filter, History, Schedule, Version, Workflow};
 pub use judge::{Patience, Violation};
 pub use owed::Reason;
 

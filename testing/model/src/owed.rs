@@ -71,10 +71,9 @@ pub(crate) struct Run {
     pub due: u64,
     /// The time from which `interval` counts after it.
     pub time: u64,
-    pub is_scheduled: bool,
+    pub version: Version,
     pub events: Vec<Waiting>,
     pub rearms: bool,
-    pub finality: u64,
 }
 
 /// A published version, with what it has inherited.
@@ -153,7 +152,7 @@ impl History {
         if version.schedule.is_none() && backlog_of.is_none() {
             due = events.iter().map(|event| self.first_showing(event.time + finality)).max().unwrap_or(due);
         }
-        Ok(Run { id, due, time, is_scheduled: version.schedule.is_some(), events, rearms, finality })
+        Ok(Run { id, due, time, version: version.clone(), events, rearms })
     }
 
     /// A new version starts at its publication, unless it replaces one that is running.

@@ -44,6 +44,16 @@ fn an_edit_continues_at_the_cursor() {
 }
 
 #[test]
+fn steps_execute_once_for_all_confirmed_events() {
+    let actions = [publish(1, 1, Version { has_steps: true, finality: 3, ..on(&[]) })];
+    let with =
+        |slots: &[u64]| judge(&[2, 3, 5], &actions, &Vec::from_iter(slots.iter().map(|slot| paid(1, *slot, &[]))));
+    assert_eq!(with(&[6, 8]), Ok(()));
+    assert_eq!(with(&[6]), Err(Violation::Lost { slot: 16, due: 8, events: 1 }));
+    assert_eq!(with(&[8, 9]), Err(Violation::NotOwed { slot: 9, reason: Reason::NoEvents }));
+}
+
+#[test]
 fn events_before_the_start_are_not_owed() {
     let again = [publish(1, 1, on(&[])), (GENESIS + 2, Action::Cancel), publish(4, 2, on(&[]))];
     let later = [publish(1, 2, Version { valid_after: GENESIS + 5, ..on(&[]) })];

@@ -88,6 +88,8 @@ impl Authors {
     fn publish(&mut self, name: u64, spec: &Spec, target: &mut Chain) -> Result<(), String> {
         let (id, now) = (self.published.len() as u64 + 1, target.latest().time);
         let (mut spec, network) = (spec.clone(), &target.terms.network);
+        spec.version.has_steps = spec.script == workflows::Script::Steps;
+        spec.version.keeps_state &= !spec.version.has_steps;
         let slot = network.schedule().slot_at_ms(now * 1_000).unwrap_or_default();
         if let Some((_, old)) = self.versions.get(&name).and_then(|ids| self.get(ids[0])) {
             // Every third author keeps a cancelled version's state.

@@ -211,7 +211,8 @@ impl Fixture {
 
     /// Creates a chain with one block.
     fn chain(&self, id: u64, seats: u16) -> Chain {
-        let contents = [workflows::code(), workflows::policy(SESSION), workflows::policy(FRUGAL_SESSION)]
+        let [script, steps] = [workflows::Script::Usual, workflows::Script::Steps].map(workflows::code);
+        let contents = [script, steps, workflows::policy(SESSION), workflows::policy(FRUGAL_SESSION)]
             .map(|content| (keccak256(&content), content))
             .into();
         let mut network = self.network.clone();

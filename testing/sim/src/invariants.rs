@@ -241,8 +241,9 @@ impl InvariantChecker {
                 "(2) an operation of workflow {workflow} executed, and {weight} of {whole} approved it"
             ));
         }
-        // No script runs to re-arm a crossing.
-        if self.run_of(executed).is_none() && !executed.calls.is_empty() {
+        // No script runs for steps, or to re-arm a crossing.
+        if self.run_of(executed).is_none() && !executed.calls.is_empty() && *executed.calls != crate::workflows::steps()
+        {
             self.violation(format!("(2) an operation of workflow {workflow} executed that no honest run produced"));
         }
     }

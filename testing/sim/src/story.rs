@@ -67,6 +67,16 @@ pub fn draw(random: &mut Random, stage: Stage) -> Vec<Step> {
         }
     }
     teller.steps.sort_by_key(|step| step.second);
+    // Half of the workflows that always pay declare their calls.
+    let draw = teller.steps.len() as u64;
+    for step in &mut teller.steps {
+        if let Act::Publish(name, spec) = &mut step.act
+            && spec.script == Script::Pays
+            && (draw + *name).is_multiple_of(2)
+        {
+            spec.script = Script::Steps;
+        }
+    }
     teller.steps
 }
 

@@ -14,6 +14,7 @@ use ditto_sandbox::{Call, Outcome};
 use ditto_workflow::feeds::Source;
 use ditto_workflow::policy::{Policy, Rule};
 use ditto_workflow::registry::crossing::CrossingOption;
+use ditto_workflow::registry::declared;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
@@ -72,6 +73,8 @@ pub enum Script {
     Discards,
     /// Has nothing to do before this Unix second, and then pays.
     IdleUntil(u64),
+    /// There is no script: the workflow declares [`steps`].
+    Steps,
 }
 
 impl Triggers {
@@ -136,7 +139,7 @@ impl Spec {
         };
         Ok(Workflow {
             account: self.account,
-            codeHash: keccak256(code()),
+            codeHash: keccak256(code(self.script)),
             sessionKey: self.session,
             triggers,
             args: options.write("{}").ok_or("the options cannot be written")?.into_bytes().into(),
@@ -203,10 +206,20 @@ pub fn policy(session: Address) -> Bytes {
         .into()
 }
 
-/// The code of all workflows.
+/// The published code. All scripts share theirs.
 #[must_use]
-pub fn code() -> Bytes {
-    Bytes::from_static(b"export default () => [];")
+pub fn code(script: Script) -> Bytes {
+    if script == Script::Steps {
+        declared::encode(&steps()).into()
+    } else {
+        Bytes::from_static(b"export default () => [];")
+    }
+}
+
+/// The calls of [`Script::Steps`].
+#[must_use]
+pub fn steps() -> [Call; 1] {
+    [Call { to: PAYEE.into_array(), value: [0; 32], data: SELECTOR.to_vec() }]
 }
 
 /// The interval in slots at which a steady workflow is due.

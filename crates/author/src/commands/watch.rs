@@ -25,6 +25,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::{Network, NetworkFlags};
 use crate::chain::nodes::RpcFlag;
 use crate::chain::recent::time_of;
+use crate::chain::wallet::DETACHED;
 use crate::chain::webhook::Webhook;
 use crate::chain::{governance, operator};
 use crate::commands::addresses::address;
@@ -343,7 +344,8 @@ impl<'a> Watcher<'a> {
                 patience: self.options.patience.unwrap_or_else(|| patience(network)),
                 published: self.published.get(&status.found.id).copied().unwrap_or_default(),
             };
-            let missed = match status.hindrances.iter().find(|problem| *problem == crate::chain::wallet::DETACHED) {
+            let detached = status.hindrances.iter().map(String::as_str).find(|problem| *problem == DETACHED);
+            let missed = match detached.or_else(|| status.grant.as_ref()?.state.problem()) {
                 Some(problem) => Some(format!("cannot run: {problem}")),
                 None => self.memory.missed(&look, status).await,
             };

@@ -20,8 +20,10 @@ use ditto_workflow::reads::ReadCache;
 pub(super) const REORG_DEPTH: u64 = 64;
 /// A result this far behind its pin is not checked again. Until then the check needs only cached headers.
 const FINAL_DEPTH: u64 = 8 * REORG_DEPTH;
-/// Most remembered positions, in some 15 MB: a day's slots of two chains.
+/// Most remembered results, in some 15 MB. Each workflow with events needs one or two.
 const MAX_CACHED_BLOCKS: usize = 100_000;
+/// Most remembered pins. Every slot adds one, and retries need only the recent ones.
+const MAX_PINS: usize = 1_024;
 
 #[derive(Clone, Copy, Deserialize)]
 struct Block {
@@ -73,40 +75,43 @@ pub(super) struct Blocks {
     reads: Arc<ReadCache>,
     /// By time and chain: the last block at that time.
     cache: Cache<(u64, u64), CachedBlock, MAX_CACHED_BLOCKS>,
+    /// The numbers of slots' pins, by the same key.
+    pins: Cache<(u64, u64), u64, MAX_PINS>,
 }
 
 #[derive(Clone, Copy)]
 struct CachedBlock {
     block: Pin,
     /// The pin among whose ancestors it was found. For that one it need not be checked again.
-    found_from: Option<B256>,
+    found_from: B256,
     is_final: bool,
 }
 
 impl Blocks {
     pub(super) fn new(reads: Arc<ReadCache>) -> Self {
-        Self { reads, cache: Cache::default() }
+        Self { reads, cache: Cache::default(), pins: Cache::default() }
     }
 
     /// Remembers the position of the last block at a time.
     pub(super) fn note(&self, block: &Pin, seconds: u64) {
-        self.cache.insert((seconds, block.chain_id), CachedBlock { block: *block, found_from: None, is_final: false });
+        self.pins.insert((seconds, block.chain_id), block.number);
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let cached = self.cache.get(&(seconds, pin.chain_id));
-        if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(pin.hash)) {
+        if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == pin.hash) {
             return Ok(Some(cached.block));
         }
-        let found = match self.around(pin, cached.map(|cached| cached.block.number), seconds).await? {
+        let likely = cached.map(|cached| cached.block.number).or_else(|| self.pins.get(&(seconds, pin.chain_id)));
+        let found = match self.around(pin, likely, seconds).await? {
             Some(found) => Some(found),
             None => last_at(self.block(pin, pin.number).await?, seconds, |number| self.block(pin, number)).await?,
         };
         let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
         if let Some(block) = found {
             let is_final = block.number + FINAL_DEPTH <= pin.number;
-            self.cache.insert((seconds, pin.chain_id), CachedBlock { block, found_from: Some(pin.hash), is_final });
+            self.cache.insert((seconds, pin.chain_id), CachedBlock { block, found_from: pin.hash, is_final });
         }
         Ok(found)
     }

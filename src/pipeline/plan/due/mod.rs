@@ -276,6 +276,11 @@ impl Occurrences {
         Ok(condition.holds(&bytes).then(|| vec![seen]))
     }
 
+    /// A slot's pin, among the ancestors of a later block.
+    pub(crate) async fn pin_in(&self, slot: Slot, tip: Pin) -> Result<Option<Pin>, Unknown> {
+        self.blocks.at(tip, self.pin_times(tip.chain_id).at(slot)).await
+    }
+
     fn pin_times(&self, chain_id: u64) -> PinTimes<'_> {
         self.network.pin_times(chain_id, self.configs.get(&chain_id).map_or(0, |config| config.pin_lag_seconds))
     }

@@ -7,6 +7,7 @@
 #![allow(clippy::unwrap_used, clippy::print_stdout)]
 
 mod delegators_guide;
+mod verification;
 mod workers;
 
 use std::collections::HashSet;

@@ -24,6 +24,7 @@ mod registration;
 mod sponsored;
 mod state;
 mod submissions;
+mod verified;
 
 use std::path::PathBuf;
 use std::process::Output;
@@ -115,9 +116,11 @@ fn users_share_a_network() {
         scenario.into_iter().filter_map(|(name, scenario)| scenario.join().err().map(|_| name)).collect()
     });
     let wasted = runtime.block_on(submissions::wasted(&devnet.network));
+    let disputed = verified::disputed(&devnet);
     runtime.block_on(children.end());
     let logs = dir.path().display();
     assert!(failed.is_empty(), "{failed:?} failed, with the messages above; the network's logs: {logs}");
     assert!(wasted.is_empty(), "{}; the network's logs: {logs}", wasted.join("; "));
+    assert!(disputed.is_empty(), "{disputed:#?}; the network's logs: {logs}");
     dir.disable_cleanup(false);
 }

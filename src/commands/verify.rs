@@ -1,0 +1,246 @@
+//! `ditto-operator workflow verify`: checks executions without a key or a stake.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::primitives::{Address, B256};
+use alloy::rpc::types::Log;
+use alloy::sol_types::SolEvent;
+use anyhow::{Context, bail, ensure};
+use clap::Args;
+use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_chain::internal::read_head;
+use ditto_chain::{Batcher, ChainConfig, Heads, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block};
+use ditto_core::onchain_config::Announcement;
+use ditto_core::telemetry::{Metrics, Readiness, TelemetryConfig, serve};
+use ditto_core::terminal::with_causes;
+use ditto_workflow::slot::Chains;
+use serde::Deserialize;
+use serde_json::json;
+use tokio::sync::watch;
+use tokio_util::sync::CancellationToken;
+
+use crate::config::OperatorConfig;
+use crate::observe::checks::rules::Rules;
+use crate::verification::{Batch, Finding, Location, Verifier};
+
+/// `--follow` stays this many blocks behind the head, which is replaced most often.
+const CONFIRMATIONS: u64 = 2;
+/// A batch is tried this often before it counts as unknown, with this pause, which is also the one between polls.
+const ATTEMPTS: usize = 3;
+const PAUSE: Duration = Duration::from_secs(1);
+
+#[derive(Args)]
+pub struct VerifyOptions {
+    /// The hash of a transaction that executed a batch
+    #[arg(required_unless_present_any = ["follow", "from_block"], conflicts_with_all = ["follow", "from_block"])]
+    transaction: Option<B256>,
+    /// JSON-RPC endpoint of the chain on which the workflows execute. Old batches need an archive node
+    #[arg(long, env = "DITTO_NODE_URL", hide_env_values = true, value_name = "URL")]
+    node_url: String,
+    /// The network's AttestationCenter. Default: the one that certified the transaction's batch
+    #[arg(long, env = "DITTO_CONTRACT_ADDR", value_name = "ADDRESS", required_unless_present = "transaction")]
+    contract_addr: Option<Address>,
+    /// Endpoint of another chain that the network reads. Repeatable
+    #[arg(long, value_name = "CHAIN=URL")]
+    rpc: Vec<String>,
+    /// Check every batch from this block on
+    #[arg(long, value_name = "NUMBER")]
+    from_block: Option<u64>,
+    /// Keep checking new batches
+    #[arg(long)]
+    follow: bool,
+    /// Serve metrics at this address, such as 127.0.0.1:9402
+    #[arg(long, value_name = "ADDRESS", requires = "follow")]
+    listen: Option<SocketAddr>,
+    /// Print one line of JSON for each batch
+    #[arg(long)]
+    json: bool,
+}
+
+/// Returns whether every operation has the same calls as its run.
+///
+/// # Errors
+/// When the transaction or the network cannot be read.
+pub fn verify(options: &VerifyOptions) -> anyhow::Result<bool> {
+    tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {
+        let node = RpcUrl::from(options.node_url.as_str());
+        let logs = match options.transaction {
+            Some(hash) => batches_of(&node, hash, options.contract_addr).await?,
+            None => Vec::new(),
+        };
+        let center = options.contract_addr.or(logs.first().map(Log::address)).context("give `--contract-addr`")?;
+        let mut session = Session::open(options, &node, center).await?;
+        if options.transaction.is_none() {
+            return session.scan().await;
+        }
+        session.check(&logs).await;
+        Ok(session.worst == Finding::Same)
+    })
+}
+
+/// The `BatchCertified` logs of a transaction, all from one contract.
+async fn batches_of(node: &RpcUrl, hash: B256, center: Option<Address>) -> anyhow::Result<Vec<Log>> {
+    #[derive(Deserialize)]
+    struct Receipt {
+        logs: Vec<Log>,
+    }
+    // The chain's id only labels errors.
+    let rpc = Rpc::new(0, &ChainConfig::new(vec![node.clone()]))?;
+    let receipt: Option<Receipt> = rpc.ask_for(Request::new("eth_getTransactionReceipt", &json!([hash]))).await?;
+    let mut logs = receipt
+        .with_context(|| format!("the endpoint does not know transaction {hash}: is it on another chain?"))?
+        .logs;
+    logs.retain(|log| log.topic0() == Some(&BatchCertified::SIGNATURE_HASH));
+    // An operation's own calls come before the event of its batch, and could imitate it.
+    let center = center.or(logs.last().map(Log::address));
+    logs.retain(|log| Some(log.address()) == center);
+    ensure!(!logs.is_empty(), "transaction {hash} executed no batch of this network");
+    Ok(logs)
+}
+
+struct Session<'a> {
+    options: &'a VerifyOptions,
+    center: Address,
+    rpc: Arc<Rpc>,
+    verifier: Verifier,
+    readiness: Readiness,
+    /// The most severe finding so far.
+    worst: Finding,
+}
+
+impl<'a> Session<'a> {
+    async fn open(options: &'a VerifyOptions, node: &RpcUrl, center: Address) -> anyhow::Result<Self> {
+        let announcement = Announcement::read(node, center).await?;
+        let mut endpoints = vec![(format!("chains.{}.rpc", announcement.chain), json!([node.expose()]).to_string())];
+        for flag in &options.rpc {
+            let Some((chain, url)) = flag.split_once('=').filter(|(chain, _)| chain.parse::<u64>().is_ok()) else {
+                bail!("`--rpc`: write CHAIN=URL, with the chain's id");
+            };
+            endpoints.push((format!("chains.{chain}.rpc"), json!([url]).to_string()));
+        }
+        let loaded = OperatorConfig::load(None, &endpoints, Some(&announcement));
+        let config =
+            Arc::new(loaded.context("every chain that the network reads needs `--rpc CHAIN=URL`")?.into_value());
+        let contracts = config.contracts().context("the network announces no contracts")?;
+        let mut chains = Chains::new();
+        for (id, settings) in &config.chains {
+            chains.insert(*id, Batcher::start(Arc::new(Rpc::new(*id, settings)?), settings.batch));
+        }
+        let (rpc, readiness) = (chains[&announcement.chain].rpc().clone(), Readiness::new());
+        let head = read_head(&rpc, Request::latest_block()).await?;
+        let first = first_block(&rpc, &contracts, config.registry_first_block, (head.number, head.hash).into()).await?;
+        let mut heads = Heads::follow(rpc.clone(), PAUSE, CancellationToken::new());
+        while heads.latest().is_none() && heads.changed().await {}
+        let (check, announcement) = (readiness.check("rules"), readiness.check("announcement"));
+        let compared = watch::Sender::default();
+        let rules =
+            Rules { config: config.clone(), node: rpc.clone(), heads, contract: center, check, announcement, compared };
+        rules.adopt(CancellationToken::new()).await;
+        if !options.json {
+            println!("network {} at {center}, on chain {}", config.network.name.escape_debug(), rpc.chain());
+        }
+        let verifier = Verifier::new(&config, Arc::new(chains), contracts, first)?;
+        Ok(Self { options, center, rpc, verifier, readiness, worst: Finding::Same })
+    }
+
+    /// Checks the batches of a range of blocks, or of all new ones.
+    async fn scan(&mut self) -> anyhow::Result<bool> {
+        let VerifyOptions { follow, from_block, listen, .. } = *self.options;
+        let _serving = match listen {
+            Some(listen) => {
+                let metrics = Metrics::install("ditto-verifier", env!("CARGO_PKG_VERSION"))?;
+                crate::observe::metrics::describe_verifier();
+                let telemetry = TelemetryConfig { listen, ..TelemetryConfig::default() };
+                Some(serve(&telemetry, metrics, self.readiness.clone(), Arc::new(|| json!({}))).await?)
+            }
+            None => None,
+        };
+        let end = read_head(&self.rpc, Request::latest_block()).await?.number;
+        let (mut next, mut pager) = (from_block.unwrap_or(end), LogPager::default());
+        ensure!(follow || next <= end, "`--from-block`: the latest block is {end}");
+        while follow || next <= end {
+            match self.page(&mut pager, next, (!follow).then_some(end)).await {
+                Ok(Some(last)) => next = last + 1,
+                Ok(None) => tokio::time::sleep(PAUSE).await,
+                Err(error) if follow => {
+                    eprintln!("cannot read block {next}: {}", with_causes(&error));
+                    tokio::time::sleep(PAUSE).await;
+                }
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(self.worst < Finding::Unknown(String::new()))
+    }
+
+    /// Checks some blocks from `from` on, and returns the last one; `None` if there is no new block.
+    async fn page(&mut self, pager: &mut LogPager, from: u64, end: Option<u64>) -> anyhow::Result<Option<u64>> {
+        let head = read_head(&self.rpc, Request::latest_block()).await?;
+        let to = end.unwrap_or(head.number.saturating_sub(CONFIRMATIONS));
+        if to < from {
+            return Ok(None);
+        }
+        let filter =
+            LogFilter { address: vec![self.center], topics: vec![vec![BatchCertified::SIGNATURE_HASH]], from, to };
+        let page = pager.page(&self.rpc, (head.number, head.hash).into(), &filter).await?;
+        self.check(&page.logs).await;
+        metrics::gauge!("ditto_verifier_block").set(page.last.number as f64);
+        Ok(Some(page.last.number))
+    }
+
+    async fn check(&mut self, logs: &[Log]) {
+        for log in logs {
+            let (transaction, block) = log.transaction_hash.zip(log.block_number).unwrap_or_default();
+            let findings = match self.batch(log, transaction, block).await {
+                Ok(batch) => {
+                    show(&batch, self.options.json);
+                    batch.operations.into_iter().map(|operation| operation.finding).collect()
+                }
+                Err(error) => {
+                    let problem = with_causes(&error);
+                    match self.options.json {
+                        true => println!("{}", json!({ "transaction": transaction, "block": block, "error": problem })),
+                        false => println!("batch {transaction} in block {block}: NOT VERIFIED: {problem}"),
+                    }
+                    vec![Finding::Unknown(problem)]
+                }
+            };
+            for finding in findings {
+                metrics::counter!("ditto_verifier_operations_total", "result" => <&str>::from(&finding)).increment(1);
+                self.worst = finding.max(self.worst.clone());
+            }
+        }
+    }
+
+    async fn batch(&mut self, log: &Log, transaction: B256, block: u64) -> anyhow::Result<Batch> {
+        let location = Location { event: BatchCertified::decode_log(&log.inner)?.data, transaction, block };
+        let is_known = |batch: &Batch| !batch.operations.iter().any(|one| matches!(one.finding, Finding::Unknown(_)));
+        for _ in 1..ATTEMPTS {
+            match self.verifier.verify(&location).await {
+                Ok(batch) if is_known(&batch) => return Ok(batch),
+                _ => tokio::time::sleep(PAUSE).await,
+            }
+        }
+        self.verifier.verify(&location).await
+    }
+}
+
+fn show(batch: &Batch, as_json: bool) {
+    if as_json {
+        return println!("{}", json!(batch));
+    }
+    let Batch { transaction, block, slot, signers, operations } = batch;
+    println!("batch {transaction} in block {block}, slot {slot}: its certificate is valid");
+    for operation in operations {
+        let result = match &operation.finding {
+            Finding::Same => "same calls".to_owned(),
+            Finding::Unverifiable(why) | Finding::Unknown(why) => format!("NOT VERIFIED: {why}"),
+            Finding::Different(why) => format!("DIFFERENT: {why}"),
+        };
+        println!("  workflow {} of {}: {result}", operation.workflow, operation.account);
+    }
+    if operations.iter().any(|operation| matches!(operation.finding, Finding::Different(_))) {
+        signers.iter().for_each(|signer| println!("  signed by operator {signer}"));
+    }
+}

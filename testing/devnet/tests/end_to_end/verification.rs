@@ -1,0 +1,79 @@
+//! `workflow verify` on a network whose only operator has wrong balances, and so certifies wrong calls.
+
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Output, Stdio};
+
+use serde_json::Value;
+
+use super::{Devnet, built};
+
+const SCRIPT: &str = r#"export default {
+  async run(ctx: any) {
+    const { chainId, recipient } = ctx.args;
+    return [{ to: recipient, value: 5n + (await ctx.chain(chainId).getBalance(recipient)) }];
+  },
+};"#;
+
+fn workflow(arguments: &[&str]) -> Command {
+    let mut command = Command::new(built("ditto-operator"));
+    command.arg("workflow").args(arguments);
+    command
+}
+
+fn text(output: &Output) -> String {
+    String::from_utf8_lossy(&[&output.stdout[..], &output.stderr].concat()).into_owned()
+}
+
+#[tokio::test]
+#[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
+async fn a_lying_quorum_is_reported_with_its_signers() {
+    let mut devnet = Devnet::start("liar", &["--keep", "--wrong-node", "--operators=1", "--workflows=1", "--slots=1"]);
+    devnet.read_until("Why a run was not executed");
+    let after = |flag: &str| devnet.printed.split_whitespace().skip_while(|word| *word != flag).nth(1).unwrap();
+    let (node, center) = (after("--node-url"), after("--contract-addr"));
+    let (dir, listen) =
+        (devnet.dir.path().join("paying"), format!("127.0.0.1:{}", ditto_runtime::ports::free_port().unwrap()));
+    let (dir, key) = (dir.to_str().unwrap(), devnet.dir.path().join("network/owner.key"));
+    let created =
+        workflow(&["new", dir, "--network", after("--network"), "--account", after("--account")]).output().unwrap();
+    assert!(created.status.success(), "{}", text(&created));
+    let manifest = std::fs::read_to_string(format!("{dir}/workflow.toml")).unwrap();
+    let manifest = format!("count = 1\n{}", manifest.replace(r#"cron = "*/5 * * * *""#, "every = 1"));
+    std::fs::write(format!("{dir}/workflow.toml"), manifest).unwrap();
+    std::fs::write(format!("{dir}/workflow.ts"), SCRIPT).unwrap();
+    let published = workflow(&["publish", dir, "--yes", "--key", key.to_str().unwrap()]).output().unwrap();
+    assert!(published.status.success(), "{}", text(&published));
+
+    let flags = ["--node-url", node, "--contract-addr", center, "--listen", &listen];
+    let mut following = Command::new("timeout");
+    following.arg("120").arg(built("ditto-operator")).args([
+        "workflow",
+        "verify",
+        "--follow",
+        "--from-block=0",
+        "--json",
+    ]);
+    let mut follower = following.args(flags).stdout(Stdio::piped()).spawn().unwrap();
+    let mut lines = BufReader::new(follower.stdout.take().unwrap()).lines().map(Result::unwrap);
+    let honest: Value = serde_json::from_str(&lines.next().unwrap()).unwrap();
+    let wrong: Value = serde_json::from_str(&lines.find(|line| line.contains(r#""different""#)).unwrap()).unwrap();
+    let metrics = async || reqwest::get(format!("http://{listen}/metrics")).await.unwrap().text().await.unwrap();
+    let moved = r#"ditto_verifier_operations_total{result="different"} 1"#;
+    while !metrics().await.contains(moved) || metrics().await.contains("ditto_verifier_block 0\n") {
+        tokio::time::sleep(std::time::Duration::from_millis(100)).await;
+    }
+    Command::new("kill").arg(follower.id().to_string()).status().unwrap();
+    follower.wait().unwrap();
+
+    let verify = |hash: &Value| workflow(&["verify", hash.as_str().unwrap(), "--node-url", node]).output().unwrap();
+    let output = verify(&honest["transaction"]);
+    assert!(output.status.success() && text(&output).contains("same calls"), "{}", text(&output));
+    let output = verify(&wrong["transaction"]);
+    let signer = wrong["signers"][0].as_str().unwrap();
+    let printed = text(&output).to_lowercase();
+    assert!(!output.status.success() && printed.contains("different: its run returns other calls"), "{printed}");
+    assert!(printed.contains(&format!("signed by operator {signer}")), "{printed}");
+    let output = verify(&format!("0x{}", "ab".repeat(32)).into());
+    assert!(!output.status.success() && text(&output).contains("does not know transaction"), "{}", text(&output));
+    devnet.dir.disable_cleanup(false);
+}
