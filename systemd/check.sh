@@ -31,7 +31,10 @@ for name in operator aggregator; do
 	printf '#!/bin/sh\n' >"$root/usr/bin/ditto-$name"
 	chmod 755 "$root/usr/bin/ditto-$name"
 done
-for unit in ditto-operator.service ditto-aggregator.service ditto-worker.service; do
+for name in operator aggregator; do
+	"$here/template.sh" $name | cmp -s - "$here/ditto-$name@.service" || fail "ditto-$name@.service: write it again with template.sh"
+done
+for unit in ditto-operator.service ditto-aggregator.service ditto-worker.service ditto-operator@.service ditto-aggregator@.service; do
 	said=$(systemd-analyze verify --man=no --recursive-errors=no --root="$root" "$root/etc/systemd/system/$unit" 2>&1) ||
 		fail "$unit: systemd-analyze verify: $said"
 	[ -z "$said" ] || fail "$unit: systemd-analyze verify says: $said"

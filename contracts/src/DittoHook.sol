@@ -8,6 +8,7 @@ import {IDittoValidatorModule} from "./interfaces/IDittoValidatorModule.sol";
 import {OperationReader} from "./OperationReader.sol";
 import {HandoverGas} from "./HandoverGas.sol";
 import {GasTerms} from "./Protocol.sol";
+import {ServiceFee} from "./ServiceFee.sol";
 
 /// @title Hands approved operations from the AttestationCenter to the EntryPoint (v0.7).
 /// @notice One handleOps call executes them all. The EntryPoint reverts the whole call if a single operation fails
@@ -19,7 +20,7 @@ import {GasTerms} from "./Protocol.sol";
 ///      prevent this function from withdrawing the approvals and reporting the results to the AttestationCenter.
 ///      Reentrancy: the AttestationCenter and the EntryPoint are both non-reentrant, and only the AttestationCenter
 ///      can call handover, so while operations run no second handleOps can use their approvals.
-contract DittoHook is IDittoHook {
+contract DittoHook is ServiceFee {
     /// @notice Most bytes of revert data in OperationFailed.
     uint256 public constant MAX_REASON = 256;
 
@@ -27,8 +28,6 @@ contract DittoHook is IDittoHook {
     /// made it fail.
     uint256 private constant ATTEMPTS = 4;
 
-    /// @inheritdoc IDittoHook
-    address public immutable attestationCenter;
     /// @inheritdoc IDittoHook
     address public immutable entryPoint;
     /// @inheritdoc IDittoHook
@@ -52,9 +51,8 @@ contract DittoHook is IDittoHook {
 
     /// @param attestationCenter_ may be an address that is deployed later; its constructor checks that the
     ///        addresses match
-    constructor(address entryPoint_, address attestationCenter_, address module_) {
+    constructor(address entryPoint_, address attestationCenter_, address module_) ServiceFee(attestationCenter_) {
         entryPoint = entryPoint_;
-        attestationCenter = attestationCenter_;
         module = module_;
     }
 
@@ -69,7 +67,7 @@ contract DittoHook is IDittoHook {
         require(count == consents.length && count <= 256, ConsentCount(consents.length, count));
         if (count == 0) return 0;
         Handover memory all;
-        (all.count, all.left, all.beneficiary) = (count, count, beneficiary);
+        (all.count, all.left, all.beneficiary) = (count, count, _hasFee() ? address(this) : beneficiary);
         (uint256 start, uint256 end) = (0, 0);
         assembly ("memory-safe") {
             start := operations.offset
@@ -83,6 +81,7 @@ contract DittoHook is IDittoHook {
         done = _handleTogether(all, _timely(start, count));
         if (done != type(uint256).max >> (256 - count)) done |= _handleRest(all, done, consents);
         IDittoValidatorModule(module).clear(consents);
+        if (all.beneficiary != beneficiary) _divideFees(done, beneficiary);
     }
 
     // ---------------------------------------------------------------- selection

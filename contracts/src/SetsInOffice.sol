@@ -3,6 +3,7 @@ pragma solidity 0.8.37;
 
 import {IOBLS} from "./interfaces/IOBLS.sol";
 import {noticeFor} from "./Notice.sol";
+import {OwnBlocks} from "./OwnBlocks.sol";
 
 /// @title Decides which operator set is in force.
 /// @notice A new set comes into force when it has settled. Until then, owners of accounts can see it and leave, and
@@ -158,7 +159,7 @@ abstract contract SetsInOffice is IOBLS {
         else if (_settling.nextFrom == 0) _settling = Settling(0, SETTLE, uint40(block.timestamp));
         setId = ++_state.currentSetId;
         snapshot = _sets[setId];
-        (snapshot.createdAtBlock, snapshot.countsFrom) = (uint40(block.number), from);
+        (snapshot.createdAtBlock, snapshot.countsFrom) = (uint40(OwnBlocks.number()), from);
     }
 
     /// The newest set that was not withdrawn, and the time from which it is in force; 0 before the first set.

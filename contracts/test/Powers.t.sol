@@ -412,6 +412,19 @@ contract PowersTest is TwoChains {
         renounceInTwoSteps(address(avs));
     }
 
+    /// A decrease is immediate.
+    function test_DittoHook_setServiceFee() public {
+        use(address(hook), abi.encodeCall(hook.setServiceFee, (address(rewards), 2)));
+        uint256 end = block.timestamp + 7 days;
+        pass(1 days);
+        hook.setServiceFee(address(rewards), 1);
+        (, uint16 gas, uint40 from) = hook.serviceFee();
+        check(gas == 1 && from == end, "a decrease keeps the start");
+        hook.setServiceFee(address(center), 1);
+        (,, from) = hook.serviceFee();
+        eq(from, block.timestamp + 7 days, "another recipient waits");
+    }
+
     function test_Slasher_addTarget() public {
         use(address(slasher), abi.encodeCall(slasher.addTarget, (Target(5, address(center), GENESIS, SLOT_SECONDS))));
         vm.chainId(5);

@@ -1,6 +1,7 @@
 //! The contracts' bindings.
 
 pub use ditto_chain::bindings::attestation_center::AttestationCenter;
+pub use ditto_chain::bindings::hook::DittoHook;
 pub use ditto_chain::bindings::obls::OBLS;
 pub use ditto_chain::bindings::validator_module::DittoValidatorModule;
 pub use ditto_executor::contracts::DittoEntryPoint;

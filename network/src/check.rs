@@ -153,9 +153,6 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
-    if let Some(obstacle) = ditto_protocol::internal::Chain::of(center.chain).and_then(|chain| chain.obstacle) {
-        findings.fail(SETTINGS, "target chain", obstacle, "found the network on another chain");
-    }
     if network.later().edition_4_from.is_none() {
         findings.warn(SETTINGS, "edition", "`network.edition_4_from` is not announced", CORRECT_FILE);
     }

@@ -66,6 +66,7 @@ impl Deployment {
 
     /// Finds a file's network, even if its announcement is missing or broken.
     pub fn of(planner: &mut Planner, spec: &Spec) -> Result<Self> {
+        let spec = &*spec.on(planner.target_chain());
         crate::spec_file::check_chain(planner, spec)?;
         let center = spec.layout().contract(Kind::Center);
         require!(

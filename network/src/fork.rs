@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, TxKind, U64, U256};
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
 use ditto_tx::sender::TRANSACTION_GAS;
 use revm::bytecode::Bytecode;
 use revm::context::result::{EVMError, ExecutionResult};
@@ -25,6 +25,11 @@ const BLOCK_SECONDS: u64 = 12;
 /// Ethereum's limit before Glamsterdam, which only raises it.
 const BLOCK_GAS: u64 = 60_000_000;
 
+/// Arbitrum's precompile for its own block numbers. Nodes report an invalid instruction as its code.
+pub const ARB_SYS: Address = Address::with_last_byte(0x64);
+/// Replaces it on the fork, whose `NUMBER` is the chain's own: `NUMBER, PUSH0, MSTORE, PUSH1 32, PUSH0, RETURN`.
+const BLOCK_NUMBER: [u8; 7] = [0x43, 0x5f, 0x52, 0x60, 32, 0x5f, 0xf3];
+
 /// A chain's state at one block.
 pub struct Remote {
     pub rpc: Arc<Rpc>,
@@ -36,6 +41,11 @@ impl Remote {
         Handle::current().block_on(self.rpc.ask_for(request))
     }
 
+    /// The usual price if the node cannot measure it.
+    pub fn storage_price(&self) -> StoragePrice {
+        Handle::current().block_on(self.rpc.storage_price(self.head.hash)).unwrap_or(StoragePrice::CHEAP)
+    }
+
     pub fn account_field<T: DeserializeOwned>(&self, method: &'static str, address: Address) -> Result<T, RpcError> {
         self.request(Request::new(method, &json!([address, U64::from(self.head.number)])))
     }
@@ -45,8 +55,10 @@ impl DatabaseRef for Remote {
     type Error = Error;
 
     fn basic_ref(&self, address: Address) -> Result<Option<AccountInfo>> {
-        let code = Bytecode::new_raw_checked(self.account_field("eth_getCode", address)?)
-            .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
+        let code: Bytes = self.account_field("eth_getCode", address)?;
+        let code =
+            Bytecode::new_raw_checked(if address == ARB_SYS && !code.is_empty() { BLOCK_NUMBER.into() } else { code })
+                .map_err(|error| Error::Simulation(format!("the code of {address}: {error}")))?;
         let nonce: U64 = self.account_field("eth_getTransactionCount", address)?;
         let balance = self.account_field("eth_getBalance", address)?;
         Ok(Some(AccountInfo::new(balance, nonce.to(), code.hash_slow(), code)))

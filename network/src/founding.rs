@@ -59,6 +59,7 @@ impl FirstNodes {
             self.submitter,
             self.directory.display()
         );
+        crate::spec_file::check_chain(planner, spec)?;
         port(spec)?;
         setup::plan(planner, spec, entry_point)?;
         let (founder, obls) = (spec.founder, spec.layout().contract(Kind::Obls));

@@ -5,12 +5,14 @@
 //!
 //! There is no state besides the chain: all addresses follow from the founder and the network's name ([`Layout`]).
 
+mod add_target;
 mod announcement;
 mod bindings;
 pub mod check;
 mod contracts;
 mod decode;
 mod deployment;
+mod economics;
 mod endpoints;
 mod error;
 mod expiry;
@@ -31,12 +33,15 @@ pub mod sources;
 pub mod spec;
 pub mod spec_file;
 mod successor;
+mod targets;
 mod timing;
 pub mod units;
 
 /// For this crate's binary. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::add_target::add_target;
+    pub use crate::economics::who_pays_whom;
     pub use crate::founding::FirstNodes;
     pub use crate::successor::{init_successor, preset_of};
 }

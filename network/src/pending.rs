@@ -94,6 +94,7 @@ pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pendin
             Kind::Obls | Kind::L1Obls => scan.sets()?,
             Kind::Center => scan.task_definitions().and_then(|()| scan.announcement())?,
             Kind::Module => scan.hook()?,
+            Kind::Hook => scan.service_fee()?,
             Kind::Fees => scan.terms().and_then(|()| scan.vault_fees())?,
             Kind::Handler => scan.handler()?,
             Kind::Rewards => scan.rewards()?,
@@ -285,6 +286,15 @@ impl Scan<'_> {
                 .change("hook", hook.to_string(), from.saturating_to())
                 .applied_by(DittoValidatorModule::applyNextHookCall {});
             self.found.push(change.withdrawn_by(DittoValidatorModule::proposeNextHookCall { next: Address::ZERO }));
+        }
+        Ok(())
+    }
+
+    fn service_fee(&mut self) -> Result<()> {
+        let fee = self.planner.try_read(self.contract, crate::bindings::DittoHook::serviceFeeCall {})?;
+        if let Some(fee) = fee.filter(|fee| fee.gas != 0 && fee.from.to::<u64>() > self.now) {
+            let detail = format!("submitters pay {} gas for each operation to {}", fee.gas, fee.recipient);
+            self.found.push(self.change("service_fee", detail, fee.from.to()));
         }
         Ok(())
     }

@@ -30,6 +30,9 @@ tables! {
         pub founder: Address,
         pub registry_first_block: u64,
         pub aggregator_deadline_seconds: u32,
+        /// The gas of each executed operation, at the base fee, that funds `[rewards]`: at most 20,000.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        pub service_fee_gas: Option<u16>,
         pub network: NetworkConfig,
         pub chains: BTreeMap<u64, Chain>,
         #[serde(default)]
@@ -48,6 +51,9 @@ tables! {
         pub rewards: Option<Rewards>,
         pub challenges: Option<Challenges>,
         pub stakers: Option<Stakers>,
+        /// Further target chains by id. Each takes the keys of this file, and shares its stake.
+        #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+        pub targets: BTreeMap<u64, Spec>,
     }
 
     /// The network whose registry and executions this one continues.

@@ -11,7 +11,6 @@ use ditto_protocol::internal::Chain;
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
-use crate::announcement;
 use crate::bindings::OBLS;
 use crate::contracts::Kind;
 use crate::error::{Error, Result, require};
@@ -19,6 +18,7 @@ use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::timing::Timing;
 use crate::units::parse_address;
+use crate::{announcement, targets};
 
 /// An executor's turn. The DittoEntryPoint needs at least 8 blocks.
 const VAULT_SLOT_MS: u64 = 96_000;
@@ -50,7 +50,6 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
         "--preset",
         "{name} is chain {chain}, but `--node-url` is on chain {found}; change one of them"
     );
-    check_target(chain, "--preset")?;
     let head = planner.head(chain)?;
     let text = without_builders_on_forks(planner, template(founding, head.number, head.timestamp))?;
     parse(Path::new("the new file"), &text)?;
@@ -128,7 +127,7 @@ pub fn load(path: &Path) -> Result<Spec> {
     decode(path, &read(path)?)
 }
 
-fn read(path: &Path) -> Result<String> {
+pub(crate) fn read(path: &Path) -> Result<String> {
     require!(
         path.exists(),
         "--file",
@@ -138,7 +137,7 @@ fn read(path: &Path) -> Result<String> {
     ditto_core::text::read(path).map_err(Error::file(path))
 }
 
-fn parse(path: &Path, text: &str) -> Result<Spec> {
+pub(crate) fn parse(path: &Path, text: &str) -> Result<Spec> {
     let spec = decode(path, text)?;
     validate(&spec)?;
     Ok(spec)
@@ -152,6 +151,7 @@ fn decode(path: &Path, text: &str) -> Result<Spec> {
     };
     let spec = layers()?.load::<Spec>()?.value;
     check_checksums("", &layers()?.load::<Value>()?.value)?;
+    targets::check(&spec)?;
     Ok(spec)
 }
 
@@ -197,7 +197,11 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
         "challenges",
         "write both [stake] and [challenges], or neither"
     );
-    require!(spec.stakers.is_none() || spec.rewards.is_some(), "stakers", "add a [rewards] table, or remove this one");
+    let has_rewards = spec.all_targets().any(|target| target.rewards.is_some());
+    require!(spec.stakers.is_none() || has_rewards, "stakers", "add a [rewards] table, or remove this one");
+    let fee = spec.service_fee_gas.unwrap_or_default();
+    require!(fee == 0 || spec.rewards.is_some(), "service_fee_gas", "add a [rewards] table, which receives the fee");
+    require!(fee <= 20_000, "service_fee_gas", "use at most 20000, the most that an operation earns");
     if let Some(stake) = &spec.stake {
         require!(!stake.weights.is_empty(), "stake.weights", "name at least one strategy");
         let has_bounty = spec.challenges.as_ref().is_some_and(|challenges| challenges.bounty_wei > 0);
@@ -235,7 +239,9 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
 /// after the latest block. Returns that slot and its start.
 pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], notice: u32) -> Result<(u64, u64)> {
     let text = read(path)?;
-    let spec = parse(path, &text)?;
+    let (file, chain) = (parse(path, &text)?, planner.target_chain());
+    let table = if file.targets.contains_key(&chain) { format!("targets.{chain}.changes") } else { "changes".into() };
+    let spec = file.on(chain);
     check_chain(planner, &spec)?;
     let slots = spec.network.schedule();
     let least = NOTICE_SLOTS.saturating_mul(slots.slot_seconds);
@@ -269,23 +275,24 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     if change.fallback_delay_ms.is_some_and(|delay| delay / 1_000 >= slots.slot_seconds) {
         planner.note("`fallback_delay_ms` is not shorter than a slot, so no rank replaces a silent performer");
     }
+    let is_read = |id| spec.chains.contains_key(id) || spec.changes.values().any(|known| known.chains.contains_key(id));
+    for id in change.chains.keys().filter(|id| !is_read(id)) {
+        planner.note(format!(
+            "this adds chain {id}; after `apply`, every operator must set `chains.{id}.rpc` and restart"
+        ));
+    }
     let change = change_settings(&change).join("\n");
     let start = slots.start_seconds(slot);
     let text = format!(
-        "{}\n\n# From {}. Keep it afterwards.\n[changes.{slot}]\n{change}\n",
+        "{}\n\n# From {}. Keep it afterwards.\n[{table}.{slot}]\n{change}\n",
         text.trim_end(),
         crate::units::date(start)
     );
-    announcement::check_replaces(planner, &parse(path, &text)?)?;
+    let changed = decode(path, &text)?;
+    validate(&changed.on(chain))?;
+    announcement::check_replaces(planner, &changed.on(chain))?;
     std::fs::write(path, text).map_err(Error::file(path))?;
     Ok((slot, start))
-}
-
-/// Refuses a chain on which the contracts do not work.
-pub(crate) fn check_target(chain: u64, key: &str) -> Result<()> {
-    let obstacle = ditto_protocol::internal::Chain::of(chain).and_then(|chain| chain.obstacle);
-    require!(obstacle.is_none(), key, "chain {chain} cannot be a target: {}", obstacle.unwrap_or_default());
-    Ok(())
 }
 
 /// Checks that the node is on the file's target chain.
@@ -294,7 +301,8 @@ pub fn check_chain(planner: &Planner, spec: &Spec) -> Result<()> {
     require!(
         chain == found,
         "network.target_chain",
-        "it is {chain}, but `--node-url` is on chain {found}; give a node of chain {chain}"
+        "it is {chain}, but `--node-url` is on chain {found}; give a node of chain {chain}, or run \
+         `ditto-network add-target`"
     );
     Ok(())
 }

@@ -1,11 +1,10 @@
 //! The relations between a network's delays, for a file and for a deployment alike.
 
-use ditto_chain::bindings::hook::DittoHook;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::internal::Chain;
 
-use crate::bindings::{AttestationCenter, DittoValidatorModule};
+use crate::bindings::{AttestationCenter, DittoHook, DittoValidatorModule};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Result, require};
 use crate::planner::Planner;

@@ -227,6 +227,8 @@ pub enum LocalResult {
         task: Box<Task>,
         /// Its userOpHash.
         hash: B256,
+        /// What it pays in addition in a small batch.
+        surcharge: ditto_protocol::internal::Surcharge,
     },
     /// The workflow has nothing to do.
     Nothing,

@@ -70,6 +70,7 @@ pub mod messages;
 pub mod plan;
 pub mod propose;
 pub mod simulate;
+mod surcharges;
 pub mod values;
 mod wiring;
 

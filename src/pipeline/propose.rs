@@ -15,6 +15,7 @@ use ditto_core::telemetry::spans;
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::consent::{Proposal, SigningDomain};
+use ditto_protocol::internal::Surcharge;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, MAX_BATCHES, MAX_TASKS, ProposedBatch, hash_batches, hash_tasks};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
@@ -27,6 +28,7 @@ use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
+use crate::pipeline::surcharges;
 use crate::slashing_protection::Journal;
 
 /// A performer waits for its own simulations until this part of the slot at most.
@@ -102,6 +104,20 @@ impl OpenSlot {
         if self.is_listed && self.pending.is_empty() {
             self.completed.get_or_insert_with(Instant::now);
         }
+    }
+
+    fn surcharge(&self, task: &Task) -> Surcharge {
+        match self.results.get(&task.occurrence).map(AsRef::as_ref) {
+            Some(LocalResult::Operation { surcharge, .. }) => *surcharge,
+            _ => Surcharge::default(),
+        }
+    }
+
+    /// Whether another proposal has this task, without a surcharge or with the right one.
+    fn is_proposed(&self, domain: &SigningDomain, (task, hashes): &OwnTask) -> bool {
+        let id = |(count, gas)| surcharges::id_among(&surcharges::hashes(domain, &surcharges::added(task, gas)), count);
+        let is_covered = |id| self.covered.contains(&id);
+        !self.covered.is_empty() && (is_covered(hashes.id()) || self.surcharge(task).amounts().map(id).any(is_covered))
     }
 }
 
@@ -201,17 +217,17 @@ impl Propose {
                 .iter()
                 .filter_map(|occurrence| {
                     let result = open.results.get(occurrence)?;
-                    let LocalResult::Operation { task, hash } = result.as_ref() else { return None };
+                    let LocalResult::Operation { task, hash, .. } = result.as_ref() else { return None };
                     let hashes = TaskHashes { operation: *hash, proof: task.proof() };
                     Some((task.as_ref().clone(), hashes))
                 })
                 .collect();
             let fitting = open.context.room.fitting(tasks.iter().map(|(task, _)| task.occurrence));
-            let is_proposed = |(_, hashes): &OwnTask| open.covered.contains(&hashes.id());
-            let proposed = tasks.iter().filter(|task| is_proposed(task)).count();
+            let all = tasks.len();
+            tasks.retain(|task| !open.is_proposed(&self.domain, task));
+            let proposed = all - tasks.len();
             // Estimates of the room differ a little, which is not worth another batch.
-            let is_filled = fitting < tasks.len() && proposed * 100 >= fitting * FILLED_PERCENT;
-            tasks.retain(|task| !is_proposed(task));
+            let is_filled = fitting < all && proposed * 100 >= fitting * FILLED_PERCENT;
             tasks.truncate(fitting.saturating_sub(proposed));
             if tasks.is_empty() || is_filled {
                 continue;
@@ -224,7 +240,10 @@ impl Propose {
     }
 
     async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<OwnTask>) {
-        let batches = self.cut(context, tasks);
+        let mut batches = self.cut(context, tasks);
+        if let [only] = &mut batches[..] {
+            self.add_surcharges(context.slot, only);
+        }
         let hash = |tasks: &Vec<OwnTask>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
         let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
         let proposal = Proposal {
@@ -310,6 +329,17 @@ impl Propose {
         }
         let own = JudgeInput::Proposed { batch: Box::new(batch), from: None };
         self.judge.offer_now(own, context.votes_until);
+    }
+
+    /// Lets a proposal's only batch pay for its certificate, unless it would no longer fit.
+    fn add_surcharges(&self, slot: Slot, batch: &mut Vec<OwnTask>) {
+        let Some(open) = self.open.get(&slot).filter(|_| batch.len() <= Surcharge::MOST_OPERATIONS) else { return };
+        let add = |(task, _): &OwnTask| surcharges::added(task, open.surcharge(task).of(batch.len()));
+        let tasks: Vec<Task> = batch.iter().map(add).collect();
+        if self.network.at(slot).fits(&tasks) {
+            let hashes: Vec<_> = tasks.iter().map(|task| surcharges::hashes(&self.domain, task)).collect();
+            *batch = tasks.into_iter().zip(hashes).collect();
+        }
     }
 
     /// Divides tasks into batches that one transaction can execute and one message can contain. Tasks beyond the

@@ -8,6 +8,7 @@ use anyhow::{Context, bail};
 use ditto_chain::internal::read_head;
 use ditto_chain::{Batcher, ContractsConfig, Head, Request};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::reads_chain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::userop::kernel_key;
@@ -126,7 +127,7 @@ impl Reruns {
     async fn open(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<SlotContext>> {
         let Some(head) = self.target_pin(batch, block).await? else { return Ok(None) };
         let (slot, target, mut all) = (batch.slot, self.network.target_chain, Vec::new());
-        for (&chain_id, node) in self.reads.chains() {
+        for (&chain_id, node) in self.reads.chains().iter().filter(|(id, _)| reads_chain(&self.network, **id, slot)) {
             all.push(if chain_id == target {
                 self.pin_of(&head)
             } else {

@@ -9,6 +9,7 @@ import {Epochs} from "./Epochs.sol";
 import {Executors} from "./Executors.sol";
 import {Governed} from "./Governed.sol";
 import {WorkflowList} from "./WorkflowList.sol";
+import {OwnBlocks} from "../OwnBlocks.sol";
 
 /// @title Runs vaults' workflows, and pays their executors.
 /// @notice For every workflow: the vault sends the money for its whole limit, the workflow runs with exactly its gas limit,
@@ -29,8 +30,8 @@ contract DittoEntryPoint is Epochs, WorkflowList {
 
     /// Gas that cannot be measured: per transaction (shared by its workflows), and per workflow. With these the pay
     /// equals the transaction's cost; a test fails when they drift.
-    uint256 private constant BASE_GAS = 50_670;
-    uint256 private constant ITEM_GAS = 9_080;
+    uint256 private constant BASE_GAS = 50_770;
+    uint256 private constant ITEM_GAS = 9_140;
 
     /// Most bytes of a reason.
     uint256 private constant MAX_REASON = 256;
@@ -63,7 +64,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
     /// Only the signer on duty, and one run at a time: a workflow cannot run others.
     modifier onDuty() {
         require(!_running, DittoEntryPoint_AlreadyRunning());
-        require(_isOnDuty(block.number, msg.sender), DittoEntryPoint_NotOnDuty(msg.sender));
+        require(_isOnDuty(OwnBlocks.number(), msg.sender), DittoEntryPoint_NotOnDuty(msg.sender));
         _running = true;
         _;
         _running = false;

@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {Epoch, IDittoEntryPoint} from "../interfaces/IDittoEntryPoint.sol";
 import {Executors} from "./Executors.sol";
 import {HeaderReader} from "./HeaderReader.sol";
+import {OwnBlocks} from "../OwnBlocks.sol";
 
 /// @title Decides which executor is on duty.
 /// @notice An arrangement lays the executors' stakes end to end on a line. In every slot a point of the line is drawn,
@@ -78,16 +79,16 @@ abstract contract Epochs is Executors {
         Settings memory settings = _settings;
         Epoch storage last = _epochs[settings.epoch & 1];
         uint256 end = uint256(last.startBlock) + last.epochSize;
-        require(block.number >= end, DittoEntryPoint_EpochNotOver(end));
+        require(OwnBlocks.number() >= end, DittoEntryPoint_EpochNotOver(end));
         uint32 number = settings.epoch + 1;
         Epoch storage next = _epochs[number & 1];
         // The order may change only if the header was not supplied in time.
         require(
-            next.number != number || block.number > uint256(next.seedBlock) + HASHES,
+            next.number != number || OwnBlocks.number() > uint256(next.seedBlock) + HASHES,
             DittoEntryPoint_AlreadyArranged(next.seedBlock)
         );
 
-        uint40 seedBlock = uint40(block.number + SEED_DELAY);
+        uint40 seedBlock = uint40(OwnBlocks.number() + SEED_DELAY);
         uint96 total = _layOut(_stretches[number & 1], seedBlock);
         // The old epoch continues, so that there is still an executor on duty.
         require(total != 0, DittoEntryPoint_NoStake());
@@ -111,9 +112,10 @@ abstract contract Epochs is Executors {
         uint32 number = _settings.epoch + 1;
         Epoch storage next = _epochs[number & 1];
         require(next.number == number, DittoEntryPoint_NotArranged());
-        bytes32 hash = blockhash(next.seedBlock);
+        bytes32 hash = OwnBlocks.hashOf(next.seedBlock);
         require(hash != 0 && keccak256(header) == hash, DittoEntryPoint_WrongHeader(next.seedBlock));
-        bytes32 randomness = L1_BLOCK.code.length == 0 ? HeaderReader.randomness(header) : bytes32(0);
+        bool hasRandao = L1_BLOCK.code.length == 0 && !OwnBlocks.isArbitrum();
+        bytes32 randomness = hasRandao ? HeaderReader.randomness(header) : bytes32(0);
         // A chain without its own RANDAO has a sequencer, which can choose the hash; it decides what is executed anyway.
         next.seed = keccak256(abi.encode(randomness == 0 ? hash : randomness, number));
         next.startBlock = uint40(_nextSlot(_epochs[(number - 1) & 1]));
@@ -123,7 +125,7 @@ abstract contract Epochs is Executors {
 
     /// The next slot's first block, so that no executor loses the rest of a slot.
     function _nextSlot(Epoch storage epoch) private view returns (uint256) {
-        uint256 next = block.number + 1;
+        uint256 next = OwnBlocks.number() + 1;
         if (epoch.number == 0) return next;
         uint256 size = epoch.blockSlotSize;
         uint256 into = (next - epoch.startBlock) % size;
@@ -134,19 +136,19 @@ abstract contract Epochs is Executors {
 
     /// @inheritdoc IDittoEntryPoint
     function currentEpoch() external view returns (Epoch memory) {
-        return _epochs[_parityAt(block.number)];
+        return _epochs[_parityAt(OwnBlocks.number())];
     }
 
     /// @inheritdoc IDittoEntryPoint
     function nextEpoch() external view returns (Epoch memory next) {
         uint256 parity = _settings.epoch & 1;
-        if (_epochs[parity].startBlock > block.number) return _epochs[parity];
+        if (_epochs[parity].startBlock > OwnBlocks.number()) return _epochs[parity];
         if (_epochs[parity ^ 1].number > _epochs[parity].number) return _epochs[parity ^ 1];
     }
 
     /// @inheritdoc IDittoEntryPoint
     function isExecutor() external view returns (bool) {
-        uint256 parity = _parityAt(block.number);
+        uint256 parity = _parityAt(OwnBlocks.number());
         Duty memory duty = _duties[msg.sender];
         Stretch memory stretch = _stretches[parity][duty.operator];
         return duty.place != 0 && stretch.to != 0 && stretch.seedBlock == _epochs[parity].seedBlock;

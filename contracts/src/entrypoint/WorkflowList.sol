@@ -4,6 +4,7 @@ pragma solidity 0.8.37;
 import {IDittoEntryPoint, Workflow} from "../interfaces/IDittoEntryPoint.sol";
 import {Credits} from "./Credits.sol";
 import {Governed} from "./Governed.sol";
+import {OwnBlocks} from "../OwnBlocks.sol";
 
 /// @title The active workflows, and when each may run.
 abstract contract WorkflowList is Governed, Credits {
@@ -113,7 +114,8 @@ abstract contract WorkflowList is Governed, Credits {
     /// Once in a block at most, so that a vault that forgets to check whether it is due is not emptied in one transaction.
     function _isRunnable(address vault, uint256 workflowId) internal view returns (bool) {
         Entry memory entry = _entries[vault][workflowId];
-        return entry.place != 0 && entry.lastRun != block.number && entry.restsUntil <= block.number;
+        uint256 current = OwnBlocks.number();
+        return entry.place != 0 && entry.lastRun != current && entry.restsUntil <= current;
     }
 
     /// Records the run before it begins, because the workflow may cancel itself.
@@ -122,14 +124,14 @@ abstract contract WorkflowList is Governed, Credits {
         Entry memory entry = _entries[vault][workflowId];
         failures = entry.failures;
         _entries[vault][workflowId] =
-            Entry(entry.place, uint40(block.number), 0, 0, uint40(block.timestamp), entry.deposit);
+            Entry(entry.place, uint40(OwnBlocks.number()), 0, 0, uint40(block.timestamp), entry.deposit);
     }
 
     /// The run's changes are undone, so the entry is as _noteRun left it.
     function _noteFailure(address vault, uint256 workflowId, uint256 failures, uint256 slotSize) internal {
         uint256 rest = slotSize << (failures < MAX_DOUBLINGS ? failures : MAX_DOUBLINGS);
         Entry storage entry = _entries[vault][workflowId];
-        entry.restsUntil = uint40(block.number + rest);
+        entry.restsUntil = uint40(OwnBlocks.number() + rest);
         entry.failures = uint8(failures < type(uint8).max ? failures + 1 : failures);
     }
 }

@@ -13,7 +13,12 @@ interface IDittoHook {
     ///         more.
     event OperationSuperseded(bytes32 indexed consent);
 
+    event ServiceFeeSet(address recipient, uint16 gas, uint40 from);
+
     error OnlyAttestationCenter(address caller);
+    error OnlyGovernance(address caller);
+    /// @notice The fee is above 20,000 gas, or its recipient is not a contract.
+    error ServiceFeeInvalid();
     error ConsentCount(uint256 consents, uint256 operations);
     error MalformedHandover();
     /// @notice Reason in OperationFailed: not enough gas was left to try the operation alone.
@@ -28,6 +33,12 @@ interface IDittoHook {
         external
         returns (uint256 done);
 
+    /// @notice Sets the gas, at the base fee, that `recipient` gets for each executed operation. Only the
+    ///         AttestationCenter's owner may call it.
+    /// @dev After an increase or a new recipient, there is no fee until the notice has ended.
+    function setServiceFee(address recipient, uint16 gas) external;
+
+    function serviceFee() external view returns (address recipient, uint16 gas, uint40 from);
     function attestationCenter() external view returns (address);
     function entryPoint() external view returns (address);
     function module() external view returns (address);

@@ -5,6 +5,7 @@ import {MerkleProof} from "@openzeppelin/contracts/utils/cryptography/MerkleProo
 import {EarningsTree} from "./EarningsTree.sol";
 import {Earned, IRewards, Rates} from "./IRewards.sol";
 import {RewardRates} from "./RewardRates.sol";
+import {OwnBlocks} from "../OwnBlocks.sol";
 
 /// @title Pays operators in ether.
 /// @notice Operators compute their earnings from the certificates on this chain, and certify them once per epoch. All
@@ -61,7 +62,7 @@ contract Rewards is RewardRates {
         Rates memory ceilings_
     ) payable RewardRates(owner_, attestationCenter_, epochSeconds_, ceilings_) {
         handler = handler_;
-        _last.lastBlock = uint64(block.number);
+        _last.lastBlock = uint64(OwnBlocks.number());
     }
 
     receive() external payable {
@@ -86,7 +87,7 @@ contract Rewards is RewardRates {
             total - totals.settled <= address(this).balance, NotFunded(total - totals.settled, address(this).balance)
         );
         _totals.certified = uint128(total); // at most 2^96 in each of three parts, of fewer accounts than 2^30
-        _last = Last(epoch, lastBlock, uint64(block.number));
+        _last = Last(epoch, lastBlock, uint64(OwnBlocks.number()));
         _root = root;
         // An epoch without work has the root of the one before.
         if (certifiedAt[root] == 0) certifiedAt[root] = uint64(block.timestamp);

@@ -40,8 +40,8 @@ pub struct Chain {
     pub osaka_from: Option<u64>,
     /// Pyth's Core contract, whose verifier lists the current signers.
     pub pyth: Option<Address>,
-    /// Why the contracts do not work there.
-    pub obstacle: Option<&'static str>,
+    /// The gas of a batch besides its operations and the set's members, with the service fee's transfers.
+    pub certificate_gas: u64,
 }
 
 /// The contract that reports a rollup's data fee.
@@ -79,7 +79,7 @@ const ANVIL: Chain = Chain {
     has_full_blooms: true,
     osaka_from: None,
     pyth: None,
-    obstacle: None,
+    certificate_gas: 275_000,
 };
 
 // Final after two epochs, 64 to 96 blocks. Single late blocks are replaced several times a day, two in a row once in
@@ -135,9 +135,23 @@ const ARBITRUM: Chain = Chain {
     confirmations: 8,
     data_price: Some(DataPrice::Arbitrum),
     has_full_blooms: false,
-    obstacle: Some(
-        "contracts see Ethereum's block numbers there, and OBLS' sets would take over at once, with a known seed",
-    ),
+    ..ANVIL
+};
+
+// Final as Base is. Its rules since Karst have not been compared with the local EVM's, so its node runs all calls.
+const OPTIMISM: Chain = Chain {
+    name: "optimism",
+    id: 10,
+    mainnet: 10,
+    block_ms: 2_000,
+    final_seconds: 1_200,
+    pin_lag_seconds: 3,
+    // As on Ethereum, slots begin a second after blocks.
+    founding: (2, 1),
+    set_settles_blocks: 900,
+    confirmations: 2,
+    data_price: Some(DataPrice::OpStack),
+    terms_from: Edition::Four,
     ..ANVIL
 };
 
@@ -158,6 +172,7 @@ const POLYGON: Chain = Chain {
     priority_fee_wei: 30_000_000_000,
     // A pairing costs nearly three times as much (PIP-88).
     pre_verification_gas: 140_000,
+    certificate_gas: 540_000,
     pyth: Some(address!("ff1a0f4744e8582DF1aE09D5611b887B6a12925C")),
     // They omit system logs.
     has_full_blooms: false,
@@ -165,7 +180,7 @@ const POLYGON: Chain = Chain {
 };
 
 /// All known chains.
-pub const CHAINS: [Chain; 10] = [
+pub const CHAINS: [Chain; 12] = [
     ETHEREUM,
     BASE,
     ARBITRUM,
@@ -180,6 +195,8 @@ pub const CHAINS: [Chain; 10] = [
     Chain { pyth: Some(address!("A2aa501b19aff244D90cc15a4Cf739D2725B5729")), ..BASE.like("base-sepolia", 84_532) },
     ARBITRUM.like("arbitrum-sepolia", 421_614),
     ARBITRUM.like("arbitrum-nova", 42_170),
+    OPTIMISM,
+    OPTIMISM.like("optimism-sepolia", 11_155_420),
     ANVIL,
 ];
 

@@ -71,6 +71,10 @@ pub struct Rules {
     pub fresh_starts: bool,
     /// A schedule can declare its time zone's rules.
     pub zone_rules: bool,
+    /// The operations of a small batch pay for its whole certificate.
+    pub surcharges: bool,
+    /// A change of rules can add a chain that workflows read.
+    pub added_chains: bool,
 }
 
 impl Edition {
@@ -109,6 +113,8 @@ impl Edition {
             finality: fourth,
             fresh_starts: fourth,
             zone_rules: fourth,
+            surcharges: fourth,
+            added_chains: fourth,
         }
     }
 }

@@ -49,6 +49,7 @@ pub mod proposal;
 pub mod quorum;
 mod released;
 mod signers;
+mod surcharge;
 mod target_pin;
 pub mod task;
 pub mod terms;
@@ -60,8 +61,10 @@ pub mod wire;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
+    pub use crate::network::changes::{added_chains, adopt_added_chains, reads_chain};
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
+    pub use crate::surcharge::Surcharge;
     pub use crate::target_pin::pinned_number;
 }
 

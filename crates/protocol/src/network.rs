@@ -4,10 +4,11 @@
 //! into [`NetworkConfig::id`], whose beginning is part of the name under which peers meet
 //! ([`NetworkConfig::realm`]).
 
-mod changes;
+pub(crate) mod changes;
 pub(crate) mod route;
 mod timing;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use alloy_core::primitives::{Address, B256, keccak256};
@@ -144,7 +145,7 @@ impl Later {
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
 /// running node.
 #[derive(Clone, Debug, Default)]
-pub struct Adopted(Arc<RwLock<Later>>, Arc<RwLock<Changes>>, Arc<RwLock<route::Known>>);
+pub struct Adopted(Arc<RwLock<Later>>, Arc<RwLock<Changes>>, Arc<RwLock<route::Known>>, Arc<RwLock<BTreeSet<u64>>>);
 
 impl Adopted {
     /// Stores the current announcement. Returns whether it is new.

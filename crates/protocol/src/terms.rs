@@ -48,10 +48,15 @@ impl Terms {
     #[must_use]
     pub fn pre_verification(&self, call_data: &[u8], base_fee: u128) -> u64 {
         let bytes = (NetworkConfig::OPERATION_BYTES + call_data.len()) as u128;
-        let data = bytes.saturating_mul(self.data_wei).div_ceil(self.least_fee(base_fee).max(1));
         self.pre_verification_gas
             .saturating_add(NetworkConfig::calldata_gas(call_data))
-            .saturating_add(u64::try_from(data).unwrap_or(u64::MAX))
+            .saturating_add(self.data_gas(bytes, base_fee))
+    }
+
+    /// A rollup's data fee for these bytes, as gas.
+    pub(crate) fn data_gas(&self, bytes: u128, base_fee: u128) -> u64 {
+        let gas = bytes.saturating_mul(self.data_wei).div_ceil(self.least_fee(base_fee).max(1));
+        u64::try_from(gas).unwrap_or(u64::MAX)
     }
 
     /// Wei per gas that an operation must offer to be worth submitting, at this base fee.

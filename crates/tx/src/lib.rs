@@ -16,6 +16,7 @@
 mod account;
 mod broadcast;
 mod bundles;
+mod data_gas;
 mod fees;
 mod lookup;
 mod node_reply;
@@ -52,4 +53,5 @@ pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
 pub mod internal {
     pub use crate::account::release_nonce;
     pub use crate::broadcast::Private;
+    pub use crate::data_gas::data_gas;
 }

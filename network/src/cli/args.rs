@@ -44,7 +44,16 @@ pub enum Command {
     Found(Found),
     /// Write a new network's file, with values that fit the chain
     Init(Init),
-    /// Show the transactions that would make the chain match the file
+    /// Add the chain of `--node-url` to the file as a further target of the same stake; `apply` deploys there
+    AddTarget {
+        /// The address of the submitter key of that chain's aggregator
+        #[arg(long, value_name = "ADDRESS", value_parser = parse_address)]
+        aggregator: Address,
+        /// Where that chain's nodes find each other. Repeatable
+        #[arg(long, value_name = "MULTIADDR")]
+        bootstrap: Vec<String>,
+    },
+    /// Show the transactions that would make the chain match the file, and who pays whom
     Plan(Prerequisites),
     /// Send these transactions. It is safe to interrupt and repeat this
     Apply(Sending<Prerequisites>),
@@ -160,7 +169,7 @@ pub struct Found {
 
 #[derive(Args)]
 pub struct Init {
-    /// The target chain: ethereum, base, polygon, sepolia, base-sepolia or anvil
+    /// The target chain: ethereum, base, arbitrum, optimism, polygon, a test network such as sepolia or base-sepolia, or anvil
     #[arg(long, value_parser = preset, required_unless_present = "succeeds")]
     pub preset: Option<Preset>,
     /// The network's name
@@ -261,7 +270,7 @@ pub struct Call {
 }
 
 fn preset(name: &str) -> Result<Preset, String> {
-    let targets: Vec<_> = CHAINS.iter().filter(|chain| chain.obstacle.is_none()).map(|chain| chain.name).collect();
+    let targets: Vec<_> = CHAINS.iter().map(|chain| chain.name).collect();
     Preset::named(name).ok_or_else(|| format!("use one of {}", targets.join(", ")))
 }
 

@@ -7,10 +7,11 @@ use std::io::Write;
 use std::process::ExitCode;
 use std::sync::Arc;
 
+use alloy::primitives::Address;
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
 use ditto_core::config::presets::PRESETS;
-use ditto_network::internal::{FirstNodes, preset_of};
+use ditto_network::internal::{FirstNodes, add_target, preset_of, who_pays_whom};
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
 use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
@@ -37,6 +38,7 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
             let path = init(&common, arguments).await?;
             common.print(&json!({ "file": path }), &format!("Wrote {path}. Review it, then run `ditto-network plan`."));
         }
+        Command::AddTarget { aggregator, bootstrap } => append_target(&common, aggregator, bootstrap).await?,
         Command::Plan(arguments) => {
             apply(&common, arguments, &Delivery { dry_run: true, ..Delivery::default() }).await?
         }
@@ -184,10 +186,23 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
     Ok(path.to_string())
 }
 
+async fn append_target(common: &Common, aggregator: Address, bootstrap: Vec<String>) -> anyhow::Result<()> {
+    let file = common.file().to_owned();
+    let chain = common.read(move |planner| add_target(planner, &file, aggregator, bootstrap)).await?;
+    let text = format!("Added [targets.{chain}]. Review it, then run `ditto-network plan` with this node.");
+    common.print(&json!({ "chain": chain }), &text);
+    Ok(())
+}
+
 async fn apply(common: &Common, arguments: args::Prerequisites, delivery: &Delivery) -> anyhow::Result<()> {
     let spec = common.spec()?;
     let center = spec.layout().address(Kind::Center);
-    common.deliver(delivery, move |planner, _| setup::plan(planner, &spec, &arguments.entry_point_artifact)).await?;
+    let is_preview = delivery.dry_run;
+    let build = move |planner: &mut ditto_network::Planner, _| {
+        setup::plan(planner, &spec, &arguments.entry_point_artifact)?;
+        if is_preview { who_pays_whom(planner, &spec) } else { Ok(()) }
+    };
+    common.deliver(delivery, build).await?;
     eprintln!("The network's address, for `--contract-addr`: {center}");
     Ok(())
 }

@@ -4,11 +4,11 @@ use alloy::sol_types::SolValue;
 
 use super::deploy::Setup;
 use crate::bindings::{
-    AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, InternalTaskHandler, OPTIONAL_FAULTS, Rewards,
-    StakerPayments,
+    AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, DittoHook, InternalTaskHandler, OPTIONAL_FAULTS,
+    Rewards, StakerPayments,
 };
 use crate::contracts::Kind;
-use crate::error::Result;
+use crate::error::{Result, require};
 use crate::pending;
 use crate::spec::{Rates, Stakers};
 
@@ -44,6 +44,24 @@ pub fn rewards(setup: &mut Setup) -> Result<()> {
     }
     let owner = planner.owner(obls)?;
     planner.set_as(owner, "rewards", handler, InternalTaskHandler::setRewardsCall { rewards_: rewards.address })
+}
+
+pub fn service_fee(setup: &mut Setup) -> Result<()> {
+    let Some(gas) = setup.spec.service_fee_gas else { return Ok(()) };
+    let [hook, center, rewards] = [Kind::Hook, Kind::Center, Kind::Rewards].map(|kind| setup.layout.contract(kind));
+    let (planner, recipient) = (&mut *setup.planner, rewards.address);
+    let Some(fee) = planner.try_read(hook, DittoHook::serviceFeeCall {})? else {
+        require!(gas == 0, "service_fee_gas", "this network's contracts are from an earlier release, and have none");
+        return Ok(());
+    };
+    if fee.gas != gas || (gas != 0 && fee.recipient != recipient) {
+        let owner = planner.owner(center)?;
+        planner.call_as(Some(owner), "set `service_fee_gas`", hook, DittoHook::setServiceFeeCall { recipient, gas })?;
+        let from: u64 = planner.read(hook, DittoHook::serviceFeeCall {})?.from.to();
+        let now = planner.head(hook.chain)?.timestamp;
+        planner.delay_last(if gas == 0 { 0 } else { from.saturating_sub(now) });
+    }
+    Ok(())
 }
 
 pub fn challenges(setup: &mut Setup) -> Result<()> {

@@ -27,6 +27,7 @@ use deploy::Setup;
 
 /// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.
 pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
+    let spec = &*spec.on(planner.target_chain());
     // Other keys are validated against the chain and the slot length, so these two come first.
     spec_file::check_chain(planner, spec)?;
     match planner.try_read(spec.layout().contract(Kind::Center), AttestationCenter::slotSecondsCall {})? {
@@ -35,11 +36,9 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
             "network.slot_seconds",
             "it cannot change; restore {seconds}"
         ),
-        None => {
-            spec_file::check_target(spec.network.target_chain, "network.target_chain")?;
-            planner
-                .note("this founds a new network; to change an existing one, restore its `founder` and `network.name`");
-        }
+        None if !spec.targets.is_empty() => planner.note("this deploys the network on a new target chain"),
+        None => planner
+            .note("this founds a new network; to change an existing one, restore its `founder` and `network.name`"),
     }
     spec_file::validate(spec)?;
     prerequisites::check(planner, spec)?;
@@ -49,6 +48,7 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
     vaults::plan(setup)?;
     stake::plan(setup)?;
     incentives::rewards(setup)?;
+    incentives::service_fee(setup)?;
     incentives::challenges(setup)?;
     incentives::stakers(setup)?;
     stake::activate(setup)?;
@@ -62,6 +62,7 @@ pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()
 
 /// As [`govern::power`]. With the first operator set, also plans the settling time that later sets wait for.
 pub fn power(planner: &mut Planner, spec: &Spec, powers: &[(Address, U96)]) -> Result<()> {
+    let spec = &*spec.on(planner.target_chain());
     let deployment = Deployment::of(planner, spec)?;
     spec_file::validate(spec)?;
     let obls = deployment.require(Kind::Obls)?;

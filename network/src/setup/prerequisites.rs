@@ -5,11 +5,13 @@ use std::path::Path;
 use alloy::primitives::{Address, B256, Bytes, address, b256};
 use alloy::sol_types::SolCall;
 use ditto_chain::Request;
+use ditto_protocol::terms::DataPrice;
 use serde::Deserialize;
 
 use super::deploy::{Setup, create2};
 use crate::bindings::EigenLayer;
 use crate::error::{Error, Result, require};
+use crate::fork::ARB_SYS;
 use crate::layout::{CREATE2_PROXY, ENTRY_POINT};
 use crate::planner::Planner;
 use crate::spec::Spec;
@@ -39,6 +41,13 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
             "chain {chain} lacks the deterministic deployment proxy {CREATE2_PROXY}; deploy it, or add it to the genesis"
         );
     }
+    let is_arbitrum = DataPrice::of(target) == Some(DataPrice::Arbitrum);
+    require!(
+        is_arbitrum == planner.has_code(target, ARB_SYS)?,
+        "network.target_chain",
+        "chain {target} cannot be a target: the contracts need ArbSys on Arbitrum One, Nova and Sepolia, and would count \
+         another chain's blocks wherever else it exists"
+    );
     let head = planner.head(target)?;
     require!(
         spec.registry_first_block <= head.number,

@@ -6,12 +6,13 @@ use alloy::sol_types::SolValue;
 
 use super::deploy::Setup;
 use super::incentives::wad;
-use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, StakePowers};
+use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, Slasher, StakePowers};
 use crate::contracts::{Contract, Kind};
-use crate::error::{Result, require};
+use crate::error::{Error, Result, require};
 use crate::operators;
 use crate::planner::Planner;
-use crate::spec::Stake;
+use crate::spec::{Spec, Stake};
+use crate::units::duration;
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
     let (Some(stake), Some(challenges)) = (&setup.spec.stake, &setup.spec.challenges) else {
@@ -48,16 +49,12 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         ],
     )?;
     let powers = setup.deploy(Kind::StakePowers, (obls.address, avs.address).abi_encode_params(), &[])?.address;
-    let network = &setup.spec.network;
-    let targets =
-        vec![(network.target_chain, setup.layout.address(Kind::Center), network.genesis_seconds, network.slot_seconds)];
+    let targets: Vec<_> = setup.spec.all_targets().map(target).collect();
     let arguments = (avs.address, obls.address, targets, wad(challenges.slash_bps), wad(challenges.penalty_cap_bps));
-    let fixed = [
-        ("targets", "network.target_chain"),
-        ("wad", "challenges.slash_bps"),
-        ("penaltyCap", "challenges.penalty_cap_bps"),
-    ];
-    let slasher = setup.deploy(Kind::Slasher, arguments.abi_encode_params(), &fixed)?.address;
+    let fixed = [("wad", "challenges.slash_bps"), ("penaltyCap", "challenges.penalty_cap_bps")];
+    let slasher = setup.deploy(Kind::Slasher, arguments.abi_encode_params(), &fixed)?;
+    register_target(setup, slasher, avs)?;
+    let slasher = slasher.address;
     let arguments = (setup.layout.address(Kind::Obls), stake.rescuer).abi_encode_params();
     setup.deploy(Kind::Handler, arguments, &[])?;
 
@@ -92,6 +89,43 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
     let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
     planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
+}
+
+fn target(spec: &Spec) -> Slasher::Target {
+    let network = &spec.network;
+    Slasher::Target {
+        chainId: network.target_chain,
+        attestationCenter: spec.layout().address(Kind::Center),
+        genesis: network.genesis_seconds,
+        slotSeconds: u32::try_from(network.slot_seconds).unwrap_or(u32::MAX),
+    }
+}
+
+/// Lets double signing on this chain slash the common stake.
+fn register_target(setup: &mut Setup, slasher: Contract, avs: Contract) -> Result<()> {
+    let (planner, target) = (&mut *setup.planner, target(setup.spec));
+    let known = planner.read(slasher, Slasher::targetsCall {})?;
+    let is_own =
+        |it: &&Slasher::Target| (it.chainId, it.attestationCenter) == (target.chainId, target.attestationCenter);
+    if let Some(&Slasher::Target { genesis, slotSeconds: seconds, .. }) = known.iter().find(is_own) {
+        require!(
+            (genesis, seconds) == (target.genesis, target.slotSeconds),
+            "network.genesis_seconds",
+            "it cannot change, nor can `slot_seconds`; restore the Slasher's {genesis} and {seconds}"
+        );
+        return Ok(());
+    }
+    let Some(notice) = planner.try_read(slasher, Slasher::noticeCall {})? else {
+        return Err(Error::invalid("targets", "the Slasher is from an earlier release, and cannot add one"));
+    };
+    let owner = planner.owner(avs)?;
+    planner.call_as(Some(owner), "let the stake secure this chain", slasher, Slasher::addTargetCall { target })?;
+    planner.delay_last(notice);
+    planner.note(format!(
+        "double signing on this chain costs no stake for {}, so that stakers can leave",
+        duration(notice)
+    ));
+    Ok(())
 }
 
 fn weights(planner: &mut Planner, avs: Contract, stake: &Stake) -> Result<()> {

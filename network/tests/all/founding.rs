@@ -2,7 +2,7 @@
 
 use std::process::{Command, Stdio};
 
-use alloy::primitives::Bytes;
+use alloy::primitives::{Address, Bytes};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use serde_json::{Value, json};
 
@@ -120,17 +120,39 @@ fn check_finds_what_differs_and_apply_repairs_it() {
 }
 
 #[test]
-fn test_networks_are_founded_and_arbitrum_is_refused() {
-    for (chain, preset) in [(11_155_111, "sepolia"), (84_532, "base-sepolia"), (31_337, "anvil")] {
+fn test_networks_are_founded() {
+    for (chain, preset) in [(11_155_111, "sepolia"), (84_532, "base-sepolia"), (11_155_420, "optimism-sepolia")] {
         let founder = Founder::new(chain);
         founder.init(preset, founder.address);
         assert!(!column(&founder.run("plan")["steps"], "what").is_empty());
     }
-    let founder = Founder::new(42_161);
-    founder.refused(
-        &format!("init --founder {0} --aggregator {0} --preset arbitrum", founder.address),
-        "cannot be a target",
+}
+
+/// Its contracts would count the parent chain's blocks.
+#[test]
+fn an_unknown_chain_of_arbitrums_kind_is_refused() {
+    let founder = Founder::new(31_337);
+    founder.init("anvil", founder.address);
+    founder.chain.control("anvil_setCode", json!([Address::with_last_byte(0x64), "0xfe"]));
+    founder.refused("plan", "cannot be a target");
+}
+
+#[test]
+fn plan_says_who_pays_whom_and_a_change_adds_a_chain_to_read() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    let notes = founder.run("plan")["notes"].to_string();
+    assert!(notes.contains("breaks even at any load") && notes.contains("Operators earn nothing"), "{notes}");
+    founder.send("apply");
+    founder.send(&format!("power {}=100", founder.register(1)));
+    founder.refuses_edit(
+        "[p2p]",
+        "[chains.8453]\npin_lag_seconds = 30\n[p2p]",
+        "`changes.SLOT.chains.8453.pin_lag_seconds`",
     );
+    founder.run("schedule chains.8453.pin_lag_seconds=30");
+    assert!(founder.send("apply")["notes"].to_string().contains("chains.8453.pin_lag_seconds = 30"));
+    assert_eq!(founder.pending(), ["AttestationCenter.pin_lag"]);
 }
 
 #[test]

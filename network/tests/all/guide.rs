@@ -5,8 +5,9 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-use alloy::primitives::Address;
-use alloy::rpc::types::Log;
+use alloy::consensus::Transaction as _;
+use alloy::primitives::{Address, U64, address};
+use alloy::rpc::types::{Log, Transaction, TransactionReceipt};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_executor::contracts::DittoEntryPoint::getAssignedOperatorCall;
@@ -139,7 +140,7 @@ fn loopback() -> String {
 }
 
 /// Waits for a successful operation of the account in one of this submitter's transactions.
-fn await_execution(founder: &Founder, nodes: &mut [Node], account: Address, submitter: Address) {
+fn await_execution(founder: &Founder, nodes: &mut [Node], account: Address, submitter: Address) -> Log {
     let filter =
         json!([{ "fromBlock": "0x0", "topics": [UserOperationEvent::SIGNATURE_HASH, null, account.into_word()] }]);
     eventually("an execution", || {
@@ -148,7 +149,7 @@ fn await_execution(founder: &Founder, nodes: &mut [Node], account: Address, subm
             let transaction: Value = founder.chain.request("eth_getTransactionByHash", json!([log.transaction_hash]));
             transaction["from"] == json!(submitter) && UserOperationEvent::decode_log_data(log.data()).unwrap().success
         })
-    });
+    })
 }
 
 /// A Safe with two owners registers at the DittoEntryPoint, leaves, and registers again.
@@ -185,14 +186,42 @@ fn register_a_safe_as_executor(mut shell: Shell) {
 #[test]
 #[ignore = "needs all binaries: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
+    execute_in_six_commands(&Founder::new(31_337), 0);
+}
+
+/// Anvil cannot give contracts another `block.number`; `contracts/test/Arbitrum.t.sol` covers that.
+#[test]
+#[ignore = "needs all binaries: `make guide`"]
+fn the_guide_leads_from_an_empty_chain_to_executions_on_rollups() {
+    // `arbBlockNumber` and `arbBlockHash`; 5,000,000 wei for each of a byte's 16 units; the same for the OP stack.
+    let arbitrum = [
+        (Address::with_last_byte(0x64), "0x36600414600e57600435406010565b435b5f5260205ff3"),
+        (Address::with_last_byte(0x6c), "0x63004c4b4060205260c05ff3"),
+    ];
+    let optimism = [(address!("420000000000000000000000000000000000000F"), "0x650746a52880005f5260205ff3")];
+    for (chain, contracts, settling) in [(42_161, &arbitrum[..], 7_200), (10, &optimism[..], 900)] {
+        let founder = Founder::new(chain);
+        contracts.iter().for_each(|(at, code)| founder.chain.control("anvil_setCode", json!([at, code])));
+        founder.chain.control("evm_setBlockGasLimit", json!([U64::from(1_u64 << 50)]));
+        let (transaction, gas, surplus) = execute_in_six_commands(&founder, settling);
+        let (bytes, price) = (transaction.input().len() as u128, transaction.effective_gas_price.unwrap());
+        // Neither stand-in charges it. Both chains compress the data.
+        let data_fee = bytes * 80_000_000 * 6 / 10;
+        assert!(surplus >= data_fee, "chain {chain}: {surplus} wei remain for a data fee of {data_fee}");
+        assert!(chain == 10 || u128::from(transaction.gas_limit() - gas) > 100 * data_fee / price);
+    }
+}
+
+/// Returns the first batch's transaction, its gas, and what the aggregator gained from it.
+fn execute_in_six_commands(founder: &Founder, settling_blocks: u64) -> (Transaction, u64, u128) {
     let block = blocks()[0];
     let [found, aggregate, operate, _, _, _] = block.lines().collect::<Vec<_>>()[..] else { panic!("{block}") };
-    let founder = &Founder::new(31_337);
     let mut shell = Shell::new(founder);
     shell.set("BOOTSTRAP", loopback());
     shell.run(found);
     let repeated: Value = serde_json::from_str(&shell.run(&format!("{found} --json"))).unwrap();
     assert_eq!(repeated["steps"], json!([]));
+    founder.chain.control("anvil_mine", json!([U64::from(settling_blocks), "0x0"]));
     founder.chain.control("evm_setIntervalMining", json!([1]));
     let mut nodes = [aggregate, operate].map(|line| {
         let mut shell = shell.clone();
@@ -201,8 +230,13 @@ fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
     });
     let account = shell.publish(block);
     let aggregator = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
-    await_execution(founder, &mut nodes, account, aggregator);
+    let log = await_execution(founder, &mut nodes, account, aggregator);
     shell.run("ditto-network check --file network.toml");
+    let receipt: TransactionReceipt = founder.chain.request("eth_getTransactionReceipt", json!([log.transaction_hash]));
+    let paid: u128 = UserOperationEvent::decode_log_data(log.data()).unwrap().actualGasCost.to();
+    let surplus = paid.checked_sub(u128::from(receipt.gas_used) * receipt.effective_gas_price);
+    let transaction = founder.chain.request("eth_getTransactionByHash", json!([log.transaction_hash]));
+    (transaction, receipt.gas_used, surplus.expect("a lone operation covers its batch"))
 }
 
 #[test]

@@ -84,3 +84,38 @@ fn stake_on_another_chain_is_added_and_handed_over() {
     let report = founder.run(&format!("check --contract-addr {}", founder.contract("AttestationCenter"))).to_string();
     assert!(report.contains("L1.AvsGovernance.owner") && !report.contains("a single key"), "{report}");
 }
+
+#[test]
+fn a_live_network_gets_a_second_target_with_the_same_stake() {
+    let mut founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    enable_stake(&founder, &founder.chain);
+    founder.edit("service_fee_gas = 0", "service_fee_gas = 20000");
+    founder.send("apply");
+    assert!(founder.run("plan")["notes"].to_string().contains("`schedule pre_verification_gas=100000`"));
+    let add = format!("add-target --aggregator {}", founder.address);
+    founder.refused(&add, "is a target already");
+
+    let first = std::mem::replace(&mut founder.chain, Chain::start(8_453));
+    founder.l1_url = Some(first.url.clone());
+    founder.chain.fund(founder.address);
+    founder.refused("plan", "add-target");
+    founder.run(&add);
+    let steps = founder.send("apply")["steps"].take();
+    let on_l1: Vec<_> =
+        steps.as_array().unwrap().iter().filter(|step| step["chain"] == 1).map(|step| &step["what"]).collect();
+    assert_eq!(on_l1, ["let the stake secure this chain"]);
+    assert!(founder.pending().contains(&"L1.Slasher.target.1".to_owned()));
+    founder.send(&format!("power {}=100", founder.register(1)));
+    founder.run("schedule ranks=2");
+    founder.send("apply");
+    founder.run("check --file network.toml");
+    founder.refuses_edit(
+        "[targets.8453.network]\nname = \"ditto",
+        "[targets.8453.network]\nname = \"other",
+        "`targets.8453`",
+    );
+
+    founder.chain = first;
+    founder.assert_converged();
+}

@@ -59,6 +59,13 @@ impl Rules {
             tracing::error!(reason = wrong, "this operator has other rules than the network, so its votes are lost");
         }
         self.check.set(wrong);
+        let mut added = ditto_protocol::internal::added_chains(&self.config.network).into_iter();
+        if let Some((chain, slot)) = added.find(|(chain, _)| !self.config.chains.contains_key(chain)) {
+            self.announcement.warn(format!(
+                "the network reads chain {chain} from slot {slot} on, and this operator cannot vote without it; set \
+                 `chains.{chain}.rpc` and restart"
+            ));
+        }
     }
 }
 

@@ -2,9 +2,31 @@
 
 use alloy::primitives::B256;
 use ditto_protocol::task::Task;
+use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::{Reason, Verdict};
 
 use crate::pipeline::messages::LocalResult;
+
+/// As [`verdict`], in a batch whose certificate `sharers` operations pay for. A performer may waive the surcharge.
+pub(super) fn verdict_among(
+    sharers: Option<usize>,
+    task: &Task,
+    hash: B256,
+    result: Option<&LocalResult>,
+    planned: bool,
+) -> Verdict {
+    if let Some(LocalResult::Operation { task: own, hash: own_hash, surcharge }) = result
+        && let pre_verification_gas = own.op.pre_verification_gas
+        && let Some(added) = task.op.pre_verification_gas.checked_sub(pre_verification_gas)
+        && surcharge.amounts().any(|(_, gas)| gas == added)
+        && own.op == (UserOperation { pre_verification_gas, ..task.op.clone() })
+    {
+        // With the amount for another size of batch, a rejection would bind this operator where it is correct.
+        let is_due = sharers.is_some_and(|count| surcharge.of(count) == added);
+        return if is_due { verdict(task, *own_hash, result, planned) } else { Verdict::Abstain };
+    }
+    verdict(task, hash, result, planned)
+}
 
 /// The verdict on a task. `hash` is the proposed task's userOpHash. `result` is this operator's result, if the
 /// occurrence was due and has been simulated. `planned` says whether the occurrence is due in this slot.
@@ -34,7 +56,7 @@ pub fn verdict(task: &Task, hash: B256, result: Option<&LocalResult>, planned: b
         // The operation equals ours, but its hash does not cover terms, evidence and proof. If these differ, it is
         // not approved. It is not rejected either: an operator never approves an operation that it rejected, so one
         // performer could keep the next one from getting the correct task executed.
-        Some(LocalResult::Operation { task: own, hash: own_hash }) if *own_hash == hash => {
+        Some(LocalResult::Operation { task: own, hash: own_hash, .. }) if *own_hash == hash => {
             let same = own.terms == task.terms && own.evidence == task.evidence && own.run == task.run;
             if same { Verdict::Approve } else { Verdict::Abstain }
         }
@@ -71,10 +93,27 @@ mod tests {
     #[test]
     fn only_an_identical_task_is_approved() {
         let hash = B256::repeat_byte(9);
-        let own = LocalResult::Operation { task: Box::new(task()), hash };
+        let own = LocalResult::Operation { task: Box::new(task()), hash, surcharge: Default::default() };
         assert_eq!(verdict(&task(), hash, Some(&own), true), Verdict::Approve);
         let other = B256::repeat_byte(8);
         assert_eq!(verdict(&task(), other, Some(&own), true), Verdict::Reject(Reason::OtherOperation));
+    }
+
+    #[test]
+    fn only_the_surcharge_of_the_batchs_size_is_approved() {
+        let terms = ditto_protocol::terms::Terms { pre_verification_gas: 80_000, ..Default::default() };
+        let surcharge =
+            ditto_protocol::internal::Surcharge::new(1, ditto_protocol::network::Edition::Four, &terms, 1, 4, 0);
+        let judge = |sharers, added, surcharge| {
+            let own = LocalResult::Operation { task: Box::new(task()), hash: B256::ZERO, surcharge };
+            let proposed = crate::pipeline::surcharges::added(&task(), added);
+            verdict_among(sharers, &proposed, B256::from(U256::from(added)), Some(&own), true)
+        };
+        let (alone, other) = (surcharge.of(1), Verdict::Reject(Reason::OtherOperation));
+        assert_eq!([alone, 0].map(|added| judge(Some(1), added, surcharge)), [Verdict::Approve; 2]);
+        assert_eq!([Some(2), None].map(|sharers| judge(sharers, alone, surcharge)), [Verdict::Abstain; 2]);
+        assert_eq!(judge(Some(1), alone + 1, surcharge), other);
+        assert_eq!(judge(Some(1), alone, Default::default()), other, "its limits allow none");
     }
 
     #[test]
@@ -83,7 +122,7 @@ mod tests {
         for key in nonce_keys(module, task().occurrence.lane()) {
             let mut proposed = task();
             proposed.op.nonce = (key << 64) | U256::from(3);
-            let own = LocalResult::Operation { task: Box::new(proposed.clone()), hash };
+            let own = LocalResult::Operation { task: Box::new(proposed.clone()), hash, surcharge: Default::default() };
             assert_eq!(verdict(&proposed, hash, Some(&own), true), Verdict::Approve, "{key:x}");
             proposed.occurrence.slot += 1;
             assert_eq!(
@@ -98,7 +137,7 @@ mod tests {
     #[test]
     fn the_right_operation_in_a_wrong_task_is_neither_approved_nor_rejected() {
         let hash = B256::repeat_byte(9);
-        let own = LocalResult::Operation { task: Box::new(task()), hash };
+        let own = LocalResult::Operation { task: Box::new(task()), hash, surcharge: Default::default() };
         let wrapped = |change: fn(&mut Task)| {
             let mut forged = task();
             change(&mut forged);
@@ -113,7 +152,7 @@ mod tests {
     #[test]
     fn another_operation_for_wrong_evidence_is_rejected_with_its_reason() {
         let (hash, other_hash) = (B256::repeat_byte(9), B256::repeat_byte(8));
-        let own = LocalResult::Operation { task: Box::new(task()), hash };
+        let own = LocalResult::Operation { task: Box::new(task()), hash, surcharge: Default::default() };
         let other = |change: fn(&mut Vec<Observation>)| {
             let mut forged = task();
             change(&mut forged.evidence);

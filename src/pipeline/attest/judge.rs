@@ -36,6 +36,7 @@ use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
     FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, Unplanned, ValueInput,
 };
+use crate::pipeline::surcharges;
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
 /// set back.
@@ -478,7 +479,13 @@ impl Judge {
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let verdict = |(task, hash): (&Task, &B256)| {
                     let result = open.results.get(&task.occurrence).map(AsRef::as_ref);
-                    let verdict = compare::verdict(task, *hash, result, open.due.contains(&task.occurrence));
+                    let verdict = compare::verdict_among(
+                        surcharges::sharers(&batch),
+                        task,
+                        *hash,
+                        result,
+                        open.due.contains(&task.occurrence),
+                    );
                     // Two occurrences may share a nonce lane, so that one operation fits both: it may have a
                     // verdict for only one of them.
                     let elsewhere = verdict != Verdict::Abstain
@@ -534,7 +541,9 @@ impl Judge {
     /// for this stage.
     fn cover(&self, context: &SlotContext, checked: &Checked) {
         self.load.proposed(context.slot, checked.batch.tasks.iter().map(|task| task.occurrence));
-        let covered = checked.hashes.iter().map(TaskHashes::id).collect();
+        let sharers = surcharges::sharers(&checked.batch);
+        let ids = |task: &TaskHashes| [Some(task.id()), sharers.map(|count| surcharges::id_among(task, count))];
+        let covered = checked.hashes.iter().flat_map(ids).flatten().collect();
         self.propose.offer_now(ProposeInput::Seen { slot: context.slot, covered }, context.results_until);
     }
 

@@ -13,6 +13,7 @@ use alloy::sol_types::{Revert, SolError};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::Surcharge;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::task::{ConsentTerms, ProofOfTask, Task};
@@ -33,6 +34,7 @@ use crate::pipeline::cursor;
 use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{Due, LocalResult, Simulated, SlotContext, Trouble};
+use crate::pipeline::surcharges;
 use ditto_runtime::eviction::keep_most;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
@@ -225,14 +227,33 @@ impl Build {
             }
             Ok(Some(self.meter(workflow.account, &task.op.call_data, call_gas, block).await?.trial))
         };
-        let (limited, whole) = tokio::try_join!(limited, self.dry_runs.dry_run(&self.domain, &task, block))?;
+        let (limited, (whole, surcharge)) = tokio::try_join!(limited, self.dry_run(&task, due, &prices))?;
         let gas_used = if let Trial::Works { gas } = whole { gas } else { 0 };
         for trial in limited.into_iter().chain([whole]) {
             if let Trial::Fails(data) = trial {
                 return Ok(self.refuse_failed_trial(due, &data));
             }
         }
-        Ok(self.accept(due, task, reads, gas_used))
+        Ok(self.accept(due, task, surcharge, reads, gas_used))
+    }
+
+    /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, it runs
+    /// without a surcharge.
+    async fn dry_run(&self, task: &Task, due: &Due, prices: &Prices) -> Result<(Trial, Surcharge), RpcError> {
+        let (context, storage) = (&due.context, prices.storage.validation_gas(0, false));
+        // A workflow keeps the price that its author saw, because an edition needs no notice.
+        let published = self.network.schedule().slot_at_ms(due.workflow.published_at.saturating_mul(1_000));
+        let edition = self.network.edition(published.unwrap_or_default()).min(context.edition);
+        let (chain, members) = (self.domain.chain_id, context.set.members.len());
+        let surcharge = Surcharge::new(chain, edition, &prices.terms, prices.base_fee, members, storage);
+        let alone = surcharges::added(task, surcharge.of(1));
+        if surcharge.of(1) > 0 && self.network.at(context.slot).fits(std::slice::from_ref(&alone)) {
+            let trial = self.dry_runs.dry_run(&self.domain, &alone, context.head.hash).await?;
+            if matches!(trial, Trial::Works { .. }) {
+                return Ok((trial, surcharge));
+            }
+        }
+        Ok((self.dry_runs.dry_run(&self.domain, task, context.head.hash).await?, Surcharge::default()))
     }
 
     fn refuse_failed_trial(&self, due: &Due, data: &Bytes) -> LocalResult {
@@ -248,7 +269,7 @@ impl Build {
     }
 
     /// Completes a task whose trials have passed, and counts it.
-    fn accept(&self, due: &Due, mut task: Task, reads: B256, gas_used: u64) -> LocalResult {
+    fn accept(&self, due: &Due, mut task: Task, surcharge: Surcharge, reads: B256, gas_used: u64) -> LocalResult {
         let (context, workflow) = (&due.context, &due.workflow);
         let hash = self.domain.user_op_hash(&task);
         let run = ProofOfTask {
@@ -275,7 +296,7 @@ impl Build {
         if self.abstain.covers(workflow.code_hash, &task.op) {
             return LocalResult::Trouble(Trouble::Listed);
         }
-        LocalResult::Operation { task: Box::new(task), hash }
+        LocalResult::Operation { task: Box::new(task), hash, surcharge }
     }
 
     /// The gas of the calls; none for an operation without calls.

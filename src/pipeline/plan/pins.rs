@@ -17,6 +17,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::internal::unconfirmed_pin;
 use ditto_chain::{Head, Heads, Rpc, RpcError};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::reads_chain;
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 
@@ -37,7 +38,8 @@ impl Opener {
     ///
     /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
     pub(super) async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
-        let waits = self.heads.iter().map(|(chain_id, heads)| async move {
+        let read = self.heads.iter().filter(|(chain, _)| reads_chain(&self.network, **chain, slot));
+        let waits = read.map(|(chain_id, heads)| async move {
             let at = self.pin_time(*chain_id, slot);
             let may_pause =
                 *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;

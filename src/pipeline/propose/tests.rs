@@ -121,7 +121,11 @@ impl Bench {
 
     async fn find(&mut self, task: Task) {
         let hash = self.propose.domain.user_op_hash(&task);
-        self.found(task.occurrence, LocalResult::Operation { task: Box::new(task), hash }).await;
+        self.found(
+            task.occurrence,
+            LocalResult::Operation { task: Box::new(task), hash, surcharge: Default::default() },
+        )
+        .await;
     }
 
     async fn found(&mut self, occurrence: Occurrence, result: LocalResult) {

@@ -26,6 +26,12 @@ impl Governance {
         Self { key, target: chain.url.clone().into(), l1: Mutex::default(), file }
     }
 
+    /// The same key and file, with a node of another target chain.
+    pub(crate) fn on(&self, chain: &Chain) -> Self {
+        let (l1, file) = (Mutex::new(self.l1.lock().clone()), Mutex::new(self.file.lock().clone()));
+        Self { key: self.key.clone(), target: chain.url.clone().into(), l1, file }
+    }
+
     pub(crate) fn founder(&self) -> Address {
         self.key.address()
     }

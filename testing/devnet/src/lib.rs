@@ -56,6 +56,7 @@ pub mod report;
 pub mod restaking;
 pub mod rewards;
 pub mod run;
+mod second_target;
 pub mod setup;
 pub mod signals;
 pub mod stake;

@@ -60,6 +60,9 @@ pub struct Options {
     /// Announce a local block builder that loses every fifth block, and check that all batches reach the chain through it.
     #[arg(long, conflicts_with_all = ["older", "full_chain", "reaction"])]
     pub private: bool,
+    /// After the counted slots, add a second target chain to the stake on L1, with a workflow that watches the first one.
+    #[arg(long, conflicts_with_all = ["older", "byzantine", "dissenting", "standby", "link_ms", "mute_aggregator", "full_chain"])]
+    pub second_target: bool,
     /// Give the operators only the processor time that the chain and the aggregator leave, as if these had machines of their own.
     /// Otherwise overloaded operators slow the chain down. Other programs on this machine come first, too.
     #[arg(long)]
@@ -224,7 +227,7 @@ impl Options {
     #[must_use]
     pub fn has_stake(&self) -> bool {
         let judges = self.kill_executor_at.is_some() && self.dissenting == 0;
-        self.move_stake_at.is_some() || (!self.standby && (self.byzantine > 0 || judges))
+        self.second_target || self.move_stake_at.is_some() || (!self.standby && (self.byzantine > 0 || judges))
     }
 
     /// Seconds between a slot's pin and its start.

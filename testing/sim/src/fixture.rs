@@ -320,7 +320,7 @@ impl Fixture {
             power: NEVER,
             view: View::default(),
             machine: setting.slower.get(at.wrapping_sub(1)).map(|slower| Machine::new(*slower)),
-            liar: lie.map(|lie| Liar { lie, consensus, signer, domain: self.domain }),
+            liar: lie.map(|lie| Liar { lie, consensus, signer, members: setting.members, domain: self.domain }),
             misled: false,
             was_suspended: false,
         })

@@ -3,7 +3,7 @@
 //! 1. An honest operator never contradicts itself on an occurrence in a slot, and never proposes twice for one.
 //! 2. Nothing executes without the approval of more than two thirds, or without an honest run that produced it.
 //! 3. Every task that the aggregator accepted ends once, with its reason, even after crashes, and as the chain
-//!    shows. No submitter sends a batch whose pin has been replaced.
+//!    shows. No submitter sends a batch whose pin has been replaced. No operation pays more than its share of its batch.
 //!
 //! The run checks a fourth one at its end, by the stages' own metrics: every item of every stage is counted.
 //! [`crate::suspensions`] checks a fifth: a performer that proposes only wrong operations is suspended, and an honest
@@ -28,6 +28,9 @@ use crate::os::{self, MS};
 
 /// The time from a submitter's last look at a pin until its transaction arrives.
 const SENDING: u64 = 100 * MS;
+/// An operation's `preVerificationGas` in a full batch, with a paymaster's data; and a certificate's gas.
+const MOST_OWN_GAS: u64 = 81_000;
+const MOST_BATCH_GAS: u64 = 290_000;
 
 /// An operator's verdict on an occurrence in a slot.
 #[derive(Debug, Default)]
@@ -230,7 +233,12 @@ impl InvariantChecker {
         let index = self.batches.get(&id).and_then(|batch| {
             (0u16..).zip(&batch.tasks).find(|(_, task)| self.domain.user_op_hash(task) == executed.hash)
         });
+        let paid = index.map(|(_, task)| task.op.pre_verification_gas - 16 * task.op.call_data.len() as u64);
         let index = index.map(|(index, _)| index);
+        let sharers = self.batches.get(&id).map_or(1, |batch| (batch.tasks.len() * batch.batch_hashes.len()) as u64);
+        if let Some(paid) = paid.filter(|paid| *paid > MOST_OWN_GAS.max(MOST_BATCH_GAS / sharers + 16_000)) {
+            self.violation(format!("(3) an operation of workflow {workflow} paid {paid} gas as one of {sharers}"));
+        }
         let approving = index.and_then(|index| self.approvals.get(&(id, index))).cloned().unwrap_or_default();
         let approves = |signer: Address| approving.iter().any(|node| self.operators[*node].0 == signer);
         let signed = executed.quorum.signers.iter().filter(|(signer, _)| approves(*signer));

@@ -7,7 +7,10 @@ use alloy::signers::local::PrivateKeySigner;
 use ditto_p2p::Topic;
 use ditto_protocol::bls::{Purpose, SecretKey};
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::Surcharge;
+use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches};
+use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, Verdict};
 use ditto_protocol::wire::{Vote, decode_batch, encode_batch};
 
@@ -24,6 +27,8 @@ pub enum Lie {
     Invented,
     /// The same, without the correct operations: all its proposals are wrong.
     Wrong,
+    /// It charges each operation as if it were alone, in a second proposal that it sends first.
+    Greedy,
     /// It sends nothing.
     Silent,
     /// It rejects the workflows whose id has this remainder modulo three, and is honest about all others.
@@ -39,6 +44,8 @@ pub struct Liar {
     pub consensus: SecretKey,
     /// Its delegated signer.
     pub signer: PrivateKeySigner,
+    /// The size of the first operator set.
+    pub members: usize,
     /// The network's signing domain.
     pub domain: SigningDomain,
 }
@@ -62,6 +69,7 @@ impl Liar {
                 let other = self.propose_otherwise(&bytes);
                 std::iter::once(bytes).chain(other).collect()
             }
+            (Lie::Greedy, Topic::Proposals) => self.propose_otherwise(&bytes).into_iter().chain([bytes]).collect(),
             (Lie::Wrong, Topic::Proposals) => vec![self.propose_otherwise(&bytes).unwrap_or(bytes)],
             _ => vec![bytes],
         }
@@ -85,11 +93,18 @@ impl Liar {
         vote.encode().ok()
     }
 
-    /// Creates another proposal for the same slot, with other calls.
+    /// Creates another proposal for the same slot, with other calls or fees.
     fn propose_otherwise(&self, bytes: &[u8]) -> Option<Vec<u8>> {
         let domain = self.domain;
         let mut batch: ProposedBatch = decode_batch(bytes).ok()?;
+        let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
+        let surcharge = Surcharge::new(domain.chain_id, Edition::Four, &terms, 1, self.members, 0);
+        let more = surcharge.of(1) - surcharge.of(batch.tasks.len());
         for task in &mut batch.tasks {
+            if self.lie == Lie::Greedy {
+                task.op.pre_verification_gas += more;
+                continue;
+            }
             let mut data = task.op.call_data.to_vec();
             let last = data.len().checked_sub(2)?;
             data[last] ^= 1;

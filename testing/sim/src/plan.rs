@@ -196,6 +196,7 @@ impl Setting {
             let lies = [Lie::Contrary, Lie::TwoFaced, Lie::Forged, Lie::Invented, Lie::Silent];
             let at = setting.any(&mut random);
             let lie = lies[usize::try_from(random.within(0, 4)).unwrap_or(0)];
+            let lie = if Random::new(seed, 60).happens(200) { Lie::Greedy } else { lie };
             if setting.liars.iter().all(|(liar, _)| *liar != at) {
                 setting.liars.push((at, lie));
             }

@@ -43,6 +43,8 @@ pub struct Rules {
     pub pin_lag: u64,
     /// The gas of a new storage slot at the block.
     pub storage: StoragePrice,
+    /// The target chain's id.
+    pub(crate) chain: u64,
     /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
     pub(super) starts: [Option<(Edition, u64)>; 3],
 }
@@ -68,6 +70,7 @@ impl Rules {
                 terms: Terms::default(),
                 attempt_every: 5,
                 pin_lag: 1,
+                chain,
                 storage: StoragePrice::CHEAP,
             },
             |network| Self::at(&network, None, 1),
@@ -86,6 +89,7 @@ impl Rules {
         ];
         Self {
             edition,
+            chain: network.target_chain,
             starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
             terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
             attempt_every: network.at(slot.unwrap_or(Slot::MAX)).attempt_every(),

@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_protocol::internal::Surcharge;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
 use ditto_workflow::dry_run::with_margin;
@@ -17,6 +18,8 @@ use crate::chain::block::{Block, Rules};
 const AROUND: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
+/// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
+const OPERATORS: usize = 16;
 
 /// Gas of the smallest useful call: a plain transfer.
 pub(crate) const LEAST_CALL_GAS: u64 = 30_000;
@@ -45,12 +48,23 @@ pub(crate) fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
 }
 
-/// The typical cost of one run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.
+/// What a run pays in addition if it is alone in its slot, in wei.
+#[must_use]
+pub(crate) fn surcharge(block: &Block) -> U256 {
+    let Rules { chain, edition, terms, storage, .. } = block.rules;
+    let (base_fee, storage) = (block.base_fee_per_gas.unwrap_or_default(), storage.validation_gas(0, false));
+    let gas = Surcharge::new(chain, edition, &terms, base_fee, OPERATORS, storage).of(1);
+    U256::from(gas).saturating_mul(U256::from(least_fee(block)))
+}
+
+/// The typical cost of a lone run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.
 #[must_use]
 pub(crate) fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
     let built = operation(block, call_gas, call_data, paymaster);
     let unused = built.verification_gas.saturating_sub(AROUND);
-    U256::from(built.gas().saturating_sub(unused)).saturating_mul(U256::from(least_fee(block)))
+    U256::from(built.gas().saturating_sub(unused))
+        .saturating_mul(U256::from(least_fee(block)))
+        .saturating_add(surcharge(block))
 }
 
 /// The maximum that one run can cost under a policy, in wei: all gas limits, at the highest fee that the policy allows.
@@ -64,7 +78,7 @@ pub(crate) fn most_of_run(
     let base_fee = fee.saturating_sub(block.rules.terms.priority_fee_wei.into());
     let at_cap = Block { base_fee_per_gas: Some(base_fee), ..*block };
     let built = operation(&at_cap, call_gas, call_data.unwrap_or(&[0; USUAL_DATA]), paymaster);
-    U256::from(built.gas()).saturating_mul(U256::from(fee))
+    U256::from(built.gas()).saturating_mul(U256::from(fee)).saturating_add(surcharge(&at_cap))
 }
 
 /// The number of runs that these funds pay for. Each run needs `prefund` at its start, and costs less.
@@ -132,11 +146,11 @@ mod tests {
     fn typical_cost_matches_receipts_and_maximum_cost_follows_the_policy() {
         // A token transfer to an existing holder: the operation used 140,456 gas, 22,596 of it in the call.
         let (block, transfer) = (block(Rules::default()), [7; 228]);
-        let usual = of_run(&block, 22_596, &transfer, None) / U256::from(least_fee(&block));
+        let usual = (of_run(&block, 22_596, &transfer, None) - surcharge(&block)) / U256::from(least_fee(&block));
         assert!((140_456..165_000).contains(&usual.to::<u64>()), "{usual}");
-        let most = most_of_run(&block, (500_000, 100), Some(&transfer), None);
-        assert_eq!(most, U256::from(100 * (500_000 + 200_000 + 80_000 + 16 * 228)));
-        assert!(most_of_run(&block, (500_000, 100), None, None) > most);
+        let most = most_of_run(&block, (500_000, 1 << 30), Some(&transfer), None);
+        assert_eq!(most, U256::from((500_000_u64 + 200_000 + 80_000 + 223_600 + 16 * 228) << 30));
+        assert!(most_of_run(&block, (500_000, 1 << 30), None, None) > most);
     }
 
     #[test]

@@ -256,7 +256,13 @@ pub async fn announced_for(rpc: &Rpc, contracts: &ContractsConfig, block: &Block
 fn read(text: &str) -> Option<Announced> {
     let table: toml::Table = text.parse().ok()?;
     let chains = table.get("chains").and_then(toml::Value::as_table);
-    let chains = chains.into_iter().flat_map(toml::Table::keys).filter_map(|id| id.parse().ok()).collect();
+    let mut chains: Vec<u64> =
+        chains.into_iter().flat_map(toml::Table::keys).filter_map(|id| id.parse().ok()).collect();
+    let changed =
+        |line: &str| line.strip_prefix("#: changes.")?.split_once(".chains.")?.1.split('.').next()?.parse().ok();
+    for chain in text.lines().filter_map(changed) {
+        chains.extend((!chains.contains(&chain)).then_some(chain));
+    }
     let second_edition_from = rules(0, text).and_then(|rules| rules.later().edition_2_from);
     Some(Announced { chains, second_edition_from })
 }

@@ -35,6 +35,8 @@ pub(crate) struct Permits {
     /// When the session ends; `None` if it does not end by itself.
     until: Option<u64>,
     run_wei: U256,
+    /// The same in a full batch.
+    busy_wei: U256,
     most_wei: U256,
     /// The number of attempts, including the first, for a run whose calls revert on the chain.
     attempts: u64,
@@ -108,6 +110,7 @@ impl Permits {
             },
             until: (until != 0).then_some(until),
             run_wei: expected.run_wei,
+            busy_wei: expected.run_wei.saturating_sub(cost::surcharge(block)),
             most_wei: expected.most_wei,
             attempts: if repeats { REVERTS as u64 } else { 1 },
             in_a_day: due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > 0),
@@ -150,6 +153,13 @@ impl Permits {
             "a run",
             format!("costs {usual} of gas at the present fee, and {most} at most, by the policy's limits and with honest operators"),
         ));
+        if self.busy_wei < self.run_wei {
+            let busy = Amount(self.busy_wei).rounded();
+            lines.push((
+                "",
+                format!("that is on an empty network. On a busy one, runs share a certificate and cost {busy}"),
+            ));
+        }
         if self.attempts > 1 {
             lines.push((
                 "",
@@ -214,7 +224,7 @@ impl Permits {
         });
         report["run"] = json!({
             "paid_by": self.paymaster.map_or(self.account, |(address, _)| address), "usual_wei": self.run_wei.to_string(), "most_wei": self.most_wei.to_string(),
-            "attempts": self.attempts, "most_with_attempts_wei": self.at_worst().to_string(),
+            "busy_wei": self.busy_wei.to_string(), "attempts": self.attempts, "most_with_attempts_wei": self.at_worst().to_string(),
         });
         report["day"] = json!(self.in_a_day.map(|runs| {
             let runs = U256::from(runs);
@@ -313,6 +323,7 @@ mod tests {
             "NONE on the chain",
             "until no end",
             "costs 0.0001 ether of gas at the present fee, and 0.08 ether at most",
+            "On a busy one, runs share a certificate and cost 0.0000978 ether",
             "5 times at most, for 0.4 ether at most",
             "a day 24 runs at most, for 0.0024 ether of gas at the present fee, and 1.92 ether by the policy's limits",
             "paid by the account, from its deposit of 0.1 ether",

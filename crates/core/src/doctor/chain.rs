@@ -54,10 +54,6 @@ struct Node {
 /// Checks each endpoint separately. `target`: the chain on which operations execute.
 pub async fn examine(findings: &mut Findings, chains: &Chains, target: u64) -> (Heads, StalledChains) {
     let (mut heads, mut still) = (Heads::new(), StalledChains::new());
-    if let Some(detail) = ditto_protocol::internal::Chain::of(target).and_then(|chain| chain.obstacle) {
-        let fix = "Choose another target chain: today's contracts do not work on this one. Reading it works.";
-        findings.fail(SECTION, format!("target chain {target}"), detail, fix);
-    }
     for (id, chain) in chains {
         let contracts = chain.contracts.filter(|_| *id == target);
         let nodes = (0..chain.rpc.len()).map(|index| node(*id, chain, index, contracts));

@@ -236,9 +236,12 @@ impl Announcement {
                 add("stake", format!("voting power follows {governance} on chain {chain}"));
             }
             let last_lag = |of: &super::Announced, chain| {
-                of.pin_lags.get(&chain).map(|lag| of.network.pin_times(chain, *lag).announced_lag(u64::MAX))
+                let changed = of.changes.values().rev().find_map(|change| change.chains.get(&chain));
+                changed.map(|change| change.pin_lag_seconds).or(of.pin_lags.get(&chain).copied())
             };
-            for chain in old.pin_lags.keys().copied().filter(|chain| *chain != self.chain) {
+            let changed = current.changes.values().flat_map(|change| change.chains.keys());
+            let chains: std::collections::BTreeSet<u64> = old.pin_lags.keys().chain(changed).copied().collect();
+            for chain in chains.into_iter().filter(|chain| *chain != self.chain) {
                 if let Some(lag) = last_lag(&current, chain).filter(|lag| Some(*lag) != last_lag(old, chain)) {
                     add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
                 }

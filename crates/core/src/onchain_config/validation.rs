@@ -126,7 +126,7 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
     let pin_lag = target.map_or(0, |target| target.pin_lag_seconds);
     check_rules(&network, pin_lag).map_err(|(key, cause)| refuse(key, cause))?;
     for (slot, change) in &changes {
-        check_change(change, &network, &chains)
+        check_change(*slot, change, &network, &chains)
             .map_err(|(key, cause)| refuse(format!("changes.{slot}.{key}"), cause))?;
     }
     network.adopt_changes(changes.clone());
@@ -145,6 +145,7 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
 
 /// Returns the key of an unusable time or count, and its problem.
 fn check_change(
+    slot: Slot,
     change: &Change,
     network: &NetworkConfig,
     chains: &BTreeMap<u64, ChainConfig>,
@@ -154,8 +155,10 @@ fn check_change(
             return Err((name.to_owned(), format!("give 1 to {MAX_CHANGED_COUNT}")));
         }
     }
-    if let Some(id) = change.chains.keys().find(|id| !chains.contains_key(id)) {
-        return Err((format!("chains.{id}"), "the network does not read this chain; correct the id".to_owned()));
+    let may_add = network.edition(slot).rules().added_chains;
+    if let Some(id) = change.chains.keys().find(|id| !may_add && !chains.contains_key(id)) {
+        let cause = "the network does not read this chain, and adding one needs the fourth edition; correct the id";
+        return Err((format!("chains.{id}"), cause.to_owned()));
     }
     change.chains.get(&network.target_chain).map_or(Ok(()), |target| check_rules(network, target.pin_lag_seconds))
 }
@@ -218,6 +221,8 @@ impl Announced {
                 None
             } else if json!(Change::default()).get(changeable).is_some() {
                 Some(format!("another value would split the nodes; keep it, and add `changes.SLOT.{changeable}`"))
+            } else if let Some(id) = self.pin_lags.keys().find(|id| !previous.pin_lags.contains_key(id)) {
+                Some(format!("remove the table, and add the chain with `changes.SLOT.chains.{id}.pin_lag_seconds`"))
             } else if key.ends_with(".pin_lag_seconds") && self.pin_lags.keys().eq(previous.pin_lags.keys()) {
                 Some(format!("another value would split the nodes; keep it, and add `changes.SLOT.{key}`"))
             } else {

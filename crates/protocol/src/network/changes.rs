@@ -4,7 +4,7 @@
 //! The validity of operations and the pin lags relate slots to each other; `timing.rs` has their transitions.
 
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy_core::primitives::Address;
 use serde::{Deserialize, Serialize};
@@ -96,6 +96,34 @@ impl NetworkConfig {
     }
 }
 
+/// Stores the chains that changes name although the network was founded without them. Call it before adopting the changes.
+pub fn adopt_added_chains(network: &NetworkConfig, chains: BTreeSet<u64>) {
+    *network.adopted.3.write() = chains;
+}
+
+/// Those chains, each with the slot from which it is read.
+#[must_use]
+pub fn added_chains(network: &NetworkConfig) -> Vec<(u64, Slot)> {
+    let chains = network.adopted.3.read().clone();
+    chains.into_iter().filter_map(|chain| Some((chain, network.addition(chain)?.0))).collect()
+}
+
+/// Whether a configured chain has a pin in this slot.
+#[must_use]
+pub fn reads_chain(network: &NetworkConfig, chain: u64, slot: Slot) -> bool {
+    network.addition(chain).is_none_or(|(from, _)| from <= slot)
+}
+
+impl NetworkConfig {
+    /// The first slot and the first pin lag of a chain that a change adds.
+    pub(super) fn addition(&self, chain: u64) -> Option<(Slot, u64)> {
+        self.adopted.3.read().get(&chain)?;
+        let changes = self.adopted.1.read();
+        let first = changes.iter().find_map(|(slot, change)| Some((*slot, change.chains.get(&chain)?.pin_lag_seconds)));
+        first.or(Some((Slot::MAX, 0)))
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::super::Edition;
@@ -122,6 +150,17 @@ mod tests {
         assert_eq!([Edition::One, Edition::Two].map(|edition| clone.at(20).terms(edition).priority_fee_wei), [7, 7]);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
         assert_eq!(rules.id(target), network().id(target));
+    }
+
+    #[test]
+    fn an_added_chain_is_read_from_its_slot_with_the_announced_lag() {
+        let (rules, chains) = (network(), [(5, ChainChange { pin_lag_seconds: 30 })].into());
+        adopt_added_chains(&rules, [5].into());
+        assert!(!reads_chain(&rules, 5, 100), "its change is not adopted yet");
+        rules.adopt_changes([(100, Change { chains, ..Change::default() })].into());
+        assert_eq!([(5, 99), (5, 100), (6, 0)].map(|(id, slot)| reads_chain(&rules, id, slot)), [false, true, true]);
+        assert_eq!([0, 30, 600].map(|configured| rules.pin_times(5, configured).lag_in(100)), [30; 3]);
+        assert_eq!(added_chains(&rules), [(5, 100)]);
     }
 
     #[test]

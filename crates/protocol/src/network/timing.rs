@@ -67,6 +67,8 @@ impl NetworkConfig {
     /// The pin times of a chain with this configured `pin_lag_seconds`.
     #[must_use]
     pub fn pin_times(&self, chain: u64, founding_lag: u64) -> PinTimes<'_> {
+        // Operators need not agree on what they configure for an added chain.
+        let founding_lag = self.addition(chain).map_or(founding_lag, |(_, lag)| lag);
         PinTimes { network: self, chain, founding_lag }
     }
 

@@ -209,6 +209,7 @@ impl Submit {
         let base = self.heads.latest().map_or(0, |head| head.base_fee);
         let fee = U256::from(base.saturating_mul(8).saturating_add(1_000_000_000));
         let submitter = self.account.address();
+        let around = around.saturating_add(ditto_tx::internal::data_gas(self.rpc.chain(), data.len(), base));
         let mut asked = json!([
             {
                 "from": CALLER, "to": submitter, "data": Bytes::from(call.abi_encode()),

@@ -214,7 +214,7 @@ impl Bench {
     async fn find(&mut self, task: Task) {
         let hash = self.judge.domain.user_op_hash(&task);
         let occurrence = task.occurrence;
-        let result = Arc::new(LocalResult::Operation { task: Box::new(task), hash });
+        let result = Arc::new(LocalResult::Operation { task: Box::new(task), hash, surcharge: Default::default() });
         self.judge.handle(Note::Found { slot: SLOT, occurrence, result }.into(), Deadline::none()).await;
     }
 

@@ -12,6 +12,7 @@
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::reads_chain;
 use ditto_protocol::task::Occurrence;
 
 use super::REVERTS;
@@ -93,7 +94,8 @@ impl Occurrences {
         let require = |holds: bool, otherwise: NotDue| if holds { Ok(()) } else { Err(Stop::from(otherwise)) };
         // A chain that no operator reads never triggers anything, for all operators alike. A chain without new
         // blocks does not trigger anything yet.
-        require(workflow.chains().all(|chain| self.configs.contains_key(&chain)), NotDue::Idle)?;
+        let is_read = |chain| self.configs.contains_key(&chain) && reads_chain(&self.network, chain, slot);
+        require(workflow.chains().all(is_read), NotDue::Idle)?;
         if let Some(chain) = workflow.chains().find(|chain| pin_of(context, *chain).is_none()) {
             self.failures.explain("triggers wait for a chain", &format!("chain {chain} has no recent block"));
             return Err(Stop::Condition);

@@ -2,13 +2,14 @@
 
 use alloy::primitives::Address;
 use alloy::primitives::aliases::U96;
+use alloy::providers::Provider;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::ContractsConfig;
 use ditto_network::{Deployment, Endpoints, Planner, govern};
 use ditto_operator::membership;
 use ditto_protocol::bls::SecretKey;
 
-use crate::anvil::{CHAIN_ID, Chain};
+use crate::anvil::Chain;
 use crate::keys::{Role, Seed};
 use crate::options::Options;
 use crate::transactions::{Sender, TxGroup, fund, send_steps};
@@ -81,9 +82,10 @@ pub fn derive(seed: &Seed, options: &Options) -> anyhow::Result<Vec<Operator>> {
 
 /// Registers the operators, in the order of their indexes.
 pub(crate) async fn enrol(chain: &Chain, obls: Address, operators: &[Operator]) -> anyhow::Result<()> {
+    let chain_id = chain.provider.get_chain_id().await?;
     for operator in operators {
         let (signer, controller) = (operator.signer_address(), &operator.controller);
-        let step = membership::register(&operator.consensus, signer, controller.address(), CHAIN_ID, obls);
+        let step = membership::register(&operator.consensus, signer, controller.address(), chain_id, obls);
         send_steps(chain, controller, &[step]).await?;
         // Any operator may submit if the aggregator does not.
         fund(chain, signer).await?;

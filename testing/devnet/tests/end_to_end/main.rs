@@ -102,6 +102,17 @@ fn number(report: &Value, field: &str) -> u64 {
     report[field].as_u64().unwrap_or_else(|| panic!("no {field} in {report:#}"))
 }
 
+/// The devnet fails unless the second chain's lone run covers its batch and pays the service fee.
+#[test]
+#[ignore = "needs all binaries: `make e2e`"]
+fn one_stake_serves_a_second_chain_and_a_lone_run_pays_its_way() {
+    let mut devnet =
+        Devnet::start("second-target", &["--second-target", "--operators=2", "--workflows=1", "--slots=2"]);
+    devnet.read_until("made a payment on chain 31338");
+    assert_served(&devnet.report());
+    devnet.end();
+}
+
 /// Checks that every honest occurrence was executed exactly once.
 fn assert_served(report: &Value) {
     assert!(number(report, "due_expected") > 0);

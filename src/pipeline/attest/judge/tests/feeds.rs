@@ -47,7 +47,11 @@ async fn judge(
     let (domain, occurrence, size) = (bench.judge.domain, task(1).occurrence, StageConfig::waiting(16, 1));
     let run = move |due: Due| -> JudgeInput {
         let task = due.events.inputs.missing.is_none().then(|| Box::new(task_with(due.events.inputs.bytes())));
-        let operation = task.map(|task| LocalResult::Operation { hash: domain.user_op_hash(&task), task });
+        let operation = task.map(|task| LocalResult::Operation {
+            surcharge: Default::default(),
+            hash: domain.user_op_hash(&task),
+            task,
+        });
         Note::Found {
             slot: SLOT,
             occurrence,

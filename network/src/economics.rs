@@ -1,0 +1,96 @@
+//! Says who pays whom, at the latest base fee and without a rollup's data fee.
+
+use alloy::primitives::U256;
+use alloy::primitives::utils::format_units;
+use ditto_protocol::internal::{Chain, Surcharge};
+
+use crate::contracts::Kind;
+use crate::error::Result;
+use crate::planner::Planner;
+use crate::spec::Spec;
+use crate::{announcement, operators};
+
+/// As `Rewards.maxGasRewarded`.
+const MAX_GAS_REWARDED: u128 = 20_000;
+/// The monthly cost for which the break-even load is shown: 0.01 ether.
+const MONTHLY_WEI: u128 = 10_u128.pow(16);
+/// Assumed until there is an operator set.
+const OPERATORS: usize = 4;
+
+/// Adds a note with one line for each role.
+pub fn who_pays_whom(planner: &mut Planner, spec: &Spec) -> Result<()> {
+    let lines = describe(planner, spec)?;
+    planner.note(lines.join("\n  "));
+    Ok(())
+}
+
+fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
+    let spec = &*spec.on(planner.target_chain());
+    let (chain, network) = (spec.network.target_chain, announcement::render(spec)?.1.network);
+    let (edition, base_fee) = (network.edition(u64::MAX), planner.head(chain)?.base_fee_per_gas);
+    let terms = network.at(u64::MAX).terms(edition);
+    let members = operators::set_in_force(planner, spec.layout().contract(Kind::Obls))?.len();
+    let members = if members == 0 { OPERATORS } else { members };
+    let storage = planner.fork(chain)?.remote().storage_price().validation_gas(0, false);
+    let surcharge = Surcharge::new(chain, edition, &terms, base_fee, members, storage);
+    let price = |gas: u64| {
+        gwei(terms.least_fee(base_fee).saturating_mul(gas.saturating_add(terms.pre_verification_gas).into()))
+    };
+    let mut lines = vec![format!("who pays whom, with {members} operators and a base fee of {}:", gwei(base_fee))];
+    lines.push(match surcharge.amounts().count() {
+        0 => format!("Accounts pay the submitter their own gas and {} for the certificate. It loses on batches of fewer than five runs.", price(0)),
+        sizes => format!(
+            "Accounts pay the submitter their own gas, and for the certificate {} alone or {} from {} runs in a slot. It breaks even at any load.",
+            price(surcharge.of(1)),
+            price(0),
+            sizes + 1
+        ),
+    });
+    let Some(rewards) = &spec.rewards else {
+        lines.push("Operators earn nothing for workflows, because the file has no [rewards].".to_owned());
+        return Ok(lines);
+    };
+    let rates =
+        [rewards.rates.performer_wei, rewards.rates.attesters_wei, rewards.rates.aggregator_wei].map(u128::from);
+    let (all, service_gas) = (rates.iter().sum::<u128>(), spec.service_fee_gas.unwrap_or_default());
+    let paid = all.min(base_fee.saturating_mul(MAX_GAS_REWARDED));
+    let fee = base_fee.saturating_mul(service_gas.into());
+    lines.push(format!(
+        "Rewards pays {} a run. The service fee brings {}, and governance funds {}.",
+        gwei(paid),
+        gwei(fee),
+        gwei(paid.saturating_sub(fee))
+    ));
+    let each = paid.saturating_mul(rates[0] + rates[1]).checked_div(all).unwrap_or_default() / members as u128;
+    lines.push(match each {
+        0 => "Operators earn nothing at these rates.".to_owned(),
+        _ => format!(
+            "An operator earns {} a run, so {} runs a month pay each 0.01 ether of its costs.",
+            gwei(each),
+            MONTHLY_WEI.div_ceil(each)
+        ),
+    });
+    let needed = Chain::for_terms(chain, edition).pre_verification_gas + u64::from(service_gas);
+    if service_gas > 0 && terms.pre_verification_gas < needed {
+        lines
+            .push(format!("Submitters bear the service fee. To pass it on: `schedule pre_verification_gas={needed}`."));
+    }
+    Ok(lines)
+}
+
+fn gwei(wei: u128) -> String {
+    let text = format_units(U256::from(wei), "gwei").unwrap_or_default();
+    let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
+    // Thousands of gwei need no decimals.
+    let decimals = if whole == "0" { fraction } else { &fraction[..4_usize.saturating_sub(whole.len())] };
+    format!("{} gwei", format!("{whole}.{decimals}").trim_end_matches('0').trim_end_matches('.'))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn amounts_keep_four_digits() {
+        let amounts = [0, 7, 1_234_567_890, 20_000_000_000, 123_456_789_000_000].map(super::gwei);
+        assert_eq!(amounts, ["0 gwei", "0.000000007 gwei", "1.234 gwei", "20 gwei", "123456 gwei"]);
+    }
+}

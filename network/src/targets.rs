@@ -1,0 +1,45 @@
+//! A file's further target chains. Each has its own contracts and settings, and shares the stake.
+
+use std::borrow::Cow;
+
+use crate::error::{Result, require};
+use crate::spec::Spec;
+
+impl Spec {
+    /// The network on this chain, or else on the first target chain. Its `targets` are all the others.
+    pub(crate) fn on(&self, chain: u64) -> Cow<'_, Self> {
+        let mut first = self.clone();
+        let mut targets = std::mem::take(&mut first.targets);
+        let Some(target) = targets.remove(&chain) else { return Cow::Borrowed(self) };
+        let (stake, challenges, stakers) = (first.stake.take(), first.challenges.take(), first.stakers.take());
+        targets.insert(first.network.target_chain, first);
+        Cow::Owned(Self { stake, challenges, stakers, targets, ..target })
+    }
+
+    /// This target chain, and the others.
+    pub(crate) fn all_targets(&self) -> impl Iterator<Item = &Self> {
+        std::iter::once(self).chain(self.targets.values())
+    }
+}
+
+pub(crate) fn check(spec: &Spec) -> Result<()> {
+    for (&chain, target) in &spec.targets {
+        let key = format!("targets.{chain}");
+        require!(chain != spec.network.target_chain, key, "this is the file's first target chain; remove the table");
+        require!(target.network.target_chain == chain, format!("{key}.network.target_chain"), "write {chain}");
+        require!(
+            (target.founder, &target.network.name) == (spec.founder, &spec.network.name),
+            key,
+            "write the first chain's `founder` and `network.name`, from which the stake's addresses derive"
+        );
+        require!(
+            target.stake.is_none()
+                && target.challenges.is_none()
+                && target.stakers.is_none()
+                && target.targets.is_empty(),
+            key,
+            "[stake], [challenges], [stakers] and [targets] belong at the top of the file"
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,11 @@
+#!/bin/sh
+# Prints the template for further target chains that follows from a unit: systemd/template.sh operator
+set -eu
+name=$1
+echo "# One instance for each further target chain. systemd/template.sh writes this from ditto-$name.service, which has the reasons."
+sed -E "/^(#|\$)/d
+s|^Description=.*|& for %i|
+s|/etc/ditto/$name.toml|/etc/ditto/$name-%i.toml|
+s|%t/ditto-$name/|%t/ditto-$name-%i/|
+s|^(Runtime\|State)Directory=.*|&-%i|
+/^StateDirectory=/a Environment=DITTO_STATE_DIR=%S/ditto-$name-%i" "$(dirname "$0")/ditto-$name.service"
