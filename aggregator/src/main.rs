@@ -134,7 +134,7 @@ struct Source {
     /// Set one value, over file and environment. Repeatable
     #[arg(long, value_name = "KEY=VALUE", value_parser = key_value)]
     set: Vec<(String, String)>,
-    /// Use the public settings of a network: ethereum, base, arbitrum, polygon, holesky. Every other source
+    /// Use the public settings of a network: ethereum, base, arbitrum, optimism, polygon, or a test network. Every other source
     /// overrides them
     #[arg(long, value_name = "NETWORK")]
     preset: Option<String>,

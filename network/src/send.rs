@@ -6,6 +6,7 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Request, RpcError};
+use ditto_tx::internal::offered_data_gas;
 use ditto_tx::sender::{Sender, TRANSACTION_GAS};
 use serde_json::json;
 
@@ -57,7 +58,9 @@ impl Wallet {
     /// Checks that the key can pay for all steps, on each chain.
     pub async fn check_funds(&self, steps: &[Step]) -> Result<()> {
         for (&chain, sender) in &self.first_senders {
-            let cost = |step: &Step| U256::from(gas_limit(step)) * U256::from(sender.fees().max) + step.value;
+            let gas =
+                |step: &Step| gas_limit(step).saturating_add(offered_data_gas(chain, step.data.len(), sender.fees()));
+            let cost = |step: &Step| U256::from(gas(step)) * U256::from(sender.fees().max) + step.value;
             let needed: U256 = steps.iter().filter(|step| step.chain == chain).map(cost).sum();
             let balance = sender.balance().await?;
             if balance < needed {

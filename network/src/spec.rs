@@ -51,6 +51,10 @@ tables! {
         pub rewards: Option<Rewards>,
         pub challenges: Option<Challenges>,
         pub stakers: Option<Stakers>,
+        /// On a further target chain, this replaces `stake.rescuer`, whose Safe may not exist there. Default: none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[schemars(with = "Option<String>")]
+        pub rescuer: Option<Address>,
         /// Further target chains by id. Each takes the keys of this file, and shares its stake.
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         pub targets: BTreeMap<u64, Spec>,

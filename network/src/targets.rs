@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::error::{Result, require};
-use crate::spec::Spec;
+use crate::spec::{Spec, Stake};
 
 impl Spec {
     /// The network on this chain, or else on the first target chain. Its `targets` are all the others.
@@ -12,6 +12,7 @@ impl Spec {
         let mut targets = std::mem::take(&mut first.targets);
         let Some(target) = targets.remove(&chain) else { return Cow::Borrowed(self) };
         let (stake, challenges, stakers) = (first.stake.take(), first.challenges.take(), first.stakers.take());
+        let stake = stake.map(|stake| Stake { rescuer: target.rescuer.unwrap_or_default(), ..stake });
         targets.insert(first.network.target_chain, first);
         Cow::Owned(Self { stake, challenges, stakers, targets, ..target })
     }
@@ -23,6 +24,7 @@ impl Spec {
 }
 
 pub(crate) fn check(spec: &Spec) -> Result<()> {
+    require!(spec.rescuer.is_none(), "rescuer", "write `stake.rescuer` for the first target chain");
     for (&chain, target) in &spec.targets {
         let key = format!("targets.{chain}");
         require!(chain != spec.network.target_chain, key, "this is the file's first target chain; remove the table");

@@ -28,7 +28,7 @@ pub struct Source {
     /// Set one key, such as `telemetry.listen=127.0.0.1:9401`. Repeatable.
     #[arg(long = "set", global = true, value_name = "KEY=VALUE", value_parser = pair)]
     overrides: Vec<(String, String)>,
-    /// Preset with a network's public values: ethereum, base, arbitrum, polygon, holesky. Any other setting
+    /// Preset with a network's public values: ethereum, base, arbitrum, optimism, polygon, or a test network. Any other setting
     /// overrides it. Repeatable: the first is the target chain, the others are read-only.
     #[arg(long, global = true, value_name = "NETWORK")]
     preset: Vec<String>,

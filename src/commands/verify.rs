@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, U64};
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail, ensure};
@@ -86,8 +86,9 @@ async fn batches_of(node: &RpcUrl, hash: B256, center: Option<Address>) -> anyho
     struct Receipt {
         logs: Vec<Log>,
     }
-    // The chain's id only labels errors.
-    let rpc = Rpc::new(0, &ChainConfig::new(vec![node.clone()]))?;
+    let config = ChainConfig::new(vec![node.clone()]);
+    let chain: U64 = Rpc::new(0, &config)?.ask_for(Request::new("eth_chainId", &json!([]))).await?;
+    let rpc = Rpc::new(chain.to(), &config)?;
     let receipt: Option<Receipt> = rpc.ask_for(Request::new("eth_getTransactionReceipt", &json!([hash]))).await?;
     let mut logs = receipt
         .with_context(|| format!("the endpoint does not know transaction {hash}: is it on another chain?"))?

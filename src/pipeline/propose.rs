@@ -331,14 +331,18 @@ impl Propose {
         self.judge.offer_now(own, context.votes_until);
     }
 
-    /// Lets a proposal's only batch pay for its certificate, unless it would no longer fit.
+    /// Lets a proposal's only batch pay for its certificate, unless that exceeds the batch's limits or a payer's funds.
     fn add_surcharges(&self, slot: Slot, batch: &mut Vec<OwnTask>) {
         let Some(open) = self.open.get(&slot).filter(|_| batch.len() <= Surcharge::MOST_OPERATIONS) else { return };
         let add = |(task, _): &OwnTask| surcharges::added(task, open.surcharge(task).of(batch.len()));
         let tasks: Vec<Task> = batch.iter().map(add).collect();
-        if self.network.at(slot).fits(&tasks) {
-            let hashes: Vec<_> = tasks.iter().map(|task| surcharges::hashes(&self.domain, task)).collect();
-            *batch = tasks.into_iter().zip(hashes).collect();
+        if !self.network.at(slot).fits(&tasks) {
+            return;
+        }
+        let hashes: Vec<_> = tasks.iter().map(|task| surcharges::hashes(&self.domain, task)).collect();
+        let payable = covered(tasks.into_iter().zip(hashes).collect(), &open.context);
+        if payable.len() == batch.len() {
+            *batch = payable;
         }
     }
 

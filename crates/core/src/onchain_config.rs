@@ -22,7 +22,7 @@ use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::internal::released;
 use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::{adopt_added_chains, adopt_route, announced_route};
+use ditto_protocol::internal::{adopt_founding_chains, adopt_route, announced_route};
 use ditto_protocol::network::{Changes, Later, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -258,11 +258,10 @@ impl Announcement {
             tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
         }
         let founding = self.announced().map(|layers| layers.names_in("chains")).unwrap_or_default();
-        let named = changes.values().flat_map(|change| change.chains.keys().copied());
-        adopt_added_chains(
-            network,
-            named.filter(|id| *id != self.chain && !founding.contains(&id.to_string())).collect(),
-        );
+        // An empty text announces nothing.
+        if !founding.is_empty() {
+            adopt_founding_chains(network, founding.iter().filter_map(|id| id.parse().ok()).collect());
+        }
         if network.adopt_changes(changes) {
             tracing::info!(changes = lines.trim_end(), "adopted the announced changes of rules");
         }

@@ -143,9 +143,12 @@ impl Choose {
         let mut all = self.workflows.from_place(now.head.number);
         all.retain(|workflow| !self.doubts.waits(workflow, now.head.number));
         let found = search(&self.node, now, fees, all, ENOUGH, &self.budget).await.map_err(NotFound::Rpc)?;
-        let mut packed = pack(&found, affordable(now.balance, fees.max));
+        // The call lists each workflow in two words.
+        let data_gas = ditto_tx::internal::offered_data_gas(self.node.chain.rpc().chain(), 64 * found.len(), fees);
+        let reserved = U256::from(data_gas).saturating_mul(U256::from(fees.max));
+        let mut packed = pack(&found, affordable(now.balance.saturating_sub(reserved), fees.max));
         if packed.workflows.is_empty() && !found.is_empty() {
-            let needed = U256::from(smallest(&found)).saturating_mul(U256::from(fees.max));
+            let needed = U256::from(smallest(&found)).saturating_mul(U256::from(fees.max)).saturating_add(reserved);
             return Err(NotFound::Funds { needed });
         }
         for _ in 0..ROUNDS {

@@ -187,7 +187,9 @@ pub async fn check(
 ) -> Result<Vec<bool>, RpcError> {
     let call = runMultipleWorkflowsCall { workflows: workflows.to_vec() };
     let state = json!({ node.signer.to_string(): { "balance": PLENTY } });
-    let request = next_block(now, fees, node.signer, node.entry_point, call.abi_encode(), gas, &state);
+    let data = call.abi_encode();
+    let gas = gas.saturating_add(ditto_tx::internal::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
+    let request = next_block(now, fees, node.signer, node.entry_point, data, gas, &state);
     decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 

@@ -73,7 +73,7 @@ pub struct Rules {
     pub zone_rules: bool,
     /// The operations of a small batch pay for its whole certificate.
     pub surcharges: bool,
-    /// A change of rules can add a chain that workflows read.
+    /// Only announced chains are read, and a change of rules can add one.
     pub added_chains: bool,
 }
 

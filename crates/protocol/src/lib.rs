@@ -61,7 +61,7 @@ pub mod wire;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
-    pub use crate::network::changes::{added_chains, adopt_added_chains, reads_chain};
+    pub use crate::network::changes::{added_chains, adopt_founding_chains, reads_chain};
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
     pub use crate::surcharge::Surcharge;

@@ -145,7 +145,12 @@ impl Later {
 /// The announced rules from the last check. Clones share them, so that an announcement reaches every part of a
 /// running node.
 #[derive(Clone, Debug, Default)]
-pub struct Adopted(Arc<RwLock<Later>>, Arc<RwLock<Changes>>, Arc<RwLock<route::Known>>, Arc<RwLock<BTreeSet<u64>>>);
+pub struct Adopted(
+    Arc<RwLock<Later>>,
+    Arc<RwLock<Changes>>,
+    Arc<RwLock<route::Known>>,
+    Arc<RwLock<Option<BTreeSet<u64>>>>,
+);
 
 impl Adopted {
     /// Stores the current announcement. Returns whether it is new.

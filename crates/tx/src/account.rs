@@ -11,7 +11,7 @@ use futures::FutureExt;
 use parking_lot::{Mutex as StdMutex, MutexGuard as StdMutexGuard};
 use tokio::sync::{Mutex, MutexGuard};
 
-use crate::data_gas::data_gas;
+use crate::data_gas::offered_data_gas;
 use crate::fees::Fees;
 use crate::lookup;
 use crate::nonces::Nonces;
@@ -228,8 +228,7 @@ impl Account {
         let transaction = TxEip1559 {
             chain_id: self.chain_id,
             nonce,
-            // The fee cap is at least the base fee, and usually twice that.
-            gas_limit: call.gas.saturating_add(data_gas(self.chain_id, call.data.len(), u128::from(fees.max / 2))),
+            gas_limit: call.gas.saturating_add(offered_data_gas(self.chain_id, call.data.len(), fees)),
             max_fee_per_gas: u128::from(fees.max),
             max_priority_fee_per_gas: u128::from(fees.priority),
             to: call.to,

@@ -3,6 +3,8 @@
 use ditto_protocol::internal::Chain;
 use ditto_protocol::terms::DataPrice;
 
+use crate::fees::Fees;
+
 /// Allows for 20 gwei per unit of Ethereum's calldata, of which a byte has 16. Unused gas costs nothing.
 const MOST_WEI_PER_BYTE: u128 = 320_000_000_000;
 /// Nitro's allowance for a transaction's signature and other fields.
@@ -18,6 +20,12 @@ pub fn data_gas(chain: u64, bytes: usize, base_fee: u128) -> u64 {
     }
     let wei = (bytes as u128 + ENVELOPE_BYTES) * MOST_WEI_PER_BYTE;
     u64::try_from(wei / base_fee.max(LEAST_BASE_FEE)).unwrap_or(u64::MAX)
+}
+
+/// The same for a transaction with these fees, which offer twice the base fee.
+#[must_use]
+pub fn offered_data_gas(chain: u64, bytes: usize, fees: Fees) -> u64 {
+    data_gas(chain, bytes, u128::from(fees.max.saturating_sub(fees.priority) / 2))
 }
 
 #[cfg(test)]

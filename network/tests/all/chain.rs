@@ -14,6 +14,8 @@ use serde_json::{Value, json};
 /// Sends the transactions that need no particular sender.
 pub const ANYBODY: Address = Address::repeat_byte(0xa1);
 
+pub const ARBITRUM: u64 = 42_161;
+
 /// Killed when dropped.
 pub struct Process(pub Child);
 
@@ -38,7 +40,9 @@ pub struct Chain {
 
 impl Chain {
     pub fn start(id: u64) -> Self {
-        let anvil = Anvil::start(&format!("--chain-id {id} --hardfork prague --auto-impersonate"));
+        // anvil takes such a block time only at its start.
+        let pace = if id == ARBITRUM { "--block-time 0.25" } else { "" };
+        let anvil = Anvil::start(&format!("--chain-id {id} --hardfork prague --auto-impersonate {pace}"));
         let url = anvil.url.clone();
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let config = ChainConfig { timeout_ms: 60_000, ..ChainConfig::new(vec![url.clone().into()]) };

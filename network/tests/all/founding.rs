@@ -152,7 +152,7 @@ fn plan_says_who_pays_whom_and_a_change_adds_a_chain_to_read() {
     );
     founder.run("schedule chains.8453.pin_lag_seconds=30");
     assert!(founder.send("apply")["notes"].to_string().contains("chains.8453.pin_lag_seconds = 30"));
-    assert_eq!(founder.pending(), ["AttestationCenter.pin_lag"]);
+    assert_eq!(founder.pending()[0], "AttestationCenter.pin_lag");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::Path;
 use std::process::{Command, Stdio};
+use std::time::UNIX_EPOCH;
 
 use alloy::consensus::Transaction as _;
 use alloy::primitives::{Address, U64, address};
@@ -15,7 +16,7 @@ use ditto_runtime::ports::free_port;
 use ditto_testing::web3signer::MockWeb3Signer;
 use serde_json::{Value, json};
 
-use crate::chain::{Process, eventually};
+use crate::chain::{ARBITRUM, Process, eventually};
 use crate::founder::{Founder, secret, succeed};
 use crate::safe::Safe;
 
@@ -199,11 +200,11 @@ fn the_guide_leads_from_an_empty_chain_to_executions_on_rollups() {
         (Address::with_last_byte(0x6c), "0x63004c4b4060205260c05ff3"),
     ];
     let optimism = [(address!("420000000000000000000000000000000000000F"), "0x650746a52880005f5260205ff3")];
-    for (chain, contracts, settling) in [(42_161, &arbitrum[..], 7_200), (10, &optimism[..], 900)] {
+    for (chain, contracts) in [(ARBITRUM, &arbitrum[..]), (10, &optimism[..])] {
         let founder = Founder::new(chain);
         contracts.iter().for_each(|(at, code)| founder.chain.control("anvil_setCode", json!([at, code])));
         founder.chain.control("evm_setBlockGasLimit", json!([U64::from(1_u64 << 50)]));
-        let (transaction, gas, surplus) = execute_in_six_commands(&founder, settling);
+        let (transaction, gas, surplus) = execute_in_six_commands(&founder, 1_200);
         let (bytes, price) = (transaction.input().len() as u128, transaction.effective_gas_price.unwrap());
         // Neither stand-in charges it. Both chains compress the data.
         let data_fee = bytes * 80_000_000 * 6 / 10;
@@ -213,16 +214,29 @@ fn the_guide_leads_from_an_empty_chain_to_executions_on_rollups() {
 }
 
 /// Returns the first batch's transaction, its gas, and what the aggregator gained from it.
-fn execute_in_six_commands(founder: &Founder, settling_blocks: u64) -> (Transaction, u64, u128) {
+fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transaction, u64, u128) {
     let block = blocks()[0];
     let [found, aggregate, operate, _, _, _] = block.lines().collect::<Vec<_>>()[..] else { panic!("{block}") };
     let mut shell = Shell::new(founder);
-    shell.set("BOOTSTRAP", loopback());
+    let bootstrap = loopback();
+    shell.set("BOOTSTRAP", &bootstrap);
+    let now = || UNIX_EPOCH.elapsed().unwrap().as_secs();
+    if settling_seconds > 0 {
+        // The first set is committed in the past, because mining the preset's blocks would take minutes.
+        founder.chain.control("evm_setTime", json!([now() - 2 * settling_seconds]));
+        founder.chain.control("evm_mine", json!([]));
+        founder.refused(&format!("found --key founder.json --bootstrap {bootstrap}"), "add `--yes`");
+        founder.edit("edition_2_from", &format!("set_settles_seconds = {settling_seconds}\nedition_2_from"));
+    }
     shell.run(found);
     let repeated: Value = serde_json::from_str(&shell.run(&format!("{found} --json"))).unwrap();
     assert_eq!(repeated["steps"], json!([]));
-    founder.chain.control("anvil_mine", json!([U64::from(settling_blocks), "0x0"]));
-    founder.chain.control("evm_setIntervalMining", json!([1]));
+    if settling_seconds > 0 {
+        founder.chain.control("evm_setTime", json!([now()]));
+    }
+    if founder.chain.id != ARBITRUM {
+        founder.chain.control("evm_setIntervalMining", json!([1]));
+    }
     let mut nodes = [aggregate, operate].map(|line| {
         let mut shell = shell.clone();
         shell.set("DITTO_TELEMETRY__LISTEN", format!("127.0.0.1:{}", free_port().unwrap()));

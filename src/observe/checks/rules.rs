@@ -12,6 +12,7 @@ use ditto_core::config::Difference;
 use ditto_core::doctor::network::{Compared, consequence, in_words, remedy};
 use ditto_core::onchain_config::{Announcement, AnnouncementError, Follower};
 use ditto_core::telemetry::Check;
+use ditto_protocol::internal::{added_chains, reads_chain};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -59,13 +60,21 @@ impl Rules {
             tracing::error!(reason = wrong, "this operator has other rules than the network, so its votes are lost");
         }
         self.check.set(wrong);
-        let mut added = ditto_protocol::internal::added_chains(&self.config.network).into_iter();
-        if let Some((chain, slot)) = added.find(|(chain, _)| !self.config.chains.contains_key(chain)) {
-            self.announcement.warn(format!(
+        self.unread_chain().into_iter().for_each(|warning| self.announcement.warn(warning));
+    }
+
+    /// A chain that only the network or only this operator means to read.
+    fn unread_chain(&self) -> Option<String> {
+        let (network, configured) = (&self.config.network, &self.config.chains);
+        if let Some((chain, slot)) = added_chains(network).into_iter().find(|(id, _)| !configured.contains_key(id)) {
+            return Some(format!(
                 "the network reads chain {chain} from slot {slot} on, and this operator cannot vote without it; set \
                  `chains.{chain}.rpc` and restart"
             ));
         }
+        let l1 = self.config.stake.as_ref().map(|stake| stake.chain);
+        let chain = configured.keys().find(|id| Some(**id) != l1 && !reads_chain(network, **id, u64::MAX))?;
+        Some(format!("chain {chain} is not announced, so workflows cannot read it in the fourth edition"))
     }
 }
 

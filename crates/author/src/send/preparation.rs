@@ -21,7 +21,7 @@ use crate::chain::wallet::{self, Wallet};
 use crate::chain::{cost, feeds, following, index, inspect, rehearsal, sdk};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::manifest::{Form, Manifest};
+use crate::model::manifest::Form;
 use crate::model::project::Project;
 use crate::model::state::State;
 use crate::model::tokens::Units;
@@ -68,16 +68,16 @@ impl Prepared {
         let target = project.manifest.target_chain;
         let contracts = nodes::contracts(&project.manifest)?;
         let mut everywhere = project.clone();
-        // Only the target chain is needed, except for a run.
-        project.manifest.chains.retain(|id, _| *id == target);
+        // Only a run needs the other chains' endpoints.
+        let mut here = project.manifest.clone();
+        here.chains.retain(|id, _| *id == target);
         let owner = owner::load_unless(options.dry_run, options.key.as_ref(), &options.signing)?;
         let payer_key = options
             .payer_key
             .as_ref()
             .map(|file| owner::load("--payer-key", Some(file), &options.signing))
             .transpose()?;
-        let rpc =
-            nodes::connect(&project.manifest).await?.remove(&target).context("the target chain is not connected")?;
+        let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
         let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
         let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
         block.rules = crate::chain::block::Rules::of(&rpc, chain, &slots, &block).await;
@@ -85,8 +85,7 @@ impl Prepared {
         publication::check_edition(&project.manifest, block.rules.edition)?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         if followed.is_some() {
-            let manifest = Manifest { chains: everywhere.manifest.chains, ..project.manifest.clone() };
-            everywhere = Project { manifest, ..project.clone() };
+            everywhere = project.clone();
         }
         let mut warnings = mistakes(&mut project, &rpc, &contracts, &block).await?;
         let mut network = network(&project, &rpc, contracts, block);

@@ -96,31 +96,39 @@ impl NetworkConfig {
     }
 }
 
-/// Stores the chains that changes name although the network was founded without them. Call it before adopting the changes.
-pub fn adopt_added_chains(network: &NetworkConfig, chains: BTreeSet<u64>) {
-    *network.adopted.3.write() = chains;
+/// Stores the chains that the announcement has a table for. Call it before adopting its changes.
+pub fn adopt_founding_chains(network: &NetworkConfig, chains: BTreeSet<u64>) {
+    *network.adopted.3.write() = Some(chains);
 }
 
-/// Those chains, each with the slot from which it is read.
+/// The chains that changes add, each with the slot from which it is read.
 #[must_use]
-pub fn added_chains(network: &NetworkConfig) -> Vec<(u64, Slot)> {
-    let chains = network.adopted.3.read().clone();
-    chains.into_iter().filter_map(|chain| Some((chain, network.addition(chain)?.0))).collect()
+pub fn added_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {
+    let named: Vec<u64> = network.adopted.1.read().values().flat_map(|change| change.chains.keys().copied()).collect();
+    named.into_iter().filter_map(|chain| Some((chain, network.addition(chain)?.0))).collect()
 }
 
-/// Whether a configured chain has a pin in this slot.
+/// Whether a configured chain has a pin in this slot. So configuring one early, or in vain, splits no operators.
 #[must_use]
 pub fn reads_chain(network: &NetworkConfig, chain: u64, slot: Slot) -> bool {
-    network.addition(chain).is_none_or(|(from, _)| from <= slot)
+    network.is_founded_with(chain)
+        || !network.edition(slot).rules().added_chains
+        || network.addition(chain).is_some_and(|(from, _)| from <= slot)
 }
 
 impl NetworkConfig {
+    /// Without an announcement, every configured chain counts.
+    fn is_founded_with(&self, chain: u64) -> bool {
+        chain == self.target_chain || self.adopted.3.read().as_ref().is_none_or(|chains| chains.contains(&chain))
+    }
+
     /// The first slot and the first pin lag of a chain that a change adds.
     pub(super) fn addition(&self, chain: u64) -> Option<(Slot, u64)> {
-        self.adopted.3.read().get(&chain)?;
+        if self.is_founded_with(chain) {
+            return None;
+        }
         let changes = self.adopted.1.read();
-        let first = changes.iter().find_map(|(slot, change)| Some((*slot, change.chains.get(&chain)?.pin_lag_seconds)));
-        first.or(Some((Slot::MAX, 0)))
+        changes.iter().find_map(|(slot, change)| Some((*slot, change.chains.get(&chain)?.pin_lag_seconds)))
     }
 }
 
@@ -154,13 +162,16 @@ mod tests {
 
     #[test]
     fn an_added_chain_is_read_from_its_slot_with_the_announced_lag() {
-        let (rules, chains) = (network(), [(5, ChainChange { pin_lag_seconds: 30 })].into());
-        adopt_added_chains(&rules, [5].into());
-        assert!(!reads_chain(&rules, 5, 100), "its change is not adopted yet");
+        let from = Some(10);
+        let rules = NetworkConfig { edition_2_from: from, edition_3_from: from, edition_4_from: from, ..network() };
+        assert!(reads_chain(&rules, 5, 100), "there is no announcement");
+        adopt_founding_chains(&rules, [6].into());
+        assert_eq!([9, 10].map(|slot| reads_chain(&rules, 5, slot)), [true, false]);
+        let chains = [(5, ChainChange { pin_lag_seconds: 30 })].into();
         rules.adopt_changes([(100, Change { chains, ..Change::default() })].into());
-        assert_eq!([(5, 99), (5, 100), (6, 0)].map(|(id, slot)| reads_chain(&rules, id, slot)), [false, true, true]);
+        assert_eq!([(5, 99), (5, 100), (6, 10)].map(|(id, slot)| reads_chain(&rules, id, slot)), [false, true, true]);
         assert_eq!([0, 30, 600].map(|configured| rules.pin_times(5, configured).lag_in(100)), [30; 3]);
-        assert_eq!(added_chains(&rules), [(5, 100)]);
+        assert_eq!(added_chains(&rules), [(5, 100)].into());
     }
 
     #[test]

@@ -168,7 +168,11 @@ impl Submit {
             let fees = self.first_fees(&trial, &view.space).await?;
             self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees)?;
-            self.can_pay(gas, fees).await?;
+            self.can_pay(
+                gas.saturating_add(ditto_tx::internal::offered_data_gas(self.rpc.chain(), data.len(), fees)),
+                fees,
+            )
+            .await?;
             pin::ensure_canonical(&self.rpc, certified).await?;
             let guard = self.account.turn(&self.rpc).await?;
             let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));

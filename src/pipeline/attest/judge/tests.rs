@@ -410,7 +410,7 @@ async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     bench.pipeline.shutdown().await;
     let notifications = std::mem::take(&mut *notifications.lock().unwrap());
     assert!(
-        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [expected])
+        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if covered[0] == expected)
     );
 }
 

@@ -75,8 +75,8 @@ pub(super) struct Blocks {
     reads: Arc<ReadCache>,
     /// By time and chain: the last block at that time.
     cache: Cache<(u64, u64), CachedBlock, MAX_CACHED_BLOCKS>,
-    /// The numbers of slots' pins, by the same key.
-    pins: Cache<(u64, u64), u64, MAX_PINS>,
+    /// The same for the times of slots' pins, which would fill that cache with entries that are soon useless.
+    pins: Cache<(u64, u64), CachedBlock, MAX_PINS>,
 }
 
 #[derive(Clone, Copy)]
@@ -94,16 +94,20 @@ impl Blocks {
 
     /// Remembers the position of the last block at a time.
     pub(super) fn note(&self, block: &Pin, seconds: u64) {
-        self.pins.insert((seconds, block.chain_id), block.number);
+        // Its position is a guess until it is checked, because a later block may be earlier than `seconds` too.
+        self.pins
+            .insert((seconds, block.chain_id), CachedBlock { block: *block, found_from: B256::ZERO, is_final: false });
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
-        let cached = self.cache.get(&(seconds, pin.chain_id));
+        let key = (seconds, pin.chain_id);
+        let of_slot = self.pins.get(&key);
+        let cached = of_slot.or_else(|| self.cache.get(&key));
         if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == pin.hash) {
             return Ok(Some(cached.block));
         }
-        let likely = cached.map(|cached| cached.block.number).or_else(|| self.pins.get(&(seconds, pin.chain_id)));
+        let likely = cached.map(|cached| cached.block.number);
         let found = match self.around(pin, likely, seconds).await? {
             Some(found) => Some(found),
             None => last_at(self.block(pin, pin.number).await?, seconds, |number| self.block(pin, number)).await?,
@@ -111,7 +115,8 @@ impl Blocks {
         let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
         if let Some(block) = found {
             let is_final = block.number + FINAL_DEPTH <= pin.number;
-            self.cache.insert((seconds, pin.chain_id), CachedBlock { block, found_from: pin.hash, is_final });
+            let checked = CachedBlock { block, found_from: pin.hash, is_final };
+            if of_slot.is_some() { self.pins.insert(key, checked) } else { self.cache.insert(key, checked) }
         }
         Ok(found)
     }

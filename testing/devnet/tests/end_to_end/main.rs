@@ -28,6 +28,10 @@ struct Devnet {
 
 impl Devnet {
     fn start(name: &str, arguments: &[&str]) -> Self {
+        Self::start_with(name, arguments, &[])
+    }
+
+    fn start_with(name: &str, arguments: &[&str], variables: &[(&str, &str)]) -> Self {
         let mut dir = tempfile::Builder::new().prefix(&format!("ditto-{name}-")).tempdir().unwrap();
         // Until the end: a failure in between needs the logs.
         dir.disable_cleanup(true);
@@ -43,7 +47,8 @@ impl Devnet {
         if let Some(targets) = std::env::var_os("SCRAPE_TARGETS") {
             command.arg("--targets").arg(PathBuf::from(targets).join(name).with_extension("json"));
         }
-        let mut process = command.args(arguments).stdout(Stdio::piped()).spawn().unwrap();
+        let mut process =
+            command.args(arguments).envs(variables.iter().copied()).stdout(Stdio::piped()).spawn().unwrap();
         let lines = BufReader::new(process.stdout.take().unwrap()).lines();
         Self { process, lines, printed: String::new(), dir }
     }

@@ -27,7 +27,9 @@ fn text(output: &Output) -> String {
 #[tokio::test]
 #[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
 async fn a_lying_quorum_is_reported_with_its_signers() {
-    let mut devnet = Devnet::start("liar", &["--keep", "--wrong-node", "--operators=1", "--workflows=1", "--slots=1"]);
+    // The local EVM would not ask for the wrong balances.
+    let arguments = ["--keep", "--wrong-node", "--operators=1", "--workflows=1", "--slots=1"];
+    let mut devnet = Devnet::start_with("liar", &arguments, &[("DITTO_CHAINS__31337__EVM__CALLS", "node")]);
     devnet.read_until("Why a run was not executed");
     let after = |flag: &str| devnet.printed.split_whitespace().skip_while(|word| *word != flag).nth(1).unwrap();
     let (node, center) = (after("--node-url"), after("--contract-addr"));

@@ -162,7 +162,7 @@ mod tests {
             [None, None, None]
         );
         let high = result_of("100000 gwei", 20 * LEAST_FEE).unwrap();
-        assert!(high.contains("100000 gwei") && high.contains("79.") && high.contains("\"201 gwei\""), "{high}");
+        assert!(high.contains("100000 gwei") && high.contains("102 ether") && high.contains("\"201 gwei\""), "{high}");
     }
 
     #[test]
