@@ -40,6 +40,7 @@ async function allowed(chain, { rule: { target, selector, maxValue }, name, boun
   const isToken = beneficiary !== undefined;
   const unit = await unitOf(chain, isToken && budget?.argument !== ETHER ? target : undefined);
   const write = isToken || budget?.argument === ETHER ? unit.write : (/** @type {bigint} */ units) => `${units} units`;
+  // biome-ignore lint/complexity/useMathMinMax: `Math.max` takes no bigint.
   const most = isToken && bounds.find(({ number }) => number === beneficiary + 1)?.ranges.reduce((high, range) => (range.most > high ? range.most : high), 0n);
   const { maxPerOperation = 0n, maxPerDay = 0n } = budget?.limit ?? {};
   const limits = [

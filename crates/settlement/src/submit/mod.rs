@@ -165,7 +165,7 @@ impl Submit {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let trial = self.attempt(certified, &data).await?;
             let gas = trial.gas;
-            let fees = self.first_fees(&trial, &view.space).await?;
+            let fees = self.first_fees(certified, &trial, &view.space).await?;
             self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees)?;
             self.can_pay(

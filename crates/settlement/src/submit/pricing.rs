@@ -4,6 +4,7 @@ use std::sync::atomic::Ordering;
 
 use alloy::primitives::U256;
 use ditto_chain::Request;
+use ditto_protocol::terms::DataPrice;
 use ditto_tx::{FeeRule, Fees};
 use serde_json::json;
 
@@ -20,10 +21,18 @@ const BID_PERCENT: u64 = 75;
 
 impl Submit {
     /// The fees of a certificate's first transaction. In crowded blocks it outbids others as far as its operations pay.
-    pub(super) async fn first_fees(&self, trial: &Trial, space: &BlockSpace) -> Result<Fees, SubmitError> {
+    pub(super) async fn first_fees(
+        &self,
+        certified: &Certified,
+        trial: &Trial,
+        space: &BlockSpace,
+    ) -> Result<Fees, SubmitError> {
         let (earned, floor) = (self.earned_price(trial), self.config.min_priority_fee_wei);
         let Some(earned) = earned.filter(|_| space.is_contested()) else {
-            return Ok(self.fees(trial.gas).await?.within(earned, floor));
+            // On a rollup, the surplus beyond the operations' own tip is for the data fee, which no trial measures.
+            let own = certified.approved_operations().map(|op| op.max_priority_fee).max();
+            let own = own.filter(|_| DataPrice::of(self.rpc.chain()).is_some()).and_then(|tip| u64::try_from(tip).ok());
+            return Ok(self.fees(trial.gas).await?.within(earned, floor).within(own, floor));
         };
         let most = earned.saturating_mul(BID_PERCENT) / 100;
         Ok(self.fees_from(trial.gas, space.sufficient_tip(most)).await?.within(Some(most), floor))

@@ -23,8 +23,9 @@ export async function deployMetaMask(client: Client) {
     ["EIP7702StatelessDeleGator", at.EIP7702StatelessDeleGatorImpl, [manager.address, at.EntryPoint]],
     ...enforcers.map((name): [string, Address, unknown[]] => [name, at[name], []]),
   ];
+  const [abiOf, codeOf] = [{ ...abis }, { ...bytecode }];
   for (const [name, address, args] of all) {
-    const { data } = await client.call({ data: encodeDeployData({ abi: abis[name], bytecode: bytecode[name], args }) });
+    const { data } = await client.call({ data: encodeDeployData({ abi: abiOf[name], bytecode: codeOf[name], args }) });
     await client.setCode({ address, bytecode: data as Hex });
   }
 }
