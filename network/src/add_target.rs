@@ -15,6 +15,9 @@ pub fn add_target(planner: &mut Planner, path: &Path, aggregator: Address, boots
     let spec = parse(path, &text)?;
     let is_new = spec.all_targets().all(|target| target.network.target_chain != chain);
     require!(is_new, "--node-url", "chain {chain} is a target already; give a node of the new chain");
+    if spec.stake.is_none() {
+        planner.note("the file has no [stake], so governance assigns power on each chain separately");
+    }
     let missing =
         || Error::invalid("--node-url", format!("chain {chain} has no preset; write [targets.{chain}] by hand"));
     let (preset, name, founder) = (Preset::of(chain).ok_or_else(missing)?, spec.network.name, spec.founder);

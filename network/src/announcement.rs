@@ -7,7 +7,7 @@ use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Later;
 use serde_json::json;
 
-use crate::bindings::AttestationCenter;
+use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
 use crate::expiry;
@@ -98,7 +98,10 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         planner.note(format!(
             "the announcement must be on chain by {deadline}; after that, discard it and schedule the change again"
         ));
-        if new.changes.get(&from).is_some_and(|change| needs_notice(&old.network, from, change)) {
+        let obls =
+            Contract { kind: Kind::Obls, address: planner.read(center, AttestationCenter::oblsCall {})?, ..center };
+        let gives_notice = planner.try_read(obls, OBLS::settleSecondsCall {})?.unwrap_or_default() != 0;
+        if gives_notice && new.changes.get(&from).is_some_and(|change| needs_notice(&old.network, from, change)) {
             planner.note(
                 "higher fees and other chains' pin lags apply no sooner than seven days after their announcement",
             );

@@ -30,13 +30,14 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
     let (edition, base_fee) = (network.edition(u64::MAX), planner.head(chain)?.base_fee_per_gas);
     let terms = network.at(u64::MAX).terms(edition);
     let members = operators::set_in_force(planner, spec.layout().contract(Kind::Obls))?.len();
-    let members = if members == 0 { OPERATORS } else { members };
+    let (members, assumed) = if members == 0 { (OPERATORS, "an assumed") } else { (members, "a") };
     let storage = planner.fork(chain)?.remote().storage_price().validation_gas(0, false);
     let surcharge = Surcharge::new(chain, edition, &terms, base_fee, members, storage);
     let price = |gas: u64| {
         gwei(terms.least_fee(base_fee).saturating_mul(gas.saturating_add(terms.pre_verification_gas).into()))
     };
-    let mut lines = vec![format!("who pays whom, with {members} operators and a base fee of {}:", gwei(base_fee))];
+    let mut lines =
+        vec![format!("who pays whom, with {assumed} set of {members} and a base fee of {}:", gwei(base_fee))];
     lines.push(match surcharge.amounts().count() {
         0 => format!("Accounts pay the submitter their own gas and {} for the certificate. It loses on batches of fewer than five runs.", price(0)),
         sizes => format!(

@@ -278,7 +278,8 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     let is_read = |id| spec.chains.contains_key(id) || spec.changes.values().any(|known| known.chains.contains_key(id));
     for id in change.chains.keys().filter(|id| !is_read(id)) {
         planner.note(format!(
-            "this adds chain {id}; after `apply`, every operator must set `chains.{id}.rpc` and restart"
+            "this adds chain {id} for good, so check the id. Every operator must set `chains.{id}.rpc` and restart. An outage \
+             there delays all workflows for up to a minute"
         ));
     }
     let change = change_settings(&change).join("\n");

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::error::{Result, require};
+use crate::error::{Error, Result, require};
 use crate::spec::{Spec, Stake};
 
 impl Spec {
@@ -15,6 +15,20 @@ impl Spec {
         let stake = stake.map(|stake| Stake { rescuer: target.rescuer.unwrap_or_default(), ..stake });
         targets.insert(first.network.target_chain, first);
         Cow::Owned(Self { stake, challenges, stakers, targets, ..target })
+    }
+
+    /// Names the table of a further target in an error about one of its keys.
+    pub(crate) fn locate(&self, chain: u64, error: Error) -> Error {
+        let is_shared = |key: &str| ["stake", "challenges", "targets", "--"].iter().any(|start| key.starts_with(start));
+        match error {
+            Error::Invalid { key, problem } if self.targets.contains_key(&chain) && !is_shared(&key) => {
+                Error::invalid(format!("targets.{chain}.{key}"), problem)
+            }
+            Error::Config(error) if self.targets.contains_key(&chain) => {
+                Error::invalid(format!("targets.{chain}"), error)
+            }
+            error => error,
+        }
     }
 
     /// This target chain, and the others.

@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use ditto_chain::internal::read_head;
 use ditto_chain::{Batcher, ContractsConfig, Head, Request};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::reads_chain;
+use ditto_protocol::internal::{added_chains, reads_chain};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::userop::kernel_key;
@@ -127,6 +127,10 @@ impl Reruns {
     async fn open(&self, batch: &Certified, block: &Head) -> anyhow::Result<Option<SlotContext>> {
         let Some(head) = self.target_pin(batch, block).await? else { return Ok(None) };
         let (slot, target, mut all) = (batch.slot, self.network.target_chain, Vec::new());
+        let is_missing = |(chain, from): &(u64, Slot)| *from <= slot && !self.reads.chains().contains_key(chain);
+        if let Some((chain, from)) = added_chains(&self.network).into_iter().find(is_missing) {
+            bail!("the network reads chain {chain} from slot {from} on; add `--rpc {chain}=URL`");
+        }
         for (&chain_id, node) in self.reads.chains().iter().filter(|(id, _)| reads_chain(&self.network, **id, slot)) {
             all.push(if chain_id == target {
                 self.pin_of(&head)

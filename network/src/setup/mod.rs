@@ -27,7 +27,11 @@ use deploy::Setup;
 
 /// Plans everything that is missing. `entry_point` is the EntryPoint's artifact, read only if the chain lacks it.
 pub fn plan(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
-    let spec = &*spec.on(planner.target_chain());
+    let chain = planner.target_chain();
+    plan_target(planner, &spec.on(chain), entry_point).map_err(|error| spec.locate(chain, error))
+}
+
+fn plan_target(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result<()> {
     // Other keys are validated against the chain and the slot length, so these two come first.
     spec_file::check_chain(planner, spec)?;
     match planner.try_read(spec.layout().contract(Kind::Center), AttestationCenter::slotSecondsCall {})? {

@@ -68,7 +68,7 @@ impl Rules {
         let (network, configured) = (&self.config.network, &self.config.chains);
         if let Some((chain, slot)) = added_chains(network).into_iter().find(|(id, _)| !configured.contains_key(id)) {
             return Some(format!(
-                "the network reads chain {chain} from slot {slot} on, and this operator cannot vote without it; set \
+                "the network reads chain {chain} from slot {slot} on, and votes without it are lost; set \
                  `chains.{chain}.rpc` and restart"
             ));
         }

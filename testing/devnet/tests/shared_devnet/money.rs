@@ -58,7 +58,9 @@ pub fn an_owner_knows_what_is_signed_and_can_end_all_of_it(shared: &SharedDevnet
         (status["state"] == "done").then_some(status)
     });
     let (paid, usual) = (wei(&done["executions"][0]["cost_wei"]), wei(&planned["run"]["usual_wei"]));
-    assert!(paid < 2 * usual && usual < 2 * paid, "it cost {paid}, and {usual} was expected");
+    // Other stories' runs may share its batch.
+    let busy = wei(&planned["run"]["busy_wei"]);
+    assert!(busy < usual && paid < 2 * usual && busy < 2 * paid, "it cost {paid}, and {busy} to {usual} was expected");
 
     // Its session stays open until it is revoked.
     assert_eq!(done["session_until"], 2_208_988_800_u64 + 3_600, "{done:#}");
