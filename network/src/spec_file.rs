@@ -184,7 +184,7 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
         "network.aggregator",
         "write the address of the aggregator's submitter key"
     );
-    require!(spec.chains.contains_key(&chain), "chains", "add a table [chains.{chain}] for the target chain");
+    require!(spec.chains.contains_key(&chain), "chains", "add an entry for the target chain, {chain}");
     let id = network.task_definition;
     require!(
         spec.task_definitions.contains_key(&id),
