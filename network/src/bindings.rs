@@ -16,6 +16,8 @@ pub use ditto_stake::bindings::treasury::Rewards;
 
 /// Values of the ChallengeManager's `Fault` that have an optional penalty, with their keys in the file.
 pub const OPTIONAL_FAULTS: [(u8, &str); 2] = [(2, "challenges.dissent_bps"), (3, "challenges.rejected_bps")];
+/// As `Rewards.maxGasRewarded`, which is also the highest service fee.
+pub const MAX_GAS_REWARDED: u16 = 20_000;
 /// A slot after every delay.
 pub const DISTANT_SLOT: u64 = 1 << 32;
 

@@ -4,14 +4,13 @@ use alloy::primitives::U256;
 use alloy::primitives::utils::format_units;
 use ditto_protocol::internal::{Chain, Surcharge};
 
+use crate::bindings::MAX_GAS_REWARDED;
 use crate::contracts::Kind;
 use crate::error::Result;
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::{announcement, operators};
 
-/// As `Rewards.maxGasRewarded`.
-const MAX_GAS_REWARDED: u128 = 20_000;
 /// The monthly cost for which the break-even load is shown: 0.01 ether.
 const MONTHLY_WEI: u128 = 10_u128.pow(16);
 /// Assumed until there is an operator set.
@@ -54,7 +53,7 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
     let rates =
         [rewards.rates.performer_wei, rewards.rates.attesters_wei, rewards.rates.aggregator_wei].map(u128::from);
     let (all, service_gas) = (rates.iter().sum::<u128>(), spec.service_fee_gas.unwrap_or_default());
-    let paid = all.min(base_fee.saturating_mul(MAX_GAS_REWARDED));
+    let paid = all.min(base_fee.saturating_mul(MAX_GAS_REWARDED.into()));
     let fee = base_fee.saturating_mul(service_gas.into());
     lines.push(format!(
         "Rewards pays {} a run. The service fee brings {}, and governance funds {}.",

@@ -11,7 +11,7 @@ use ditto_protocol::internal::Chain;
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
-use crate::bindings::OBLS;
+use crate::bindings::{MAX_GAS_REWARDED, OBLS};
 use crate::contracts::Kind;
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;
@@ -201,7 +201,11 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
     require!(spec.stakers.is_none() || has_rewards, "stakers", "add a [rewards] table, or remove this one");
     let fee = spec.service_fee_gas.unwrap_or_default();
     require!(fee == 0 || spec.rewards.is_some(), "service_fee_gas", "add a [rewards] table, which receives the fee");
-    require!(fee <= 20_000, "service_fee_gas", "use at most 20000, the most that an operation earns");
+    require!(
+        fee <= MAX_GAS_REWARDED,
+        "service_fee_gas",
+        "use at most {MAX_GAS_REWARDED}, the most that an operation earns"
+    );
     if let Some(stake) = &spec.stake {
         require!(!stake.weights.is_empty(), "stake.weights", "name at least one strategy");
         let has_bounty = spec.challenges.as_ref().is_some_and(|challenges| challenges.bounty_wei > 0);

@@ -115,7 +115,7 @@ impl OpenSlot {
 
     /// Whether another proposal has this task, without a surcharge or with the right one.
     fn is_proposed(&self, domain: &SigningDomain, (task, hashes): &OwnTask) -> bool {
-        let id = |(count, gas)| surcharges::id_among(&surcharges::hashes(domain, &surcharges::added(task, gas)), count);
+        let id = |(count, gas)| surcharges::id_among(&domain.hashes(&surcharges::added(task, gas)), count);
         let is_covered = |id| self.covered.contains(&id);
         !self.covered.is_empty() && (is_covered(hashes.id()) || self.surcharge(task).amounts().map(id).any(is_covered))
     }
@@ -339,7 +339,7 @@ impl Propose {
         if !self.network.at(slot).fits(&tasks) {
             return;
         }
-        let hashes: Vec<_> = tasks.iter().map(|task| surcharges::hashes(&self.domain, task)).collect();
+        let hashes: Vec<_> = tasks.iter().map(|task| self.domain.hashes(task)).collect();
         let payable = covered(tasks.into_iter().zip(hashes).collect(), &open.context);
         if payable.len() == batch.len() {
             *batch = payable;

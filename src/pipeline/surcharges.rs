@@ -2,7 +2,6 @@
 //! from the pins, so operators build the operation without it.
 
 use alloy::primitives::{B256, keccak256};
-use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::internal::Surcharge;
 use ditto_protocol::proposal::ProposedBatch;
 use ditto_protocol::task::{Task, TaskHashes};
@@ -12,10 +11,6 @@ pub(super) fn added(task: &Task, gas: u64) -> Task {
     let mut task = task.clone();
     task.op.pre_verification_gas = task.op.pre_verification_gas.saturating_add(gas);
     task
-}
-
-pub(super) fn hashes(domain: &SigningDomain, task: &Task) -> TaskHashes {
-    TaskHashes { operation: domain.user_op_hash(task), proof: task.proof() }
 }
 
 /// The number of operations that share a batch's certificate, if it may have a surcharge. A proposal with several

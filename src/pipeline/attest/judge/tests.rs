@@ -404,13 +404,14 @@ async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     let refused = bench.batch(2, vec![task(2)], |_| {});
     assert_eq!(bench.hear(refused).await, "not_elected");
     let batch = bench.batch(0, vec![task(1)], |_| {});
+    let alone = crate::pipeline::surcharges::id_among(&bench.judge.domain.hashes(&task(1)), 1);
     assert_eq!(bench.hear(batch).await, "taken");
     let notifications = bench.notifications.clone();
     drop(bench.judge);
     bench.pipeline.shutdown().await;
     let notifications = std::mem::take(&mut *notifications.lock().unwrap());
     assert!(
-        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if covered[0] == expected)
+        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [expected, alone])
     );
 }
 
