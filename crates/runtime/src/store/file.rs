@@ -16,8 +16,8 @@ use super::{StoreError, StoreIdentity};
 use crate::{owner, panics};
 
 /// The pages that a store keeps in the process's memory; the database's default is a gigabyte. Work touches the last slots' records,
-/// and the kernel caches the file, too.
-const CACHE_BYTES: usize = 16 << 20;
+/// and the kernel caches the file, too. A larger cache only fills with old pages, for hours.
+const CACHE_BYTES: usize = 1 << 20;
 
 /// An open store.
 pub struct Store {
