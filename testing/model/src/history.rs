@@ -10,6 +10,8 @@ pub struct History {
     pub pin_lag: u64,
     /// Each chain's blocks, in order.
     pub chains: BTreeMap<u64, Vec<Block>>,
+    /// The first slot of each chain that governance added later.
+    pub added: BTreeMap<u64, u64>,
     pub workflows: Vec<Workflow>,
 }
 
@@ -157,6 +159,11 @@ impl History {
     /// A slot sees the blocks up to this time.
     pub(crate) fn pin_time(&self, slot: u64) -> u64 {
         self.start(slot) - self.pin_lag
+    }
+
+    /// Whether a slot has a pin on a chain.
+    pub(crate) fn reads(&self, chain: u64, slot: u64) -> bool {
+        self.added.get(&chain).is_none_or(|from| *from <= slot)
     }
 
     /// The first slot that begins at or after a time.

@@ -129,7 +129,8 @@ impl History {
         let first = slots.start.max(patience.healthy.start.saturating_sub(patience.max_age));
         for slot in first..slots.end.min(patience.healthy.end) {
             let owed = self.owed(workflow, ledger, slot);
-            if matches!(owed, Err(Reason::ConditionFalse | Reason::NoEvents | Reason::Disarmed)) {
+            if matches!(owed, Err(Reason::ConditionFalse | Reason::NoEvents | Reason::Disarmed | Reason::ChainNotRead))
+            {
                 did_not_fire = Some(slot);
             }
             // A due time is closed once its script had nothing to do, or its schedule found the other triggers idle.

@@ -27,6 +27,8 @@ pub enum Reason {
     Served,
     NoValue,
     Interval,
+    /// A trigger names a chain that the network does not read yet.
+    ChainNotRead,
     NoEvents,
     ConditionFalse,
     /// Its crossing has fired, and the value has not returned.
@@ -130,6 +132,8 @@ impl History {
         }
 
         let Version { condition, finality, .. } = *version;
+        let mut chains = version.filters.iter().map(|of| of.chain).chain(condition.map(|of| of.chain));
+        require(chains.all(|chain| self.reads(chain, slot)), Reason::ChainNotRead)?;
         let value_of = |chain, age| self.blocks(chain, slot, age).last().map_or(0, |block| block.value);
         let holds = [0, finality].map(|age| condition.is_none_or(|of| value_of(of.chain, age) >= of.at_least));
         let rearms = ledger.disarmed_in >= Some(version.armed_from)

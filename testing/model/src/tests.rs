@@ -103,3 +103,21 @@ fn a_run_needs_its_pin_and_the_last_state() {
     let stale = Violation::StaleState { slot: 2, read: 1, saved: 0 };
     assert_eq!(only(Execution { state: Some(1), ..paid(1, 2, &[2]) }), Err(stale));
 }
+
+#[test]
+fn events_wait_until_their_chain_is_added() {
+    let block = |slot| Block {
+        time: GENESIS + slot,
+        events: Vec::from_iter((slot == 3).then_some(Event { id: 3, topic: 0 })),
+        value: 0,
+    };
+    let (chains, added) = ([(1, (0..60).map(block).collect())].into(), [(1, 30)].into());
+    let history = History { genesis: GENESIS, slot_seconds: 1, chains, added, ..History::default() };
+    let with = |executions| {
+        let workflow = Workflow { actions: vec![publish(1, 1, on(&[]))], executions, ..Workflow::default() };
+        history.judge(&workflow, &Patience { healthy: 0..60, slots: 8, max_age: 100 })
+    };
+    assert_eq!(with(vec![paid(1, 30, &[3])]), Ok(()));
+    assert_eq!(with(vec![paid(1, 29, &[3])]), Err(Violation::NotOwed { slot: 29, reason: Reason::ChainNotRead }));
+    assert_eq!(with(Vec::new()), Err(Violation::Lost { slot: 38, due: 3, events: 1 }));
+}

@@ -11,6 +11,7 @@ use ditto_operator::config::OperatorConfig;
 use ditto_p2p::{Keypair, PeerId, Role};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::adopt_founding_chains;
 use ditto_protocol::network::NetworkConfig;
 use ditto_settlement::config::{SubmissionConfig, Tuning};
 use parking_lot::Mutex;
@@ -141,6 +142,7 @@ impl Fixture {
             "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
             "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
         }))?;
+        announce_source(&network, setting.triggers.source_after.map(|after| first_slot + after), setting.pin_lag)?;
         // As in the preset for Ethereum. All others have a block each second or two.
         let poll_ms = if setting.block_seconds > 2 { 1_000 } else { 500 };
         let chain: ChainConfig = serde_json::from_value(json!({
@@ -194,6 +196,8 @@ impl Fixture {
             "history": { "max_bytes": 0 }, "standby": { "enabled": self.standby },
         }))?;
         config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
+        let added = self.triggers.source_after.map(|after| self.first_slot + after);
+        announce_source(&config.network, added, self.chain.pin_lag_seconds)?;
         if self.triggers.source {
             config.chains.insert(SOURCE, ChainConfig { contracts: None, ..self.chain.clone() });
         }
@@ -373,6 +377,16 @@ impl Fixture {
         }
         Ok(Process { runtime, program })
     }
+}
+
+/// Adopts an announcement that adds the second chain in slot `from`, if there is one.
+fn announce_source(network: &NetworkConfig, from: Option<u64>, pin_lag: u64) -> anyhow::Result<()> {
+    if let Some(from) = from {
+        let change = json!({ "chains": { SOURCE.to_string(): { "pin_lag_seconds": pin_lag } } });
+        adopt_founding_chains(network, [TARGET].into());
+        network.adopt_changes([(from, serde_json::from_value(change)?)].into());
+    }
+    Ok(())
 }
 
 fn controller(at: usize) -> Address {

@@ -218,6 +218,7 @@ impl Setting {
         if has_story {
             setting.add_story(&mut teller, end);
         }
+        setting.adds_source(&mut Random::new(seed, 26));
         setting.performs_badly(&mut Random::new(seed, 5));
         setting.returns_late(&mut Random::new(seed, 24));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
@@ -278,6 +279,13 @@ impl Setting {
         }
     }
 
+    /// Lets governance add the second chain during the run. Earlier editions read every configured chain.
+    fn adds_source(&mut self, random: &mut Random) {
+        if self.triggers.source && self.age.fourth_edition_after.is_none() && random.happens(600) {
+            self.triggers.source_after = Some(random.within(1, self.slots - 1));
+        }
+    }
+
     /// In a few quiet networks, an operator misses a due time at which the others find nothing to do.
     fn returns_late(&mut self, random: &mut Random) {
         if self.liars.is_empty() && self.age == Age::default() && self.slot_seconds < 12 && random.happens(150) {
@@ -304,7 +312,7 @@ impl Setting {
             self.seats = u16::try_from(random.within(least, most)).unwrap_or_default();
         }
         let mut some = || random.happens(300);
-        self.triggers = Triggers { events: some(), conditions: some(), source: some() };
+        self.triggers = Triggers { events: some(), conditions: some(), source: some(), source_after: None };
         if random.happens(300) {
             // If an honest one were jailed while a new set is committed, liars could be a third of that set.
             let at = self.liars.first().map_or_else(|| self.any(random), |(liar, _)| *liar);
@@ -486,6 +494,7 @@ mod tests {
             ("events", some(|setting| setting.triggers.events)),
             ("conditions", some(|setting| setting.triggers.conditions && setting.workflows >= 3)),
             ("a second chain", some(|setting| setting.triggers.source)),
+            ("a chain that is added", some(|setting| setting.triggers.source_after.is_some())),
             ("jailed operators", some(jails)),
             ("Ethereum's times", some(|setting| setting.slot_seconds == 12)),
             ("operators that dissent", some(dissents)),

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use alloy::primitives::U256;
 use ditto_model::{Action, Block, Effect, Event, Execution, History, Patience, Violation, Workflow};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::added_chains;
 use ditto_protocol::proposal::BatchId;
 use ditto_sandbox::Outcome;
 
@@ -132,6 +133,7 @@ impl World {
             slot_seconds: network.slot_seconds,
             pin_lag: self.chain.terms.pin_lag,
             chains: self.chains().map(|(id, chain)| (id, chain.blocks.iter().map(block).collect())).collect(),
+            added: added_chains(network),
             workflows: workflows.into_iter().map(|(name, of)| Workflow { name: name.to_string(), ..of }).collect(),
         }
     }
@@ -144,11 +146,13 @@ impl World {
             // Without a lag, a slot whose block is late keeps the previous pin. The model judges it at the right one.
             is_at(executed.slot) || (chain.terms.pin_lag == 0 && is_at(executed.slot - 1))
         };
+        let added = added_chains(&self.chain.terms.network);
+        let is_read = |(id, _): &(u64, &Chain)| added.get(id).is_none_or(|from| *from <= executed.slot);
         Execution {
             id: executed.workflow(),
             slot: executed.slot,
             time: executed.time,
-            is_canonical: self.chains().all(is_pinned),
+            is_canonical: self.chains().filter(is_read).all(is_pinned),
             effect: match ran.map(|ran| &ran.outcome) {
                 _ if !executed.success => Effect::Reverted,
                 _ if executed.pays() => Effect::Paid,

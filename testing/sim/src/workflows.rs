@@ -45,6 +45,8 @@ pub struct Triggers {
     pub conditions: bool,
     /// Some read a second chain.
     pub source: bool,
+    /// Slots of the run after which governance adds that chain; `None` if the network was founded with it.
+    pub source_after: Option<u64>,
 }
 
 /// One version of a workflow.

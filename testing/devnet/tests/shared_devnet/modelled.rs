@@ -188,6 +188,7 @@ impl<'a> Author<'a> {
             pin_lag: network.pin_lag_seconds,
             chains: [(CHAIN_ID, orders.iter().map(block).collect())].into(),
             workflows: vec![Workflow { actions, executions, ..Workflow::default() }],
+            ..History::default()
         }
     }
 }
