@@ -22,6 +22,7 @@ pub mod top;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::onchain_config::extensions::announced_changes;
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::pending::{
         NOTICED_KINDS, Noticed, describe_slasher, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,

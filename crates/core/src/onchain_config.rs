@@ -6,7 +6,7 @@
 //! rules that differ from the defaults, and the bootstrap addresses. Governance is not trusted with these: a registry
 //! must have a release's code, and some values apply only after a [notice](guarded).
 
-mod extensions;
+pub(crate) mod extensions;
 mod flags;
 mod follow;
 pub(crate) mod guarded;

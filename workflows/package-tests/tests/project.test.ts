@@ -96,13 +96,37 @@ test("replay reports a result that differs from the sandbox's", async () => {
   for (const file of ["cut", "empty"]) await expect(workflow(dir, "replay", file)).rejects.toThrow("RECORD_RUNS");
 });
 
-test("replay runs the code that is published, not the harness's", async () => {
+const withEffect = {
+  "table.ts": "export const table = { amount: 100n };",
+  "bonus.ts": 'import { table } from "./table";\ntable.amount = 900n;\nexport const BONUS = 1;',
+  "workflow.ts": script('import { table } from "./table";\nimport { BONUS } from "./bonus";', "table.amount"),
+};
+
+test.each([
+  ["an unused import with an effect", withEffect],
+  ["a namespace", { "rates.ts": "export let rate = 1;\nexport const set = (to: number) => { rate = to; };", "workflow.ts": script('import * as rates from "./rates";', "rates.set(500), rates.rate") }],
+  ["two classes of one name", { "other.ts": "class Rule {}\nexport const other = new Rule();", "workflow.ts": script('import { other } from "./other";\nclass Rule {}', "other.constructor.name, new Rule().constructor.name") }],
+  ["two endings", { "a.js": "export const a = 1;", "a.json": '{ "a": 2 }', "workflow.ts": script('import * as a from "./a";', "Object.keys(a)") }],
+])("a test runs the code that is published: %s", async (_, files) => {
+  const { dir, code } = await build(files);
+  expect(JSON.parse(await workflow(dir, "bundle", "workflow.ts")).code).toBe(code);
+  expect(await runWorkflow(`${dir}/workflow.ts`)).toEqual(await runWorkflow({ code }));
+});
+
+test("a test refuses what cannot be published, and an error names the author's file", async () => {
   const dir = directory({
-    "table.ts": "export const table = { amount: 100n };",
-    "bonus.ts": 'import { table } from "./table";\ntable.amount = 900n;\nexport const BONUS = 1;',
-    "workflow.ts": `import { table } from "./table";\nimport { BONUS } from "./bonus";\nexport default { run: () => [{ to: "0x${"2".repeat(40)}", value: table.amount }] };`,
-    "test.mjs": 'import { runWorkflow } from "@ditto/workflow/testing";\nprocess.env.RECORD_RUNS = "runs";\nawait runWorkflow("workflow.ts");',
+    "c.json": '{ "amount": 1 }',
+    "named.ts": script('import { amount } from "./c.json";', "amount"),
+    "lib.ts": 'import { sum } from "lodash-es";\nexport const fail = () => { throw new Error(String(sum([1]))); };',
+    "workflow.ts": script('import { fail } from "./lib";', "fail()"),
   });
-  await exec(dir, "node", "test.mjs");
-  await expect(workflow(dir, "replay", "runs")).rejects.toThrow(/calls in the sandbox: .*"0x384"/);
+  await expect(runWorkflow(`${dir}/named.ts`)).rejects.toThrow("amount");
+  expect((await runWorkflow(`${dir}/workflow.ts`).catch((error) => error)).stack).toMatch(new RegExp(`${dir}/lib.ts:2:[^]*${dir}/workflow.ts:2:`));
+});
+
+test("without the command line, the harness warns, and replay finds the difference", async () => {
+  const test = 'import { runWorkflow } from "@ditto/workflow/testing";\nObject.assign(process.env, { RECORD_RUNS: "runs", PATH: "" });\nprocess.on("warning", console.log);\nawait runWorkflow("workflow.ts");';
+  const dir = directory({ ...withEffect, "test.mjs": test });
+  expect(await exec(dir, "node", "test.mjs")).toContain("may differ from what is published");
+  await expect(workflow(dir, "replay", "runs")).rejects.toThrow('logs in the sandbox: ["900n"]');
 });

@@ -1,7 +1,8 @@
 // A wallet's permission for an account to take its funds (ERC-7715): crates/author/src/model/grant.rs.
-import { concat, decodeAbiParameters, decodeFunctionData, encodeAbiParameters, encodeFunctionData, erc20Abi, getAddress, hexToBigInt, isAddressEqual, pad, parseAbi, parseAbiParameters, size, slice, toHex, zeroHash } from "viem";
+import { concat, decodeAbiParameters, decodeFunctionData, encodeAbiParameters, encodeFunctionData, erc20Abi, getAbiItem, getAddress, hexToBigInt, isAddressEqual, pad, parseAbi, parseAbiParameters, size, slice, toHex, zeroHash } from "viem";
 import { call, readContract } from "viem/actions";
 import { FieldError, address, bounded, hex, only, seconds, within } from "../fields.js";
+import { paymentsOf } from "./payments.js";
 import { optional } from "./snapshot.js";
 import { amount } from "./values.js";
 
@@ -67,13 +68,8 @@ function redemption({ delegation, token }, value) {
   return [[encodeAbiParameters(contextType, [[delegation]])], [zeroHash], [/** @type {Hex} */ (concat(execution).toLowerCase())]];
 }
 
-/** What plain transfers pay in a token, or in ether. @param {Call[]} steps @param {Address | undefined} token */
-function paidBy(steps, token) {
-  const isTransfer = (/** @type {Call} */ { data, value }) => data.startsWith("0xa9059cbb") && size(data) === 68 && value === 0n;
-  if (!steps.every((step) => step.data === "0x" || isTransfer(step))) return 0n;
-  const paying = steps.filter((step) => (token ? isTransfer(step) && isAddressEqual(step.to, token) : step.data === "0x"));
-  return paying.reduce((sum, step) => sum + (token ? hexToBigInt(slice(step.data, 36)) : step.value), 0n);
-}
+/** What a call that redeems a grant takes from the wallet. @param {Hex} data */
+export const redeemedAmount = (data) => hexToBigInt(slice(decodeAbiParameters(getAbiItem({ abi, name: "redeemDelegations" }).inputs, slice(data, 4))[2][0], -32));
 
 /** A manifest's grant, and the call with which each run redeems it. @param {Manifest} manifest @param {Call[]} steps */
 export function grantOf({ grant: table, account, args = {} }, steps) {
@@ -82,7 +78,7 @@ export function grantOf({ grant: table, account, args = {} }, steps) {
   const grant = readGrant(table.context);
   if (!isAddressEqual(grant.delegation.delegate, account)) throw new FieldError("grant.context", `it was granted to ${grant.delegation.delegate}, which is not this workflow's account`);
   if ("grant" in args) throw new FieldError("args.grant", "`grant` sets it: choose another name");
-  const value = table.amount === undefined ? paidBy(steps, grant.token) : amount("grant.amount", table.amount);
+  const value = table.amount === undefined ? (paymentsOf(steps).get(grant.token && address("grant.context", grant.token)) ?? 0n) : amount("grant.amount", table.amount);
   if (value === 0n || value > grant.allowance) throw new FieldError("grant.amount", `write how much a run takes from the wallet, which allows 1 to ${grant.allowance}`);
   /** @type {Call} */
   const redeem = { to: MANAGER, value: 0n, data: encodeFunctionData({ abi, functionName: "redeemDelegations", args: redemption(grant, value) }) };

@@ -2,6 +2,7 @@
 import { erc20Abi, formatEther, formatUnits, getAddress, maxUint256, toHex } from "viem";
 import { readContract } from "viem/actions";
 import { MANAGER } from "./grants.js";
+import { APPROVE } from "./payments.js";
 import { BENEFICIARIES, ETHER, TRANSFER } from "./policy.js";
 import { optional } from "./snapshot.js";
 
@@ -9,7 +10,6 @@ import { optional } from "./snapshot.js";
 /** @import { Wanted } from "./manifest.js" */
 /** @import { Snapshot } from "./snapshot.js" */
 
-const APPROVE = "0x095ea7b3";
 const PERIODS = /** @type {const} */ ([[86_400, "day"], [3600, "hour"], [60, "minute"], [1, "second"]]);
 
 /** @param {bigint} wei */
@@ -24,12 +24,15 @@ function every(seconds) {
   return seconds === length ? `every ${name}` : `every ${seconds / length} ${name}s`;
 }
 
+/** @param {Snapshot} chain @param {Address} token */
+export const decimalsOf = ({ client, blockNumber }, token) => optional(readContract(client, { address: token, abi: erc20Abi, blockNumber, functionName: "decimals" }));
+
 /** A token's name, and a function that writes its amounts. Its author chooses the symbol, so the name has the address too. @param {Snapshot} chain @param {Address | undefined} token */
-async function unitOf({ client, blockNumber }, token) {
+export async function unitOf(chain, token) {
   if (!token) return { name: "ether", write: ether };
-  const contract = { address: token, abi: erc20Abi, blockNumber };
+  const contract = { address: token, abi: erc20Abi, blockNumber: chain.blockNumber };
   // Some tokens return their symbol as bytes32.
-  const [decimals, text] = await Promise.all([optional(readContract(client, { ...contract, functionName: "decimals" })), readContract(client, { ...contract, functionName: "symbol" }).catch(() => "")]);
+  const [decimals, text] = await Promise.all([decimalsOf(chain, token), readContract(chain.client, { ...contract, functionName: "symbol" }).catch(() => "")]);
   const symbol = text.replace(/[^!-~]/g, "").slice(0, 16) || "tokens";
   return { name: `${symbol} (${getAddress(token)})`, write: (/** @type {bigint} */ units) => (decimals === undefined ? `${units} units` : `${formatUnits(units, decimals)} ${symbol}`) };
 }

@@ -12,6 +12,7 @@ use ditto_chain::bindings::EntryPoint;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, ContractsConfig, Request, Rpc, RpcUrl};
 use ditto_core::config::{Layers, OPERATOR_FLAG_VARIABLES, rules};
+use ditto_core::internal::announced_changes;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
 use ditto_workflow::registry::due_slots::Pace;
@@ -258,9 +259,7 @@ fn read(text: &str) -> Option<Announced> {
     let chains = table.get("chains").and_then(toml::Value::as_table);
     let mut chains: Vec<u64> =
         chains.into_iter().flat_map(toml::Table::keys).filter_map(|id| id.parse().ok()).collect();
-    let changed =
-        |line: &str| line.strip_prefix("#: changes.")?.split_once(".chains.")?.1.split('.').next()?.parse().ok();
-    for chain in text.lines().filter_map(changed) {
+    for chain in announced_changes(text).into_values().flat_map(|change| change.chains.into_keys()) {
         chains.extend((!chains.contains(&chain)).then_some(chain));
     }
     let second_edition_from = rules(0, text).and_then(|rules| rules.later().edition_2_from);
@@ -285,6 +284,8 @@ mod tests {
     fn an_announcement_gives_chains_and_edition() {
         let text = "[network]\nname = \"n\"\n#: network.edition_2_from = 77\n[chains.10]\npin_lag_seconds = 2\n[chains.1]\npin_lag_seconds = 16\n";
         assert_eq!(read(text), Some(Announced { chains: vec![1, 10], second_edition_from: Some(77) }));
+        let added = format!("{text}#: changes.90.chains.5.pin_lag_seconds = 3\n");
+        assert_eq!(read(&added).unwrap().chains, [1, 10, 5]);
         assert_eq!(read(""), Some(Announced::default()));
         assert_eq!(read("{"), None);
     }

@@ -2,9 +2,11 @@
 
 use anstream::println;
 use anyhow::{Context, ensure};
+use ditto_workflow::dry_run::with_margin;
 use serde_json::json;
 
-use crate::chain::network::NetworkFlags;
+use crate::chain::cost;
+use crate::chain::network::{NetworkFlags, announced_for};
 use crate::commands::account::create::announced_factory;
 
 /// Prints the description. It has no endpoints, because dapps publish it.
@@ -14,6 +16,8 @@ pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
     let pace =
         network.pace().context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
     let (contracts, rules) = (network.contracts, network.block.rules);
+    let announced = announced_for(&network.rpc, &contracts, &network.block).await.unwrap_or_default();
+    let least = cost::operation(&network.block, with_margin(cost::LEAST_CALL_GAS), &[], None);
     let description = json!({
         "chainId": network.rpc.chain(),
         // The released package refuses a number above 3.
@@ -30,6 +34,9 @@ pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
         "pinLagSeconds": pace.pin_lag,
         "inFlightSeconds": network.under_way_seconds(),
         "verificationGas": rules.terms.verification_gas,
+        "leastGas": least.gas(),
+        "priorityFeeWei": rules.terms.priority_fee_wei,
+        "chains": announced.chains,
     });
     println!("{description:#}");
     Ok(())

@@ -103,9 +103,9 @@ pub fn run(options: &ReplayOptions) -> anyhow::Result<bool> {
             }
             Some(file) if built.as_ref().is_some_and(|(last, _)| *last == file) => built.clone().unwrap_or_default().1,
             Some(file) => {
-                let code =
+                let bundle =
                     source_of(&file).with_context(|| format!("{path}: cannot build the script of run {runs}"))?;
-                built.insert((file, code)).1.clone()
+                built.insert((file, bundle.code)).1.clone()
             }
             None => code,
         };

@@ -176,8 +176,8 @@ fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
 }
 
 /// The source that a workflow with this script publishes.
-pub(crate) fn source_of(path: &Path) -> anyhow::Result<String> {
-    Ok(joined(path, &read(path)?)?.code)
+pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
+    joined(path, &read(path)?)
 }
 
 /// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.

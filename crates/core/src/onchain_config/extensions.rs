@@ -98,6 +98,12 @@ fn is_known(key: &str) -> bool {
     }
 }
 
+/// The changes in an announcement; none if its `#:` lines are invalid.
+#[must_use]
+pub fn announced_changes(text: &str) -> Changes {
+    Extensions::read(Address::ZERO, text).unwrap_or_default().changes
+}
+
 /// The `#:` lines that announce these addresses and changes.
 #[must_use]
 pub fn extension_lines(addresses: &Addresses, changes: &Changes) -> String {

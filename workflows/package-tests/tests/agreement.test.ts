@@ -1,0 +1,115 @@
+// The package and the command line must warn of the same mistakes, and agree on what cannot run.
+import { readFileSync } from "node:fs";
+import * as actions from "@ditto/workflow/actions";
+import { stringify } from "smol-toml";
+import { maxUint256, toHex } from "viem";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { directory, root, workflowJson } from "./support/commands";
+import { type Devnet, type User, connect, copyChain } from "./support/devnet";
+
+const [payee, other, token, sixDecimals] = ["2", "3", "4", "6"].map((digit) => `0x${digit.repeat(40)}` as const);
+const TRANSFER = "transfer(address to, uint256 amount)";
+const policy = (entry: object = {}, more = {}) => ({ policy: { max_fee_per_gas: "100 gwei", allow: [{ target: token, call: TRANSFER, ...entry }], ...more } });
+const pays = (...amounts: number[]) => ({ steps: amounts.map((amount) => ({ target: token, abi: TRANSFER, args: [payee, amount] })) });
+const cron = (cron: string, more = {}) => ({ triggers: [{ cron, ...more }] });
+const onchain = { target: token, chainId: 31337, abi: "totalSupply() returns (uint256)", args: [], onchainCondition: { condition: "GREATER_THAN", value: 0 } };
+const event = (more = {}) => ({ triggers: [{ event: { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337, ...more } }] });
+
+const chain = await copyChain();
+const demo = JSON.parse(readFileSync(`${root}/abi/DemoToken.json`, "utf8"));
+let devnet: Devnet;
+let user: User;
+
+beforeAll(async () => {
+  devnet = await connect(chain.file);
+  user = await devnet.user("agreement");
+  const { contractAddress } = await user.client.waitForTransactionReceipt({ hash: await user.client.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] }) });
+  await user.client.setCode({ address: token, bytecode: (await user.client.getCode({ address: contractAddress as `0x${string}` })) as `0x${string}` });
+  await user.client.setCode({ address: sixDecimals, bytecode: "0x600660005260206000f3" });
+  await user.client.writeContractSync({ address: token, abi: demo.abi, functionName: "mint", args: [user.account, 100n] });
+});
+afterAll(chain.stop);
+
+const manifestOf = (fields: object) => ({ name: "test", account: user.account, ...cron("0 9 * * *"), ...pays(5), ...policy(), ...fields, ...devnet.tables }) as actions.Manifest;
+
+/** Each mistake, with the words in which either side reports it. */
+const MISTAKES = {
+  minutes: /due in every minute/,
+  days: /either day suffices/,
+  uneven: /is not every \d+ of them/,
+  step: /and no other/,
+  month: /left out in February, April:/,
+  sign: /3 hours behind UTC/,
+  repeats: /runs again and again/,
+  itself: /triggers itself/,
+  milliseconds: /are these milliseconds/,
+  chain: /not one that the network follows/,
+  refused: /would execute nothing now|so nothing executes/,
+  cheap: /nothing runs until that falls/,
+  dear: /ready to pay/,
+  empty: /no contract at 0x3333/,
+  unlimited: /an unlimited amount/,
+  decimals: /has 6 decimals/,
+  state: /`ctx.state` is always undefined/,
+  feed: /reads a feed/,
+};
+const found = (warnings: string[]) => Object.keys(MISTAKES).filter((name) => MISTAKES[name].test(warnings.join(" ").replace(/\s+/g, " ")));
+
+test.each([
+  ["", {}],
+  ["", cron("*/15 8-17 L * *")],
+  ["", cron("0 9 28,31 * *")],
+  ["minutes", cron("* 9 * * MON")],
+  ["days", cron("0 9 1-7 * MON")],
+  ["uneven", cron("*/59 * * * *")],
+  ["step", cron("0 */24 * * *")],
+  ["month", cron("0 9 31 1-4 *")],
+  ["sign", cron("0 9 * * *", { time_zone: "Etc/GMT+3" })],
+  ["repeats", { triggers: [{ onchain }] }],
+  ["", { triggers: [{ onchain }], interval: 60 }],
+  ["", { triggers: [{ onchain, once_per_crossing: true }] }],
+  ["itself", event()],
+  ["itself", event({ filter: { to: [other, payee] } })],
+  ["", event({ filter: { to: other } })],
+  ["milliseconds", { interval: 86_400_000 }],
+  ["chain", event({ chainId: 10 })],
+  ["refused", policy({ call: "approve(address, uint256)" })],
+  ["refused", policy({ where: { to: other } })],
+  ["refused", { ...pays(5, 5), ...policy({ budget: { amount: "amount", per_day: 9 } }) }],
+  ["", { ...pays(5, 5), ...policy({ budget: { amount: "amount", per_day: 10 } }) }],
+  ["refused", { steps: [{ target: payee, abi: "", value: "2" }], ...policy({ target: payee, call: undefined, max_value: 1 }, { max_value: 5 }) }],
+  ["cheap", policy({}, { max_fee_per_gas: 100 })],
+  ["dear", policy({}, { max_fee_per_gas: "100000 gwei" })],
+  ["empty", { steps: undefined, ...policy({ target: other }) }],
+  ["unlimited", { steps: [{ target: token, abi: "approve(address, uint256)", args: [payee, `${maxUint256}`] }], ...policy({ call: "approve(address, uint256)" }) }],
+  ["decimals", { steps: undefined, ...policy({ target: sixDecimals, budget: { amount: "amount", per_day: "5 ether" } }) }],
+  ["state", { steps: undefined }, "ctx.log(ctx.state)"],
+  ["feed", { steps: undefined }, 'if (!ctx) ctx.feed("nav")'],
+] as [string, object, string?][])("both warn of %j (%#)", async (mistake, fields, body = "") => {
+  const [manifest, code] = [manifestOf(fields), `export default { run(ctx: any) { ${body} } };\n`];
+  const plan = await actions.preparePublish(user.client, { network: devnet.network, manifest, code: manifest.steps ? undefined : code });
+  expect(found(plan.warnings)).toEqual(mistake ? [mistake] : []);
+  const chains = { ...devnet.tables.chains, ...(mistake === "chain" && { 10: { rpc: devnet.tables.chains[31337].rpc } }) };
+  const { warnings } = await workflowJson(directory({ "workflow.toml": stringify({ ...manifest, chains }), "workflow.ts": code }), "publish", "--dry-run");
+  // Its dry run also fails for a low fee cap.
+  expect(found(warnings).filter((name) => mistake !== "cheap" || name !== "refused")).toEqual(found(plan.warnings));
+});
+
+test("both find the same hindrances", async () => {
+  const { network, file } = devnet;
+  const HINDRANCES = { funds: /next payment needs/, fee: /for a unit of gas/, gas: /cannot pay for gas/ };
+  const kinds = (all: { hindrances: string[] }[]) => all.map(({ hindrances }) => Object.keys(HINDRANCES).filter((name) => HINDRANCES[name].test(hindrances.join())).join());
+  async function hindrances() {
+    const listed = kinds(await actions.listWorkflows(user.client, { network, account: user.account }));
+    expect(kinds((await workflowJson(".", "list", "--no-run", "--account", user.account, "--network", file)).workflows)).toEqual(listed);
+    return listed;
+  }
+  const all = [pays(60, 40), pays(60, 41), { ...pays(101), ...event({ filter: { to: other } }) }, policy({}, { max_fee_per_gas: 100 })];
+  for (const [index, fields] of all.entries()) await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name: `health ${index}`, ...fields }) });
+  expect(await hindrances()).toEqual(["", "funds", "", "fee"]);
+  const fee = 2n * ((await user.client.getBlock()).baseFeePerGas ?? 0n) + BigInt(network.priorityFeeWei ?? 0);
+  for (const [lack, expected] of [[0n, ""], [1n, "gas"]] as const) {
+    await user.client.request({ method: "anvil_setBalance", params: [user.account, toHex(fee * BigInt(network.leastGas ?? 0) - lack)] });
+    expect((await hindrances())[0]).toBe(expected);
+  }
+});
