@@ -11,6 +11,7 @@ const [payee, other, token, sixDecimals] = ["2", "3", "4", "6"].map((digit) => `
 const TRANSFER = "transfer(address to, uint256 amount)";
 const policy = (entry: object = {}, more = {}) => ({ policy: { max_fee_per_gas: "100 gwei", allow: [{ target: token, call: TRANSFER, ...entry }], ...more } });
 const pays = (...amounts: number[]) => ({ steps: amounts.map((amount) => ({ target: token, abi: TRANSFER, args: [payee, amount] })) });
+const calls = (target: string, abi: string, ...all: unknown[][]) => ({ steps: all.map((args) => ({ target, abi, args })), ...policy({ target, call: abi }) });
 const cron = (cron: string, more = {}) => ({ triggers: [{ cron, ...more }] });
 const onchain = { target: token, chainId: 31337, abi: "totalSupply() returns (uint256)", args: [], onchainCondition: { condition: "GREATER_THAN", value: 0 } };
 const event = (more = {}) => ({ triggers: [{ event: { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337, ...more } }] });
@@ -44,11 +45,13 @@ const MISTAKES = {
   itself: /triggers itself/,
   milliseconds: /are these milliseconds/,
   chain: /not one that the network follows/,
-  refused: /would execute nothing now|so nothing executes/,
+  refused: /would execute nothing now|so nothing executes|next payment needs/,
   cheap: /nothing runs until that falls/,
   dear: /ready to pay/,
   empty: /no contract at 0x3333/,
-  unlimited: /an unlimited amount/,
+  unlimited: /an unlimited amount|everything that the account has/,
+  lasting: /may take 5 /,
+  minimum: /is 0, so whoever/,
   decimals: /has 6 decimals/,
   state: /`ctx.state` is always undefined/,
   feed: /reads a feed/,
@@ -81,7 +84,14 @@ test.each([
   ["cheap", policy({}, { max_fee_per_gas: 100 })],
   ["dear", policy({}, { max_fee_per_gas: "100000 gwei" })],
   ["empty", { steps: undefined, ...policy({ target: other }) }],
-  ["unlimited", { steps: [{ target: token, abi: "approve(address, uint256)", args: [payee, `${maxUint256}`] }], ...policy({ call: "approve(address, uint256)" }) }],
+  ["empty", event({ contractAddress: other })],
+  ["refused", pays(101)],
+  ["unlimited", calls(token, "approve(address, uint256)", [payee, `${maxUint256}`])],
+  ["unlimited", calls(sixDecimals, "setApprovalForAll(address, bool)", [payee, true])],
+  ["", calls(token, "approve(address, uint256)", [payee, `${maxUint256}`], [payee, 0])],
+  ["lasting", calls(token, "approve(address, uint256)", [payee, 5])],
+  ["minimum", calls(sixDecimals, "swap((uint256 amountIn, uint256 amountOutMinimum) params)", [{ amountIn: 5, amountOutMinimum: 0 }])],
+  ["", calls(sixDecimals, "mint(uint256 minted, uint256 minReturn)", [0, 1])],
   ["decimals", { steps: undefined, ...policy({ target: sixDecimals, budget: { amount: "amount", per_day: "5 ether" } }) }],
   ["state", { steps: undefined }, "ctx.log(ctx.state)"],
   ["feed", { steps: undefined }, 'if (!ctx) ctx.feed("nav")'],

@@ -100,7 +100,7 @@ test("every view shows what is left of a grant, and that it was revoked", async 
   expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x\w+/g, "…"))).toEqual([
     "You create the account …, which … owns.",
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
-    "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day.",
+    "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06 UTC.",
     "Operators may send USD (…) to ….",
     "The account pays for the gas: at most 100 gwei a unit.",
     "This holds until you cancel the workflow.",
@@ -146,11 +146,39 @@ test("a script redeems a grant of ether, until the wallet revokes all or replace
     return [status.grant.state, status.grant.left, (await actions.listWorkflows(client, { network, account }))[0].grant?.state];
   };
   expect(await states()).toEqual(["active", `${parseEther("0.75")}`, "active"]);
+  // The account has no ether of its own.
+  expect(await workflow(dir, "status", "rent").catch(String)).toContain("2 calls, which works");
   const nonces = { address: at.NonceEnforcer, abi: parseAbi(["function incrementNonce(address)"]) };
   await key.waitForTransactionReceipt({ hash: await key.writeContract({ ...nonces, args: [manager.address] }) });
   expect(await states()).toEqual(["revoked", "0", "revoked"]);
   await key.setCode({ address: owner, bytecode: `0xef0100${token.slice(2)}` });
   await eventually(states).toEqual(["unusable", "0", "unusable"]);
+});
+
+test("every view tells an allowance that renews from a wallet without funds", async () => {
+  const [{ key, client, after, account }, to] = [await newUser("exhausted"), toHex(0xd6 * 2 ** 32, { size: 20 })];
+  const request = { network, account, token, amount: parseEther("5"), periodSeconds: 86_400 };
+  for (const wrong of [{ amount: 0 }, { amount: "5 gwei" }, { expiry: 1 }]) {
+    await expect(actions.requestGrant(client, { ...request, ...wrong })).rejects.toMatchObject({ field: Object.keys(wrong)[0] });
+  }
+  await expect(actions.requestGrant((await newUser("forgetful", ["expiry"])).client, { ...request, expiry: 4_000_000_000 })).rejects.toMatchObject({ field: "expiry" });
+  const grant = await actions.requestGrant(client, request);
+  const parameters = { network, manifest: paying(account, to, grant), after, deposit: "1 ether" };
+  const tooLittle = paying(account, to, { ...grant, amount: "3 ether" });
+  expect((await actions.preparePublish(client, { ...parameters, manifest: tooLittle })).warnings.join()).toContain("next payment needs 4 USD");
+  expect((await actions.publishWorkflow(client, parameters)).warnings).toEqual([]);
+  await eventually(() => balanceOf(to)).toBe(parseEther("4"));
+
+  const dir = directory({ "workflow.toml": stringify(parameters.manifest) });
+  const listed = async () => (await actions.listWorkflows(client, { network, account }))[0];
+  expect(await listed()).toMatchObject({ hindrances: [], grant: { state: "exhausted", left: parseEther("1") } });
+  expect(oneLine(await workflow(dir, "status", "rent").catch(String))).toMatch(/is active account .* 1 USD left now, so runs fail until the allowance renews/);
+  expect(await workflow(dir, "list")).not.toContain("failing");
+  await workflow(dir, "watch", "--once");
+
+  await key.waitForTransactionReceipt({ hash: await key.writeContract({ address: token, abi: demo.abi, functionName: "transfer", args: [to, parseEther("95")] }) });
+  expect(await listed()).toMatchObject({ hindrances: ["The wallet has less than a run takes."], grant: { state: "unfunded" } });
+  for (const command of [["status", "rent"], ["list"], ["watch", "--once"]]) expect(oneLine(await workflow(dir, ...command).catch(String))).toContain("wallet has less than a run takes");
 });
 
 test("whatever would let a quorum choose the recipient is refused", async () => {

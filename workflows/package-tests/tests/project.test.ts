@@ -119,7 +119,12 @@ test("a test refuses what cannot be published, and an error names the author's f
     "named.ts": script('import { amount } from "./c.json";', "amount"),
     "lib.ts": 'import { sum } from "lodash-es";\nexport const fail = () => { throw new Error(String(sum([1]))); };',
     "workflow.ts": script('import { fail } from "./lib";', "fail()"),
+    "library.ts": script('import Decimal from "decimal.js";', 'new Decimal("x")'),
+    "broken.ts": "\nexport const f = ( => 1",
+    "syntax.ts": script('import { f } from "./broken";', "f()"),
   });
+  await expect(runWorkflow(`${dir}/syntax.ts`)).rejects.toThrow("broken.ts:2: ");
+  expect((await runWorkflow(`${dir}/library.ts`).catch((error) => error)).stack.split("\n").slice(1)).toEqual([expect.stringContaining(`${dir}/library.ts:2:`)]);
   await expect(runWorkflow(`${dir}/named.ts`)).rejects.toThrow("amount");
   expect((await runWorkflow(`${dir}/workflow.ts`).catch((error) => error)).stack).toMatch(new RegExp(`${dir}/lib.ts:2:[^]*${dir}/workflow.ts:2:`));
 });

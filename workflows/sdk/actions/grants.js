@@ -1,8 +1,8 @@
 // A wallet's permission for an account to take its funds (ERC-7715): crates/author/src/model/grant.rs.
 import { concat, decodeAbiParameters, decodeFunctionData, encodeAbiParameters, encodeFunctionData, erc20Abi, getAbiItem, getAddress, hexToBigInt, isAddressEqual, pad, parseAbi, parseAbiParameters, size, slice, toHex, zeroHash } from "viem";
 import { call, readContract } from "viem/actions";
-import { FieldError, address, bounded, hex, only, seconds, within } from "../fields.js";
-import { paymentsOf } from "./payments.js";
+import { FieldError, address, bounded, hex, integer, only, seconds, within } from "../fields.js";
+import { balanceOf, paymentsOf } from "./payments.js";
 import { optional } from "./snapshot.js";
 import { amount } from "./values.js";
 
@@ -19,6 +19,7 @@ const ENFORCERS = {
   allowedCalldata: "0xc2b0d624c1c4319760C96503BA27C347F3260f55",
   allowedTargets: "0x7F20f61b1f09b08D970938F6fa563634d65c4EeB",
   exactCalldata: "0x99F2e9bF15ce5eC84685604836F71aB835DBBdED",
+  timestamp: "0x1046bb45C8d673d4ea75321280DB34899413c069",
   valueAtMost: "0x92Bf12322527cAA612fd31a0e810472BBB106A8F",
 };
 export const REDEEM = "redeemDelegations(bytes[],bytes32[],bytes[])";
@@ -58,7 +59,8 @@ function readGrant(given) {
   }
   const [allowance, period] = [slice(counter.terms, -96, -64), slice(counter.terms, -64, -32)].map((word) => hexToBigInt(word));
   const token = hasToken ? getAddress(slice(counter.terms, 0, 20)) : undefined;
-  return { delegation, counter, token, allowance, periodSeconds: period < 2n ** 53n ? Number(period) : undefined };
+  const ends = caveats.filter(({ enforcer, terms }) => enforcer === ENFORCERS.timestamp && size(terms) === 32).map(({ terms }) => Number(slice(terms, 16)));
+  return { delegation, counter, token, allowance, expiry: Math.min(...ends.filter(Boolean)), periodSeconds: period < 2n ** 53n ? Number(period) : undefined };
 }
 
 /** The arguments with which the account takes an amount from the wallet. @param {Grant} grant @param {bigint} value @returns {[Hex[], Hex[], Hex[]]} */
@@ -90,15 +92,20 @@ export async function requestGrant(client, parameters) {
   only("parameters", parameters, ["network", "account", "token", "amount", "periodSeconds", "expiry"]);
   const { network, token, expiry } = parameters;
   const account = address("account", parameters.account);
-  const data = { periodAmount: toHex(amount("amount", parameters.amount)), periodDuration: bounded("periodSeconds", parameters.periodSeconds, 1), ...(token && { tokenAddress: address("token", token) }) };
-  const rules = [...(expiry === undefined ? [] : [{ type: "expiry", data: { timestamp: seconds("expiry", expiry) } }]), { type: "payee", data: { addresses: [getAddress(account)] } }];
+  // A token need not have ether's decimals.
+  const allowance = token ? integer("amount", parameters.amount) : amount("amount", parameters.amount);
+  if (allowance <= 0n) throw new FieldError("amount", "write more than 0");
+  const end = expiry === undefined ? Number.POSITIVE_INFINITY : seconds("expiry", expiry);
+  if (end <= Date.now() / 1000) throw new FieldError("expiry", "it is in the past");
+  const data = { periodAmount: toHex(allowance), periodDuration: bounded("periodSeconds", parameters.periodSeconds, 1), ...(token && { tokenAddress: address("token", token) }) };
+  const rules = [...(expiry === undefined ? [] : [{ type: "expiry", data: { timestamp: end } }]), { type: "payee", data: { addresses: [getAddress(account)] } }];
   const permission = { type: token ? "erc20-token-periodic" : "native-token-periodic", data, isAdjustmentAllowed: false };
   const request = { method: "wallet_requestExecutionPermissions", params: [{ chainId: toHex(network.chainId), from: client.account?.address, to: account, permission, rules }] };
   /** @type {{ context: Hex, delegationManager: Address }[]} */
   const [{ context, delegationManager }] = await client.request(/** @type {never} */ (request), { retryCount: 0 });
   if (!isAddressEqual(delegationManager, MANAGER)) throw new Error(`the wallet uses the manager ${delegationManager}, and only MetaMask's is supported`);
-  // An older wallet may ignore the rule `payee`.
-  readGrant(context);
+  // An older wallet may ignore rules.
+  if (readGrant(context).expiry > end) throw new FieldError("expiry", "the wallet has granted a permission without it: revoke that one in the wallet");
   return { context };
 }
 
@@ -124,12 +131,18 @@ async function stateOf({ client, blockNumber }, grant) {
 
 /** The grant that one of these calls redeems. @param {Snapshot} chain @param {Hex[]} calls @returns {Promise<GrantStatus | undefined>} */
 export async function grantStatus(chain, calls) {
-  const grant = calls.map(redeemedBy).find(Boolean);
+  const data = calls.find(redeemedBy);
+  const grant = data && redeemedBy(data);
   if (!grant) return undefined;
   const { delegation, counter, token, allowance, periodSeconds } = grant;
   const { client, blockNumber } = chain;
   const hash = await optional(readContract(client, { address: MANAGER, abi, blockNumber, functionName: "getDelegationHash", args: [delegation] }));
-  const state = hash ? await stateOf(chain, grant) : "unusable";
+  let state = hash ? await stateOf(chain, grant) : "unusable";
   const left = hash && state === "active" ? await readContract(client, { address: counter.enforcer, abi, blockNumber, functionName: "getAvailableAmount", args: [hash, MANAGER, counter.terms] }) : 0n;
+  if (state === "active") {
+    const taken = redeemedAmount(data);
+    if (left < taken) state = periodSeconds ? "exhausted" : "spent";
+    if (state !== "spent" && ((await balanceOf(chain, token, delegation.delegator)) ?? 0n) < taken) state = "unfunded";
+  }
   return { state, wallet: delegation.delegator, token, allowance, periodSeconds, left };
 }

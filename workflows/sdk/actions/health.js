@@ -1,20 +1,23 @@
 // What keeps a published workflow from running, although its state allows it: crates/author/src/chain/inspect.rs.
-import { decodeAbiParameters, erc20Abi, formatUnits, isAddressEqual, isHex, size, slice, stringToHex } from "viem";
-import { getBalance, readContract } from "viem/actions";
+import { decodeAbiParameters, formatUnits, isAddressEqual, isHex, size, slice, stringToHex } from "viem";
+import { readContract } from "viem/actions";
 import { Kind, callsType, policyType } from "./abi.js";
 import { MANAGER, grantStatus, redeemedAmount } from "./grants.js";
 import { STEPS_MAGIC } from "./manifest.js";
-import { paymentsOf } from "./payments.js";
+import { balanceOf, paymentsOf } from "./payments.js";
 import { unitOf } from "./permits.js";
 import { optional } from "./snapshot.js";
 import { isDetached } from "./wallet.js";
 
 /** @import { Address } from "viem" */
+/** @import { Workflow } from "./abi.js" */
 /** @import { Call, GrantStatus, Health, PublishedWorkflow } from "./index.js" */
 /** @import { Publication, Snapshot } from "./snapshot.js" */
 
 /** @type {Record<string, string>} */
 const GRANT_PROBLEMS = {
+  spent: "The wallet's permission is used up.",
+  unfunded: "The wallet has less than a run takes.",
   expired: "The wallet's permission has expired.",
   revoked: "The wallet's permission was revoked.",
   paused: "MetaMask has paused all permissions on this chain.",
@@ -26,10 +29,6 @@ async function stepsOf({ client, registry }, { workflow }) {
   const [code, magic] = [await readContract(client, { ...registry, functionName: "codeOf", args: [workflow.codeHash] }), stringToHex(STEPS_MAGIC)];
   return code.startsWith(magic) ? decodeAbiParameters(callsType, slice(code, size(magic)))[0] : [];
 }
-
-/** @param {Snapshot} chain @param {Address | undefined} token @param {Address} address */
-const balanceOf = ({ client, blockNumber }, token, address) =>
-  token ? optional(readContract(client, { address: token, abi: erc20Abi, blockNumber, functionName: "balanceOf", args: [address] })) : getBalance(client, { address, blockNumber });
 
 /** The most that the session's policy pays for a unit of gas; `undefined` without a policy of its own. @param {Snapshot} chain @param {Publication} publication */
 async function feeCapOf(chain, { workflow }) {
@@ -62,29 +61,27 @@ async function gasProblems(chain, publication) {
 async function shortfall(chain, account, steps, grant) {
   const redemption = grant && steps.find(({ to }) => isAddressEqual(to, MANAGER));
   for (const [token, needed] of paymentsOf(steps.filter((step) => step !== redemption))) {
-    const isGranted = grant && redemption && grant.token?.toLowerCase() === token;
-    const [own, inWallet = 0n] = await Promise.all([balanceOf(chain, token, account), isGranted ? balanceOf(chain, token, grant.wallet) : 0n]);
-    const taken = isGranted ? redeemedAmount(redemption.data) : 0n;
-    const has = (own ?? needed) + (inWallet < taken ? inWallet : taken);
+    const taken = redemption && grant.token?.toLowerCase() === token ? redeemedAmount(redemption.data) : 0n;
+    const has = ((await balanceOf(chain, token, account)) ?? needed) + taken;
     if (has >= needed) continue;
     const { write } = await unitOf(chain, token);
-    return `Its next payment needs ${write(needed)}, and ${isGranted ? "the wallet and the account have" : "the account has"} only ${write(has)}.`;
+    return `Its next payment needs ${write(needed)}, and ${taken ? "with what a run takes from the wallet, " : ""}the account has only ${write(has)}.`;
   }
+}
+
+/** The grant and the funds of a workflow, published or not. @param {Snapshot} chain @param {Pick<Workflow, "account" | "triggers">} workflow @param {readonly Call[]} steps @param {unknown} redemption a script's */
+export async function fundsOf(chain, { account, triggers }, steps, redemption) {
+  const grant = await grantStatus(chain, isHex(redemption) ? [redemption] : steps.map((step) => step.data));
+  // Other triggers may wait for the funds to arrive.
+  const isScheduled = !triggers.some(({ kind }) => kind === Kind.event || kind === Kind.condition);
+  return { grant, problem: grant && GRANT_PROBLEMS[grant.state], lack: isScheduled ? await shortfall(chain, account, steps, grant) : undefined };
 }
 
 /** @param {Snapshot} chain @param {Publication} publication @param {PublishedWorkflow["state"]} state @returns {Promise<Health>} */
 export async function healthOf(chain, publication, state) {
-  const { account, triggers } = publication.workflow;
-  const [detached, gas, steps] = await Promise.all([isDetached(chain, account), gasProblems(chain, publication), stepsOf(chain, publication)]);
-  const { data } = Object(publication.args.grant);
-  const grant = await grantStatus(chain, isHex(data) ? [data] : steps.map((step) => step.data));
-  // Other triggers may wait for the funds to arrive.
-  const isScheduled = state === "active" && !triggers.some(({ kind }) => kind === Kind.event || kind === Kind.condition);
-  const hindrances = [
-    detached && "The wallet no longer delegates to code with Ditto's validator module.",
-    ...gas,
-    grant && GRANT_PROBLEMS[grant.state],
-    isScheduled && (await shortfall(chain, account, steps, grant)),
-  ];
+  const { workflow, args } = publication;
+  const [detached, gas, steps] = await Promise.all([isDetached(chain, workflow.account), gasProblems(chain, publication), stepsOf(chain, publication)]);
+  const { grant, problem, lack } = await fundsOf(chain, workflow, steps, Object(args.grant).data);
+  const hindrances = [detached && "The wallet no longer delegates to code with Ditto's validator module.", ...gas, problem, state === "active" && lack];
   return { hindrances: hindrances.filter((text) => typeof text === "string"), grant };
 }

@@ -1,8 +1,11 @@
-// Reads what calls pay.
-import { size } from "viem";
+// Reads what calls pay, and what an address has.
+import { erc20Abi, size } from "viem";
+import { getBalance, readContract } from "viem/actions";
+import { optional } from "./snapshot.js";
 
 /** @import { Address, Hex } from "viem" */
 /** @import { Call } from "./index.js" */
+/** @import { Snapshot } from "./snapshot.js" */
 
 /** The selectors of ERC-20's `transfer` and `approve`. */
 export const [TOKEN_TRANSFER, APPROVE] = ["0xa9059cbb", "0x095ea7b3"];
@@ -21,3 +24,7 @@ export function paymentsOf(calls) {
   }
   return sums;
 }
+
+/** In a token, or in ether; `undefined` if the token does not say. @param {Snapshot} chain @param {Address | undefined} token @param {Address} address */
+export const balanceOf = ({ client, blockNumber }, token, address) =>
+  token ? optional(readContract(client, { address: token, abi: erc20Abi, blockNumber, functionName: "balanceOf", args: [address] })) : getBalance(client, { address, blockNumber });

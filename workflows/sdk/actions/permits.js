@@ -1,6 +1,7 @@
 // Says in plain sentences what a publication permits the operators to do.
 import { erc20Abi, formatEther, formatUnits, getAddress, maxUint256, toHex } from "viem";
 import { readContract } from "viem/actions";
+import { LATEST } from "../fields.js";
 import { MANAGER } from "./grants.js";
 import { APPROVE } from "./payments.js";
 import { BENEFICIARIES, ETHER, TRANSFER } from "./policy.js";
@@ -66,7 +67,7 @@ export async function permitsOf(chain, { grant, policy, options, workflow: { acc
   if (grant) {
     const { name, write } = await unitOf(chain, grant.token);
     const period = grant.periodSeconds ? every(grant.periodSeconds) : "in all";
-    sentences.push(`Operators may move ${name} from your wallet to your account ${getAddress(account)}: at most ${write(grant.allowance)} ${period}.`);
+    sentences.push(`Operators may move ${name} from your wallet to your account ${getAddress(account)}: at most ${write(grant.allowance)} ${period}${grant.expiry < LATEST ? `, until ${date(grant.expiry)}` : ""}.`);
   }
   const internal = [chain.registry.address, ...(grant ? [MANAGER] : [])].map((one) => one.toLowerCase());
   for (const entry of policy.entries) {

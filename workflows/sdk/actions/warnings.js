@@ -2,28 +2,35 @@
 import { decodeAbiParameters, formatUnits, getAddress, hexToString, pad, toEventSelector, toHex } from "viem";
 import { getCode } from "viem/actions";
 import { Kind, conditionType, eventType } from "./abi.js";
+import { lastingApprovals } from "./approvals.js";
 import { doubtsOf } from "./cron.js";
-import { APPROVE, TOKEN_TRANSFER, wordsOf } from "./payments.js";
+import { fundsOf } from "./health.js";
+import { TOKEN_TRANSFER, wordsOf } from "./payments.js";
 import { decimalsOf, ether } from "./permits.js";
 import { ETHER, TRANSFER } from "./policy.js";
+import { abiItem } from "./values.js";
 
-/** @import { Address } from "viem" */
+/** @import { AbiFunction, Address } from "viem" */
 /** @import { Call, Manifest } from "./index.js" */
 /** @import { Wanted } from "./manifest.js" */
+/** @import { Parameter } from "./values.js" */
 /** @import { Snapshot } from "./snapshot.js" */
 
 const GWEI = 10n ** 9n;
 /** A fee cap below a thousandth of a gwei lacks its unit. One above this multiple of the fee, or of a gwei, protects nothing. */
 const [LEAST_CAP, TOO_HIGH] = [10n ** 6n, 100n];
-/** From this amount on, an approval is meant to have no limit: some tokens have 96 bits for it. */
-const UNLIMITED = 1n << 95n;
 /** Addresses below this one are precompiles, which have no code. */
 const PRECOMPILED = 0x1_0000n;
 const HOUR_MS = 3_600_000;
+/** `amountOutMinimum`, `minReturn`, `min_dy` and the like. */
+const MINIMUM = /(^_*min|Min)(imum|(?![a-z]))|_min/;
 const TRANSFER_TOPIC = toEventSelector("Transfer(address,address,uint256)");
 
 /** @param {Wanted} wanted */
 const filtersOf = ({ workflow }) => workflow.triggers.filter(({ kind }) => kind === Kind.event).map(({ data }) => decodeAbiParameters(eventType, data)[0]);
+
+/** The events and conditions. Each begins with its chain and its contract. @param {Wanted} wanted */
+const watchedOf = (wanted) => [...filtersOf(wanted), ...wanted.workflow.triggers.filter(({ kind }) => kind === Kind.condition).map(({ data }) => decodeAbiParameters(conditionType, data)[0])];
 
 /** @param {Snapshot} chain @param {Wanted} wanted @param {Manifest} manifest */
 function* ofTriggers({ network }, wanted, manifest) {
@@ -34,8 +41,7 @@ function* ofTriggers({ network }, wanted, manifest) {
   }
   const interval = Number(manifest.interval ?? 0);
   if (interval >= HOUR_MS && interval % 1000 === 0) yield `An \`interval\` of ${interval} seconds is ${Math.floor(interval / 86_400)} days: are these milliseconds?`;
-  const conditions = triggers.filter(({ kind }) => kind === Kind.condition).map(({ data }) => decodeAbiParameters(conditionType, data)[0]);
-  for (const id of new Set([...filtersOf(wanted), ...conditions].map(([id]) => Number(id)))) {
+  for (const id of new Set(watchedOf(wanted).map(([id]) => Number(id)))) {
     if (network.chains?.length && !network.chains.includes(id)) yield `Chain ${id} is not one that the network follows, so a trigger there never fires.`;
   }
 }
@@ -60,9 +66,22 @@ function covers({ rule, bounds }, { to, data }) {
   return rule.target === to && rule.selector === (data === "0x" ? TRANSFER : data.slice(0, TRANSFER.length)) && isWithin;
 }
 
-/** @param {Wanted} wanted */
-function* ofSteps(wanted) {
+/** The names of the minimums that are zero. @param {readonly Parameter[]} parameters @param {unknown} values @returns {string[]} */
+const zeroMinimums = (parameters, values) =>
+  parameters.flatMap(({ name = "", type, components }, index) => {
+    const value = Object(values)[Array.isArray(values) ? index : name];
+    if (type === "tuple") return zeroMinimums(components ?? [], value);
+    return /^uint\d*$/.test(type) && MINIMUM.test(name) && BigInt(value) === 0n ? [name] : [];
+  });
+
+/** @param {Wanted} wanted @param {Manifest} manifest */
+function* ofSteps(wanted, manifest) {
   const { steps, policy } = wanted;
+  yield* lastingApprovals(steps);
+  for (const [index, { abi, args = [] }] of (manifest.steps ?? []).entries()) {
+    const inputs = abi === "" ? [] : /** @type {AbiFunction} */ (abiItem("steps", "function", abi)).inputs;
+    for (const name of zeroMinimums(inputs, args)) yield `\`${name}\` of \`steps[${index}]\` is 0, so whoever sees the operation coming can take nearly all of it.`;
+  }
   /** @type {Map<object, bigint>} */
   const spent = new Map();
   for (const [index, step] of steps.entries()) {
@@ -73,9 +92,6 @@ function* ofSteps(wanted) {
       const [before, amount] = [spent.get(entry) ?? 0n, argument === ETHER ? step.value : (words[argument] ?? 0n)];
       spent.set(entry, before + amount);
       if (before <= limit.maxPerOperation && before + amount > limit.maxPerOperation) yield `\`steps[${index}]\` exceeds its budget, so nothing executes.`;
-    }
-    if (step.data.startsWith(APPROVE) && words[1] >= UNLIMITED) {
-      yield `After \`steps[${index}]\`, ${getAddress(`0x${step.data.slice(34, 74)}`)} may take an unlimited amount of ${getAddress(step.to)} at any time, even after a cancellation.`;
     }
   }
   const total = steps.reduce((sum, { value }) => sum + value, 0n);
@@ -96,12 +112,15 @@ function* ofSettings({ leastFee }, { policy, options, grant }, code) {
 }
 
 /** @param {Snapshot} chain @param {Wanted} wanted @param {Manifest} manifest */
-async function ofContracts(chain, { policy }, manifest) {
-  const found = [];
-  const called = policy.entries.filter(({ rule }) => rule.selector !== TRANSFER && BigInt(rule.target) >= PRECOMPILED);
+async function ofContracts(chain, wanted, manifest) {
+  const { policy, grant, steps, workflow, chainId } = wanted;
+  const { problem, lack } = await fundsOf(chain, workflow, grant && steps.length > 0 ? [grant.redeem, ...steps] : steps, grant?.redeem.data);
+  const found = [problem, lack].filter((text) => text !== undefined);
+  const called = policy.entries.filter(({ rule }) => rule.selector !== TRANSFER).map(({ rule }) => rule.target);
+  const watched = watchedOf(wanted).filter(([id]) => Number(id) === chainId).map(([, address]) => getAddress(address));
   // One at a time, because public endpoints limit bursts.
-  for (const address of new Set(called.map(({ rule }) => rule.target))) {
-    if (!(await getCode(chain.client, { address, blockNumber: chain.blockNumber }))) found.push(`There is no contract at ${getAddress(address)}: calling it costs gas and does nothing.`);
+  for (const address of new Set([...called.map((target) => getAddress(target)), ...watched].filter((one) => BigInt(one) >= PRECOMPILED))) {
+    if (!(await getCode(chain.client, { address, blockNumber: chain.blockNumber }))) found.push(`There is no contract at ${address}: is a digit wrong?`);
   }
   for (const [index, { target, budget }] of manifest.policy.allow.entries()) {
     if (budget?.amount === undefined || !/eth/i.test(`${budget.per_run} ${budget.per_day}`)) continue;
@@ -113,5 +132,5 @@ async function ofContracts(chain, { policy }, manifest) {
 
 /** @param {Snapshot} chain @param {Wanted} wanted @param {{ manifest: Manifest, code?: string }} parameters */
 export async function warningsOf(chain, wanted, { manifest, code = "" }) {
-  return [...new Set([...ofTriggers(chain, wanted, manifest), ...ofSteps(wanted), ...ofSettings(chain, wanted, code), ...(await ofContracts(chain, wanted, manifest))])];
+  return [...new Set([...ofTriggers(chain, wanted, manifest), ...ofSteps(wanted, manifest), ...ofSettings(chain, wanted, code), ...(await ofContracts(chain, wanted, manifest))])];
 }

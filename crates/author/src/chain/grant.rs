@@ -28,6 +28,12 @@ alloy::sol! {
 pub(crate) enum GrantState {
     Active,
     Waiting,
+    /// Less is left of this period's allowance than a run takes.
+    Exhausted,
+    /// The same for an allowance that never renews.
+    Spent,
+    /// The wallet has less than a run takes.
+    Unfunded,
     Expired,
     Revoked,
     /// The manager's owner has paused it.
@@ -44,7 +50,7 @@ pub(crate) struct GrantStatus {
     /// What can be taken until the period ends.
     #[serde(serialize_with = "digits")]
     pub left: U256,
-    /// What a run would get from the wallet's present balance.
+    /// What a run takes.
     #[serde(skip)]
     pub provides: U256,
     #[serde(skip)]
@@ -63,12 +69,18 @@ impl GrantStatus {
             }
             None => rpc.ask_for(Request::new("eth_getBalance", &json!([wallet, at(block)]))).await?,
         };
+        let state = match state {
+            GrantState::Active if left < amount && grant.period_seconds.is_none() => GrantState::Spent,
+            GrantState::Active if balance < amount => GrantState::Unfunded,
+            GrantState::Active if left < amount => GrantState::Exhausted,
+            state => state,
+        };
         let mut units = Units::on(rpc.chain());
         units.learn(rpc, block, grant.token).await;
-        let rest = sentence::amount(grant.token, left, &units);
-        let in_words =
-            format!("{}; {}", sentence::grant(&grant, &units), state.problem().unwrap_or(&format!("{rest} left now")));
-        Ok(Some(Self { state, wallet, token: grant.token, left, provides: amount.min(balance), in_words }))
+        let waits = if state == GrantState::Exhausted { ", so runs fail until the allowance renews" } else { "" };
+        let rest = format!("{} left now{waits}", sentence::amount(grant.token, left, &units));
+        let in_words = format!("{}; {}", sentence::grant(&grant, &units), state.problem().unwrap_or(&rest));
+        Ok(Some(Self { state, wallet, token: grant.token, left, provides: amount, in_words }))
     }
 }
 
@@ -76,7 +88,9 @@ impl GrantState {
     /// Why no run can redeem the grant.
     pub(crate) fn problem(self) -> Option<&'static str> {
         Some(match self {
-            Self::Active | Self::Waiting => return None,
+            Self::Active | Self::Waiting | Self::Exhausted => return None,
+            Self::Spent => "the wallet's permission is used up: grant a new one, and publish again",
+            Self::Unfunded => "the wallet has less than a run takes: add funds to it",
             Self::Expired => "the wallet's permission has expired: grant a new one, and publish again",
             Self::Revoked => "the wallet's permission was revoked: grant a new one, and publish again",
             Self::Paused => "MetaMask has paused all permissions on this chain",

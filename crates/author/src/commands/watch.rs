@@ -19,6 +19,7 @@ use tracing_subscriber::util::SubscriberInitExt;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::Ended;
 use crate::chain::following::Following;
+use crate::chain::grant::GrantState;
 use crate::chain::index::{self, Publication, published};
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::nearby::Nearby;
@@ -349,7 +350,9 @@ impl<'a> Watcher<'a> {
                 Some(problem) => Some(format!("cannot run: {problem}")),
                 None => self.memory.missed(&look, status).await,
             };
-            found.extend(missed.map(|text| (Kind::Missed, text)));
+            let exhausted = status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
+            let cause = exhausted.map(|grant| format!(". Its grant: {}", grant.in_words)).unwrap_or_default();
+            found.extend(missed.map(|text| (Kind::Missed, text + &cause)));
             found.extend(self.feed_trouble(status).await);
         }
         let left = status.runs_left().filter(|left| *left < U256::from(self.options.low));

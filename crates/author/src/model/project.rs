@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::{B256, keccak256};
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use ditto_core::text;
 use ditto_sandbox::{Call, Edition};
 
@@ -177,6 +177,7 @@ fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
 
 /// The source that a workflow with this script publishes.
 pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
+    ensure!(path.is_file(), "there is no file {}", path.display());
     joined(path, &read(path)?)
 }
 

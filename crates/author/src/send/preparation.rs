@@ -327,7 +327,8 @@ async fn mistakes(
     }
     messages.extend(hazards::chain::of_network(project, rpc, block).await);
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
-    messages.extend(hazards::chain::of_targets(rpc, block, called).await);
+    let watched = hazards::echo::filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
+    messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
     let (cap, request) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
     if cap < request {
         messages.push(format!(

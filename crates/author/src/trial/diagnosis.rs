@@ -3,6 +3,7 @@
 use ditto_workflow::registry::triggers::Trigger;
 
 use crate::chain::executions::Ended;
+use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
@@ -38,6 +39,8 @@ pub(crate) async fn current_attempt(
         let is_replay = is_only_trigger && has_succeeded && !attempt.tells;
         anyhow::ensure!(attempt.works || !is_replay, "no new event is due since its last execution");
     }
+    // The grant's state gives the reason, and the allowance may renew before the next run.
+    attempt.tells &= attempt.works || status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active);
     Ok(attempt)
 }
 

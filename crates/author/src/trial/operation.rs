@@ -15,6 +15,7 @@ use crate::chain::rehearsal::{self, Change, Log, SentCall};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{allowanceCall, approveCall, transferCall, transferFromCall};
+use crate::model::grant::Grant;
 use crate::model::units::grouped;
 use crate::trial::failure::{Failed, cause, way};
 use crate::trial::report::Trial;
@@ -58,12 +59,20 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
     let TrialContext { rpc, block, account, .. } = context;
     let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
     let has: Result<U256, RpcError> = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(*block)]))).await;
-    if let Ok(has) = has
-        && has < sum
-    {
-        let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
-        return Tried::without_effects(Some(false), None, explanation);
+    let tried = execute(context, calls, known).await;
+    // An earlier call may bring the ether: it redeems a grant, or unwraps a token.
+    let is_granted = calls.iter().filter_map(Grant::redeemed_by).any(|(grant, _)| grant.token.is_none());
+    match has {
+        Ok(has) if has < sum && tried.trial.works != Some(true) && !is_granted => {
+            let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
+            Tried::without_effects(Some(false), None, explanation)
+        }
+        _ => tried,
     }
+}
+
+async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+    let TrialContext { rpc, block, account, .. } = context;
     let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
     let is_account = code.as_ref().is_ok_and(|code| !code.is_empty());
     let metered = match context.contracts.filter(|_| is_account) {

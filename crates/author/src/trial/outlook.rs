@@ -110,7 +110,11 @@ async fn shortfall(network: &Network, status: &WorkflowStatus, payments: &Paymen
             None => Some(status.found.balance),
         };
         let granted = status.grant.as_ref().filter(|grant| grant.token == *token).map(|grant| grant.provides);
-        let holder = if granted.is_some() { "the wallet and the account have" } else { "the account has" };
+        let holder = if granted.is_some() {
+            "with what a run takes from the wallet, the account has"
+        } else {
+            "the account has"
+        };
         if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed) {
             let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
             return Some(format!("{needed}, and {holder} only {has}"));

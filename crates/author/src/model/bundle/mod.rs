@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 
-use self::module::{Edit, Import, Module};
+use self::module::{Edit, Import, Module, syntax_error};
 use self::names::{Key, Names};
 
 /// Maximum number of files of one workflow: far more than fit the size limit of published code.
@@ -152,8 +152,8 @@ impl Files<'_> {
                     let read = if path.extension().is_some_and(|ending| ending == "json") {
                         Module::json(&path, &text)?
                     } else {
-                        Module::read(&path, text)
-                            .with_context(|| format!("{} does not compile by itself: try it there", path.display()))?
+                        Module::read(&path, text.clone())
+                            .with_context(|| format!("{}:{}", path.display(), syntax_error(&text)))?
                     };
                     self.add(read)?
                 }

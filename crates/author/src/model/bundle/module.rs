@@ -117,6 +117,15 @@ pub(crate) fn is_local(source: &str) -> bool {
     source.starts_with("./") || source.starts_with("../")
 }
 
+/// The line and the text of the first error in a file that [`Module::read`] refuses.
+pub(crate) fn syntax_error(text: &str) -> String {
+    let allocator = Allocator::default();
+    let diagnostics = Parser::new(&allocator, text, SourceType::ts()).parse().diagnostics;
+    let Some(error) = diagnostics.first() else { return String::new() };
+    let offset = error.labels.first().map_or(0, |label| label.offset() as usize);
+    format!("{}: {}", text.get(..offset).unwrap_or(text).matches('\n').count() + 1, error.message)
+}
+
 impl Module {
     /// Parses a script; `None` when it does not compile.
     pub(crate) fn read(path: &Path, text: String) -> Option<Self> {

@@ -10,7 +10,7 @@ use crate::model::publication;
 use crate::trial::report::EventReport;
 
 /// The workflow's event triggers.
-fn filters(manifest: &Manifest) -> impl Iterator<Item = EventFilter> {
+pub(crate) fn filters(manifest: &Manifest) -> impl Iterator<Item = EventFilter> {
     let published = publication::triggers(manifest).unwrap_or_default();
     published.into_iter().filter_map(|one| match Trigger::parse(one.kind, &one.data) {
         Ok(Trigger::Event(event)) => Some(*event),
