@@ -1,5 +1,6 @@
 // Finds approvals among steps that outlive the run: the spender can take the tokens even after a cancellation.
 import { decodeFunctionData, getAddress, maxUint256, parseAbi } from "viem";
+import { paymentsOf } from "./payments.js";
 
 /** @import { Call } from "./index.js" */
 
@@ -34,7 +35,7 @@ export function* lastingApprovals(steps) {
   for (const [index, one] of approvals.entries()) {
     const later = approvals.slice(index + 1);
     if (!one?.amount || later.some((other) => other?.to === one.to && other.token === one.token && other.spender === one.spender && !other.adds)) continue;
-    if (one.amount < UNLIMITED && later.includes(undefined)) continue;
+    if (one.amount < UNLIMITED && steps.some((step, at) => at > index && !approvals[at] && paymentsOf([step]).size === 0)) continue;
     const amount = one.amount < UNLIMITED ? `${one.amount} units` : "an unlimited amount";
     yield `After \`steps[${index}]\`, ${one.spender} may take ${amount} of ${one.token} at any time, even after a cancellation.`;
   }

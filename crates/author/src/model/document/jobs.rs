@@ -117,6 +117,9 @@ fn call(step: &Field<'_>) -> Result<Call, ImportError> {
 
 /// Converts `args` into values for the signature's parameters.
 pub(crate) fn arguments(signature: &Signature, of: &Field<'_>) -> Result<Vec<DynSolValue>, ImportError> {
+    if signature.inputs.is_empty() && of.optional("args").is_none() {
+        return Ok(Vec::new());
+    }
     let args = of.required("args")?;
     let items = args.items()?;
     let wanted = signature.inputs.len();
