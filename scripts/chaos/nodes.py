@@ -107,7 +107,9 @@ class Node:
 
     def start(self) -> None:
         clock = [f"LD_PRELOAD={libfaketime()}", f"FAKETIME_TIMESTAMP_FILE={self.clock}", "FAKETIME_CACHE_DURATION=1"]
-        machine = ["nsenter", f"--net=/run/netns/{self.name}", "env", *clock, "FAKETIME_DONT_FAKE_MONOTONIC=1"]
+        # Huge pages would make resident memory three times what is used, and move it in steps of 2 MiB.
+        variables = [*clock, "FAKETIME_DONT_FAKE_MONOTONIC=1", "MIMALLOC_ALLOW_THP=0"]
+        machine = ["nsenter", f"--net=/run/netns/{self.name}", "env", *variables]
         with self.log.open("a") as log:
             self.process = subprocess.Popen([*machine, *self.command("run")], stdout=log, stderr=log)
         self.held, self.restart_at = False, None
