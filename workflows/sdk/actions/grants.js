@@ -142,7 +142,7 @@ export async function grantStatus(chain, calls) {
   if (state === "active") {
     const taken = redeemedAmount(data);
     if (left < taken) state = periodSeconds ? "exhausted" : "spent";
-    if (state !== "spent" && ((await balanceOf(chain, token, delegation.delegator)) ?? 0n) < taken) state = "unfunded";
+    if (state !== "spent" && ((await balanceOf(chain, token, delegation.delegator)) ?? taken) < taken) state = "unfunded";
   }
   return { state, wallet: delegation.delegator, token, allowance, periodSeconds, left };
 }

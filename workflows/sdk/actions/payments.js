@@ -1,7 +1,6 @@
 // Reads what calls pay, and what an address has.
 import { erc20Abi, size } from "viem";
 import { getBalance, readContract } from "viem/actions";
-import { optional } from "./snapshot.js";
 
 /** @import { Address, Hex } from "viem" */
 /** @import { Call } from "./index.js" */
@@ -25,6 +24,6 @@ export function paymentsOf(calls) {
   return sums;
 }
 
-/** In a token, or in ether; `undefined` if the token does not say. @param {Snapshot} chain @param {Address | undefined} token @param {Address} address */
+/** In a token, or in ether; `undefined` if the token's is unknown. @param {Snapshot} chain @param {Address | undefined} token @param {Address} address */
 export const balanceOf = ({ client, blockNumber }, token, address) =>
-  token ? optional(readContract(client, { address: token, abi: erc20Abi, blockNumber, functionName: "balanceOf", args: [address] })) : getBalance(client, { address, blockNumber });
+  token ? readContract(client, { address: token, abi: erc20Abi, blockNumber, functionName: "balanceOf", args: [address] }).catch(() => undefined) : getBalance(client, { address, blockNumber });
