@@ -12,6 +12,7 @@ import sys
 import tempfile
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -30,11 +31,15 @@ ZERO, GOVERNANCE, PAYEE, EMPLOYEE, CUSTOMER = ("0x" + byte * 20 for byte in ("00
 SALARIES = 8
 SLOT_SECONDS = 2
 PATIENCE_SECONDS = 180
+# Below the ports that the kernel and the devnet hand out: one of those may be taken again before a node listens on it.
+PORTS = iter(range(11_000, 12_000))
 
 
 def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
+    for port in PORTS:
+        with suppress(OSError), socket.create_server(("127.0.0.1", port)):
+            return port
+    raise OSError("no port is free")
 
 
 @dataclass
