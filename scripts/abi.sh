@@ -119,7 +119,6 @@ for (const name of ["WorkflowRegistry", "DittoAccountFactory", "DittoAccount", "
   known.push(["next", name, keccak256(code), ...immutables].join(" "));
 }
 write("abi/code.txt", known.join("\n") + "\n");
-write("workflows/sdk/actions/guard-code.js", `// Written by scripts/abi.sh: the creation code of StateGuard.\nexport const GUARD_CODE = "${artifacts.get("StateGuard").bytecode}";\n`);
 for (const file of fs.readdirSync(folder)) {
   if (file.endsWith(".json") && !artifacts.has(file.slice(0, -5))) wrong.push(`abi/${file} (built by nothing)`);
 }

@@ -56,9 +56,9 @@ async function list(connection: Connection) {
   find("#payments").replaceChildren(...(cards.length > 0 ? cards : [element("p", "You have no payments.")]));
 }
 
-async function card(connection: Connection, { id, name, state, successes, hindrances, grant }: Listed) {
+async function card(connection: Connection, { id, name, state, successes, failing, hindrances, grant }: Listed) {
   const [{ client }, article] = [connection, document.createElement("article")];
-  article.append(element("h2", name ?? `Workflow ${id}`), element("p", `${hindrances.join(" ") || `It is ${state}.`} Payments made: ${successes}.`));
+  article.append(element("h2", name ?? `Workflow ${id}`), element("p", `${failing ? hindrances.join(" ") : `It is ${state}.`} Payments made: ${successes}.`));
   if (grant?.token && grant.state === "active") {
     const decimals = await client.readContract({ address: grant.token, abi: erc20Abi, functionName: "decimals" });
     article.append(element("p", `Left of this period's allowance: ${formatUnits(grant.left, decimals)}.`));

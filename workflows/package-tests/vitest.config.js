@@ -5,8 +5,8 @@ export default {
   test: {
     maxWorkers: 2,
     projects: [
-      { test: { ...shared, name: "network", include: ["tests/{actions,agreement,examples,grants,order}.test.ts"], globalSetup: "tests/support/setup.ts" } },
-      { test: { ...shared, name: "offline", include: ["tests/{harness,parts,project}.test.ts", "examples/*/*.test.ts"] } },
+      { test: { ...shared, name: "network", include: ["tests/{actions,agreement,engine,examples,grants,order}.test.ts"], globalSetup: "tests/support/setup.ts" } },
+      { test: { ...shared, name: "offline", include: ["tests/{harness,project}.test.ts", "examples/*/*.test.ts"] } },
     ],
   },
 };

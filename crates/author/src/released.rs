@@ -13,7 +13,8 @@ pub mod document {
 pub mod workflow {
     pub use crate::commands::{WorkflowCommand, act};
     pub mod account {
-        pub use crate::commands::account::{AccountCommand, NewAccount, NewOptions, PrepareOptions, SendOptions};
+        pub use crate::chain::account::NewAccount;
+        pub use crate::commands::account::{AccountCommand, NewOptions, PrepareOptions, SendOptions};
     }
     pub mod amount {
         pub use crate::model::amount::{Amount, AmountError, with_unit};
@@ -95,9 +96,10 @@ pub mod workflow {
     pub mod watch {
         pub use self::{inspect as look, published as standing};
         pub mod attempt {
+            pub use crate::chain::published::code;
             pub use crate::model::outcome::Attempt;
             pub use crate::model::restored::{policy, text_or_calls};
-            pub use crate::trial::attempt::{attempt, code};
+            pub use crate::trial::attempt::attempt;
         }
         pub mod chosen {
             pub use crate::chain::chosen::Chosen;
@@ -126,14 +128,16 @@ pub mod workflow {
             pub use crate::chain::nearby::Nearby;
         }
         pub mod network {
-            pub use crate::chain::network::{Announced, Network, NetworkFlags, announced_for, follows_second_edition};
+            pub use crate::chain::locate::{Announced, NetworkFlags, announced_for, follows_second_edition};
+            pub use crate::chain::network::Network;
         }
         pub mod operator {
             pub use crate::chain::operator::runs;
         }
         pub mod overdue {
             pub use crate::chain::recent::time_of;
-            pub use crate::trial::overdue::{Look, Memory, OverdueCheck, patience};
+            pub use crate::trial::missed::Memory;
+            pub use crate::trial::overdue::{Look, OverdueCheck, patience};
         }
         pub mod pause {
             pub use crate::commands::pause::{PauseOptions, ResumeOptions, pause, resume};
@@ -163,7 +167,8 @@ pub mod workflow {
             pub use crate::model::trouble::{Kind, Message, Open};
         }
         pub mod withdraw {
-            pub use crate::commands::withdraw::{WithdrawOptions, withdraw, withdrawToCall, withdrawToReturn};
+            pub use crate::commands::withdraw::{WithdrawOptions, withdraw};
+            pub use crate::send::stopping::{withdrawToCall, withdrawToReturn};
         }
     }
 }

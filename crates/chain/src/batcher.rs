@@ -9,7 +9,7 @@ mod searches;
 use std::sync::Arc;
 use std::time::Instant;
 
-use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
+use alloy::primitives::{Address, B256, Bytes, U64};
 use alloy::sol_types::SolCall;
 use ditto_evm::GasProfile;
 use tokio::sync::{mpsc, oneshot};
@@ -17,11 +17,8 @@ use tokio::sync::{mpsc, oneshot};
 use self::searches::Searches;
 use super::priority_queues::{self, Waiting};
 use super::request::is_out_of_gas;
-use super::storage_price::{PROBE, PROBE_GAS, StoragePrice};
+use super::storage_price::{StoragePrice, measured_price, price_probe};
 use super::{Anchor, Answer, CALL_GAS, Request, Rpc, RpcError};
-
-/// An unused address, where calls place code by state override.
-const NOWHERE: Address = address!("d177000000000000000000000000000000000001");
 
 /// A chain's batcher. Cheap to clone; it ends when its last clone is dropped.
 #[derive(Clone, Debug)]
@@ -150,38 +147,6 @@ impl Batcher {
     pub async fn storage_price(&self, block: B256) -> Result<StoragePrice, RpcError> {
         measured_price(self.rpc.chain(), self.ask(price_probe(block)).await)
     }
-}
-
-impl Rpc {
-    /// As [`Batcher::storage_price`], in a request of its own.
-    ///
-    /// # Errors
-    /// When the node does not answer.
-    pub async fn storage_price(&self, block: B256) -> Result<StoragePrice, RpcError> {
-        measured_price(self.chain(), self.ask(price_probe(block)).await)
-    }
-}
-
-fn price_probe(block: B256) -> Request {
-    let call = serde_json::json!([
-        { "from": Address::ZERO, "to": NOWHERE, "data": "0x", "gas": U64::from(PROBE_GAS) },
-        super::at(block),
-        { NOWHERE.to_string(): { "code": Bytes::from_static(&PROBE) } },
-    ]);
-    Request::new("eth_call", &call).anchored(Anchor::Hash(block))
-}
-
-fn measured_price(chain: u64, answer: Answer) -> Result<StoragePrice, RpcError> {
-    let answer = match answer {
-        // The result is the same for all operators: this chain cannot run the code.
-        Err(RpcError::Reverted(_)) => return Ok(StoragePrice::CHEAP),
-        answer => answer?,
-    };
-    let shape = |cause: String| RpcError::shape(chain, cause);
-    let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
-    let price = U256::try_from_be_slice(&returned).filter(|_| returned.len() == 32);
-    let price = price.ok_or_else(|| shape("it ignores state overrides in eth_call".to_owned()))?;
-    Ok(StoragePrice(price.saturating_to()))
 }
 
 /// A call of a contract, optionally with other code there.

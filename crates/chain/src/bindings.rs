@@ -5,9 +5,18 @@
 
 #![allow(missing_docs, clippy::too_many_arguments, clippy::pub_underscore_fields)]
 
+/// `sol!` with a client for alloy's providers, which WebAssembly lacks.
+macro_rules! with_client {
+    ($($contract:tt)*) => {
+        #[cfg(unix)]
+        alloy::sol! { #[sol(rpc)] $($contract)* }
+        #[cfg(not(unix))]
+        alloy::sol! { $($contract)* }
+    };
+}
+
 pub mod attestation_center {
-    alloy::sol!(
-        #[sol(rpc)]
+    with_client!(
         #[derive(Debug, PartialEq, Eq)]
         AttestationCenter,
         "../../abi/AttestationCenter.json"
@@ -15,8 +24,7 @@ pub mod attestation_center {
 }
 
 pub mod obls {
-    alloy::sol!(
-        #[sol(rpc)]
+    with_client!(
         #[derive(Debug, PartialEq, Eq)]
         OBLS,
         "../../abi/OBLS.json"
@@ -38,8 +46,7 @@ pub mod rests {
 }
 
 pub mod hook {
-    alloy::sol!(
-        #[sol(rpc)]
+    with_client!(
         #[derive(Debug, PartialEq, Eq)]
         DittoHook,
         "../../abi/DittoHook.json"
@@ -47,8 +54,7 @@ pub mod hook {
 }
 
 pub mod validator_module {
-    alloy::sol!(
-        #[sol(rpc)]
+    with_client!(
         #[derive(Debug, PartialEq, Eq)]
         DittoValidatorModule,
         "../../abi/DittoValidatorModule.json"
@@ -56,8 +62,7 @@ pub mod validator_module {
 }
 
 pub mod registry {
-    alloy::sol!(
-        #[sol(rpc)]
+    with_client!(
         #[derive(Debug, PartialEq, Eq)]
         WorkflowRegistry,
         "../../abi/WorkflowRegistry.json"
@@ -119,9 +124,8 @@ macro_rules! copied_in {
 }
 copied_in!(attestation_center::AttestationCenter::PackedUserOperation, dry_run::DryRun::PackedUserOperation);
 
-alloy::sol! {
+with_client! {
     /// The part of EntryPoint v0.7 that operators read.
-    #[sol(rpc)]
     #[derive(Debug)]
     interface EntryPoint {
         event UserOperationEvent(

@@ -7,81 +7,130 @@
 
 #![warn(unreachable_pub)]
 
+mod ask;
+#[cfg(unix)]
 mod batcher;
+#[cfg(unix)]
 mod behind;
 pub mod bindings;
+#[cfg(unix)]
 mod cadence;
+#[cfg(unix)]
 mod chain_id_check;
+#[cfg(unix)]
 mod clients;
 mod config;
+#[cfg(unix)]
 mod deployment;
+#[cfg(unix)]
 mod endpoint;
+#[cfg(unix)]
 mod endpoint_watch;
+#[cfg(unix)]
 mod endpoints;
+#[cfg(unix)]
 mod evm;
+#[cfg(unix)]
 #[doc(hidden)]
 pub mod fuzz_api;
+#[cfg(unix)]
 mod gathering;
+#[cfg(unix)]
 mod head;
+#[cfg(unix)]
 mod headers;
+#[cfg(unix)]
 mod heads;
+#[cfg(unix)]
 mod health;
+mod hosted;
+#[cfg(unix)]
 pub mod http;
+mod intent;
 mod jsonrpc;
+#[cfg(unix)]
 mod log_reader;
 mod logs;
+#[cfg(unix)]
 mod meters;
+#[cfg(unix)]
 mod metrics;
+#[cfg(unix)]
 mod mock_transport;
 mod outcomes;
+#[cfg(unix)]
 mod priority_queues;
+mod refusals;
 mod refused;
+#[cfg(unix)]
 mod registration;
+#[cfg(unix)]
 mod released;
+#[cfg(unix)]
 mod released_code;
 mod request;
+#[cfg(unix)]
 mod rpc;
+#[cfg(unix)]
 mod rules;
+#[cfg(unix)]
 mod sets;
+#[cfg(unix)]
 mod slow;
+#[cfg(unix)]
 mod stall;
 #[doc(hidden)]
 pub mod storage_price;
+#[cfg(unix)]
 mod subscription;
 mod url;
+#[cfg(not(unix))]
+mod wasm_rpc;
 
 pub use ditto_protocol::contracts::ContractsConfig;
-pub use ditto_protocol::operators::Settling;
 
-pub use batcher::Batcher;
-pub use clients::Clients;
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
-pub use deployment::first_block;
-pub use evm::{OwnCalls, Sender, mirror};
-pub use gathering::Gathering;
-pub use heads::{Head, Heads, stall};
-pub use log_reader::{LogPage, LogPager};
 pub use logs::{LogEntry, LogFilter};
-pub use metrics::describe;
-pub use mock_transport::MockTransport;
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
-pub use rpc::Rpc;
-pub use rules::task_rule;
-pub use sets::{SetError, SetReader, TakesOver};
-pub use stall::Stall;
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls};
+#[cfg(not(unix))]
+pub use wasm_rpc::Rpc;
+#[cfg(unix)]
+pub use {
+    batcher::Batcher,
+    clients::Clients,
+    deployment::first_block,
+    ditto_protocol::operators::Settling,
+    evm::{OwnCalls, Sender, mirror},
+    gathering::Gathering,
+    heads::{Head, Heads, stall},
+    log_reader::{LogPage, LogPager},
+    metrics::describe,
+    mock_transport::MockTransport,
+    rpc::Rpc,
+    rules::task_rule,
+    sets::{SetError, SetReader, TakesOver},
+    stall::Stall,
+};
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::heads::{read_head, subscribe_heads, unconfirmed_pin};
-    pub use crate::registration::registration;
-    pub use crate::released_code::released;
+    pub use crate::hosted::{Host, hosted};
+    pub use crate::intent::Intent;
+    pub use crate::refusals::{in_words as refusal_in_words, of_module as refusal_of_module};
     pub use crate::url::optional_list as optional_urls;
+    #[cfg(unix)]
+    pub use crate::{
+        heads::{read_head, subscribe_heads, unconfirmed_pin},
+        registration::registration,
+        released_code::released,
+    };
 }
 
 // Released names.
+#[cfg(unix)]
 #[doc(hidden)]
 pub use {heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};

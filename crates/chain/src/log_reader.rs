@@ -6,15 +6,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
-use futures::future::{join, try_join_all};
+use futures::future::join;
 use futures::{StreamExt, TryStreamExt};
 
 use crate::behind::lag_pauses;
 use crate::jsonrpc::block_hash;
+use crate::logs::AT_ONCE;
 use crate::{Anchor, Batcher, LogEntry, LogFilter, Request, Rpc, RpcError};
-
-/// Pages that are requested concurrently.
-const AT_ONCE: usize = 8;
 
 /// Headers that [`Rpc::log_anchor`] fetches. Providers index logs up to a few blocks late.
 const ANCHOR_HEADERS: u64 = 16;
@@ -154,36 +152,9 @@ impl Rpc {
         Reader::new(self, anchor).all(filter).await
     }
 
-    /// Searches a range that may be as long as the chain: at once if the endpoint allows it, otherwise in at most
-    /// `pages` pages, the newest first. Returns the first block that was searched, and the logs by block and index.
-    ///
-    /// # Errors
-    /// As [`Self::logs`], and when the endpoint refuses a page.
-    pub async fn newest_logs(
-        &self,
-        anchor: BlockNumHash,
-        filter: &LogFilter,
-        pages: usize,
-    ) -> Result<(u64, Vec<Log>), RpcError> {
-        if filter.from > filter.to {
-            return Ok((filter.from, Vec::new()));
-        }
-        let reader = Reader::new(self, anchor);
-        let blocks = self.limits().log_blocks;
-        match reader.read(filter.clone()).await {
-            Ok(logs) => return Ok((filter.from, logs)),
-            // Pages would not help.
-            Err(error @ (RpcError::Shape { .. } | RpcError::NoBlock { .. })) => return Err(error),
-            Err(error) if pages == 0 => return Err(error),
-            Err(_) => {}
-        }
-        let from = filter.from.max(filter.to.saturating_add(1).saturating_sub(blocks.saturating_mul(pages as u64)));
-        let parts: Vec<LogFilter> = LogFilter { from, ..filter.clone() }.parts(blocks).collect();
-        let mut logs = Vec::new();
-        for parts in parts.chunks(AT_ONCE) {
-            logs.extend(try_join_all(parts.iter().map(|part| reader.read(part.clone()))).await?.into_iter().flatten());
-        }
-        Ok((from, logs))
+    /// The logs of one request.
+    pub(super) async fn read_logs(&self, anchor: BlockNumHash, filter: LogFilter) -> Result<Vec<Log>, RpcError> {
+        Reader::new(self, anchor).read(filter).await
     }
 
     /// Searches backwards for the newest log that `select` accepts, with at most `requests` requests. Pages grow until

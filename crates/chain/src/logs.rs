@@ -6,7 +6,9 @@
 //! ranges are read in pages (`log_reader`). A [`Batcher`](crate::Batcher) also leaves out blocks whose headers show that they have no such
 //! logs, and lets searches that begin together share requests.
 
+#[cfg(unix)]
 pub(super) mod cache;
+mod newest;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bloom, BloomInput, Bytes};
@@ -14,6 +16,9 @@ use alloy::rpc::types::Log;
 use serde::{Deserialize, Serialize};
 
 use super::{Anchor, Request, RpcError};
+
+/// Pages that are requested concurrently.
+pub(super) const AT_ONCE: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogFilter {

@@ -4,6 +4,10 @@
 //! than the old limit. Operators measure the price at the pin, so all use the same limits in the same slot, and nobody has to announce the
 //! fork. `contracts/forks` tests these numbers on an EVM with the fork.
 
+use alloy::primitives::{Address, B256, Bytes, U64, U256, address};
+
+use crate::{Anchor, Answer, Request, Rpc, RpcError};
+
 /// Code that returns the price: it measures gas before and after a write to an unused slot.
 ///
 /// `GAS, PUSH1 1, PUSH1 0x77, SSTORE, GAS, SWAP1, SUB, PUSH1 0, MSTORE, PUSH1 32, PUSH1 0, RETURN`
@@ -57,4 +61,39 @@ impl StoragePrice {
     pub fn most_call_gas(self, allowed: u64) -> u64 {
         if self.is_dear() { allowed.min(MOST_CALL_GAS) } else { allowed }
     }
+}
+
+impl Rpc {
+    /// As [`Batcher::storage_price`](crate::Batcher::storage_price), in a request of its own.
+    ///
+    /// # Errors
+    /// When the node does not answer.
+    pub async fn storage_price(&self, block: B256) -> Result<StoragePrice, RpcError> {
+        measured_price(self.chain(), self.ask(price_probe(block)).await)
+    }
+}
+
+/// An unused address, where calls place code by state override.
+const NOWHERE: Address = address!("d177000000000000000000000000000000000001");
+
+pub(super) fn price_probe(block: B256) -> Request {
+    let call = serde_json::json!([
+        { "from": Address::ZERO, "to": NOWHERE, "data": "0x", "gas": U64::from(PROBE_GAS) },
+        super::at(block),
+        { NOWHERE.to_string(): { "code": Bytes::from_static(&PROBE) } },
+    ]);
+    Request::new("eth_call", &call).anchored(Anchor::Hash(block))
+}
+
+pub(super) fn measured_price(chain: u64, answer: Answer) -> Result<StoragePrice, RpcError> {
+    let answer = match answer {
+        // The result is the same for all operators: this chain cannot run the code.
+        Err(RpcError::Reverted(_)) => return Ok(StoragePrice::CHEAP),
+        answer => answer?,
+    };
+    let shape = |cause: String| RpcError::shape(chain, cause);
+    let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
+    let price = U256::try_from_be_slice(&returned).filter(|_| returned.len() == 32);
+    let price = price.ok_or_else(|| shape("it ignores state overrides in eth_call".to_owned()))?;
+    Ok(StoragePrice(price.saturating_to()))
 }

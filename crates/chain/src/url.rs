@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+#[cfg(unix)]
 use alloy::transports::http::reqwest::Url;
 use serde::de::{self, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -20,8 +21,15 @@ impl RpcUrl {
         &self.0
     }
 
+    /// WebAssembly connects to no URL, so it needs no parser.
+    #[cfg(not(unix))]
+    fn redacted(&self) -> String {
+        "…".into()
+    }
+
     /// Scheme, host and port, and `…` for the omitted rest.
     #[must_use]
+    #[cfg(unix)]
     pub fn redacted(&self) -> String {
         let Ok(url) = self.0.parse::<Url>() else { return "[not a URL]".into() };
         let Some(host) = url.host_str() else { return "[a URL without a host]".into() };

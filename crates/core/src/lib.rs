@@ -6,21 +6,32 @@
 //!
 //! Nothing here links a JavaScript engine, and only [`config::presets`] names particular chains.
 
+#[cfg(unix)]
 pub mod config;
+#[cfg(unix)]
 pub mod console;
+#[cfg(unix)]
 pub mod doctor;
+#[cfg(unix)]
 pub mod exposed;
+#[cfg(unix)]
 pub mod hardening;
+#[cfg(unix)]
 pub mod keystore;
+#[cfg(unix)]
 pub mod onchain_config;
+#[cfg(unix)]
 pub mod secret;
+#[cfg(unix)]
 pub mod telemetry;
 pub mod terminal;
 pub mod text;
+#[cfg(unix)]
 pub mod top;
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
+#[cfg(unix)]
 pub mod internal {
     pub use crate::onchain_config::extensions::announced_changes;
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
@@ -32,6 +43,7 @@ pub mod internal {
 
 // Released paths of modules that are in other crates or have another name: docs/promises.md.
 #[doc(hidden)]
+#[cfg(unix)]
 pub use {
     ditto_chain as chain,
     ditto_p2p::{self as p2p, admission},

@@ -32,21 +32,26 @@
 #![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 
+#[cfg(unix)]
 pub mod bls;
 mod chains;
 pub mod clock;
+#[cfg(unix)]
 pub mod committee;
 pub mod consent;
 pub mod contracts;
 pub mod edition;
+#[cfg(unix)]
 pub mod election;
 pub mod evidence;
 pub mod network;
 pub mod occurrence;
+#[cfg(unix)]
 pub mod operators;
 pub mod paymaster;
 pub mod proposal;
 pub mod quorum;
+#[cfg(unix)]
 mod released;
 mod signers;
 mod surcharge;
@@ -55,6 +60,7 @@ pub mod task;
 pub mod terms;
 pub mod userop;
 pub mod verdict;
+#[cfg(unix)]
 pub mod wire;
 
 /// For the other crates of this repository. No release promises these items.

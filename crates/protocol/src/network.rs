@@ -20,6 +20,7 @@ pub use self::timing::PinTimes;
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;
+#[cfg(unix)]
 use crate::operators::Settling;
 use crate::task::Task;
 
@@ -261,6 +262,7 @@ impl NetworkConfig {
 
     /// The time for which operator sets settle.
     #[must_use]
+    #[cfg(unix)]
     pub fn settling(&self) -> Settling {
         let later = self.later();
         let since = later.edition_2_from.map(|from| self.schedule().start_seconds(from));

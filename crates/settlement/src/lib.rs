@@ -26,7 +26,6 @@ pub mod fee_check;
 pub mod governance;
 pub mod ledger;
 pub mod pipeline;
-pub mod refusals;
 pub mod report;
 pub mod service;
 pub mod signer_check;
@@ -42,3 +41,8 @@ pub mod votes;
 mod simulator;
 #[cfg(test)]
 mod testing;
+
+/// Explains why the EntryPoint or an account's validator module refuses an operation.
+pub mod refusals {
+    pub use ditto_chain::internal::{refusal_in_words as in_words, refusal_of_module as of_module};
+}

@@ -11,10 +11,11 @@ mod earlier;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::primitives::{Address, B256, U64, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
+pub use ditto_chain::internal::Intent;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::clock::{Clock, SystemClock};
 use parking_lot::Mutex;
@@ -50,17 +51,6 @@ struct Timing {
 
 const TIMING: Timing =
     Timing { poll: Duration::from_millis(250), stuck: Duration::from_secs(10), timeout: Duration::from_secs(180) };
-
-/// A transaction that is not signed yet.
-#[derive(Clone, Debug)]
-pub struct Intent {
-    /// Purpose, for messages.
-    pub what: String,
-    /// Called contract.
-    pub to: Address,
-    pub value: U256,
-    pub data: Bytes,
-}
 
 /// A transaction that an endpoint accepted.
 #[derive(Clone, Copy, Debug)]

@@ -10,7 +10,7 @@ use alloy::sol;
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::curators::Curators::Version;
 use ditto_chain::bindings::curators::{self, Curators};
-use ditto_chain::{Batcher, Head, Request, RpcError};
+use ditto_chain::{Request, RpcError};
 
 use crate::policy::{self, Policy};
 
@@ -117,11 +117,12 @@ pub fn versions(answer: &Bytes) -> Vec<Version> {
 ///
 /// # Errors
 /// When the endpoint does not answer.
+#[cfg(unix)]
 pub async fn at_pin(
-    node: &Batcher,
+    node: &ditto_chain::Batcher,
     registry: Address,
     follow: &Follow,
-    pin: &Head,
+    pin: &ditto_chain::Head,
 ) -> Result<Option<InForce>, RpcError> {
     let answer = node.ask(request(registry, (follow.curator, follow.name), pin.hash)).await?;
     let answer: Bytes = serde_json::from_str(answer.get())

@@ -13,22 +13,29 @@
 #![warn(unreachable_pub)]
 
 pub mod curated;
+#[cfg(unix)]
 pub mod dry_run;
 pub mod feeds;
 pub mod governance;
+#[cfg(unix)]
 pub mod history;
+mod margin;
 pub mod operation;
 pub mod policy;
+#[cfg(unix)]
 pub mod reads;
 pub mod registry;
+#[cfg(unix)]
 mod released;
 pub mod slot;
 pub mod state;
+#[cfg(unix)]
 pub mod watching;
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::margin::with_margin;
     pub use crate::registry::published::finality;
     pub use crate::registry::takeover::{events_start, takeover_of_events};
     pub use crate::registry::triggers::calendar::{declared_rules, local_time, zone_correction};

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use alloy::primitives::{B256, keccak256};
-use ditto_chain::Batcher;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
@@ -28,6 +27,7 @@ const BACK: Slot = 2;
 
 /// Waits until a slot begins, and returns the present slot: that one, a later one if it was missed, or an earlier
 /// one if the clock was set back, in which case the caller should not wait for the slot.
+#[cfg(unix)]
 pub async fn begins(clock: &SlotClock, slot: Slot) -> Slot {
     loop {
         match clock.current() {
@@ -48,4 +48,5 @@ pub fn seed(slot: Slot, workflow: WorkflowId, pins_hash: B256) -> B256 {
 }
 
 /// The chains' request batchers, by chain id.
-pub type Chains = BTreeMap<u64, Batcher>;
+#[cfg(unix)]
+pub type Chains = BTreeMap<u64, ditto_chain::Batcher>;

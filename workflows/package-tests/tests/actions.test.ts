@@ -118,9 +118,9 @@ test("edits keep budgets and pauses, and take over the same runs", async () => {
   await wait(900);
   await publish({ name, triggers, ...policy([daily(second), daily(token)]) });
   const inTokyo = await publish({ name, triggers: [{ cron: `${minute} ${(hour + 9) % 24} * * *`, time_zone: "asia/tokyo" }], ...policy([daily(second)]) });
-  expect(inTokyo.warnings.join()).toContain("taken over");
+  expect(inTokyo.warnings.join()).toContain("takes over the open run");
   const moved = await publish({ name, triggers: [{ cron: `${(minute + 1) % 60} * * * *` }, { event }] });
-  expect(moved.warnings.join()).toContain("dropped");
+  expect(moved.warnings.join()).toContain("drops the open run");
   await change("pause", moved.id);
   const { id } = await publish({ name, triggers: [{ event }], valid_until: 4_000_000_000, ...policy([transfer], { enforce_on_chain: false }) });
   await change("pause", id, user, "2090-01-01T00:00:00Z");
@@ -248,7 +248,7 @@ test("an endpoint's limits and failures never cause a second publication", async
   const paging = through((method, filter) => method === "eth_getLogs" && Number(filter.toBlock) - Number(filter.fromBlock) > 9 && failure());
   expect(await actions.preparePublish(paging, parameters)).toMatchObject({ id, transactions: [] });
   const pruned = through((method) => method === "eth_getLogs" && []);
-  await expect(actions.preparePublish(pruned, parameters)).rejects.toThrow("pruned");
+  expect(await actions.preparePublish(pruned, parameters)).toMatchObject({ id, transactions: [] });
   expect((await actions.prepareCancel(pruned, { network, id })).calls).toHaveLength(2);
   await expect(actions.preparePause(through((method) => method === "eth_call" && failure()), { network, id })).rejects.toThrow("internal error");
   await expect(actions.preparePublish(through((method) => method === "eth_chainId" && "0x1"), parameters)).rejects.toThrow("switch to chain 31337");

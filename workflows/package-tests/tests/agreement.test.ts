@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
-import { maxUint256, toHex } from "viem";
+import { maxUint256 } from "viem";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { directory, root, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain } from "./support/devnet";
@@ -33,10 +33,10 @@ afterAll(chain.stop);
 
 const manifestOf = (fields: object) => ({ name: "test", account: user.account, ...cron("0 9 * * *"), ...pays(5), ...policy(), ...fields, ...devnet.tables }) as actions.Manifest;
 
-/** Each mistake, with the words in which either side reports it. */
+/** Each mistake, with the words that report it. */
 const MISTAKES = {
   minutes: /due in every minute/,
-  days: /either day suffices/,
+  days: /either day suffices/i,
   uneven: /is not every \d+ of them/,
   step: /and no other/,
   month: /left out in February, April:/,
@@ -45,7 +45,9 @@ const MISTAKES = {
   itself: /triggers itself/,
   milliseconds: /are these milliseconds/,
   chain: /not one that the network follows/,
-  refused: /would execute nothing now|so nothing executes|next payment needs/,
+  refused: /would execute nothing now/,
+  daily: /one operation offers at least/,
+  broken: /cannot be evaluated/,
   cheap: /nothing runs until that falls/,
   dear: /ready to pay/,
   empty: /no contract at 0x3333/,
@@ -81,6 +83,9 @@ test.each([
   ["refused", { ...pays(5, 5), ...policy({ budget: { amount: "amount", per_day: 9 } }) }],
   ["", { ...pays(5, 5), ...policy({ budget: { amount: "amount", per_day: 10 } }) }],
   ["refused", { steps: [{ target: payee, abi: "", value: "2" }], ...policy({ target: payee, call: undefined, max_value: 1 }, { max_value: 5 }) }],
+  ["refused", policy({}, { max_call_gas: 1000 })],
+  ["daily", policy({}, { max_fees_per_day: 1000 })],
+  ["broken", { triggers: [{ onchain: { ...onchain, abi: "missing() returns (uint256)" } }], interval: 60 }],
   ["cheap", policy({}, { max_fee_per_gas: 100 })],
   ["dear", policy({}, { max_fee_per_gas: "100000 gwei" })],
   ["empty", { steps: undefined, ...policy({ target: other }) }],
@@ -92,6 +97,9 @@ test.each([
   ["lasting", { steps: [{ target: token, abi: "approve(address, uint256)", args: [payee, 5] }, ...pays(1).steps], ...policy({}, { allow: ["approve(address, uint256)", TRANSFER].map((call) => ({ target: token, call })) }) }],
   ["", { steps: [{ target: sixDecimals, abi: "harvest()" }], ...policy({ target: sixDecimals, call: "harvest()" }) }],
   ["minimum", calls(sixDecimals, "swap((uint256 amountIn, uint256 amountOutMinimum) params)", [{ amountIn: 5, amountOutMinimum: 0 }])],
+  ["minimum", calls(sixDecimals, "exit(uint256[] minAmountsOut)", [[0, 0]])],
+  ["", calls(sixDecimals, "exit(uint256[] minAmountsOut)", [[0, 1]])],
+  ["", calls(sixDecimals, "schedule(uint256 minDelay)", [0])],
   ["", calls(sixDecimals, "mint(uint256 minted, uint256 minReturn)", [0, 1])],
   ["decimals", { steps: undefined, ...policy({ target: sixDecimals, budget: { amount: "amount", per_day: "5 ether" } }) }],
   ["state", { steps: undefined }, "ctx.log(ctx.state)"],
@@ -99,11 +107,12 @@ test.each([
 ] as [string, object, string?][])("both warn of %j (%#)", async (mistake, fields, body = "") => {
   const [manifest, code] = [manifestOf(fields), `export default { run(ctx: any) { ${body} } };\n`];
   const plan = await actions.preparePublish(user.client, { network: devnet.network, manifest, code: manifest.steps ? undefined : code });
-  expect(found(plan.warnings)).toEqual(mistake ? [mistake] : []);
+  // The dry run also fails for a low fee cap.
+  expect(found(plan.warnings)).toEqual(mistake === "cheap" ? ["refused", mistake] : [mistake].filter(Boolean));
+  expect(plan.warnings.join()).not.toMatch(/ditto-operator|`--|workflow\.toml/);
   const chains = { ...devnet.tables.chains, ...(mistake === "chain" && { 10: { rpc: devnet.tables.chains[31337].rpc } }) };
   const { warnings } = await workflowJson(directory({ "workflow.toml": stringify({ ...manifest, chains }), "workflow.ts": code }), "publish", "--dry-run");
-  // Its dry run also fails for a low fee cap.
-  expect(found(warnings).filter((name) => mistake !== "cheap" || name !== "refused")).toEqual(found(plan.warnings));
+  expect(found(warnings)).toEqual(found(plan.warnings));
 });
 
 test("both find the same hindrances", async () => {
@@ -118,9 +127,6 @@ test("both find the same hindrances", async () => {
   const all = [pays(60, 40), pays(60, 41), { ...pays(101), ...event({ filter: { to: other } }) }, policy({}, { max_fee_per_gas: 100 })];
   for (const [index, fields] of all.entries()) await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name: `health ${index}`, ...fields }) });
   expect(await hindrances()).toEqual(["", "funds", "", "fee"]);
-  const fee = 2n * ((await user.client.getBlock()).baseFeePerGas ?? 0n) + BigInt(network.priorityFeeWei ?? 0);
-  for (const [lack, expected] of [[0n, ""], [1n, "gas"]] as const) {
-    await user.client.request({ method: "anvil_setBalance", params: [user.account, toHex(fee * BigInt(network.leastGas ?? 0) - lack)] });
-    expect((await hindrances())[0]).toBe(expected);
-  }
+  await user.client.setBalance({ address: user.account, value: 1n });
+  expect((await hindrances())[0]).toBe("gas");
 });

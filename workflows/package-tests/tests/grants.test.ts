@@ -100,11 +100,13 @@ test("every view shows what is left of a grant, and that it was revoked", async 
   expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x\w+/g, "…"))).toEqual([
     "You create the account …, which … owns.",
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
-    "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06 UTC.",
+    "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06:40 UTC.",
     "Operators may send USD (…) to ….",
     "The account pays for the gas: at most 100 gwei a unit.",
     "This holds until you cancel the workflow.",
   ]);
+  const late = { ...parameters, manifest: paying(account, to, grant, { valid_after: 4_000_000_001 }) };
+  expect((await actions.preparePublish(client, late)).warnings.join()).toContain("before the first run");
   const { id } = await actions.publishWorkflow(client, parameters);
   await eventually(() => balanceOf(to)).toBe(parseEther("4"));
   const dir = directory({ "workflow.toml": stringify(parameters.manifest) });
@@ -114,14 +116,15 @@ test("every view shows what is left of a grant, and that it was revoked", async 
 
   const page = async (path: string) => (await fetch(`${inject("devnet").operator}/${path}`)).text();
   const listed = async () => (await actions.listWorkflows(client, { network, account }))[0];
-  expect(await listed()).toMatchObject({ hindrances: [], grant: { state: "active", left: parseEther("6") } });
+  expect(await listed()).toMatchObject({ failing: false, grant: { state: "active", left: parseEther("6") } });
   expect(oneLine(await workflow(dir, "status", "rent").catch(String))).toMatch(/up to 10 USD every day from wallet \S+; 6 USD left now/);
   await eventually(() => page(`workflow/${id}`)).toMatch(/Pays 4 USD to .* 6 USD left now/);
 
   const [delegation] = decodeDelegations(grant.context);
   await key.waitForTransactionReceipt({ hash: await key.writeContract({ ...manager, functionName: "disableDelegation", args: [delegation] }) });
-  expect(await listed()).toMatchObject({ hindrances: ["The wallet's permission was revoked."], grant: { state: "revoked", left: 0n } });
+  expect(await listed()).toMatchObject({ failing: true, hindrances: expect.arrayContaining([expect.stringContaining("The wallet's permission was revoked")]), grant: { state: "revoked", left: 0n } });
   for (const command of [["status", "rent"], ["list"], ["watch", "--once"]]) expect(oneLine(await workflow(dir, ...command).catch(String))).toContain("permission was revoked");
+  expect(oneLine(await workflow(dir, "publish", "--dry-run", "--set", "count=3"))).toMatch(/would execute nothing now: it takes .* permission was revoked/);
   await eventually(() => page(`account/${account}`)).toContain("permission was revoked");
 });
 
@@ -171,13 +174,13 @@ test("every view tells an allowance that renews from a wallet without funds", as
 
   const dir = directory({ "workflow.toml": stringify(parameters.manifest) });
   const listed = async () => (await actions.listWorkflows(client, { network, account }))[0];
-  expect(await listed()).toMatchObject({ hindrances: [], grant: { state: "exhausted", left: parseEther("1") } });
+  expect(await listed()).toMatchObject({ failing: false, grant: { state: "exhausted", left: parseEther("1") } });
   expect(oneLine(await workflow(dir, "status", "rent").catch(String))).toMatch(/is active account .* 1 USD left now, so runs fail until the allowance renews/);
   expect(await workflow(dir, "list")).not.toContain("failing");
   await workflow(dir, "watch", "--once");
 
   await key.waitForTransactionReceipt({ hash: await key.writeContract({ address: token, abi: demo.abi, functionName: "transfer", args: [to, parseEther("95")] }) });
-  expect(await listed()).toMatchObject({ hindrances: ["The wallet has less than a run takes."], grant: { state: "unfunded" } });
+  expect(await listed()).toMatchObject({ failing: true, hindrances: expect.arrayContaining([expect.stringContaining("The wallet has less than a run takes")]), grant: { state: "unfunded" } });
   for (const command of [["status", "rent"], ["list"], ["watch", "--once"]]) expect(oneLine(await workflow(dir, ...command).catch(String))).toContain("wallet has less than a run takes");
 });
 

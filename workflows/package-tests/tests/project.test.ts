@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { runWorkflow } from "@ditto/workflow/testing";
 import { expect, onTestFinished, test } from "vitest";
+import { published } from "../node_modules/@ditto/workflow/testing/published.js";
 import { directory, exec, root, workflow, workflowJson } from "./support/commands";
 
 const tsc = (dir: string) => exec(dir, `${root}/node_modules/.bin/tsc`, "--project", ".");
@@ -44,6 +45,7 @@ test("libraries are bundled, with the same hash in every directory", async () =>
   const [built, again] = [await build(files), await build(files)];
   expect(again.code_hash).toBe(built.code_hash);
   expect(built.code).toContain("// Mine.");
+  expect((await published(`${built.dir}/workflow.ts`))?.code).toBe(built.code);
   for (const form of [{ code: built.code }, `${built.dir}/workflow.ts`]) expect((await runWorkflow(form)).logs).toEqual([`1.4142135624 ${2n ** 70n} [[1,2],[3]]`]);
   expect(await workflow(built.dir, "check")).toContain("to its end");
 });
@@ -109,7 +111,7 @@ test.each([
   ["two endings", { "a.js": "export const a = 1;", "a.json": '{ "a": 2 }', "workflow.ts": script('import * as a from "./a";', "Object.keys(a)") }],
 ])("a test runs the code that is published: %s", async (_, files) => {
   const { dir, code } = await build(files);
-  expect(JSON.parse(await workflow(dir, "bundle", "workflow.ts")).code).toBe(code);
+  expect((await published(`${dir}/workflow.ts`))?.code).toBe(code);
   expect(await runWorkflow(`${dir}/workflow.ts`)).toEqual(await runWorkflow({ code }));
 });
 
@@ -129,9 +131,12 @@ test("a test refuses what cannot be published, and an error names the author's f
   expect((await runWorkflow(`${dir}/workflow.ts`).catch((error) => error)).stack).toMatch(new RegExp(`${dir}/lib.ts:2:[^]*${dir}/workflow.ts:2:`));
 });
 
-test("without the command line, the harness warns, and replay finds the difference", async () => {
-  const test = 'import { runWorkflow } from "@ditto/workflow/testing";\nObject.assign(process.env, { RECORD_RUNS: "runs", PATH: "" });\nprocess.on("warning", console.log);\nawait runWorkflow("workflow.ts");';
-  const dir = directory({ ...withEffect, "test.mjs": test });
-  expect(await exec(dir, "node", "test.mjs")).toContain("may differ from what is published");
+test("the package needs no command line. A project's copy without one warns, and replay finds the difference", async () => {
+  const test = (from: string) => `import { runWorkflow } from "${from}";\nObject.assign(process.env, { RECORD_RUNS: "runs", PATH: "" });\nprocess.on("warning", console.log);\nconsole.log((await runWorkflow("workflow.ts")).logs);`;
+  const dir = directory({ ...withEffect, "packed.mjs": test("@ditto/workflow/testing"), "copied.mjs": test("./new/sdk/testing/index.js") });
+  await workflow(dir, "new", "new");
+  for (const file of ["packed.mjs", "copied.mjs"]) expect(await exec(dir, "node", file)).toBe("[ '900n' ]\n");
+  rmSync(`${dir}/new/sdk/engine/.program`);
+  expect(await exec(dir, "node", "copied.mjs")).toContain("may differ from what is published");
   await expect(workflow(dir, "replay", "runs")).rejects.toThrow('logs in the sandbox: ["900n"]');
 });

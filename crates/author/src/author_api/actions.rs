@@ -18,7 +18,8 @@ use crate::chain::owners::{self, getOwnersCall, optional};
 use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
 use crate::chain::{published, revision};
 use crate::model::session::{NEVER, Opening};
-use crate::send::operation::{self, call_from};
+use crate::send::direct::call_from;
+use crate::send::operation;
 
 /// An operation's gas is rounded up to this, so that its hash stays the same while the owner signs.
 const GAS_STEP: u64 = 250_000;

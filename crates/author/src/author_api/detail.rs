@@ -27,7 +27,7 @@ use crate::model::units::{counted, date};
 use crate::send::permits;
 use crate::trial::examination::Status;
 use crate::trial::outlook::{Outlook, REPEATED};
-use crate::trial::{attempt, report};
+use crate::trial::report;
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
@@ -45,7 +45,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     status.add_report(report);
     let outlook = Outlook::of(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await;
     let mut permissions = Permissions::read(network, session, known).await?;
-    let code = attempt::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
+    let code = published::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
 
     let mut history = Vec::new();

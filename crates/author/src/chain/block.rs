@@ -1,16 +1,12 @@
 //! A block at which a run reads, with the rules by which operators price operations there.
 
-use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{ChainConfig, Request, Rpc, RpcError, StoragePrice};
-use ditto_core::config;
-use ditto_core::onchain_config::Announcement;
-use ditto_protocol::clock::{Slot, SlotSchedule};
+use alloy::primitives::{B256, Bytes};
+use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
+use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::Chain;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 
 /// The parts of a block that a run needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -46,35 +42,30 @@ pub struct Rules {
     /// The target chain's id.
     pub(crate) chain: u64,
     /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
-    pub(super) starts: [Option<(Edition, u64)>; 3],
+    pub(crate) starts: [Option<(Edition, u64)>; 3],
 }
 
 impl Default for Rules {
     fn default() -> Self {
-        Self::usual(1)
+        cfg_select! {
+            unix => Self::usual(1),
+            _ => Self::without_terms(1),
+        }
     }
 }
 
 impl Rules {
-    /// The rules for a chain whose network is not known: the newest edition's, whose operations cost more.
-    #[must_use]
-    pub fn usual(chain: u64) -> Self {
-        let network = config::rules(
+    /// The newest edition, with operations that cost nothing.
+    pub(crate) fn without_terms(chain: u64) -> Self {
+        Self {
+            edition: Edition::NEWEST,
+            starts: [Some((Edition::NEWEST, 0)), None, None],
+            terms: Terms::default(),
+            attempt_every: 5,
+            pin_lag: 1,
             chain,
-            "#: network.edition_2_from = 0\n#: network.edition_3_from = 0\n#: network.edition_4_from = 0",
-        );
-        network.map_or(
-            Self {
-                edition: Edition::NEWEST,
-                starts: [Some((Edition::NEWEST, 0)), None, None],
-                terms: Terms::default(),
-                attempt_every: 5,
-                pin_lag: 1,
-                chain,
-                storage: StoragePrice::CHEAP,
-            },
-            |network| Self::at(&network, None, 1),
-        )
+            storage: StoragePrice::CHEAP,
+        }
     }
 
     /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
@@ -98,59 +89,8 @@ impl Rules {
         }
     }
 
-    /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.
-    pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> Self {
-        let Some(contracts) = chain.contracts else {
-            return Self::usual(rpc.chain()).with_prices(rpc, block.hash).await;
-        };
-        let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await;
-        let slots = if table.is_null() { slots(rpc, contracts.attestation_center, block.hash).await } else { None };
-        let table = slots.as_ref().unwrap_or(table);
-        let rules = Self::from_announcement(
-            rpc.chain(),
-            announcement.as_ref().map_or("", Announcement::text),
-            table,
-            chain.pin_lag_seconds,
-            block.timestamp,
-            |network| announcement.iter().for_each(|announcement| announcement.adopt(network)),
-        );
-        rules.with_prices(rpc, block.hash).await
-    }
-
-    /// `adopt` adds the announced changes of rules.
-    pub(crate) fn from_announcement(
-        chain: u64,
-        text: &str,
-        table: &Value,
-        pin_lag: u64,
-        now: u64,
-        adopt: impl Fn(&NetworkConfig),
-    ) -> Self {
-        let Some(announced) = config::rules(chain, text).or_else(|| config::rules(chain, "")) else {
-            return Self::usual(chain);
-        };
-        let number = |key: &str| table.get(key).and_then(Value::as_u64);
-        let schedule = number("genesis_seconds").zip(number("slot_seconds"));
-        let schedule = schedule.map(|(genesis_seconds, slot_seconds)| SlotSchedule { genesis_seconds, slot_seconds });
-        let both = || {
-            let mut both = serde_json::to_value(&announced).ok()?;
-            both.as_object_mut()?.extend(table.as_object()?.clone());
-            serde_json::from_value::<NetworkConfig>(both).ok()
-        };
-        let network = both().unwrap_or(announced);
-        adopt(&network);
-        let slot = schedule.map(|schedule| schedule.slot_at_ms(now.saturating_mul(1_000)).unwrap_or_default());
-        // All nodes have the announced lag, and a file may leave it out.
-        let announced_lag = || {
-            let text: toml::Table = text.parse().ok()?;
-            let lag = text.get("chains")?.get(chain.to_string())?.get("pin_lag_seconds")?.as_integer()?;
-            u64::try_from(lag).ok()
-        };
-        Self::at(&network, slot, announced_lag().unwrap_or(pin_lag))
-    }
-
     /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.
-    async fn with_prices(mut self, rpc: &Rpc, block: B256) -> Self {
+    pub(crate) async fn with_prices(mut self, rpc: &Rpc, block: B256) -> Self {
         self.storage = rpc.storage_price(block).await.unwrap_or(StoragePrice::CHEAP);
         self.with_data_fee(rpc, block).await
     }
@@ -171,14 +111,6 @@ impl Rules {
         }
         self
     }
-}
-
-/// The network's slots from its contract, as a `[network]` table.
-async fn slots(rpc: &Rpc, center: Address, block: B256) -> Option<Value> {
-    let start =
-        async |slot| rpc.call(center, &AttestationCenter::slotStartCall { slot }, block).await.ok().map(U256::from);
-    let (first, second): (u64, u64) = (start(0).await?.saturating_to(), start(1).await?.saturating_to());
-    (second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first }))
 }
 
 #[cfg(test)]

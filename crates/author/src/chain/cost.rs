@@ -6,7 +6,7 @@ use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_protocol::internal::Surcharge;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
-use ditto_workflow::dry_run::with_margin;
+use ditto_workflow::internal::with_margin;
 use ditto_workflow::operation::{Draft, Prices};
 use serde_json::json;
 
@@ -39,7 +39,7 @@ pub(crate) async fn funds(
 ) -> Result<(U256, U256), RpcError> {
     let request = EntryPoint::balanceOfCall { account };
     let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
-    tokio::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
+    futures::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
 }
 
 /// The minimum fee per unit of gas that an operation must offer.

@@ -125,6 +125,16 @@ impl Operations {
     /// # Errors
     /// When the node does not respond.
     pub async fn since(network: &Network, account: Address, second: u64) -> anyhow::Result<Self> {
+        Self::selected(network, account, second, |_| true).await
+    }
+
+    /// The same, but only the selected operations get a result.
+    pub(crate) async fn selected(
+        network: &Network,
+        account: Address,
+        second: u64,
+        select: fn(&OperationOutcome) -> bool,
+    ) -> anyhow::Result<Self> {
         let chain = network.rpc.chain();
         let at: [BlockFlag; 0] = [];
         let since = nodes::blocks(&[(chain, network.rpc.clone())].into(), chain, At::Time(second), &at).await?;
@@ -136,8 +146,11 @@ impl Operations {
             Err(error) if error.is_pruned() => Vec::new(),
             Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
         };
-        let inputs = inputs(network, &events).await;
-        Ok(Self { account, outcomes: outcomes(events), inputs })
+        let mut outcomes = outcomes(events);
+        let selected = outcomes.iter().rev().filter(|(_, outcome)| select(outcome));
+        let inputs = inputs(network, selected.filter_map(|(log, _)| log.transaction_hash).collect()).await;
+        outcomes.retain(|(log, _)| log.transaction_hash.is_some_and(|hash| inputs.contains_key(&hash)));
+        Ok(Self { account, outcomes, inputs })
     }
 
     /// The result of an occurrence's execution under this session.
@@ -219,13 +232,12 @@ fn reason(failure: &OperationFailure, known: &Decoder) -> String {
     }
 }
 
-/// The inputs of the events' transactions, as far as the endpoint has them.
-async fn inputs(network: &Network, events: &[Log]) -> BTreeMap<B256, Bytes> {
+/// The inputs of the first of these transactions, as far as the endpoint has them.
+async fn inputs(network: &Network, mut hashes: Vec<B256>) -> BTreeMap<B256, Bytes> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,
     }
-    let mut hashes: Vec<B256> = events.iter().rev().filter_map(|log| log.transaction_hash).collect();
     hashes.dedup();
     hashes.truncate(TRANSACTIONS);
     let asked = hashes.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();

@@ -1,9 +1,9 @@
 //! What is left of a published workflow's [grant](crate::model::grant), and whether its wallet still honours it.
 
-use alloy::primitives::{Address, Bytes, U256};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError};
-use ditto_chain::{Request, RpcError, at};
-use ditto_sandbox::Call;
+use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_sandbox_api::Call;
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -52,7 +52,9 @@ pub(crate) struct GrantStatus {
     pub left: U256,
     /// What a run takes.
     #[serde(skip)]
-    pub provides: U256,
+    pub per_run: U256,
+    #[serde(skip)]
+    pub grant: Grant,
     #[serde(skip)]
     pub in_words: String,
 }
@@ -60,12 +62,17 @@ pub(crate) struct GrantStatus {
 impl GrantStatus {
     /// `None` for a workflow without a grant.
     pub(crate) async fn of(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
-        let Some((grant, amount)) = published(network, found).await? else { return Ok(None) };
-        let (rpc, block, wallet) = (&network.rpc, network.block.hash, grant.delegation.delegator);
-        let (state, left) = read(network, &grant).await?;
+        let Some(redeemed) = published(network, found).await? else { return Ok(None) };
+        Ok(Some(Self::read(&network.rpc, network.block.hash, redeemed).await?))
+    }
+
+    /// The status of a grant from which a run takes this amount.
+    pub(crate) async fn read(rpc: &Rpc, block: B256, (grant, amount): (Grant, U256)) -> Result<Self, RpcError> {
+        let wallet = grant.delegation.delegator;
+        let (state, left) = read(rpc, block, &grant).await?;
         let balance = match grant.token {
             Some(token) => {
-                word(network, Request::call(token, &balanceOfCall { account: wallet }.abi_encode(), block)).await?
+                word(rpc, Request::call(token, &balanceOfCall { account: wallet }.abi_encode(), block)).await?
             }
             None => rpc.ask_for(Request::new("eth_getBalance", &json!([wallet, at(block)]))).await?,
         };
@@ -80,7 +87,7 @@ impl GrantStatus {
         let waits = if state == GrantState::Exhausted { ", so runs fail until the allowance renews" } else { "" };
         let rest = format!("{} left now{waits}", sentence::amount(grant.token, left, &units));
         let in_words = format!("{}; {}", sentence::grant(&grant, &units), state.problem().unwrap_or(&rest));
-        Ok(Some(Self { state, wallet, token: grant.token, left, provides: amount, in_words }))
+        Ok(Self { state, wallet, token: grant.token, left, per_run: amount, grant, in_words })
     }
 }
 
@@ -130,27 +137,26 @@ async fn published(network: &Network, found: &Found) -> anyhow::Result<Option<(G
 }
 
 /// Redeems nothing, which tries the signature, every caveat and the wallet's present code.
-async fn read(network: &Network, grant: &Grant) -> Result<(GrantState, U256), RpcError> {
-    let block = network.block.hash;
+async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<(GrantState, U256), RpcError> {
     let hashing = getDelegationHashCall { delegation: grant.delegation.clone() }.abi_encode();
-    let hash = word(network, Request::call(MANAGER, &hashing, block)).await?;
+    let hash = word(rpc, Request::call(MANAGER, &hashing, block)).await?;
     if hash.is_zero() {
         return Ok((GrantState::Unusable, U256::ZERO));
     }
     let data = Bytes::from(grant.redemption(U256::ZERO).abi_encode());
     let call = json!([{ "from": grant.delegation.delegate, "to": MANAGER, "data": data }, at(block)]);
-    match network.rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
+    match rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
         Ok(_) => {}
         Err(RpcError::Reverted(data)) => return Ok((GrantState::after_revert(&data), U256::ZERO)),
         Err(error) => return Err(error),
     }
     let left = getAvailableAmountCall { delegation: hash.into(), manager: MANAGER, terms: grant.counter.terms.clone() };
-    Ok((GrantState::Active, word(network, Request::call(grant.counter.enforcer, &left.abi_encode(), block)).await?))
+    Ok((GrantState::Active, word(rpc, Request::call(grant.counter.enforcer, &left.abi_encode(), block)).await?))
 }
 
 /// The first word of a call's result. It is zero if the call reverts, or the chain lacks the contract.
-async fn word(network: &Network, call: Request) -> Result<U256, RpcError> {
-    match network.rpc.ask_for::<Bytes>(call).await {
+async fn word(rpc: &Rpc, call: Request) -> Result<U256, RpcError> {
+    match rpc.ask_for::<Bytes>(call).await {
         Ok(result) => Ok(result.first_chunk().map_or(U256::ZERO, |word| U256::from_be_bytes::<32>(*word))),
         Err(RpcError::Reverted(_)) => Ok(U256::ZERO),
         Err(error) => Err(error),

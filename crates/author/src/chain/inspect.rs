@@ -175,6 +175,20 @@ pub async fn all(
     Ok(status)
 }
 
+/// A workflow's successes in its whole history. Its status reads the results of the latest executions only.
+pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> anyhow::Result<u64> {
+    let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::of(network, &status.found).await?;
+    let Some((schedule, first)) = network.schedule.zip(occurrences.first()).filter(|_| occurrences.len() > MAX_REVERTS)
+    else {
+        return Ok(status.counted());
+    };
+    let (workflow, since) = (&status.found.workflow, schedule.start_seconds(first.slot));
+    let failed = Operations::selected(network, workflow.account, since, |outcome| outcome.failure.is_some()).await?;
+    let known = Decoder::default();
+    let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &known).ended);
+    Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
+}
+
 /// Adds what only the account and its wallet show to its workflows that could still run.
 async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
     let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);

@@ -1,23 +1,32 @@
 //! Reads networks, accounts and published workflows from nodes and operators. Nothing here runs a script or sends a transaction.
 
+pub(crate) mod account;
+#[cfg(unix)]
+mod announced;
 pub(crate) mod block;
+#[cfg(unix)]
 pub(crate) mod chosen;
 pub(crate) mod cost;
 pub(crate) mod curators;
 pub(crate) mod executions;
+#[cfg(unix)]
 pub(crate) mod feeds;
 pub(crate) mod following;
+#[cfg(unix)]
 pub(crate) mod governance;
 pub(crate) mod grant;
 pub(crate) mod holding;
 pub(crate) mod index;
 pub(crate) mod inspect;
+#[cfg(unix)]
+pub(crate) mod locate;
 pub(crate) mod logs;
 pub(crate) mod moved;
 pub(crate) mod nearby;
 pub(crate) mod network;
 pub(crate) mod nodes;
 pub(crate) mod numbering;
+#[cfg(unix)]
 pub(crate) mod operator;
 pub(crate) mod outdated;
 pub(crate) mod owners;
@@ -29,7 +38,9 @@ pub(crate) mod repeated;
 pub(crate) mod residence;
 pub(crate) mod revision;
 pub(crate) mod saved_state;
+#[cfg(unix)]
 pub(crate) mod sdk;
 pub(crate) mod sponsor;
 pub(crate) mod wallet;
+#[cfg(unix)]
 pub(crate) mod webhook;

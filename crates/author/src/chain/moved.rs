@@ -9,7 +9,7 @@ use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_protocol::task::Occurrence;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account::{self, executeCall};
 use serde::Deserialize;
 use serde_json::json;

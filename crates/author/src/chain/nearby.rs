@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::Address;
 
-use crate::chain::network::NetworkFlags;
+#[cfg(unix)]
+use crate::chain::locate::NetworkFlags;
 use crate::chain::published::Found;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
@@ -37,6 +38,7 @@ impl Nearby {
 
     /// Reads the manifests in the given or current directory, in its subdirectories, and in those next to it.
     #[must_use]
+    #[cfg(unix)]
     pub fn of(flags: &NetworkFlags) -> Self {
         let named = flags.network.as_deref().filter(|path| path.is_dir() || path.ends_with(MANIFEST));
         let here = match named {
@@ -49,6 +51,7 @@ impl Nearby {
 
     /// Reads the manifests near a workflow's directory.
     #[must_use]
+    #[cfg(unix)]
     pub fn around(here: &Path) -> Self {
         let mut nearby = Self::nothing();
         let mut candidates = vec![here.to_owned()];

@@ -1,6 +1,6 @@
 //! A published workflow with its session, policy and funds, and the problems that prevent it from running.
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::{B256, Bytes, U256};
 use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail};
 use ditto_chain::RpcError;
@@ -114,6 +114,20 @@ pub async fn surrounded(
         found.paymaster = Some(Sponsor::read(rpc, contracts.entry_point, block.hash, named.address).await?);
     }
     Ok(found)
+}
+
+/// Reads the published code, or the curator's that is in force.
+///
+/// # Errors
+/// When the node does not return it.
+pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+    let Some(follow) = Follow::read(&published) else { return Ok(published) };
+    match Following::read(rpc, contracts.registry, &follow, block).await?.0 {
+        Some(version) => content(rpc, contracts.registry, block, version.code).await,
+        None => bail!("its curator has announced no version"),
+    }
 }
 
 /// Reads the policy that a session's hash stands for at the network's block; `None` if it cannot be read.

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::{Address, B256, Bytes, I256, U64, U256, b256};
 use alloy::sol_types::SolCall;
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -20,7 +20,7 @@ use crate::model::units::digits;
 /// Maximum number of tokens that are inspected, and of characters of a token's symbol.
 const TOKENS: usize = 24;
 /// `Transfer(address,address,uint256)`, which endpoints also use for transfers of ether.
-const TRANSFER: B256 = b256!("ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef");
+pub(crate) const TRANSFER: B256 = b256!("ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef");
 
 /// A call and its sender.
 #[derive(Clone, Debug)]

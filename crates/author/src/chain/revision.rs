@@ -15,7 +15,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     setSessionStartCall,
 };
 use ditto_chain::{Request, RpcError};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use crate::chain::network::Network;
 use crate::chain::owners::optional;

@@ -4,12 +4,12 @@ use alloy::primitives::{Address, B256, Bytes};
 use anyhow::{Context, bail, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
 use ditto_chain::{Rpc, RpcError};
-use ditto_sandbox::Outcome;
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::state::{MAX_STATE, Store};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::model::manifest::Manifest;
+use crate::model::manifest::{Manifest, ManifestError};
 
 /// For runs without a network. Their call to it is removed.
 const NO_STORE: Store = Store { registry: Address::ZERO, session_key: Address::ZERO };
@@ -47,11 +47,14 @@ impl StateChange {
 /// Reads an account's saved state.
 pub(crate) async fn read(rpc: &Rpc, block: B256, account: Address, store: Store) -> anyhow::Result<Bytes> {
     match rpc.call(store.registry, &stateOfCall { account, sessionKey: store.session_key }, block).await {
-        Err(RpcError::Reverted(_)) => bail!(
-            "`state`: this network's registry {} is of an earlier deployment, which cannot store state. Remove the key and \
+        Err(RpcError::Reverted(_)) => bail!(ManifestError::new(
+            "state",
+            format!(
+                "this network's registry {} is of an earlier deployment, which cannot store state. Remove the key and \
              keep the value in a contract, or publish on a newer deployment",
-            store.registry
-        ),
+                store.registry
+            )
+        )),
         read => read.context("cannot read the saved state"),
     }
 }

@@ -7,6 +7,7 @@ use ditto_protocol::edition::Edition;
 use serde_json::json;
 
 use crate::chain::owners::optional;
+use crate::model::manifest::ManifestError;
 
 /// The start of the code of a wallet that delegates (EIP-7702). The delegate's address follows.
 const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
@@ -59,7 +60,7 @@ impl Wallet {
     /// Queries the account.
     pub(crate) async fn of(rpc: &Rpc, account: Address, block: B256) -> Result<Self, RpcError> {
         let validators = supportsModuleCall { moduleTypeId: U256::ONE };
-        let (code, id, modular, entry_point, of_kernel, threshold) = tokio::join!(
+        let (code, id, modular, entry_point, of_kernel, threshold) = futures::join!(
             code(rpc, account, block),
             rpc.call(account, &accountIdCall {}, block),
             rpc.call(account, &validators, block),
@@ -83,6 +84,10 @@ impl Wallet {
 
     /// Refuses accounts for which operators cannot act, even with the module installed.
     pub(crate) fn check(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
+        self.refusal(entry_point, edition).map_err(|problem| ManifestError::new("account", problem.to_string()).into())
+    }
+
+    fn refusal(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
         let Self { address, id, .. } = self;
         if let Some(other) = self.entry_point.filter(|other| *other != entry_point) {
             let version = ENTRY_POINTS.iter().find(|(known, _)| *known == other).map_or("", |(_, version)| version);
@@ -91,7 +96,7 @@ impl Wallet {
                 _ => "an account accepts operations only from its own EntryPoint",
             };
             bail!(
-                "`account`: {address} uses EntryPoint {}, and this network uses v0.7 at {entry_point}: {reason}. {}. In an \
+                "{address} uses EntryPoint {}, and this network uses v0.7 at {entry_point}: {reason}. {}. In an \
                  account of your own that is built with OpenZeppelin, override `entryPoint()`",
                 format!("{version} at {other}").trim_start(),
                 self.alternative()
@@ -102,12 +107,12 @@ impl Wallet {
             let is_supported = id.strip_prefix("kernel.advanced.v0.3.").is_some_and(|minor| !minor.starts_with('0'));
             ensure!(
                 is_supported,
-                "`account`: {address} is {id}, and operators serve Kernel 3 from 3.1 on. {}",
+                "{address} is {id}, and operators serve Kernel 3 from 3.1 on. {}",
                 self.alternative()
             );
             ensure!(
                 edition.rules().kernel_accounts,
-                "`account`: {address} is a Kernel, which operators serve from the protocol's third edition on, and this \
+                "{address} is a Kernel, which operators serve from the protocol's third edition on, and this \
                  network follows an earlier one. {}",
                 self.alternative()
             );

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::chain::curators::{name, versions};
 use crate::chain::following;
-use crate::chain::network::NetworkFlags;
+use crate::chain::locate::NetworkFlags;
 use crate::model::decoder::Decoder;
 use crate::model::units::date;
 use crate::send::permits;

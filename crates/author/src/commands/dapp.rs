@@ -1,43 +1,39 @@
-//! `workflow network`: describes a network for the functions of `@ditto/workflow/actions`.
+//! The commands behind the npm package: `workflow network` and `workflow engine`.
+
+use std::sync::Arc;
 
 use anstream::println;
-use anyhow::{Context, ensure};
-use ditto_workflow::dry_run::with_margin;
-use serde_json::json;
+use anyhow::Context;
+use tokio::sync::oneshot;
 
-use crate::chain::cost;
-use crate::chain::network::{NetworkFlags, announced_for};
+use crate::chain::locate::{NetworkFlags, announced_for};
 use crate::commands::account::create::announced_factory;
+use crate::package;
+use crate::package::channel::Channel;
+use crate::package::description::Description;
 
-/// Prints the description. It has no endpoints, because dapps publish it.
+/// Prints the network's description.
 pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
     let network = flags.open().await?;
-    ensure!(network.is_in_second_edition(), "the npm package does not support networks of the first edition");
-    let pace =
-        network.pace().context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
-    let (contracts, rules) = (network.contracts, network.block.rules);
-    let announced = announced_for(&network.rpc, &contracts, &network.block).await.unwrap_or_default();
-    let least = cost::operation(&network.block, with_margin(cost::LEAST_CALL_GAS), &[], None);
-    let description = json!({
-        "chainId": network.rpc.chain(),
-        // The released package refuses a number above 3.
-        "edition": rules.edition.min(ditto_protocol::network::Edition::Three) as u8 + 1,
-        "protocolEdition": rules.edition as u8 + 1,
-        "accountFactory": announced_factory(&network).await.ok(),
-        "registry": contracts.registry,
-        "validatorModule": contracts.validator_module,
-        "entryPoint": contracts.entry_point,
-        "hook": contracts.hook,
-        "firstBlock": network.first_block,
-        "genesisSeconds": pace.schedule.genesis_seconds,
-        "slotSeconds": pace.schedule.slot_seconds,
-        "pinLagSeconds": pace.pin_lag,
-        "inFlightSeconds": network.under_way_seconds(),
-        "verificationGas": rules.terms.verification_gas,
-        "leastGas": least.gas(),
-        "priorityFeeWei": rules.terms.priority_fee_wei,
-        "chains": announced.chains,
+    let announced = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
+    let description = Description::of(&network, announced_factory(&network).await.ok(), announced.chains)?;
+    println!("{}", serde_json::to_string_pretty(&description)?);
+    Ok(())
+}
+
+/// Serves one session on the standard input and output.
+pub(crate) async fn engine() -> anyhow::Result<()> {
+    let request = std::io::stdin().lines().next().context("the input has no request")??;
+    let channel = Arc::new(Channel::new(|line| std::println!("{line}")));
+    let (receiving, (ends, ended)) = (channel.clone(), oneshot::channel());
+    std::thread::spawn(move || {
+        let read = std::io::stdin().lines().try_for_each(|line| anyhow::Ok(receiving.receive(&line?)?));
+        drop(ends.send(read));
     });
-    println!("{description:#}");
+    tokio::select! {
+        biased;
+        last = package::answer(&request, channel) => std::println!("{last}"),
+        read = ended => return read?.and(Err(anyhow::anyhow!("the input ended before the session"))),
+    }
     Ok(())
 }

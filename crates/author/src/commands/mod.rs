@@ -9,7 +9,6 @@
 pub(crate) mod account;
 pub(crate) mod addresses;
 pub(crate) mod build;
-mod bundle;
 pub(crate) mod check;
 pub(crate) mod curate;
 pub(crate) mod curated;
@@ -48,11 +47,12 @@ pub enum WorkflowCommand {
     /// Repeat the recorded runs of unit tests in the real sandbox, and compare the results
     Replay(replay::ReplayOptions),
     /// Print the network's description for a dapp that uses `@ditto/workflow`, as JSON
-    Network(crate::chain::network::NetworkFlags),
+    Network(crate::chain::locate::NetworkFlags),
     /// Write the single file that is published, and print its hash
     Build(build::BuildOptions),
-    /// Print a script with the files and libraries that it imports, as JSON. Unit tests run this code
-    Bundle(bundle::BundleOptions),
+    /// Answer one request of a copy of `@ditto/workflow` that has no WebAssembly module
+    #[command(hide = true)]
+    Engine,
     /// Publish code, policy, session and workflow, as far as the chain does not have them yet
     Publish(crate::send::options::PublishOptions),
     /// Publish the code and the policy under a name that accounts can follow, or announce the next version
@@ -93,7 +93,7 @@ pub fn act(command: WorkflowCommand) -> anyhow::Result<bool> {
         WorkflowCommand::Replay(options) => replay::run(&options),
         WorkflowCommand::Network(flags) => runtime()?.block_on(dapp::describe(&flags)).map(|()| true),
         WorkflowCommand::Build(options) => build::run(&options).map(|()| true),
-        WorkflowCommand::Bundle(options) => bundle::run(&options).map(|()| true),
+        WorkflowCommand::Engine => runtime()?.block_on(dapp::engine()).map(|()| true),
         WorkflowCommand::Run(options) => runtime()?.block_on(run::run(options)),
         WorkflowCommand::Publish(options) => runtime()?.block_on(publish::run(options)).map(|()| true),
         WorkflowCommand::Curate(options) => runtime()?.block_on(crate::commands::curate::run(options)).map(|()| true),

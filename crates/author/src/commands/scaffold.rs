@@ -21,8 +21,10 @@ const SCHEMA: (&str, &str) =
     ("sdk/workflow.schema.json", include_str!("../../../../docs/schemas/workflow.schema.json"));
 const TEST: &str = include_str!("template/workflow.test.ts");
 /// The project's own npm files. The dependency on `sdk/` matches this program, and needs no registry.
-const NPM: [(&str, &str); 2] =
-    [("package.json", include_str!("template/package.json")), (".gitignore", "node_modules/\ndist/\n*.key\n.feed-*\n")];
+const NPM: [(&str, &str); 2] = [
+    ("package.json", include_str!("template/package.json")),
+    (".gitignore", "node_modules/\ndist/\n*.key\n.feed-*\n.program\n"),
+];
 /// The files of the package `@ditto/workflow`, under `sdk/`. `build.rs` lists them.
 const PACKAGE: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/package.rs"));
 /// The chain's endpoint if no network is named: a local anvil.
@@ -105,6 +107,9 @@ pub(crate) fn make(
         .replace("@CHAINS@\n", &network.tables);
     let files =
         [("workflow.ts", script), (MANIFEST, &table), ("tsconfig.json", TSCONFIG), ("README.md", README), SCHEMA];
+    // This copy of the package has no WebAssembly module, and runs the program instead.
+    let program = std::env::current_exe().unwrap_or_default();
+    write(&path.join("sdk/engine/.program"), &program.to_string_lossy())?;
     files.iter().chain(&NPM).chain(PACKAGE).try_for_each(|(file, content)| write(&path.join(file), content))
 }
 

@@ -14,14 +14,17 @@ use ditto_tx::Fees;
 use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
 use serde_json::{Value, json};
 
-use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::locate::NetworkFlags;
+use crate::chain::network::Network;
 use crate::chain::wallet::{self, Maker, Wallet};
 use crate::chain::{repeated, revision};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
+use crate::model::manifest::ManifestError;
 use crate::model::units::{counted, grouped};
 use crate::send::options::SigningFlags;
-use crate::send::{modules, operation, owner, plan};
+use crate::send::steps::would_fail;
+use crate::send::{modules, operation, owner};
 
 #[derive(Args)]
 pub struct OwnerFlags {
@@ -47,6 +50,15 @@ pub struct OwnerFlags {
 /// Whether the command has a key, or a file to write.
 pub(crate) fn can_send(flags: &OwnerFlags) -> bool {
     flags.key.is_some() || std::env::var_os(owner::VARIABLE).is_some() || flags.signing.file().is_some()
+}
+
+/// Words an error about a value as one about its flag. A workflow's id has none.
+pub(crate) fn as_flag(error: anyhow::Error) -> anyhow::Error {
+    match error.downcast::<ManifestError>() {
+        Ok(ManifestError { key, problem }) if key == "id" => anyhow::anyhow!(problem),
+        Ok(ManifestError { key, problem }) => anyhow::anyhow!("--{key}: {problem}"),
+        Err(error) => error,
+    }
 }
 
 /// Reports that there is nothing to do.
@@ -151,10 +163,10 @@ pub(crate) async fn send_and_report(
     }
     let (known, data) = (Decoder::standard(), operation::call_data(&calls));
     let gas = operation::estimate(rpc, contracts, account, &data).await;
-    let gas = gas.map_err(|error| plan::would_fail(what, error, &known))?;
+    let gas = gas.map_err(|error| would_fail(what, error, &known))?;
     let account_calls = in_json(&calls);
     if flags.signing.file().is_some() {
-        let (from, intents) = crate::send::operation::account_calls(network, account, what, &calls).await?;
+        let (from, intents) = crate::send::direct::account_calls(network, account, what, &calls).await?;
         match once {
             true => flags.signing.write_once(rpc, from, &intents, flags.json).await?,
             false => flags.signing.write(rpc, from, &intents, flags.json).await?,
@@ -234,7 +246,7 @@ async fn send_plainly(
     let account = key.address();
     let sender =
         Sender::new(network.rpc.clone(), key.clone(), network.block.base_fee_per_gas.unwrap_or_default()).await?;
-    let intents = operation::plain_intents(what, calls);
+    let intents = crate::send::direct::plain_intents(what, calls);
     if !flags.json {
         println!("{BOLD}{what}{BOLD:#} of account {account}, in {} of its own", counted(intents.len(), "transaction"));
     }
@@ -243,7 +255,7 @@ async fn send_plainly(
     }
     let mut hashes = Vec::new();
     for intent in intents.iter().filter(|_| !flags.dry_run) {
-        let gas = sender.estimate(intent).await.map_err(|error| plan::would_fail(what, error, &Decoder::standard()))?;
+        let gas = sender.estimate(intent).await.map_err(|error| would_fail(what, error, &Decoder::standard()))?;
         hashes.push(sender.send(intent, gas).await?.transaction_hash);
     }
     let mut output = json!({

@@ -10,21 +10,17 @@ use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
-use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_core::terminal::{WARNING, hanging};
-use ditto_sandbox::Call;
 use serde_json::{Value, json};
 
 use crate::chain::chosen::Chosen;
-use crate::chain::owners::optional;
+use crate::chain::published;
 use crate::chain::residence::Residence;
-use crate::chain::{published, revision};
 use crate::commands::sending::{Extras, OwnerFlags, can_send, nothing, send, send_and_report};
 use crate::model::amount::Amount;
 use crate::model::units::counted;
 use crate::send::closing::Closing;
-use crate::send::operation;
+use crate::send::stopping::{self, Revocation};
 use crate::trial::scheduled;
 
 #[derive(Args)]
@@ -59,37 +55,26 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
         Some(warning) => format!("Its session stays open, because {warning}."),
         None => closing.in_words(&network.flags),
     };
-    let closes = match closing {
-        Closing::Ends(call, _) => Some(call),
-        _ => None,
-    };
-    let cancels = (!found.cancelled).then(|| Call {
-        to: network.contracts.registry.into(),
-        value: [0; 32],
-        data: WorkflowRegistry::cancelCall { id }.abi_encode(),
-    });
-    let (what, next) = match (&cancels, &closes) {
-        (None, None) => {
+    let calls = stopping::cancel(&network, &found, &closing).await?;
+    let closes = matches!(closing, Closing::Ends(..));
+    let (what, next) = match (found.cancelled, closes) {
+        (true, false) => {
             nothing(flags, &format!("workflow {id} is cancelled already"), account)?;
             if !flags.json {
                 println!("{session}");
             }
             return Ok(());
         }
-        (None, Some(_)) => (format!("close the session of workflow {id}, which is cancelled"), session),
-        (Some(_), _) => {
-            let with = if closes.is_some() { ", and close its session" } else { "" };
+        (true, true) => (format!("close the session of workflow {id}, which is cancelled"), session),
+        (false, _) => {
+            let with = if closes { ", and close its session" } else { "" };
             let next = format!(
                 "It is not due any more. An operation that is in flight may still execute, for a few slots. {session}"
             );
             (format!("cancel workflow {id}{with}"), next)
         }
     };
-    let key = found.workflow.sessionKey;
-    // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
-    let needs_guard = closes.is_none() || revision::of(&network, account, key).await?.is_none();
-    let guard = if needs_guard { revision::guard(&network, account, key).await? } else { Vec::new() };
-    send(&network, flags, account, &what, guard.into_iter().chain(cancels).chain(closes).collect(), &next).await
+    send(&network, flags, account, &what, calls, &next).await
 }
 
 /// Ends all sessions of an account, and with them everything that Ditto may do for it.
@@ -103,10 +88,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         .account
         .or(network.account)
         .context("no account given. Name the smart account with `--account ADDRESS`")?;
-    let module = network.contracts.validator_module;
-    let request = DittoValidatorModule::sessionKeysOfCall { account };
-    let keys = network.rpc.call(module, &request, network.block.hash).await;
-    let keys = keys.context("cannot read the account's sessions from the validator module")?;
+    let Revocation { calls, sessions, ends_all, residence } = stopping::revoke(&network, account).await?;
     let deposit = crate::chain::network::deposit(&network, account).await.unwrap_or_default();
     let remains = if deposit.is_zero() {
         String::new()
@@ -119,13 +101,8 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         )
     };
     let active = scheduled::active(&network, &flags.network, account).await;
-    // A file that executes later then ends the sessions of that time. The first release's module lacks this function.
-    let all = revision::call(module, &DittoValidatorModule::revokeAllSessionsCall {});
-    let trial = operation::call_from(&network.rpc, account, module, &all.data.clone().into(), network.block.hash).await;
-    let revokes_all = optional(trial)?.is_some();
     // Without a session, it still voids the files that were prepared to open one.
-    let residence = Residence::of(&network, account).await?;
-    if keys.is_empty() && !(revokes_all && can_send(flags) && residence != Residence::Elsewhere) {
+    if sessions == 0 && !(ends_all && can_send(flags) && residence != Residence::Elsewhere) {
         if let Some(warning) = residence.warning() {
             let (registry, first) = (network.contracts.registry, network.first_block);
             let all = crate::chain::index::publications(&network.rpc, registry, &network.block, first, account).await?;
@@ -152,19 +129,11 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         }
         return Ok(());
     }
-    let what = match keys.len() {
+    let what = match sessions {
         0 if residence == Residence::Here => "void the prepared files".to_owned(),
         0 => "revoke the preceding network's sessions".to_owned(),
         count => format!("revoke {}", counted(count, "session")),
     };
-    let revoked = |key| revision::call(module, &DittoValidatorModule::revokeSessionCall { sessionKey: key });
-    let mut calls = if revokes_all { vec![all] } else { keys.into_iter().map(revoked).collect() };
-    if let Residence::Predecessor(old) = residence {
-        calls.push(revision::call(old, &DittoValidatorModule::revokeAllSessionsCall {}));
-    }
-    if residence != Residence::Here || revision::of(&network, account, Address::ZERO).await?.is_none() {
-        calls.push(revision::supersede(&network, Address::ZERO));
-    }
     let next = format!(
         "From this block on operators execute no published workflow for the account. `workflow publish` opens a workflow's session \
          again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \

@@ -4,27 +4,22 @@
 //! deposit can be taken out.
 
 use alloy::primitives::{Address, U256};
-use alloy::sol;
 use alloy::sol_types::SolCall;
 use anstream::println;
-use anyhow::{Context, bail};
+use anyhow::Context;
 use clap::Args;
 use ditto_chain::{Request, Rpc, at};
 use ditto_core::terminal::WARNING;
-use ditto_sandbox::Call;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
 use crate::chain::network::deposit;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerFlags, nothing, pay};
+use crate::commands::sending::{OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
+use crate::send::stopping;
 use crate::trial::scheduled::entry_point_of;
 use crate::trial::sources;
-
-sol! {
-    function withdrawTo(address payable withdrawAddress, uint256 withdrawAmount) external;
-}
 
 /// Options of `workflow withdraw`.
 #[derive(Args)]
@@ -58,24 +53,13 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
     }
     let network = flags.network.open().await?;
     let account = options.account.or(network.account).context(whose)?;
-    let entry_point = network.contracts.entry_point;
     let deposit = deposit(&network, account).await?;
     if deposit.is_zero() {
         return without_deposit(flags, &network.rpc, &network.block, account).await;
     }
     let to = options.to.unwrap_or(account);
-    if to == entry_point {
-        bail!("--to: {to} is the EntryPoint, where the deposit is now, and nobody could take it out again");
-    }
     let amount = options.amount.map_or(deposit, |amount| amount.0);
-    if amount.is_zero() {
-        bail!("--amount: name more than 0, or leave it out for the whole deposit");
-    }
-    if amount > deposit {
-        bail!("--amount: the account's deposit is {}, which is less than {}", Amount(deposit), Amount(amount));
-    }
-    let data = withdrawToCall { withdrawAddress: to, withdrawAmount: amount }.abi_encode();
-    let calls = vec![Call { to: entry_point.into(), value: [0; 32], data }];
+    let calls = vec![stopping::withdraw(&network, deposit, to, amount).map_err(as_flag)?];
     let whom = if to == account { "the balance".to_owned() } else { to.to_string() };
     let what = format!("withdraw {} of the deposit to {whom}", Amount(amount));
     let next = if amount == deposit {

@@ -7,7 +7,7 @@ use alloy::dyn_abi::{DynSolType, DynSolValue, EventExt, FunctionExt, JsonAbiExt}
 use alloy::json_abi::{Error, Event, Function, Param};
 use alloy::primitives::{B256, I256, U256, hex};
 use alloy::sol_types::{Panic, Revert, SolError};
-use ditto_settlement::refusals;
+use ditto_chain::internal::refusal_in_words;
 use serde_json::Value;
 
 use crate::model::document::signature::{self, Structs};
@@ -301,7 +301,7 @@ impl Decoder {
             let values = error.abi_decode_input(rest).ok()?;
             Some(format!("{}({})", error.name, named(&error.inputs, &values, None)))
         });
-        error.or_else(|| refusals::in_words(data)).unwrap_or_else(|| match data.len() % 32 {
+        error.or_else(|| refusal_in_words(data)).unwrap_or_else(|| match data.len() % 32 {
             // A selector and whole words: an error with arguments.
             4 => format!(
                 "{}, an error of the contract: to see its name, add `error Name(…)` to your `parseAbi`",

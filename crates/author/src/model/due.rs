@@ -5,7 +5,7 @@ use alloy::primitives::{Address, B256, Bytes, Uint};
 use alloy::sol_types::SolValue;
 use chrono::{DateTime, Utc};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_protocol::clock::{Clock, Slot, SlotSchedule, SystemClock};
+use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::Edition;
 use ditto_workflow::internal::local_time;
 use ditto_workflow::registry::Workflow;
@@ -30,7 +30,7 @@ pub(crate) type DueSlot = (Slot, DateTime<Utc>);
 /// The current time in Unix seconds, rounded up: a time that is shown as the next one must not have passed.
 #[must_use]
 pub(crate) fn now() -> u64 {
-    SystemClock.now_ms().div_ceil(1_000)
+    crate::model::system::now_ms().div_ceil(1_000)
 }
 
 /// The next due slots of a manifest's schedule, at most `count`. `None` if they depend on chain state, or if a trigger

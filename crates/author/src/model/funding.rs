@@ -10,7 +10,10 @@ use crate::model::manifest::{AllowTable, Manifest, ManifestError};
 use crate::model::sentence::Payments;
 
 /// `steps` are the calls that the manifest declares, if it has no script.
-pub(crate) fn add_grant(manifest: &mut Manifest, steps: Option<&[ditto_sandbox::Call]>) -> Result<(), ManifestError> {
+pub(crate) fn add_grant(
+    manifest: &mut Manifest,
+    steps: Option<&[ditto_sandbox_api::Call]>,
+) -> Result<(), ManifestError> {
     let Some(table) = manifest.grant.clone() else { return Ok(()) };
     let refuse = |key: &str, problem: String| Err(ManifestError::new(key, problem));
     let grant = Grant::read(&table.context).map_err(|why| ManifestError::new("grant.context", why.to_string()))?;

@@ -6,7 +6,7 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolValue};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -20,6 +20,7 @@ const ETHER_PERIOD: Address = address!("0x9BC0FAf4Aca5AE429F4c06aEEaC517520CB16B
 const ALLOWED_CALLDATA: Address = address!("0xc2b0d624c1c4319760C96503BA27C347F3260f55");
 const ALLOWED_TARGETS: Address = address!("0x7F20f61b1f09b08D970938F6fa563634d65c4EeB");
 const EXACT_CALLDATA: Address = address!("0x99F2e9bF15ce5eC84685604836F71aB835DBBdED");
+const TIMESTAMP: Address = address!("0x1046bb45C8d673d4ea75321280DB34899413c069");
 const VALUE_AT_MOST: Address = address!("0x92Bf12322527cAA612fd31a0e810472BBB106A8F");
 
 /// The key in a script's arguments that holds the call with which it redeems its grant.
@@ -101,6 +102,12 @@ impl Grant {
         }
         let (allowance, period) = (U256::from_be_slice(&numbers[..32]), U256::from_be_slice(&numbers[32..64]));
         Ok(Self { token, allowance, period_seconds: period.try_into().ok(), counter, delegation })
+    }
+
+    /// When it ends, in Unix seconds. The terms are a beginning and an end of 16 bytes each, and zero is no end.
+    pub(crate) fn expiry(&self) -> Option<u64> {
+        let windows = self.delegation.caveats.iter().filter(|one| one.enforcer == TIMESTAMP && one.terms.len() == 32);
+        windows.filter_map(|one| U256::from_be_slice(&one.terms[16..]).try_into().ok()).filter(|end| *end != 0).min()
     }
 
     /// The grant that a call redeems, and the amount that it takes.

@@ -9,6 +9,7 @@ use alloy::sol_types::SolCall;
 use chrono::DateTime;
 use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_chain::{ChainConfig, ContractsConfig};
+#[cfg(unix)]
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::paymaster::Paymaster;
@@ -19,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::amount::Amount;
 use crate::model::document::signature::{self, Structs};
-use crate::model::grant::GrantTable;
+use crate::model::grant::{Grant, GrantTable};
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
@@ -358,6 +359,11 @@ impl Manifest {
         allowed
     }
 
+    /// Its wallet's permission, if it has a valid one.
+    pub(crate) fn granted(&self) -> Option<Grant> {
+        Grant::read(&self.grant.as_ref()?.context).ok()
+    }
+
     /// Path of the TypeScript, relative to the file.
     #[must_use]
     pub fn code(&self) -> &Path {
@@ -369,6 +375,7 @@ impl Manifest {
     ///
     /// # Errors
     /// Names the key, its source and the fix.
+    #[cfg(unix)]
     pub fn load(path: &Path, overrides: &[(String, String)]) -> Result<Loaded<Self>, ConfigError> {
         let mut layers = Layers::new();
         layers.file(path)?;

@@ -23,6 +23,7 @@ pub(crate) mod schedule;
 pub(crate) mod sentence;
 pub(crate) mod session;
 pub(crate) mod state;
+pub(crate) mod system;
 pub(crate) mod tokens;
 pub(crate) mod trouble;
 pub(crate) mod units;

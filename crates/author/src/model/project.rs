@@ -6,12 +6,12 @@ use std::path::{Path, PathBuf};
 use alloy::primitives::{B256, keccak256};
 use anyhow::{Context, bail, ensure};
 use ditto_core::text;
-use ditto_sandbox::{Call, Edition};
+use ditto_sandbox_api::{Call, Edition};
 
 use crate::model::bundle::{Bundle, Piece, bundle, libraries};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
-use crate::model::{document, funding, schedule};
+use crate::model::{document, funding, schedule, system};
 
 /// File name of the manifest in a workflow's directory.
 pub const MANIFEST: &str = "workflow.toml";
@@ -55,6 +55,7 @@ impl Project {
     ///
     /// # Errors
     /// Describes the problem and its fix.
+    #[cfg(unix)]
     pub fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
         let script = path.extension().filter(|ending| *ending == "ts" || *ending == "js").and(path.file_name());
         let manifest_path = match script {
@@ -72,12 +73,11 @@ impl Project {
             Ok(loaded) => loaded.value,
             Err(error) => bail!("{}", advised(&error.to_string())),
         };
-        manifest.triggers = schedule::as_crontab(std::mem::take(&mut manifest.triggers));
         if let Some(script) = script {
             manifest.code = Some(script.into());
         }
         let dir = manifest_path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let declared = with_grant(&mut manifest).with_context(|| manifest_path.display().to_string())?;
+        let declared = complete(&mut manifest).with_context(|| manifest_path.display().to_string())?;
         let dir = dir.to_owned();
         if manifest.follow.is_some() && (declared.is_some() || manifest.code.is_some()) {
             bail!("`follow`: the code is the curator's, so remove `code` and [[steps]], or this table");
@@ -163,8 +163,9 @@ impl Project {
     }
 }
 
-/// Completes a manifest that has a grant, and returns its declared calls.
-fn with_grant(manifest: &mut Manifest) -> Result<Option<Declared>, ManifestError> {
+/// Expands a manifest's schedules and its grant, and returns its declared calls.
+pub(crate) fn complete(manifest: &mut Manifest) -> Result<Option<Declared>, ManifestError> {
+    manifest.triggers = schedule::as_crontab(std::mem::take(&mut manifest.triggers));
     let written = declared(manifest)?;
     funding::add_grant(manifest, written.as_ref().map(|written| &written.calls[..]))?;
     if manifest.grant.is_some() { declared(manifest) } else { Ok(written) }
@@ -177,12 +178,12 @@ fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
 
 /// The source that a workflow with this script publishes.
 pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
-    ensure!(path.is_file(), "there is no file {}", path.display());
+    ensure!(system::is_file(path), "there is no file {}", path.display());
     joined(path, &read(path)?)
 }
 
 /// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.
-fn plain(text: &str) -> String {
+pub(crate) fn plain(text: &str) -> String {
     text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n")
 }
 
@@ -224,13 +225,14 @@ fn advised(error: &str) -> String {
 }
 
 fn read(path: &Path) -> anyhow::Result<String> {
-    let size = std::fs::metadata(path)
+    let size = system::entry(path)
         .with_context(|| format!("cannot read {} (`code` in {MANIFEST} names it)", path.display()))?
-        .len();
+        .bytes
+        .unwrap_or_default();
     if size > MAX_READ {
         bail!("{} has {size} bytes; the registry takes {MAX_CODE}", path.display());
     }
-    let bytes = std::fs::read(path).with_context(|| format!("cannot read {}", path.display()))?;
+    let bytes = system::read(path).with_context(|| format!("cannot read {}", path.display()))?;
     // UTF-8 stays as it is, with its byte order mark. Some Windows editors write UTF-16.
     let text = String::from_utf8(bytes).or_else(|error| text::of(error.as_bytes()));
     text.with_context(|| format!("cannot read {}", path.display()))

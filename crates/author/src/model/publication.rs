@@ -10,7 +10,9 @@ use ditto_protocol::task::WorkflowId;
 use ditto_workflow::policy::{Policy, Rule, rule_of_paymaster};
 use ditto_workflow::registry::crossing::CrossingOption;
 use ditto_workflow::registry::options;
-use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger};
+use ditto_workflow::registry::triggers::{
+    EventFilter, KIND_INTERVAL, KIND_LIMIT, MAX_TRIGGERS, PublishedTrigger, Trigger,
+};
 
 use crate::model::document::{self, Options, TriggerKind};
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, TriggerTable, selector};
@@ -228,7 +230,11 @@ pub fn args(manifest: &Manifest) -> Result<String, ManifestError> {
 
 /// Checks a manifest's feeds, and returns those that are triggers.
 pub(crate) fn feed_triggers(manifest: &Manifest) -> Result<BTreeSet<String>, ManifestError> {
-    let names = manifest.triggers.iter().filter_map(|table| table.feed.clone()).collect();
+    let names: BTreeSet<_> = manifest.triggers.iter().filter_map(|table| table.feed.clone()).collect();
+    if let Some(name) = names.iter().find(|name| !manifest.feeds.contains_key(*name)) {
+        let problem = format!("a trigger names this feed: declare it in a table [feeds.{name}]");
+        return Err(ManifestError::new(format!("feeds.{name}"), problem));
+    }
     let checked = ditto_workflow::feeds::check(&manifest.feeds, &names, manifest.overlap);
     checked.map(|()| names).map_err(|error| ManifestError::new("feeds", error.to_string()))
 }
@@ -242,7 +248,7 @@ pub(crate) fn crossing_option(manifest: &Manifest) -> Result<Option<CrossingOpti
         .map_err(|(key, problem)| ManifestError::new(key, problem))
 }
 
-/// Refuses state, crossings and calendars on a network whose operators would never run them.
+/// Refuses feeds, state, crossings and calendars on a network whose operators would never run them.
 pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(), ManifestError> {
     let rules = edition.rules();
     let declares_zone =
@@ -255,6 +261,10 @@ pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(),
             let problem = format!("{what} needs the fourth edition, which this network does not follow yet");
             return Err(ManifestError::new(key, problem));
         }
+    }
+    if !manifest.feeds.is_empty() && !rules.feeds {
+        let problem = "they need the protocol's third edition, which this network does not follow yet";
+        return Err(ManifestError::new("feeds", problem));
     }
     let is_calendar = |one: &PublishedTrigger| matches!(Trigger::parse(one.kind, &one.data), Ok(Trigger::Calendar(_)));
     let (key, what, instead) = if manifest.state && !rules.third_sdk {
@@ -371,6 +381,15 @@ pub fn window(manifest: &Manifest) -> Result<(u64, u64), ManifestError> {
         return Err(ManifestError::new("valid_until", "it lies before `valid_after`, so the workflow would never run"));
     }
     Ok((after, until))
+}
+
+/// The workflow's event triggers.
+pub(crate) fn event_filters(manifest: &Manifest) -> impl Iterator<Item = EventFilter> {
+    let published = triggers(manifest).unwrap_or_default();
+    published.into_iter().filter_map(|one| match Trigger::parse(one.kind, &one.data) {
+        Ok(Trigger::Event(event)) => Some(*event),
+        _ => None,
+    })
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use alloy::dyn_abi::DynSolValue;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use chrono::DateTime;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::{Condition, KIND_CRON, Trigger};
 
@@ -145,7 +145,7 @@ fn condition(condition: &Condition, known: &Decoder) -> String {
 }
 
 /// `every 5 minutes`.
-fn every(seconds: u64) -> String {
+pub(crate) fn every(seconds: u64) -> String {
     let units = [(86_400, "day"), (3_600, "hour"), (60, "minute")];
     let (length, name) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "second"));
     if seconds == length { format!("every {name}") } else { format!("every {} {name}s", seconds / length) }

@@ -7,7 +7,7 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;

@@ -7,7 +7,7 @@ use anyhow::bail;
 use ditto_chain::ChainConfig;
 use ditto_protocol::clock::SlotSchedule;
 
-use crate::chain::network::NetworkFlags;
+use crate::chain::locate::NetworkFlags;
 use crate::chain::nodes::RpcFlag;
 use crate::model::manifest::Manifest;
 

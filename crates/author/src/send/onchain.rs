@@ -13,7 +13,9 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::index::{Publication, published};
+use crate::chain::network::Network;
 use crate::chain::wallet;
+use crate::model::manifest::ManifestError;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
@@ -65,53 +67,34 @@ pub(crate) struct Wanted {
     pub account: Address,
     /// Its session.
     pub session_key: Address,
-    /// The first block that can hold a publication.
-    pub first_block: u64,
+    /// Whether an earlier transaction of the same plan creates the account.
+    pub is_new: bool,
 }
 
 /// Reads the chain.
 ///
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
-pub(crate) async fn look(
-    rpc: &Rpc,
-    contracts: &ContractsConfig,
-    block: &Block,
-    wanted: &Wanted,
-) -> anyhow::Result<OnChain> {
+pub(crate) async fn look(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
     let Wanted { account, session_key, .. } = *wanted;
     for (what, address) in [
         ("registry", contracts.registry),
         ("validator_module", contracts.validator_module),
         ("entry_point", contracts.entry_point),
-        ("account", account),
     ] {
-        let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block.hash)]))).await?;
-        if code.is_empty() {
-            let fix = if address == account {
-                ". `ditto-operator workflow account prepare` prepares a plain wallet"
-            } else {
-                ""
-            };
-            bail!("`{what}`: there is no contract at {address} on chain {}{fix}", rpc.chain());
+        if wallet::code(rpc, address, block.hash).await?.is_empty() {
+            bail!("`{what}`: there is no contract at {address} on chain {}", rpc.chain());
         }
     }
-    let installed = DittoValidatorModule::isInitializedCall { account };
-    if !rpc.call(contracts.validator_module, &installed, block.hash).await? {
-        bail!(
-            "account {account} has not installed the DittoValidatorModule {}; `ditto-operator workflow account prepare` \
-             installs it",
-            contracts.validator_module
-        );
-    }
-    if wallet::is_detached(rpc, contracts.validator_module, account, block.hash).await? {
-        bail!("account {account}: {}", wallet::DETACHED);
+    if !wanted.is_new {
+        check_account(network, account).await?;
     }
     let request = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
     let code = content(rpc, contracts, block, &request, wanted.code);
     let request = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
     let policy = content(rpc, contracts, block, &request, wanted.policy);
-    let (code, policy) = tokio::try_join!(code, policy)?;
+    let (code, policy) = futures::try_join!(code, policy)?;
     let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
     let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
         Ok(session) => Some(session),
@@ -126,9 +109,7 @@ pub(crate) async fn look(
     };
     let deposit = rpc.call(contracts.entry_point, &EntryPoint::balanceOfCall { account }, block.hash).await?;
     let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
-    let first_block =
-        ditto_chain::first_block(rpc, contracts, wanted.first_block, (block.number, block.hash).into()).await;
-    let earlier = published(rpc, contracts.registry, block, first_block.unwrap_or(wanted.first_block), account).await?;
+    let earlier = published(rpc, contracts.registry, block, *first_block, account).await?;
     let (of_session, mut others): (Vec<_>, Vec<_>) =
         earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
     others.retain(|publication| !publication.cancelled);
@@ -152,6 +133,26 @@ pub(crate) async fn look(
         resting: Vec::new(),
         outdated: Vec::new(),
     })
+}
+
+/// Refuses an account that cannot execute this network's operations.
+pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
+    let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
+    let problem = if wallet::code(rpc, account, block).await?.is_empty() {
+        format!(
+            "there is no contract at {account} on chain {}. `ditto-operator workflow account prepare` prepares a plain wallet",
+            rpc.chain()
+        )
+    } else if !rpc.call(module, &DittoValidatorModule::isInitializedCall { account }, block).await? {
+        format!(
+            "{account} has not installed the DittoValidatorModule {module}; `ditto-operator workflow account prepare` installs it"
+        )
+    } else if wallet::is_detached(rpc, module, account, block).await? {
+        format!("{account}: {}", wallet::DETACHED)
+    } else {
+        return Ok(());
+    };
+    bail!(ManifestError::new("account", problem))
 }
 
 /// Whether the registry has this content. Content that does not match its hash means a broken registry.

@@ -12,10 +12,10 @@ use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::{SolCall, SolError, SolValue};
 use anyhow::{Context, bail};
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, StoragePrice, at};
+use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, StoragePrice};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::userop::{UserOperation, handleOpsCall};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
 use ditto_tx::sender::Intent;
 use ditto_workflow::policy::account;
@@ -25,6 +25,7 @@ use crate::chain::network::Network;
 use crate::chain::owners::{self, optional};
 use crate::chain::wallet::{Maker, Wallet};
 use crate::model::decoder::Decoder;
+use crate::send::direct::call_from;
 
 /// Gas for checking the owner's signature; an ECDSA signer takes about 40,000.
 const VERIFICATION_GAS: u64 = 150_000;
@@ -147,17 +148,6 @@ pub(crate) async fn lane_for(
     Ok(None)
 }
 
-/// `eth_call` with a sender.
-pub(crate) async fn call_from(
-    rpc: &Rpc,
-    from: Address,
-    to: Address,
-    data: &Bytes,
-    block: B256,
-) -> Result<Bytes, RpcError> {
-    rpc.ask_for(Request::new("eth_call", &json!([{ "from": from, "to": to, "data": data }, at(block)]))).await
-}
-
 /// The account's next operation under a nonce key of its owner.
 pub(crate) async fn unsigned(
     network: &Network,
@@ -264,35 +254,6 @@ fn refusal(data: &[u8]) -> String {
     };
     let inner = if inner.is_empty() { String::new() } else { format!(" ({})", Decoder::default().revert(&inner)) };
     format!("the EntryPoint says {reason:?}{inner}: {meaning}")
-}
-
-/// The sender and the transactions that make an account's calls without an operation: one of the owner of a
-/// DittoAccount or Kernel, or else the calls themselves, for the account's own wallet.
-pub(crate) async fn account_calls(
-    network: &Network,
-    account: Address,
-    what: &str,
-    calls: &[Call],
-) -> anyhow::Result<(Address, Vec<Intent>)> {
-    let (rpc, block) = (&network.rpc, network.block.hash);
-    if Wallet::of(rpc, account, block).await?.obeys_owner()
-        && let Some(owner) = owners::direct(rpc, block, &[account]).await?.concat().first()
-    {
-        let execute = || Intent { what: what.to_owned(), to: account, value: U256::ZERO, data: call_data(calls) };
-        return Ok((owner.address, (!calls.is_empty()).then(execute).into_iter().collect()));
-    }
-    Ok((account, plain_intents(what, calls)))
-}
-
-/// The calls as transactions of the account itself.
-pub(crate) fn plain_intents(what: &str, calls: &[Call]) -> Vec<Intent> {
-    let intents = calls.iter().zip(1..).map(|(call, number)| Intent {
-        what: format!("{what} ({number} of {})", calls.len()),
-        to: call.to.into(),
-        value: U256::from_be_bytes(call.value),
-        data: call.data.clone().into(),
-    });
-    intents.collect()
 }
 
 impl Wallet {

@@ -4,20 +4,16 @@ use std::path::PathBuf;
 
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol;
 use anyhow::{Context, bail};
 use ditto_chain::Rpc;
 use ditto_core::keystore::KeyKind;
 use ditto_core::secret::SecretSource;
 
+use crate::chain::account;
 use crate::send::options::SigningFlags;
 
 /// The variable that holds the key when no file is named.
 pub(crate) const VARIABLE: &str = "OWNER_PRIVATE_KEY";
-
-sol! {
-    function signer() external view returns (address);
-}
 
 /// Loads the owner's key. `None` if the transactions are written to a file, or for a dry run without a key.
 ///
@@ -34,18 +30,13 @@ pub(crate) fn load_unless(
     load("--key", file, signing).map(Some)
 }
 
-/// The address of an account's owner. DittoAccount and OpenZeppelin's accounts with an ECDSA signer expose it.
-pub(crate) async fn of(rpc: &Rpc, account: Address, block: B256) -> Option<Address> {
-    rpc.call(account, &signerCall {}, block).await.ok().filter(|owner| !owner.is_zero())
-}
-
 /// Checks that a key is the owner's, before prompting the user. Accounts that do not expose their owner reject the
 /// operation later instead.
 ///
 /// # Errors
 /// When the key is not the owner's.
 pub(crate) async fn confirm(rpc: &Rpc, account: Address, block: B256, key: Address) -> anyhow::Result<()> {
-    match of(rpc, account, block).await {
+    match account::owner(rpc, account, block).await {
         Some(owner) if owner != key => {
             bail!("this is not the key of the account's owner: it belongs to {key}, and {owner} owns account {account}")
         }

@@ -10,7 +10,7 @@ use crate::chain::cost;
 use crate::chain::rehearsal::Change;
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
-use crate::model::grant::{Grant, MANAGER};
+use crate::model::grant::MANAGER;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
 use crate::model::tokens::Units;
@@ -30,8 +30,6 @@ pub(crate) struct Permits {
     changes: Vec<Change>,
     /// The limits that the chain enforces, as text; `None` if it enforces none.
     limits: Option<Vec<String>>,
-    /// Why it enforces none.
-    unlimited: Option<&'static str>,
     /// When the session ends; `None` if it does not end by itself.
     until: Option<u64>,
     run_wei: U256,
@@ -89,7 +87,7 @@ impl Permits {
             Some(_) => sponsored.unwrap_or_default(),
             None => found.deposit.saturating_add(found.balance),
         };
-        let grant = manifest.grant.as_ref().and_then(|table| Grant::read(&table.context).ok());
+        let grant = manifest.granted();
         let mut units = Units::on(manifest.target_chain);
         units
             .asked
@@ -104,10 +102,6 @@ impl Permits {
             value: manifest.policy.max_value,
             changes: expected.changes.clone(),
             limits: on_chain,
-            unlimited: match enforced {
-                Enforced::Unlimited(reason) => Some(reason),
-                Enforced::Limited(_) => None,
-            },
             until: (until != 0).then_some(until),
             run_wei: expected.run_wei,
             busy_wei: expected.run_wei.saturating_sub(cost::surcharge(block)),
@@ -120,17 +114,6 @@ impl Permits {
             paymaster: paymaster.map(|paymaster| (paymaster.address, sponsored)),
             runs: cost::runs(funds, expected.run_wei, prefund),
         }
-    }
-
-    /// Warns about a session that the chain does not limit.
-    #[must_use]
-    pub(crate) fn warning(&self) -> Option<String> {
-        self.unlimited.map(|advice| {
-            format!(
-                "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
-                 together could take everything that the account has, until the session ends. {advice}"
-            )
-        })
     }
 
     /// The lines to show, each with its name.

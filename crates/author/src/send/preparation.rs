@@ -3,34 +3,33 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use alloy::primitives::{Address, U256, keccak256};
+use alloy::primitives::{Address, keccak256};
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{ContractsConfig, Rpc};
 use ditto_tx::sender::{Payer, Sender};
-use ditto_workflow::registry::options::Options;
 use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
-use crate::chain::published::Found;
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{cost, feeds, following, index, inspect, rehearsal, sdk};
-use crate::model::amount::Amount;
+use crate::chain::{following, index, rehearsal, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
-use crate::model::state::State;
 use crate::model::tokens::Units;
-use crate::model::{due, limits, publication, schedule};
-use crate::send::onchain::{self, OnChain};
+use crate::model::{limits, publication};
+use crate::send::checks::{self, Existing};
+use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
 use crate::send::permits::Permits;
-use crate::send::plan::{self, Inputs, Plan, Step};
-use crate::send::{before, elsewhere, in_flight, owner, renewal, replaced, similar, suspended, twins};
+use crate::send::plan::{self, Choices, Inputs, Plan};
+use crate::send::steps::Steps;
+use crate::send::{elsewhere, owner, renewal};
+use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards::{self, Severity};
 
@@ -48,6 +47,7 @@ pub(crate) struct Prepared {
     pub keys: Keys,
     pub found: OnChain,
     pub plan: Plan,
+    pub steps: Steps,
     pub known: Decoder,
     /// `None` if there is nothing to send.
     pub permits: Option<Permits>,
@@ -81,109 +81,55 @@ impl Prepared {
         let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
         let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
         block.rules = crate::chain::block::Rules::of(&rpc, chain, &slots, &block).await;
-        feeds::check_edition(&project.manifest, block.rules.edition)?;
         publication::check_edition(&project.manifest, block.rules.edition)?;
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         if followed.is_some() {
             everywhere = project.clone();
         }
-        let mut warnings = mistakes(&mut project, &rpc, &contracts, &block).await?;
         let mut network = network(&project, &rpc, contracts, block);
+        let first_block =
+            ditto_chain::first_block(&rpc, &contracts, network.first_block, (block.number, block.hash).into());
+        network.first_block = first_block.await.unwrap_or(network.first_block);
         if let Some(file) = &options.network {
             network.flags = format!(" --network {}", file.display());
         }
-        let wanted = plan::wanted(&project, followed, wallet(&project, &network, owner.as_ref(), options).await?)?;
+        let mut warnings = mistakes(&mut project, &network).await?;
+        let (manifest, wallet) = (&project.manifest, wallet(&project, &network, owner.as_ref(), options).await?);
+        let wanted = plan::wanted(manifest, build(&project)?.code, followed, wallet)?;
         let keys = Keys::confirm(&network, wanted.account, owner, payer_key).await?;
-        let mut found = onchain::look(&rpc, &contracts, &block, &wanted.look_for()).await?;
-        // A limit continues the count of an earlier deployment of the contracts.
-        let manifest = &project.manifest;
-        let is_new = found.earlier.is_empty() && found.cancelled.is_none() && manifest.earlier.is_none();
-        if is_new && (manifest.count.is_some() || manifest.interval.is_some()) {
-            match before::successes(&rpc, &contracts, &block, &wanted.look_for()).await {
-                Ok(before) => found.before = before,
-                Err(error) => warnings.push(format!(
-                    "cannot find out whether it ran in an earlier deployment of Ditto's contracts: {error}. If it did, \
-                 write the number of its successes and the time of the last one, so that they count: `earlier = {{ \
-                 count = 1, last = 2026-12-01T09:00:00Z }}`"
-                )),
-            }
-        }
-        let mut known = Decoder::gather(&project.manifest, &project.code);
+        let mut known = Decoder::gather(manifest, &project.code);
         if let Some(declared) = project.declared.as_ref().filter(|_| !options.json) {
             known.units = Units::on(rpc.chain());
             known.units.learn(&rpc, block.hash, declared.calls.iter().map(|call| call.to.into())).await;
         }
-        if project.manifest.paymaster.is_some() && !network.is_in_second_edition() {
-            bail!(
-                "`paymaster`: accounts pay for their operations on this network, which follows the first edition of the protocol. \
-             Remove the table, or publish when the network has switched to the second one"
-            );
-        }
-        if wanted.follows.is_some() && !network.is_in_second_edition() {
-            bail!(
-                "`follow`: this network follows the first edition of the protocol, in which operators know no curators"
-            );
-        }
-        let resting = suspended::among(&network, &found, &wanted, &known).await;
-        found.resting = resting.iter().map(|resting| resting.id).collect();
-        warnings.extend(resting.iter().map(suspended::Suspended::in_words));
+        let Existing { mut found, warnings: suspended, unsearched } =
+            checks::existing(&network, manifest, &wanted, false, &known).await?;
         let (outdated, notes) = renewal::outdated(&network, &project, &found, &wanted, options.renew).await;
         found.outdated = outdated;
-        let inputs = Inputs {
-            network: &network,
-            manifest: &project.manifest,
-            options,
-            found: &found,
-            payer: &keys.payer,
-            known: &known,
-        };
-        let plan = Plan::make(inputs, wanted).await?;
-        warnings.extend(notes.into_iter().chain(plan.warnings.clone()).chain(index::pruning_warning(&network).await));
-        let (permits, watching, twins) = Default::default();
-        let mut prepared = Self { project, network, keys, found, plan, known, permits, watching, warnings, twins };
-        prepared.compare_with_published().await;
-        if !prepared.plan.steps.is_empty() {
-            prepared.try_run(&everywhere, options).await?;
-        }
-        Ok(prepared)
-    }
-
-    /// Adds the warnings that follow from the account's other workflows, and from the plan.
-    async fn compare_with_published(&mut self) {
-        let Self { project, network, keys, found, plan, known, warnings, .. } = self;
-        let Network { rpc, block, .. } = &*network;
-        let nearby = Nearby::around(&project.dir);
-        let twins = twins::warnings(network, &plan.wanted, &found.others, &nearby).await;
-        let (alike, twins): (Vec<u64>, Vec<String>) = twins.into_iter().unzip();
-        warnings.extend(twins.iter().cloned());
-        let declared = Options { feeds: project.manifest.feeds.clone(), ..Options::default() };
-        warnings.extend(
-            crate::chain::outdated::warnings(
-                rpc,
-                (block.hash, block.timestamp),
-                &plan.wanted.workflow.triggers,
-                &declared,
-            )
-            .await,
-        );
-        if plan.publishes.is_some() {
-            warnings.extend(similar::warnings(network, &plan.wanted, &found.others, &nearby, &alike).await);
-            warnings.extend(replaced::warnings(network, plan, known).await);
-        }
-        warnings.extend(in_flight::warnings(network, plan, known).await);
-        warnings.extend(used_up(network, plan, found, known).await);
+        let PublishOptions { reset_state, keep_state, keep_earlier, .. } = *options;
+        let choices = Choices { reset_state, keep_state, keep_earlier };
+        let inputs = Inputs { network: &network, manifest, options: choices, found: &found, known: &known };
+        let mut plan = Plan::make(inputs, wanted).await?;
+        let steps = Steps::of(&mut plan, inputs, options, &keys.payer).await?;
+        warnings.extend(unsearched.into_iter().chain(suspended).chain(notes).chain(plan.warnings.clone()));
+        warnings.extend(index::pruning_warning(&network).await);
+        let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
+        warnings.extend(compared);
         if let Some(follows) = &plan.wanted.follows {
             warnings.extend(follows.changes("do not publish this, or run `ditto-operator workflow cancel`"));
             warnings.extend(follows.doubts());
         }
-        if keys.owner.is_none()
-            && plan.sends_operation
-            && plan.steps.iter().any(|step| matches!(step, Step::Operation { .. }))
-        {
+        if keys.owner.is_none() && steps.sends_operation && !plan.calls.is_empty() {
             warnings
                 .push("without the owner's key, it cannot be checked whether the account accepts its operation".into());
         }
-        self.twins = twins;
+        let (permits, watching) = Default::default();
+        let mut prepared =
+            Self { project, network, keys, found, plan, steps, known, permits, watching, warnings, twins };
+        if !prepared.steps.all.is_empty() {
+            prepared.try_run(&everywhere, options).await?;
+        }
+        Ok(prepared)
     }
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
@@ -208,7 +154,7 @@ impl Prepared {
         let permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
         // The two checks overlap.
         let more: Vec<String> = expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
-        warnings.extend(permits.warning().into_iter().chain(more));
+        warnings.extend(plan.enforced.warning().into_iter().chain(more));
         (self.watching, self.permits) = (expected.watching, Some(permits));
         Ok(())
     }
@@ -234,7 +180,7 @@ impl Keys {
         let payer = match &sender {
             Some(sender) => sender.payer().clone(),
             None => {
-                let owner = owner::of(rpc, account, block.hash).await;
+                let owner = crate::chain::account::owner(rpc, account, block.hash).await;
                 Payer::new(rpc.clone(), owner.unwrap_or(account), base_fee).await
             }
         };
@@ -282,28 +228,9 @@ pub(crate) fn network(project: &Project, rpc: &Arc<Rpc>, contracts: ContractsCon
     }
 }
 
-/// Reports that earlier versions have already executed `count` times.
-async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<String> {
-    let workflow = plan.publishes.clone()?;
-    // The workflow has no id yet, and no workflow has id 0.
-    let (id, cancelled, policy, session) = (0, false, None, None);
-    let (deposit, balance) = (found.deposit, found.balance);
-    let new = Found { id, workflow, cancelled, published_at: 0, session, policy, deposit, balance, paymaster: None };
-    let status = inspect::at(network, new, 0, known).await.ok()?;
-    (status.state == State::Done).then(|| {
-        let text = status.hindrances.join(", ");
-        let next = status.counted().saturating_add(1);
-        format!("it will not run: with its earlier versions {text}. For one more execution, set `count = {next}`")
-    })
-}
-
 /// Rejects definite mistakes, and returns possible ones.
-async fn mistakes(
-    project: &mut Project,
-    rpc: &Rpc,
-    contracts: &ContractsConfig,
-    block: &Block,
-) -> anyhow::Result<Vec<String>> {
+async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Vec<String>> {
+    let Network { rpc, contracts, block, .. } = network;
     // A workflow that was published with Windows line endings keeps its hash.
     if let Some(written) = project.as_written.take() {
         let request = WorkflowRegistry::codeOfCall { codeHash: keccak256(&written) };
@@ -319,21 +246,7 @@ async fn mistakes(
         bail!("{}\n`ditto-operator workflow check` shows where", messages.join("\n"));
     }
     let mut messages: Vec<String> = doubtful.iter().map(|hazard| hazard.in_words(project)).collect();
-    let manifest = &project.manifest;
-    messages.extend(schedule::doubts(manifest));
-    let now = due::now();
-    if hazards::written::over(manifest, now).is_none() {
-        messages.extend(due::not_within_a_year(manifest, &publication::triggers(manifest)?, now));
-    }
-    messages.extend(hazards::chain::of_network(project, rpc, block).await);
-    let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
-    let watched = hazards::echo::filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
-    messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
-    let (cap, request) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
-    if cap < request {
-        messages.push(format!(
-            "`policy.max_fee_per_gas` is {cap}, and the chain asks {request} for a unit of gas now: nothing runs until that falls"
-        ));
-    }
+    messages.extend(checks::doubts(network, &project.manifest).await?);
+    messages.extend(hazards::chain::of_project(project, rpc, block).await);
     Ok(messages)
 }

@@ -15,7 +15,7 @@ use crate::model::decoder::Decoder;
 use crate::send::onchain::Earlier;
 use crate::send::plan::Plan;
 use crate::send::purpose::Purpose;
-use crate::trial::{attempt, report};
+use crate::trial::report;
 
 /// Maximum number of differences of a kind that are listed, and of characters of a value.
 const LISTED: usize = 4;
@@ -28,7 +28,7 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) ->
     let mut messages = Vec::new();
     for Earlier { id, workflow } in &plan.replaced {
         let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
-        let code = attempt::code(network, &found).await.unwrap_or_default();
+        let code = published::code(network, &found).await.unwrap_or_default();
         let before = Purpose::of(workflow, &code, found.policy.as_ref());
         let mut arguments = arguments(&workflow.args, &plan.wanted.workflow.args);
         arguments.extend(steps(&code, &plan.wanted.code, known));

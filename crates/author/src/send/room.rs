@@ -1,7 +1,6 @@
 //! Makes room for a new session. The module keeps ended sessions in the account's list, which has a fixed size.
 
 use alloy::primitives::Address;
-use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     MAX_SESSIONSCall, sessionKeysOfCall, sessionOfCall,
 };
@@ -10,6 +9,7 @@ use futures::future::try_join_all;
 use crate::chain::inspect;
 use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
+use crate::model::manifest::ManifestError;
 use crate::model::session::Opening;
 
 /// The session to revoke if the list is full: an ended one, or else the oldest whose workflows have all ended.
@@ -39,10 +39,11 @@ pub(crate) async fn session_to_remove(
     let is_used = |key: &Address| {
         statuses.iter().any(|status| status.found.workflow.sessionKey == *key && !status.state.is_over())
     };
-    candidates.into_iter().find(|key| !is_used(key)).map(Some).with_context(|| {
-        format!(
-            "account {account} uses all of its {capacity} sessions. Cancel a workflow (`ditto-operator workflow \
-             list{flags}`), or use another account (`workflow account new --salt 1`)"
-        )
+    candidates.into_iter().find(|key| !is_used(key)).map(Some).ok_or_else(|| {
+        let problem = format!(
+            "{account} uses all of its {capacity} sessions. Cancel a workflow, or use another account; `ditto-operator \
+             workflow list{flags}` shows them, and `workflow account new --salt 1` creates one"
+        );
+        ManifestError::new("account", problem).into()
     })
 }

@@ -10,8 +10,8 @@ use ditto_tx::sender::Intent;
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
 use crate::chain::wallet::accountIdCall;
+use crate::send::direct::call_from;
 use crate::send::modules::{self, storage};
-use crate::send::operation::call_from;
 
 /// Rhinestone's deployment of Safe7579 1.0, at the same address on all chains.
 pub(crate) const ADAPTER: Address = address!("7579EE8307284F293B1927136486880611F20002");

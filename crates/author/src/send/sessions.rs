@@ -8,7 +8,7 @@ use anyhow::Context;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     enableSessionCall, enableSessionWithLimitsCall, limitsOfCall, onUninstallCall, sessionKeysOfCall, sessionOfCall,
 };
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;

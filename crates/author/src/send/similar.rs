@@ -12,7 +12,6 @@ use crate::chain::{inspect, published};
 use crate::model::decoder::Decoder;
 use crate::send::plan::Target;
 use crate::send::purpose::Purpose;
-use crate::trial::attempt;
 
 /// Maximum number of candidates that are read, the newest first.
 const MAX_CANDIDATES: usize = 20;
@@ -35,7 +34,7 @@ pub(crate) async fn warnings(
         let found = published::surrounded(network, other.id, other.workflow.clone(), false, None).await;
         // `list` reports workflows that cannot be read.
         let Ok(found) = found else { continue };
-        let Ok(code) = attempt::code(network, &found).await else { continue };
+        let Ok(code) = published::code(network, &found).await else { continue };
         let Some(shared) = purpose.shared(&Purpose::of(&found.workflow, &code, found.policy.as_ref())) else {
             continue;
         };

@@ -10,8 +10,8 @@ use crate::chain::index::Publication;
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
+use crate::chain::published;
 use crate::send::plan::Target;
-use crate::trial::attempt;
 
 /// Maximum number of candidates whose state is read: an account may have hundreds, for example one for each salary.
 const MAX_CANDIDATES: usize = 20;
@@ -48,7 +48,7 @@ pub(crate) async fn warnings(
             continue;
         }
         if !same_code {
-            let code = attempt::code(network, &status.found).await.unwrap_or_default();
+            let code = published::code(network, &status.found).await.unwrap_or_default();
             if parties_of_calls(&code) != parties {
                 continue;
             }

@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use alloy::primitives::{Bytes, U256, keccak256};
+use alloy::primitives::{U256, keccak256};
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::Slot;
@@ -16,7 +16,7 @@ use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use serde_json::json;
 
 use crate::chain::feeds::FeedFlags;
-use crate::chain::following::{self, Following};
+use crate::chain::following::{self};
 use crate::chain::holding::Holding;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
@@ -32,20 +32,6 @@ use crate::model::restored::{policy, text_or_calls};
 use crate::trial::notes::Notes;
 use crate::trial::report::RunReport;
 use crate::trial::simulation::RunOptions;
-
-/// Reads the published code, or the curator's that is in force.
-///
-/// # Errors
-/// When the node does not return it.
-pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
-    let Network { rpc, contracts, block, .. } = network;
-    let published = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
-    let Some(follow) = Follow::read(&published) else { return Ok(published) };
-    match Following::read(rpc, contracts.registry, &follow, block).await?.0 {
-        Some(version) => following::content(rpc, contracts.registry, block, version.code).await,
-        None => bail!("its curator has announced no version"),
-    }
-}
 
 /// Runs the workflow as of now, or as of a slot of the last minutes.
 ///

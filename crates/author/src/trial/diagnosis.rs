@@ -7,17 +7,12 @@ use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
+use crate::chain::published;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::trial::attempt;
-use crate::trial::overdue::{Memory, OverdueCheck, is_due, patience};
-
-/// Reports that the latest execution reverted.
-pub(crate) fn last_revert(status: &WorkflowStatus) -> Option<String> {
-    let last =
-        status.executions.first().filter(|last| status.state == State::Active && last.ended == Ended::Reverted)?;
-    Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
-}
+use crate::trial::missed::Memory;
+use crate::trial::overdue::{OverdueCheck, is_due, patience};
 
 /// Dry-runs the workflow now. A run receives the last event, so its result counts only if that event still waits.
 pub(crate) async fn current_attempt(
@@ -46,7 +41,7 @@ pub(crate) async fn current_attempt(
 
 /// The problems of a run now, or else the last missed run.
 pub(crate) async fn dry_run(network: &Network, status: &WorkflowStatus) -> Vec<String> {
-    if let Ok(code) = attempt::code(network, &status.found).await
+    if let Ok(code) = published::code(network, &status.found).await
         && let Ok(attempt) = current_attempt(network, status, &code, &[]).await
         && attempt.tells
         && !attempt.problems.is_empty()

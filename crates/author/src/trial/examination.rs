@@ -159,7 +159,7 @@ pub(crate) async fn inspect_with_names(
     nodes: Option<&Vec<RpcFlag>>,
 ) -> anyhow::Result<(Status, Decoder, Option<GrantStatus>)> {
     let found = published::find(network, id).await?;
-    let code = attempt::code(network, &found).await;
+    let code = published::code(network, &found).await;
     let mut known = nearby.known.clone();
     if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
         known.learn_code(text);
@@ -168,13 +168,7 @@ pub(crate) async fn inspect_with_names(
     let mut follows = Following::of_workflow(network, &found).await;
     let mut status = inspect::at(network, found, last, &known).await?;
     status.hindrances.extend(saved.as_ref().err().map(ToString::to_string));
-    status.hindrances.extend(diagnosis::last_revert(&status));
-    // A dry run finds the same.
-    let mut outlook = Outlook::default();
-    if nodes.is_none() && status.state == State::Active {
-        outlook = Outlook::of(network, &status, &known).await;
-        status.hindrances.extend(outlook.certain_shortfall());
-    }
+    let outlook = Outlook::examine(network, &mut status, &known, nodes.is_some()).await.unwrap_or_default();
     let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
         let Some(nodes) = nodes else { break };
@@ -237,7 +231,7 @@ async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -
         None => None,
     };
     let found = Found { policy, ..found.clone() };
-    let code = attempt::code(network, &found).await?;
+    let code = published::code(network, &found).await?;
     attempt::attempt(network, &found, &code, nodes, None).await
 }
 

@@ -14,9 +14,9 @@ use crate::chain::rehearsal::Change;
 use crate::chain::sponsor::Sponsor;
 use crate::model::project::Project;
 use crate::model::tokens::Unit;
-use crate::trial::hazards;
 use crate::trial::notes::Notes;
 use crate::trial::simulation::RunOptions;
+use crate::trial::{hazards, judgement};
 
 /// The expected result of a run.
 pub(crate) struct Expected {
@@ -50,16 +50,9 @@ pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, reset
             watching = report.watching;
             let mut warnings = report.warnings;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken()).map(Holding::as_warning));
-            let breach = report.policy.and_then(|verdict| verdict.breach);
-            let fails = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
-            let problem = report.problem.map(|problem| problem.message).or(breach).or(fails);
-            warnings.extend(problem.map(|problem| {
-                let lead = match project.manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
-                    true => "a dry run with the last event, which may be handled already, fails",
-                    false => "operators would execute nothing now",
-                };
-                format!("{lead}: {problem}\n`ditto-operator workflow run` shows more")
-            }));
+            let (problem, judged) =
+                (report.problem.map(|problem| problem.message), report.policy.as_ref().zip(report.trial.as_ref()));
+            warnings.extend(judgement::refusal(&project.manifest, problem, judged));
             (report.cost, report.changes, warnings)
         }
         Err(error) => {

@@ -1,25 +1,9 @@
 //! Locates the failure of a dry run: the call path to the contract that reverts.
 
-use alloy::primitives::{Address, U256};
 use ditto_evm::{End, Step};
-use serde::Serialize;
 
 use crate::model::decoder::{Decoder, bytes};
-
-/// A call on the path to the failure.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Failed {
-    /// The called contract.
-    pub to: Address,
-    pub value: U256,
-    /// The call as text if the function is known, else its data.
-    pub call: String,
-    /// Why it failed.
-    pub reason: String,
-    /// Whether the reason originates in this call, instead of being bubbled up from the next one.
-    #[serde(skip)]
-    pub is_own: bool,
-}
+use crate::trial::report::Failed;
 
 /// The call path to the failure, outermost first. Empty if the traced call succeeds.
 pub(crate) fn way(steps: &[Step], known: &Decoder) -> Vec<Failed> {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::REVERTS;
 use serde::Serialize;
 
 use crate::chain::index::published;
@@ -14,7 +15,6 @@ use crate::chain::published::{Found, is_failing, times};
 use crate::model::describe;
 use crate::model::session::ENDS_SOON;
 use crate::model::state::State;
-use crate::trial::diagnosis;
 use crate::trial::outlook::Outlook;
 
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
@@ -86,20 +86,15 @@ pub(crate) async fn checked_lines(
 ) -> anyhow::Result<Vec<Line>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
-    // Five, because a workflow is suspended after this many consecutive reverts.
-    let statuses = inspect::all(network, account, published, 5, &nearby.known).await?;
+    let statuses = inspect::all(network, account, published, REVERTS, &nearby.known).await?;
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
     let mut lines = Vec::with_capacity(statuses.len());
     for mut status in statuses {
-        status.hindrances.extend(diagnosis::last_revert(&status));
+        let outlook = Outlook::examine(network, &mut status, &nearby.known, dry_run).await;
+        #[cfg(unix)]
         if dry_run && status.state == State::Active {
-            let problems = diagnosis::dry_run(network, &status).await;
+            let problems = crate::trial::diagnosis::dry_run(network, &status).await;
             status.hindrances.extend(problems);
-        }
-        let mut outlook = None;
-        if !dry_run && !status.state.is_over() {
-            let found = outlook.insert(Outlook::of(network, &status, &nearby.known).await);
-            status.hindrances.extend(found.certain_shortfall());
         }
         let session_left_open = left_open.contains(&status.found.id);
         lines.push(Line { session_left_open, outlook, ..line(network, status, nearby) });

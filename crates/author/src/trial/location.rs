@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use ditto_sandbox::Outcome;
+use ditto_sandbox_api::outcome::Outcome;
 use oxc::span::Span;
 
 /// The line of a piece of code, from 1, and its columns in that line.

@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Anchor, Batcher, ContractsConfig, Request, Rpc, RpcError, at};
-use ditto_sandbox::Call;
-use ditto_workflow::dry_run::{DryRuns, Trial as Metered};
+use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::chain::rehearsal::{self, Change, Log, SentCall};
 use crate::model::amount::Amount;
@@ -17,7 +17,6 @@ use crate::model::decoder::Decoder;
 use crate::model::erc20::{allowanceCall, approveCall, transferCall, transferFromCall};
 use crate::model::grant::Grant;
 use crate::model::units::grouped;
-use crate::trial::failure::{Failed, cause, way};
 use crate::trial::report::Trial;
 
 /// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
@@ -30,6 +29,8 @@ pub(crate) struct TrialContext<'a> {
     pub block: B256,
     /// Time of that block, in Unix seconds.
     pub time: u64,
+    /// The gas limit of the call that measures them.
+    pub gas: u64,
     /// The last second at which the operation may execute.
     pub latest: u64,
     /// Ditto's contracts, if they are known.
@@ -57,13 +58,16 @@ impl Tried {
 
 pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
-    let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
-    let has: Result<U256, RpcError> = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(*block)]))).await;
     let tried = execute(context, calls, known).await;
-    // An earlier call may bring the ether: it redeems a grant, or unwraps a token.
-    let is_granted = calls.iter().filter_map(Grant::redeemed_by).any(|(grant, _)| grant.token.is_none());
-    match has {
-        Ok(has) if has < sum && tried.trial.works != Some(true) && !is_granted => {
+    let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
+    // A grant of ether arrives before the other calls.
+    let granted = calls.iter().filter_map(Grant::redeemed_by).filter(|(grant, _)| grant.token.is_none());
+    let sum = granted.fold(sum, |sum, (_, amount)| sum.saturating_sub(amount));
+    if tried.trial.works == Some(true) || sum.is_zero() {
+        return tried;
+    }
+    match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([account, at(*block)]))).await {
+        Ok(has) if has < sum => {
             let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
             Tried::without_effects(Some(false), None, explanation)
         }
@@ -83,12 +87,8 @@ async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) ->
         && refused.works == Some(false)
     {
         let mut tried = Tried::without_effects(refused.works, refused.gas, refused.explanation.clone());
-        let data = account::execute(calls);
-        let call = json!({ "from": contracts.entry_point, "to": account, "data": data, "gas": U64::from(GAS) });
-        tried.trial.failure = failure(context, &call, known).await;
-        if let Some(cause) = cause(&tried.trial.failure) {
-            tried.trial.explanation = reverts(cause);
-        }
+        #[cfg(unix)]
+        locate_failure(context, contracts, calls, known, &mut tried.trial).await;
         tried.trial.explanation += &approval_hint(context, calls).await.unwrap_or_default();
         return tried;
     }
@@ -99,36 +99,51 @@ fn reverts(reason: &str) -> String {
     format!("the account's calls revert: {reason}")
 }
 
-/// The call path to the contract that makes this call fail.
-async fn failure(context: &TrialContext<'_>, call: &Value, known: &Decoder) -> Vec<Failed> {
+/// Adds the call path to the contract that makes the calls fail.
+#[cfg(unix)]
+async fn locate_failure(
+    context: &TrialContext<'_>,
+    contracts: ContractsConfig,
+    calls: &[Call],
+    known: &Decoder,
+    trial: &mut Trial,
+) {
+    use crate::trial::failure::{cause, way};
+    let data = account::execute(calls);
+    let call = json!({ "from": contracts.entry_point, "to": context.account, "data": data, "gas": U64::from(GAS) });
     let traced = Request::new("eth_call", &json!([call, at(context.block)])).anchored(Anchor::Hash(context.block));
-    let steps = context.rpc.trace(&traced).await.unwrap_or_default();
-    let mut way = way(&steps, known);
-    if way.len() > 1 {
+    trial.failure = way(&context.rpc.trace(&traced).await.unwrap_or_default(), known);
+    if trial.failure.len() > 1 {
         // The account's own function, which makes the calls.
-        way.remove(0);
+        trial.failure.remove(0);
     }
-    way
+    if let Some(cause) = cause(&trial.failure) {
+        trial.explanation = reverts(cause);
+    }
 }
 
-/// Tries the calls as operators do: the account executes them, and their gas is measured.
+/// Tries the calls as operators do: a meter takes the EntryPoint's place, and has the account execute them.
 async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
-    let node = Batcher::start(context.rpc.clone(), 1);
-    let dry_runs = DryRuns::start(&node, contracts, Address::ZERO);
-    match dry_runs.meter(context.account, &account::execute(calls), GAS, context.block).await {
-        Ok(Metered::Works { gas }) => {
-            let explanation = format!("the account makes the calls, with {} gas", grouped(gas));
-            Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
+    let TrialContext { rpc, block, account, gas, .. } = *context;
+    let execution = CallMeter::Execution { account, callData: account::execute(calls), gasCap: U256::from(GAS) };
+    let (to, data) =
+        (contracts.entry_point, Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode()));
+    let call = json!({ "from": Address::ZERO, "to": to, "data": data, "gas": U64::from(gas) });
+    let params = json!([call, at(block), { to.to_string(): { "code": CallMeter::DEPLOYED_BYTECODE } }]);
+    let answer = rpc.ask_for::<Bytes>(Request::new("eth_call", &params).anchored(Anchor::Hash(block))).await;
+    let metered = answer.and_then(|answer| {
+        let tried = CallMeter::meterCall::abi_decode_returns(&answer).ok().and_then(|mut tried| tried.pop());
+        tried.ok_or_else(|| RpcError::shape(rpc.chain(), "the meter gave no result"))
+    });
+    let (works, gas, explanation) = match metered {
+        Ok(tried) if tried.ok => {
+            let gas = tried.gasUsed.saturating_to();
+            (Some(true), Some(gas), format!("the account makes the calls, with {} gas", grouped(gas)))
         }
-        Ok(Metered::Fails(data)) => {
-            let explanation = reverts(&known.revert(&data));
-            Trial { works: Some(false), gas: None, explanation, failure: Vec::new() }
-        }
-        Err(error) => {
-            let explanation = format!("the endpoint does not support calls with state overrides: {error}");
-            Trial { works: None, gas: None, explanation, failure: Vec::new() }
-        }
-    }
+        Ok(tried) => (Some(false), None, reverts(&known.revert(&tried.reason))),
+        Err(error) => (None, None, format!("the endpoint does not support calls with state overrides: {error}")),
+    };
+    Trial { works, gas, explanation, failure: Vec::new() }
 }
 
 /// Tries the calls in order, each on the state that the previous one left.

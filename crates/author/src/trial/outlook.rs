@@ -1,22 +1,25 @@
 //! What a published workflow does, and whether its account can afford the next payment. It runs no script, so visitors
 //! of the web page can ask for it.
 
-use alloy::primitives::Address;
-use ditto_sandbox::Call;
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::{Request, Rpc, at};
+use ditto_sandbox_api::Call;
 use ditto_workflow::registry::triggers::KIND_CRON;
 use ditto_workflow::state::Store;
+use serde_json::json;
 
 use crate::chain::executions::Ended;
+use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved;
 use crate::chain::network::Network;
+use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::balanceOfCall;
 use crate::model::restored::text_or_calls;
 use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
 use crate::model::tokens::Units;
-use crate::trial::attempt;
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub(crate) const REPEATED: usize = 2;
@@ -40,11 +43,28 @@ pub(crate) struct Outlook {
 }
 
 impl Outlook {
+    /// Adds what a workflow's last execution and its next payment show to its hindrances. A dry run finds a lack of funds
+    /// itself, so `before_dry_run` leaves that out, and the result is `None`, as for a workflow that has ended.
+    pub(crate) async fn examine(
+        network: &Network,
+        status: &mut WorkflowStatus,
+        known: &Decoder,
+        before_dry_run: bool,
+    ) -> Option<Self> {
+        status.hindrances.extend(last_revert(status));
+        if before_dry_run || status.state.is_over() {
+            return None;
+        }
+        let outlook = Self::of(network, status, known).await;
+        status.hindrances.extend(outlook.shortfall.clone().filter(|_| outlook.is_certain));
+        Some(outlook)
+    }
+
     /// Leaves out what the endpoint does not return.
     pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
         let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
         let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
-        let code = attempt::code(network, found).await.and_then(|code| text_or_calls(&code));
+        let code = published::code(network, found).await.and_then(|code| text_or_calls(&code));
         let (script, declared) = code.unwrap_or_default();
         let steps = declared.as_ref().map(|declared| &declared.calls[..]);
         let mut runs = Vec::new();
@@ -78,7 +98,9 @@ impl Outlook {
         // Other triggers may wait for the funds to arrive.
         let is_scheduled = status.state == State::Active && workflow.chains().next().is_none();
         let shortfall = match expected.filter(|_| is_scheduled) {
-            Some(payments) => shortfall(network, status, &payments, &known.units).await,
+            Some(payments) => {
+                shortfall((rpc, block.hash), session.0, status.grant.as_ref(), &payments, &known.units).await
+            }
             None => None,
         };
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
@@ -95,21 +117,29 @@ impl Outlook {
             is_certain: steps.is_some(),
         }
     }
-
-    /// The shortfall, if it prevents the next run.
-    pub(crate) fn certain_shortfall(&self) -> Option<String> {
-        self.shortfall.clone().filter(|_| self.is_certain)
-    }
 }
 
-async fn shortfall(network: &Network, status: &WorkflowStatus, payments: &Payments, units: &Units) -> Option<String> {
-    let account: Address = status.found.workflow.account;
+/// Reports that the latest execution reverted.
+fn last_revert(status: &WorkflowStatus) -> Option<String> {
+    let last =
+        status.executions.first().filter(|last| status.state == State::Active && last.ended == Ended::Reverted)?;
+    Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
+}
+
+/// The first payment that the account cannot make, and what it has.
+pub(crate) async fn shortfall(
+    (rpc, block): (&Rpc, B256),
+    account: Address,
+    grant: Option<&GrantStatus>,
+    payments: &Payments,
+    units: &Units,
+) -> Option<String> {
     for (token, needed) in &payments.sums {
-        let has = match token {
-            Some(token) => network.rpc.call(*token, &balanceOfCall { account }, network.block.hash).await.ok(),
-            None => Some(status.found.balance),
+        let has: Option<U256> = match token {
+            Some(token) => rpc.call(*token, &balanceOfCall { account }, block).await.ok(),
+            None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.ok(),
         };
-        let granted = status.grant.as_ref().filter(|grant| grant.token == *token).map(|grant| grant.provides);
+        let granted = grant.filter(|grant| grant.token == *token).map(|grant| grant.per_run);
         let holder = if granted.is_some() {
             "with what a run takes from the wallet, the account has"
         } else {

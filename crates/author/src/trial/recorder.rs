@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use ditto_sandbox::{ReadAnswer, ReadReply, ReadRequest, Reads};
+use ditto_sandbox_api::{ReadAnswer, ReadReply, ReadRequest, Reads};
 use parking_lot::Mutex;
 
 /// A read that a run requested.

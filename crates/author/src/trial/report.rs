@@ -3,7 +3,9 @@
 use std::ops::Range;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use ditto_sandbox::{Event, Limits, Outcome, ReadAnswer};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Event, ReadAnswer};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -15,7 +17,6 @@ use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::decoder::{Decoder, bytes as hex};
 use crate::model::units::digits;
-use crate::trial::failure::Failed;
 use crate::trial::recorder::RecordedRead;
 
 /// The result of a run.
@@ -127,7 +128,7 @@ pub struct ReadReport {
     pub milliseconds: f64,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Clone, Debug, Serialize)]
 pub struct EventReport {
     /// The contract that emitted it.
     pub address: Address,
@@ -222,6 +223,21 @@ pub struct Trial {
     pub failure: Vec<Failed>,
 }
 
+/// A call on the path to the failure.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Failed {
+    /// The called contract.
+    pub to: Address,
+    pub value: U256,
+    /// The call as text if the function is known, else its data.
+    pub call: String,
+    /// Why it failed.
+    pub reason: String,
+    /// Whether the reason originates in this call, instead of being bubbled up from the next one.
+    #[serde(skip)]
+    pub is_own: bool,
+}
+
 impl RunReport {
     /// Whether operators would continue with this result.
     #[must_use]
@@ -241,8 +257,8 @@ pub fn calls(outcome: &Outcome, known: &Decoder) -> Vec<CallReport> {
 
 /// Describes calls, as text if the functions are known.
 #[must_use]
-pub fn of_calls(calls: &[ditto_sandbox::Call], known: &Decoder) -> Vec<CallReport> {
-    let report = |call: &ditto_sandbox::Call| CallReport {
+pub fn of_calls(calls: &[ditto_sandbox_api::Call], known: &Decoder) -> Vec<CallReport> {
+    let report = |call: &ditto_sandbox_api::Call| CallReport {
         to: call.to.into(),
         value: U256::from_be_bytes(call.value),
         data: call.data.clone().into(),

@@ -3,7 +3,7 @@
 use alloy::dyn_abi::{DynSolType, DynSolValue};
 use alloy::json_abi::EventParam;
 use alloy::primitives::{Address, B256, U256, keccak256};
-use ditto_sandbox::Event;
+use ditto_sandbox_api::Event;
 use ditto_workflow::registry::triggers::{EventFilter, PublishedTrigger, Trigger};
 use serde_json::Value;
 

@@ -5,7 +5,8 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use ditto_chain::Rpc;
 
-use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::locate::NetworkFlags;
+use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
 use crate::trial::vaults::{VaultRegistry, VaultWorkflow};
 

@@ -11,13 +11,10 @@ use ditto_chain::{Batcher, Rpc};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_protocol::userop::UserOperation;
 use ditto_sandbox::{
-    Call, Edition as Sdk, Event, Input, Job, Observed, Outcome, Report, Sandbox, SandboxConfig, compile_module_of,
+    Edition as Sdk, Event, Input, Job, Observed, Outcome, Report, Sandbox, SandboxConfig, compile_module_of,
     engine_id_of,
 };
-use ditto_workflow::dry_run::with_margin;
-use ditto_workflow::policy::Policy;
 use ditto_workflow::reads::{Reader, SlotReads};
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::slot;
@@ -25,11 +22,10 @@ use tokio::runtime::Handle;
 use tracing::Span;
 
 use crate::chain::block::Block;
-use crate::chain::feeds::{self, FeedFlags};
+use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
 use crate::chain::saved_state::{self, StateChange};
-use crate::chain::sponsor::{self, Sponsor};
-use crate::chain::{cost, holding, sdk};
+use crate::chain::{holding, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::project::{EDITION, Project};
@@ -37,10 +33,10 @@ use crate::model::tokens::Units;
 use crate::model::{limits, publication};
 use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards::{self, Severity};
+use crate::trial::judgement::{self, RunContext};
 use crate::trial::notes::Notes;
 use crate::trial::recorder::Recorder;
-use crate::trial::report::{self, ChainBlock, Cost, Problem, RunReport, Trial, Used};
-use crate::trial::{operation, verdict};
+use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
 
 #[derive(Args, Default)]
 pub struct RunOptions {
@@ -116,7 +112,6 @@ pub(crate) async fn simulate_with(
     let pins: Vec<Pin> =
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
     let edition = blocks[&manifest.target_chain].rules.edition;
-    feeds::check_edition(manifest, edition)?;
     publication::check_edition(manifest, edition)?;
     let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
     let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
@@ -160,15 +155,16 @@ pub(crate) async fn simulate_with(
         }
     }
     add_written_mistakes(project, &mut described);
-    described.warnings.extend(hazards::chain::of_network(project, rpc, block).await);
+    described.warnings.extend(hazards::chain::of_project(project, rpc, block).await);
     described.warnings.extend(sdk::warning(&project.code, sdk, edition));
     described.warnings.extend(hazards::events::of(manifest, &chains, &blocks).await);
     if let Some(account) = manifest.account {
         described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
     }
     if let Outcome::Calls(calls) = &made.report.outcome {
-        judge(project, &mut described, calls, &policy, &mut known, &RunContext { rpc, block, pinned: &pinned }).await;
-        let own = hazards::echo::own(manifest, &described.events);
+        let context = RunContext { rpc, block, seconds: pinned.seconds };
+        let judged = judgement::of(manifest, calls, &policy, &mut known, &context).await;
+        let own = hazards::echo::own(manifest, calls, &judged.events, &known);
         let goes_on = match &project.declared {
             _ if own.is_empty() => false,
             Some(_) => true,
@@ -185,12 +181,9 @@ pub(crate) async fn simulate_with(
         if project.declared.is_none() {
             described.warnings.extend(hazards::swaps::of_calls(calls, &made.reads, &known));
         }
-        if let Some(account) = manifest.account {
-            let at = (block.hash, block.timestamp + 1);
-            described.warnings.extend(hazards::approvals::remaining(rpc, at, account, calls).await);
-        }
-        let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
-        described.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
+        described.warnings.extend(judged.warnings);
+        (described.policy, described.trial, described.cost) = (Some(judged.policy), Some(judged.trial), judged.cost);
+        (described.events, described.changes) = (judged.events, judged.changes);
     }
     Ok(described)
 }
@@ -237,104 +230,6 @@ async fn learn_units(
         let here = limited.iter().chain(&called).copied().filter(|_| *chain == manifest.target_chain);
         units.learn(rpc, blocks[chain].hash, read.chain(here).chain(compared)).await;
     }
-}
-
-/// Where and when the calls are made.
-struct RunContext<'a> {
-    rpc: &'a Arc<Rpc>,
-    block: &'a Block,
-    pinned: &'a Pinned,
-}
-
-/// Checks the calls against the policy and on the chain, and computes the cost of a run.
-async fn judge(
-    project: &Project,
-    report: &mut RunReport,
-    calls: &[Call],
-    policy: &Policy,
-    known: &mut Decoder,
-    context: &RunContext<'_>,
-) {
-    let (manifest, block) = (&project.manifest, context.block);
-    let mut verdict = verdict::policy(manifest, policy, calls, known);
-    let mut needed = None;
-    if let Some(account) = manifest.account {
-        let at = operation::TrialContext {
-            rpc: context.rpc,
-            block: block.hash,
-            time: block.timestamp,
-            latest: context.pinned.latest(manifest),
-            contracts: manifest.contracts(),
-            account,
-        };
-        let mut tried = operation::trial(&at, calls, known).await;
-        needed = tried.trial.gas.map(with_margin);
-        let paid = tried.trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
-        if tried.trial.works != Some(false)
-            && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
-        {
-            (tried.trial.works, tried.trial.explanation) = (Some(false), explanation);
-        }
-        report.trial = Some(tried.trial);
-        known.units.learn(context.rpc, block.hash, tried.logs.iter().map(|log| log.address)).await;
-        report.events = report::events(&tried.logs, known);
-        report.changes = tried.changes;
-        report.cost = costs(manifest, context, account, paid, calls).await;
-    } else {
-        let explanation = "`account` is not set in workflow.toml".to_owned();
-        report.trial = Some(Trial { works: None, gas: None, explanation, failure: Vec::new() });
-    }
-    verdict::caps(&mut verdict, policy, needed, cost::least_fee(block));
-    report.policy = Some(verdict);
-}
-
-/// The cost of a run, and how many runs the account or its paymaster can pay for.
-async fn costs(
-    manifest: &Manifest,
-    context: &RunContext<'_>,
-    account: Address,
-    gas: u64,
-    calls: &[Call],
-) -> Option<Cost> {
-    let named = manifest.paymaster.as_ref();
-    let data = ditto_workflow::policy::account::execute(calls);
-    let for_limits = limits::enforced::gas(manifest, context.block.rules.terms.verification_gas);
-    let run_wei = cost::of_run(context.block, gas.saturating_add(for_limits), &data, named);
-    let policy = &manifest.policy;
-    let fee = policy.max_fee_per_gas.0.saturating_to();
-    let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
-    let (entry_point, block) = (entry_point(manifest), context.block.hash);
-    // Without an EntryPoint at its usual address, the cost is unknown.
-    let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await.ok()?;
-    let paymaster = match named {
-        Some(named) => Some(Sponsor::read(context.rpc, entry_point, block, named.address).await.ok()?),
-        None => None,
-    };
-    let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
-    let runs = cost::runs(funds, run_wei, cost::prefund(context.block, gas, &data, named));
-    Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
-}
-
-/// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
-async fn unpaid(
-    manifest: &Manifest,
-    context: &RunContext<'_>,
-    account: Address,
-    gas: u64,
-    calls: &[Call],
-    known: &Decoder,
-) -> Option<String> {
-    let paymaster = manifest.paymaster.as_ref()?;
-    let data = ditto_workflow::policy::account::execute(calls);
-    let built = cost::operation(context.block, with_margin(gas), &data, Some(paymaster));
-    let operation = UserOperation { sender: account, ..built };
-    let (entry_point, block) = (entry_point(manifest), context.block.hash);
-    let refusal = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await?;
-    Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
-}
-
-fn entry_point(manifest: &Manifest) -> Address {
-    manifest.contracts().map_or(cost::ENTRY_POINT, |contracts| contracts.entry_point)
 }
 
 /// Runs the script once.
@@ -425,15 +320,6 @@ impl Pinned {
             None => (0, at.saturating_add(lag)),
         };
         Self { slot, seconds, blocks: shown, sdk: None }
-    }
-
-    /// The last second at which an operation of this run may execute.
-    fn latest(&self, manifest: &Manifest) -> u64 {
-        /// Slots for which operations are valid, unless the network announces another number.
-        const VALIDITY: u64 = 3;
-        // Without the network's slots: at least one block later, on any chain.
-        let seconds = manifest.network.map_or(12, |schedule| VALIDITY.saturating_mul(schedule.slot_seconds));
-        self.seconds.saturating_add(seconds)
     }
 }
 

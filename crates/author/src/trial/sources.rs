@@ -5,7 +5,8 @@ use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, RpcUrl};
 use ditto_executor::service::entry_point_at;
 
-use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::locate::NetworkFlags;
+use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::trial::scheduled::entry_point_of;

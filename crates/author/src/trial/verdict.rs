@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, FixedBytes, U256};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Breach, Policy};
 
 use crate::model::amount::Amount;

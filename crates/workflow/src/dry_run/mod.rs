@@ -24,13 +24,8 @@ use ditto_settlement::refusals;
 
 use self::coalesce::{Coalescer, Together, Weigh};
 use self::prices::Prices;
+pub use crate::margin::with_margin;
 
-/// Margin on measured gas: a quarter, because the state may change between pin and execution, and a minimum for
-/// small calls.
-const GAS_MARGIN: (u64, u64) = (5, 4);
-const GAS_FLOOR: u64 = 10_000;
-/// Gas limits are rounded up to a multiple of this, so that endpoints with slightly different measurements agree.
-const GAS_GRAIN: u64 = 5_000;
 /// How operations of a slot are collected into one call. Runs of one slot end some milliseconds apart, and the next
 /// request depends on a call's answer. So a short pause ends the collection, and a steady stream fills it.
 const GATHERING: Gathering = Gathering { quiet: Duration::from_millis(3), longest: Duration::from_millis(20) };
@@ -263,12 +258,4 @@ pub fn decode_revert(data: &Bytes) -> String {
         return revert.reason;
     }
     refusals::in_words(data).unwrap_or_else(|| hex::encode_prefixed(&data[..data.len().min(REVERT_BYTES)]))
-}
-
-/// The gas limit for calls that used this much gas in a dry run.
-#[must_use]
-pub fn with_margin(gas: u64) -> u64 {
-    let (numerator, denominator) = GAS_MARGIN;
-    let wide = gas.saturating_mul(numerator) / denominator;
-    wide.saturating_add(GAS_FLOOR).div_ceil(GAS_GRAIN).saturating_mul(GAS_GRAIN)
 }

@@ -1,4 +1,5 @@
 #![allow(clippy::unwrap_used)]
+use super::published::Published;
 use super::*;
 use crate::curated::Follow;
 use crate::policy::Policy;

@@ -7,9 +7,8 @@ use std::path::Path;
 
 use alloy::primitives::Bytes;
 use alloy::primitives::utils::parse_units;
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, bail};
 use clap::Args;
-use ditto_protocol::network::Edition;
 use ditto_workflow::feeds::pyth::Price;
 use ditto_workflow::feeds::{self, Content, Feed, Missing, Source, Value, signed};
 use ditto_workflow::registry::Workflow;
@@ -103,15 +102,6 @@ pub(crate) fn pyth_update(feed: Feed<'_>, chain_id: u64, text: &str) -> anyhow::
 pub(crate) fn named<'a>(manifest: &'a Manifest, name: &'a str) -> anyhow::Result<Feed<'a>> {
     let source = manifest.feeds.get(name).with_context(|| format!("workflow.toml has no table [feeds.{name}]"))?;
     Ok(Feed { name, source })
-}
-
-/// Refuses feeds on a network whose operators would never run the workflow.
-pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> anyhow::Result<()> {
-    ensure!(
-        manifest.feeds.is_empty() || edition.rules().feeds,
-        "`feeds`: they need the protocol's third edition, which this network does not follow yet"
-    );
-    Ok(())
 }
 
 /// Whom a workflow trusts, in one line for each feed.

@@ -3,28 +3,22 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolCall;
 use anstream::println;
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use clap::Args;
-use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::internal::released;
-use ditto_chain::{Request, Rpc, at};
+use ditto_chain::{Request, at};
 use ditto_core::onchain_config::Announcement;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::json;
 
+use crate::chain::account::NewAccount;
 use crate::chain::network::Network;
 use crate::chain::repeated;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerFlags, confirmed};
+use crate::commands::sending::{OwnerFlags, as_flag, confirmed};
 use crate::model::amount::{Amount, with_unit};
 use crate::send::owner;
-
-alloy::sol! {
-    struct Session { address sessionKey; uint48 validAfter; uint48 validUntil; bytes32 policyHash; }
-    function createAccount(address owner, address module, Session[] sessions, bytes32 salt) returns (address);
-    function accountOf(address owner, address module, Session[] sessions, bytes32 salt) view returns (address);
-}
 
 #[derive(Args)]
 pub struct NewOptions {
@@ -48,51 +42,6 @@ pub struct NewOptions {
     pub again: bool,
     #[command(flatten)]
     pub flags: OwnerFlags,
-}
-
-/// The values that determine a DittoAccount and its address.
-#[derive(Clone, Debug)]
-pub struct NewAccount {
-    pub factory: Address,
-    pub owner: Address,
-    /// The validator module to install.
-    pub module: Address,
-    /// Sessions that are open from the start, without limits on the chain.
-    pub sessions: Vec<DittoValidatorModule::Session>,
-    pub salt: B256,
-}
-
-impl NewAccount {
-    /// The transaction that creates the account. Anybody can send it, also more than once.
-    #[must_use]
-    pub fn intent(&self) -> Intent {
-        let what = format!("create an account of {}", self.owner);
-        Intent {
-            what,
-            to: self.factory,
-            value: U256::ZERO,
-            data: createAccountCall::new(self.arguments()).abi_encode().into(),
-        }
-    }
-
-    /// The account's address, whether or not it exists.
-    ///
-    /// # Errors
-    /// When the factory does not answer.
-    pub async fn address(&self, rpc: &Rpc, block: B256) -> anyhow::Result<Address> {
-        let address = rpc.call(self.factory, &accountOfCall::new(self.arguments()), block).await;
-        address.with_context(|| format!("{} does not answer as a DittoAccountFactory", self.factory))
-    }
-
-    fn arguments(&self) -> (Address, Address, Vec<Session>, B256) {
-        let sessions = self.sessions.iter().map(|session| Session {
-            sessionKey: session.sessionKey,
-            validAfter: session.validAfter,
-            validUntil: session.validUntil,
-            policyHash: session.policyHash,
-        });
-        (self.owner, self.module, sessions.collect(), self.salt)
-    }
 }
 
 pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
@@ -154,15 +103,11 @@ async fn plan(
         sessions: Vec::new(),
         salt: U256::from(options.salt).into(),
     };
-    let account = new.address(rpc, block.hash).await?;
+    let (account, exists) = new.find(rpc, block.hash).await.map_err(as_flag)?;
     let (mut steps, mut already) = (Vec::new(), Vec::new());
-    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(block.hash)]))).await?;
-    if code.is_empty() {
-        steps.push(new.intent());
-    } else if let Some(other) = owner::of(rpc, account, block.hash).await.filter(|current| *current != owner) {
-        bail!("account {account} now belongs to {other}: choose another `--salt`");
-    } else {
-        already.push("the account; another `--salt` creates another one".to_owned());
+    match exists {
+        true => already.push("the account; another `--salt` creates another one".to_owned()),
+        false => steps.push(new.intent()),
     }
     if let Some(amount) = options.deposit.filter(|amount| !amount.0.is_zero()) {
         let deposit = repeated::deposit(contracts.entry_point, account, amount, factory);

@@ -7,7 +7,7 @@ mod send;
 
 use clap::Subcommand;
 
-pub use self::create::{NewAccount, NewOptions};
+pub use self::create::NewOptions;
 pub use self::prepare::PrepareOptions;
 pub use self::send::SendOptions;
 

@@ -15,7 +15,7 @@ use crate::commands::sending::{OwnerFlags, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{balanceOfCall, transferCall};
-use crate::send::plan::would_fail;
+use crate::send::steps::would_fail;
 
 #[derive(Args)]
 pub struct SendOptions {

@@ -14,8 +14,9 @@ use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
 use crate::chain::index;
+use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
-use crate::chain::network::{Network, NetworkFlags};
+use crate::chain::network::Network;
 use crate::commands::addresses::address;
 use crate::model::units::{counted, date};
 use crate::trial::listing::{Line, checked_lines, executed, lines};

@@ -29,15 +29,16 @@ use crate::model::{describe, due, publication};
 use crate::send::onchain::OnChain;
 use crate::send::operation;
 use crate::send::options::{PublishOptions, SigningFlags};
-use crate::send::plan::{self, Plan, Step};
+use crate::send::plan::Plan;
 use crate::send::preparation::{Keys, Prepared};
+use crate::send::steps::{Step, Steps, would_fail};
 
 /// Publishes the workflow.
 ///
 /// # Errors
 /// When a setting is missing or a step fails. The error gives the fix.
 pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
-    let Prepared { project, network, keys, found, plan, known, permits, watching, warnings, twins } =
+    let Prepared { project, network, keys, found, plan, steps, known, permits, watching, warnings, twins } =
         Prepared::read(&options).await?;
     let (Keys { owner, sender, payer }, rpc) = (keys, network.rpc.clone());
     // If the account does not expose its owner, there is no balance to read.
@@ -46,19 +47,19 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         false => Some(payer.balance().await?),
     };
     if !options.json {
-        summary::show(&project, &plan, permits.as_ref(), &watching, &payer, balance);
+        summary::show(&project, (&plan, &steps), permits.as_ref(), &watching, &payer, balance);
         for warning in &warnings {
             println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
         }
     }
     if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
-        plan.affordable(balance)?;
+        steps.affordable(balance)?;
     }
     // Before anything is sent, checks whether the account would accept it. Without code and deposit this cannot be
     // tried yet.
-    let can_try = found.code && options.deposit.is_none() && plan.sends_operation;
+    let can_try = found.code && options.deposit.is_none() && steps.sends_operation;
     if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
-        for step in &plan.steps {
+        for step in &steps.all {
             let Step::Operation { what, calls, gas } = step else { continue };
             let (account, data, fees) = (plan.wanted.account, operation::call_data(calls), sender.fees());
             let signed =
@@ -66,21 +67,21 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             signed.rehearse(&rpc, sender.address()).await?;
         }
     }
-    if plan.steps.is_empty() || options.dry_run {
+    if steps.all.is_empty() || options.dry_run {
         // A file from an earlier run must not be sent again.
-        write_file(&network, &plan, &options.signing, false, true).await?;
+        write_file(&network, (&plan, &steps), &options.signing, false, true).await?;
         if options.json {
             println!(
                 "{}",
                 serde_json::to_string_pretty(&summary::report(
-                    &plan,
+                    (&plan, &steps),
                     permits.as_ref(),
                     &warnings,
                     &[],
                     plan.published
                 ))?
             );
-        } else if options.dry_run && !plan.steps.is_empty() {
+        } else if options.dry_run && !steps.all.is_empty() {
             println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
         } else if let Some(id) = plan.published {
             afterwards(&project, &options, network, id).await;
@@ -98,24 +99,24 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
         bail!("nothing was sent");
     }
     let outcome = match &sender {
-        Some(sender) => carry_out(&plan, sender, owner.as_ref(), &network, &known, options.json).await?,
+        Some(sender) => carry_out((&plan, &steps), sender, owner.as_ref(), &network, &known, options.json).await?,
         None => Published { transactions: Vec::new(), id: plan.published },
     };
-    write_file(&network, &plan, &options.signing, sender.is_none(), options.json).await?;
+    write_file(&network, (&plan, &steps), &options.signing, sender.is_none(), options.json).await?;
     if options.json {
         println!(
             "{}",
             serde_json::to_string_pretty(&summary::report(
-                &plan,
+                (&plan, &steps),
                 permits.as_ref(),
                 &warnings,
                 &outcome.transactions,
                 outcome.id
             ))?
         );
-    } else if !plan.sends_operation {
+    } else if !steps.sends_operation {
         if options.signing.file().is_none() {
-            summary::calls_for_the_wallet(&plan);
+            summary::calls_for_the_wallet(&steps);
         }
     } else if let Some(id) = outcome.id {
         println!("\n{GOOD}{} is workflow {id}{GOOD:#} of account {}", project.manifest.name, plan.wanted.account);
@@ -171,7 +172,7 @@ struct Published {
 }
 
 async fn carry_out(
-    plan: &Plan,
+    (plan, steps): (&Plan, &Steps),
     sender: &Sender,
     owner: Option<&alloy::signers::local::PrivateKeySigner>,
     network: &Network,
@@ -183,7 +184,7 @@ async fn carry_out(
     if !quiet {
         println!();
     }
-    for step in &plan.steps {
+    for step in &steps.all {
         let receipt = match step {
             Step::Transaction { intent, .. } => {
                 // Earlier steps may have changed the cost.
@@ -191,11 +192,11 @@ async fn carry_out(
                 sender.send(intent, gas).await?
             }
             Step::Operation { what, calls, gas: _ } => {
-                let Some(owner) = owner.filter(|_| plan.sends_operation) else { continue };
+                let Some(owner) = owner.filter(|_| steps.sends_operation) else { continue };
                 let account = plan.wanted.account;
                 let data = operation::call_data(calls);
                 let gas = operation::estimate(rpc, contracts, account, &data).await;
-                let gas = gas.map_err(|error| plan::would_fail(what, error, known))?;
+                let gas = gas.map_err(|error| would_fail(what, error, known))?;
                 let fees = sender.fees();
                 let signed =
                     operation::sign(network, account, (owner, sender.address()), what.clone(), data, gas, fees).await?;
@@ -219,7 +220,7 @@ async fn carry_out(
 /// Writes the account's calls for a wallet, if that is requested; `with_content`: and the transactions before them.
 async fn write_file(
     network: &Network,
-    plan: &Plan,
+    (plan, steps): (&Plan, &Steps),
     signing: &SigningFlags,
     with_content: bool,
     quiet: bool,
@@ -228,14 +229,14 @@ async fn write_file(
         return Ok(());
     }
     let (mut intents, mut operation) = (Vec::new(), ("", &[][..]));
-    for step in &plan.steps {
+    for step in &steps.all {
         match step {
             Step::Transaction { intent, .. } => intents.extend(with_content.then(|| intent.clone())),
             Step::Operation { what, calls, .. } => operation = (what, calls),
         }
     }
     let (from, calls) =
-        crate::send::operation::account_calls(network, plan.wanted.account, operation.0, operation.1).await?;
+        crate::send::direct::account_calls(network, plan.wanted.account, operation.0, operation.1).await?;
     intents.extend(calls);
     signing.write_once(&network.rpc, from, &intents, quiet).await
 }

@@ -11,7 +11,8 @@ use crate::model::amount::Amount;
 use crate::model::project::Project;
 use crate::model::units::grouped;
 use crate::send::permits::Permits;
-use crate::send::plan::{Plan, Step};
+use crate::send::plan::Plan;
+use crate::send::steps::{Step, Steps};
 
 /// Columns before the text of an entry.
 const INDENT: usize = 11;
@@ -23,7 +24,7 @@ const WATCHING: &str = "free while the session is open and one run can be paid. 
 /// Shows the plan. `balance` is the sender's, if its address is known.
 pub(crate) fn show(
     project: &Project,
-    plan: &Plan,
+    (plan, steps): (&Plan, &Steps),
     permits: Option<&Permits>,
     watching: &[String],
     payer: &Payer,
@@ -52,21 +53,21 @@ pub(crate) fn show(
     for done in &plan.already {
         println!("  {GOOD}have{GOOD:#}  {done}");
     }
-    for step in &plan.steps {
+    for step in &steps.all {
         let gas = format!("{DIM}about {} gas{DIM:#}", grouped(step.gas()));
         println!("  {WARNING}send{WARNING:#}  {}  {gas}", step.what());
     }
-    if plan.steps.is_empty() {
+    if steps.all.is_empty() {
         if let Some(id) = plan.published {
             println!("\n{GOOD}nothing to do: it is published as workflow {id}{GOOD:#}");
         }
         return;
     }
     println!();
-    for line in payments(plan, payer, balance) {
+    for line in payments(steps, payer, balance) {
         println!("  {DIM}{}{DIM:#}", hanging(&line, 2));
     }
-    if let Some(balance) = balance.filter(|balance| plan.affordable(*balance).is_err()) {
+    if let Some(balance) = balance.filter(|balance| steps.affordable(*balance).is_err()) {
         println!("  {BAD}{} has only {}{BAD:#}", payer.address(), Amount(balance).rounded());
     }
 }
@@ -76,12 +77,12 @@ fn entry(name: &str, text: &str) {
 }
 
 /// The cost of publishing, by payer: the owner for code, policy and deposit, the account for its own operation.
-fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
+fn payments(steps: &Steps, payer: &Payer, balance: Option<U256>) -> Vec<String> {
     let owner = match balance {
         Some(_) => format!("the sender ({})", payer.address()),
         None => "the account's owner".to_owned(),
     };
-    let (own, accounts) = (Amount(plan.owner_pays()).rounded(), Amount(plan.account_pays()).rounded());
+    let (own, accounts) = (Amount(steps.owner_pays()).rounded(), Amount(steps.account_pays()).rounded());
     let mut lines = Vec::new();
     if !own.0.is_zero() {
         lines.push(format!("to publish, {owner} pays at most {own}"));
@@ -92,7 +93,7 @@ fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
         ));
     }
     if let Some(balance) = balance {
-        let (needs, has) = (Amount(plan.cost()).rounded(), Amount(balance).rounded());
+        let (needs, has) = (Amount(steps.cost()).rounded(), Amount(balance).rounded());
         lines.push(format!("sending takes at most {needs} until it is refunded; the sender has {has}"));
         lines.push(REPLACEMENT_NOTE.to_owned());
     }
@@ -100,8 +101,8 @@ fn payments(plan: &Plan, payer: &Payer, balance: Option<U256>) -> Vec<String> {
 }
 
 /// Prints the calls that the account's own wallet has to make.
-pub(crate) fn calls_for_the_wallet(plan: &Plan) {
-    let calls: Vec<Value> = plan.steps.iter().flat_map(Step::account_calls).collect();
+pub(crate) fn calls_for_the_wallet(steps: &Steps) {
+    let calls: Vec<Value> = steps.all.iter().flat_map(Step::account_calls).collect();
     if calls.is_empty() {
         return;
     }
@@ -119,14 +120,14 @@ fn text(value: &Value) -> &str {
 /// The plan and its result as JSON.
 #[must_use]
 pub(crate) fn report(
-    plan: &Plan,
+    (plan, steps): (&Plan, &Steps),
     permits: Option<&Permits>,
     warnings: &[String],
     transactions: &[(String, B256)],
     id: Option<u64>,
 ) -> Value {
-    let steps: Vec<_> = plan.steps.iter().map(|step| json!({ "what": step.what(), "gas": step.gas() })).collect();
-    let account_calls: Vec<_> = plan.steps.iter().flat_map(Step::account_calls).collect();
+    let shown: Vec<_> = steps.all.iter().map(|step| json!({ "what": step.what(), "gas": step.gas() })).collect();
+    let account_calls: Vec<_> = steps.all.iter().flat_map(Step::account_calls).collect();
     let transactions: Vec<_> =
         transactions.iter().map(|(what, hash)| json!({ "what": what, "transaction": hash })).collect();
     let mut output = json!({
@@ -136,11 +137,11 @@ pub(crate) fn report(
         "policy_hash": plan.wanted.policy_hash,
         "session_key": plan.wanted.session_key,
         "already": plan.already,
-        "steps": steps,
+        "steps": shown,
         "account_calls": account_calls,
-        "cost_wei": plan.cost().to_string(),
-        "owner_pays_wei": plan.owner_pays().to_string(),
-        "account_pays_wei": plan.account_pays().to_string(),
+        "cost_wei": steps.cost().to_string(),
+        "owner_pays_wei": steps.owner_pays().to_string(),
+        "account_pays_wei": steps.account_pays().to_string(),
         "transactions": transactions,
         "workflow": id,
         "warnings": warnings,

@@ -4,15 +4,13 @@
 //! their types, comments and lines. The libraries are wrapped in a function, so their names stay private.
 
 use std::collections::BTreeSet;
-use std::io::{Seek, Write};
 use std::path::Path;
-use std::process::Command;
 
 use anyhow::{Context, bail, ensure};
 
 use crate::model::bundle::module::{Edit, Export, Import, Imported, Module, is_local};
 use crate::model::bundle::{Bundle, Piece, edited};
-use crate::model::foreign_packages;
+use crate::model::{foreign_packages, system};
 
 /// The path of the piece with the libraries.
 pub(crate) const PIECE: &str = "node_modules";
@@ -40,14 +38,15 @@ const FLAGS: [&str; 12] = [
 
 /// Replaces the imports of installed libraries by their code. Other imports stay, and the compiler reports them.
 pub(crate) fn include(entry: &Path, bundle: Bundle) -> anyhow::Result<Bundle> {
-    let Some(own) = Module::read(entry, bundle.code.clone()) else { return Ok(bundle) };
+    let Ok(own) = Module::read(entry, &bundle.code) else { return Ok(bundle) };
     let dir = own.path.parent().unwrap_or(Path::new("."));
     let imports: Vec<&Import> = own.imports.iter().filter(|import| is_library(dir, &import.source)).collect();
     let wanted: String = imports.iter().map(|import| reexports(&own, import)).collect();
     if wanted.is_empty() {
         return Ok(bundle);
     }
-    let libraries = Module::read(Path::new(PIECE), esbuild(dir, &wanted)?).filter(|module| !module.has_type_arguments);
+    let libraries =
+        Module::read(Path::new(PIECE), &esbuild(dir, &wanted)?).ok().filter(|module| !module.has_type_arguments);
     let libraries = libraries.context(
         "a library has code that means something else in TypeScript, such as `a < b > (c)`: use another library",
     )?;
@@ -65,9 +64,22 @@ pub(crate) fn include(entry: &Path, bundle: Bundle) -> anyhow::Result<Bundle> {
     Ok(Bundle { code, pieces })
 }
 
+/// The libraries and the author's files in published code.
+fn split(code: &str) -> Option<(&str, &str)> {
+    code.split_once("\n})();\n// ").filter(|_| code.starts_with(HEADING))
+}
+
+/// The pieces of published code, as far as it shows them.
+pub(crate) fn pieces(code: &str, name: &Path) -> Vec<Piece> {
+    let Some((libraries, _)) = split(code) else { return Vec::new() };
+    // The wrapper's end and the file's name take a line each.
+    let first_line = u32::try_from(libraries.lines().count() + 3).unwrap_or(u32::MAX);
+    vec![Piece { path: PIECE.into(), first_line: 1 }, Piece { path: name.to_owned(), first_line }]
+}
+
 /// Published code for a reader: the author's files, and then the libraries.
 pub(crate) fn last(code: &str) -> String {
-    match code.split_once("\n})();\n// ").filter(|_| code.starts_with(HEADING)) {
+    match split(code) {
         Some((libraries, own)) => format!("// {own}\n{libraries}\n}})();\n"),
         None => code.to_owned(),
     }
@@ -80,7 +92,9 @@ pub(crate) fn is_library(dir: &Path, source: &str) -> bool {
         && !package.is_empty()
         && !PROVIDED.contains(&package.as_str())
         && foreign_packages::instead_of(source).is_none()
-        && dir.ancestors().any(|above| above.join(PIECE).join(&package).is_dir())
+        && dir
+            .ancestors()
+            .any(|above| system::entry(&above.join(PIECE).join(&package)).is_ok_and(|entry| entry.bytes.is_none()))
 }
 
 /// Statements that export what the workflow uses of an import, under its local names.
@@ -103,28 +117,20 @@ fn reexports(own: &Module, import: &Import) -> String {
 }
 
 fn esbuild(dir: &Path, entry: &str) -> anyhow::Result<String> {
-    let program = dir.ancestors().map(|above| above.join(PIECE).join(".bin/esbuild")).find(|path| path.is_file());
+    let program =
+        dir.ancestors().map(|above| above.join(PIECE).join(".bin/esbuild")).find(|path| system::is_file(path));
     let program = program.context("bundling npm libraries needs esbuild: run `npm install --save-dev esbuild`")?;
-    let mut input = tempfile::tempfile().context("cannot create a temporary file")?;
-    input.write_all(entry.as_bytes())?;
-    input.rewind()?;
-    let output = Command::new(&program)
-        .args(FLAGS)
-        .args(PROVIDED.map(|package| format!("--external:{package}")))
-        .current_dir(dir)
-        .stdin(input)
-        .output()
-        .with_context(|| format!("cannot run {}", program.display()))?;
-    let errors = String::from_utf8_lossy(&output.stderr);
+    let flags = FLAGS.map(str::to_owned).into_iter().chain(PROVIDED.map(|package| format!("--external:{package}")));
+    let output = system::run(&program, &Vec::from_iter(flags), dir, entry);
+    let output = output.with_context(|| format!("cannot run {}", program.display()))?;
     // The other lines suggest flags that the author cannot set, or quote minified code.
-    let errors: Vec<&str> = errors.lines().filter_map(|line| Some(line.split_once("[ERROR] ")?.1)).collect();
+    let errors: Vec<&str> = output.stderr.lines().filter_map(|line| Some(line.split_once("[ERROR] ")?.1)).collect();
     ensure!(
-        output.status.success(),
-        "esbuild cannot bundle the libraries ({}). {}\nCheck the imported names, and use libraries that need no Node modules",
-        output.status,
+        output.success,
+        "esbuild cannot bundle the libraries. {}\nCheck the imported names, and use libraries that need no Node modules",
         errors.join(". ")
     );
-    String::from_utf8(output.stdout).context("esbuild's output is not UTF-8")
+    Ok(output.stdout)
 }
 
 /// A module as statements that declare only its exports.

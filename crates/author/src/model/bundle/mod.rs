@@ -14,8 +14,9 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 
-use self::module::{Edit, Import, Module, syntax_error};
+use self::module::{Edit, Import, Module};
 use self::names::{Key, Names};
+use crate::model::system;
 
 /// Maximum number of files of one workflow: far more than fit the size limit of published code.
 const MAX_FILES: usize = 128;
@@ -50,7 +51,7 @@ pub(crate) fn bundle(
 
 fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String>) -> anyhow::Result<Bundle> {
     // The later compilation reports syntax errors, with their location.
-    let Some(entry) = Module::read(path, text.clone()).filter(|entry| entry.local_sources().next().is_some()) else {
+    let Some(entry) = Module::read(path, &text).ok().filter(|entry| entry.local_sources().next().is_some()) else {
         return Ok(Bundle { code: text, pieces: Vec::new() });
     };
     let mut files = Files { modules: Vec::new(), positions: BTreeMap::new(), read };
@@ -152,8 +153,7 @@ impl Files<'_> {
                     let read = if path.extension().is_some_and(|ending| ending == "json") {
                         Module::json(&path, &text)?
                     } else {
-                        Module::read(&path, text.clone())
-                            .with_context(|| format!("{}:{}", path.display(), syntax_error(&text)))?
+                        Module::read(&path, &text)?
                     };
                     self.add(read)?
                 }
@@ -174,9 +174,8 @@ fn find(from: &Path, source: &str) -> anyhow::Result<PathBuf> {
     // Bundlers resolve `./lib.js` to a file that is still named `lib.ts`.
     let typed = named.with_extension("ts");
     let candidates = [named.clone(), with(".ts"), with(".json"), with(".js"), typed, named.join("index.ts")];
-    let found = candidates.into_iter().find(|candidate| candidate.is_file());
-    let found = found.with_context(|| format!("{} imports {source:?}: there is no such file", from.display()))?;
-    found.canonicalize().with_context(|| format!("cannot read {}", found.display()))
+    let found = candidates.iter().filter_map(|path| system::entry(path).ok()).find(|entry| entry.bytes.is_some());
+    Ok(found.with_context(|| format!("{} imports {source:?}: there is no such file", from.display()))?.path)
 }
 
 #[cfg(test)]

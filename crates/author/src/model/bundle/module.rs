@@ -117,34 +117,24 @@ pub(crate) fn is_local(source: &str) -> bool {
     source.starts_with("./") || source.starts_with("../")
 }
 
-/// The line and the text of the first error in a file that [`Module::read`] refuses.
-pub(crate) fn syntax_error(text: &str) -> String {
-    let allocator = Allocator::default();
-    let diagnostics = Parser::new(&allocator, text, SourceType::ts()).parse().diagnostics;
-    let Some(error) = diagnostics.first() else { return String::new() };
-    let offset = error.labels.first().map_or(0, |label| label.offset() as usize);
-    format!("{}: {}", text.get(..offset).unwrap_or(text).matches('\n').count() + 1, error.message)
-}
-
 impl Module {
-    /// Parses a script; `None` when it does not compile.
-    pub(crate) fn read(path: &Path, text: String) -> Option<Self> {
+    /// Parses a script. An error has the file and the line.
+    pub(crate) fn read(path: &Path, text: &str) -> anyhow::Result<Self> {
         let allocator = Allocator::default();
-        let parsed = Parser::new(&allocator, &text, SourceType::ts()).parse();
-        if !parsed.diagnostics.is_empty() {
-            return None;
+        let parsed = Parser::new(&allocator, text, SourceType::ts()).parse();
+        if let Some(error) = parsed.diagnostics.first() {
+            let offset = error.labels.first().map_or(0, |label| label.offset() as usize);
+            let line = text.get(..offset).unwrap_or(text).matches('\n').count() + 1;
+            anyhow::bail!("{}:{line}: {}", path.display(), error.message);
         }
         let semantic = SemanticBuilder::new().with_build_nodes(true).build(&parsed.program).semantic;
-        let mut module = Self { path: path.canonicalize().unwrap_or(path.to_owned()), ..Self::default() };
+        let path = crate::model::system::entry(path).map_or(path.to_owned(), |entry| entry.path);
+        let mut module = Self { path, text: text.to_owned(), ..Self::default() };
         for statement in &parsed.program.body {
             module.statement(statement);
         }
         module.names(&semantic);
-        drop(semantic);
-        drop(parsed);
-        drop(allocator);
-        module.text = text;
-        Some(module)
+        Ok(module)
     }
 
     /// Parses JSON, whose only export is its content.

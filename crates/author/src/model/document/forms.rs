@@ -61,7 +61,7 @@ fn with_params(trigger: &mut Value) {
 
 /// The five fields that a name such as `@daily` stands for.
 pub(crate) fn named(schedule: &str) -> Option<&'static str> {
-    NAMED.iter().find(|(name, _)| *name == schedule.trim()).map(|(_, fields)| *fields)
+    NAMED.iter().find(|(name, _)| name.eq_ignore_ascii_case(schedule.trim())).map(|(_, fields)| *fields)
 }
 
 /// Normalizes a schedule that is a name, has a seconds field that is always zero, or is missing its first fields.

@@ -7,7 +7,7 @@ use alloy::dyn_abi::{DynSolType, DynSolValue, JsonAbiExt};
 use alloy::json_abi::Param;
 use alloy::primitives::{Address, FixedBytes, U256};
 use ditto_protocol::proposal::MAX_CALL_DATA;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Rule;
 use ditto_workflow::registry::declared::{self, MAX_CALLS};
 use serde_json::Value;

@@ -21,7 +21,7 @@ mod values;
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Rule;
 use ditto_workflow::registry::declared;
 use ditto_workflow::registry::triggers::{

@@ -2,7 +2,7 @@
 
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::{Address, B256, I256, U256};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes;

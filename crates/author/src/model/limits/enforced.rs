@@ -67,6 +67,15 @@ impl Enforced {
         self
     }
 
+    /// Warns about a session that the chain does not limit.
+    pub(crate) fn warning(&self) -> Option<String> {
+        let Self::Unlimited(advice) = self else { return None };
+        Some(format!(
+            "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
+             together could take everything that the account has, until the session ends. {advice}"
+        ))
+    }
+
     pub(crate) fn limits(&self) -> Option<&Limits> {
         match self {
             Self::Limited(limits) => Some(limits),

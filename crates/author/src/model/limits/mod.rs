@@ -8,6 +8,7 @@ mod describe;
 pub(crate) mod encoded;
 pub(crate) mod enforced;
 pub(crate) mod onchain;
+pub(crate) mod permitted;
 pub(crate) mod steps;
 
 use std::collections::BTreeMap;
@@ -143,10 +144,7 @@ pub(crate) fn of(manifest: &Manifest) -> Result<Option<SessionLimits>, ManifestE
 /// # Errors
 /// As [`of`].
 pub(crate) fn of_all(manifest: &Manifest) -> Result<SessionLimits, ManifestError> {
-    let allowed = manifest.allowed();
-    let entries = allowed.iter().enumerate();
-    let entries: Vec<Entry> =
-        entries.map(|(at, allow)| entry(&format!("policy.allow[{at}]"), allow)).collect::<Result<_, _>>()?;
+    let entries = entries(&manifest.allowed())?;
     let fees = manifest.policy.max_fees_per_day.map(|most| most.0);
     Ok(SessionLimits { encoded: encoded::encode(&entries, fees)?, fees, entries })
 }
@@ -170,6 +168,10 @@ pub(crate) fn check_distinct(manifest: &Manifest) -> Result<(), ManifestError> {
         same.push(entry);
     }
     Ok(())
+}
+
+fn entries(allowed: &[AllowTable]) -> Result<Vec<Entry>, ManifestError> {
+    allowed.iter().enumerate().map(|(at, allow)| entry(&format!("policy.allow[{at}]"), allow)).collect()
 }
 
 fn entry(key: &str, allow: &AllowTable) -> Result<Entry, ManifestError> {

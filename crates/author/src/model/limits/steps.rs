@@ -3,7 +3,7 @@
 
 use alloy::primitives::{Address, U256, keccak256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use crate::model::grant::MANAGER;
 use crate::model::limits::encoded::{MAX_RULES, validation_gas};

@@ -3,7 +3,7 @@
 use alloy::primitives::{B256, b256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::ArgumentRule;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use super::*;
 use crate::model::manifest::tests::{GOOD, load};

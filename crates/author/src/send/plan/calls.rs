@@ -4,20 +4,20 @@ use std::num::NonZero;
 
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
-use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
 use crate::chain::network::Network;
 use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
+use crate::model::manifest::ManifestError;
 use crate::model::publication::{self, Beside};
 use crate::send::onchain::Earlier;
-use crate::send::plan::{Inputs, Plan, Step, would_fail};
-use crate::send::{gas, opening, operation, room, succession};
+use crate::send::plan::{Inputs, Plan};
+use crate::send::{opening, room, succession};
 
 impl Plan {
     /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
@@ -86,12 +86,12 @@ impl Plan {
     }
 
     pub(crate) async fn operation(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
-        let Inputs { network: Network { rpc, contracts, .. }, found, known, .. } = inputs;
-        if let Some(key) = inputs.manifest.waiting_key() {
-            anyhow::ensure!(
-                succession::logs_cursors(inputs.network).await,
-                "`{key}`: this network's module is from an earlier release, and cannot record which events still wait"
-            );
+        let Inputs { network: Network { contracts, .. }, found, .. } = inputs;
+        if let Some(key) = inputs.manifest.waiting_key()
+            && !succession::logs_cursors(inputs.network).await
+        {
+            let problem = "this network's module is from an earlier release, and cannot record which events still wait";
+            anyhow::bail!(ManifestError::new(key, problem));
         }
         let (mut calls, mut parts) = self.session(inputs).await?;
         let (wanted, keep_earlier) = (&self.wanted, inputs.options.keep_earlier);
@@ -147,19 +147,9 @@ impl Plan {
         if calls.is_empty() {
             return Ok(());
         }
-        let calls =
+        self.calls =
             [revision::guard(inputs.network, self.wanted.account, self.wanted.session_key).await?, calls].concat();
-        let what = format!("have the account {}", parts.join(", "));
-        let data = operation::call_data(&calls);
-        // The registry accepts a workflow only if it has the code. Until then the gas can only be estimated.
-        let gas = if found.code {
-            operation::estimate(rpc, contracts, self.wanted.account, &data)
-                .await
-                .map_err(|error| would_fail(&what, error, known))?
-        } else {
-            gas::operation(self.storage, data.len())
-        };
-        self.steps.push(Step::Operation { what, calls, gas });
+        self.what = format!("have the account {}", parts.join(", "));
         Ok(())
     }
 
@@ -207,7 +197,9 @@ impl Plan {
             self.warnings.extend(warning);
         }
         let args = options.write(&args).filter(|args| args.len() <= publication::MAX_ARGS);
-        let args = args.context("`args` leave no room for the references to earlier versions: shorten them")?;
+        let args = args.ok_or_else(|| {
+            ManifestError::new("args", "they leave no room for the references to earlier versions: shorten them")
+        })?;
         Ok(WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..self.wanted.workflow.clone() })
     }
 }

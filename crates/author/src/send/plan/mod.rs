@@ -1,18 +1,13 @@
 //! Plans the transactions by comparing the wanted state with the chain.
 
 mod calls;
-mod funds;
 mod target;
 
-use alloy::primitives::{Address, Bytes, U256};
+use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
-use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::{RpcError, StoragePrice};
-use ditto_sandbox::Call;
-use ditto_tx::Fees;
-use ditto_tx::sender::{Intent, Payer, TRANSACTION_GAS};
-use serde_json::json;
+use ditto_chain::internal::Intent;
+use ditto_sandbox_api::Call;
 
 pub(crate) use self::calls::is_same;
 pub(crate) use self::target::{Target, wanted};
@@ -21,10 +16,8 @@ use crate::chain::wallet::Maker;
 use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
-use crate::model::units::{bytes, grouped};
-use crate::send::gas;
+use crate::model::units::bytes;
 use crate::send::onchain::{Earlier, OnChain};
-use crate::send::options::PublishOptions;
 
 /// Validation gas that the default limits leave for an account that pays from its balance.
 const PREFUND_GAS: u64 = 35_000;
@@ -35,50 +28,12 @@ const KERNEL_VALIDATION_GAS: u64 = 80_000;
 /// With `overlap`, an operation opens a nonce lane even when it also writes two words of spent occurrences.
 const OVERLAP_GAS: u64 = 5_500;
 
-/// One transaction.
-#[derive(Debug)]
-pub(crate) enum Step {
-    /// A transaction of the owner's own account.
-    Transaction { intent: Intent, gas: u64 },
-    /// An operation of the smart account.
-    Operation {
-        /// Purpose, for messages.
-        what: String,
-        /// The account's calls.
-        calls: Vec<Call>,
-        gas: u64,
-    },
-}
-
-impl Step {
-    /// Purpose, for messages.
-    #[must_use]
-    pub(crate) fn what(&self) -> &str {
-        match self {
-            Self::Transaction { intent, .. } => &intent.what,
-            Self::Operation { what, .. } => what,
-        }
-    }
-
-    /// Estimated gas.
-    #[must_use]
-    pub(crate) fn gas(&self) -> u64 {
-        match self {
-            Self::Transaction { gas, .. } | Self::Operation { gas, .. } => *gas,
-        }
-    }
-
-    /// The account's calls, for owners who execute them with another tool.
-    pub(crate) fn account_calls(&self) -> Vec<serde_json::Value> {
-        let Self::Operation { calls, .. } = self else { return Vec::new() };
-        calls
-            .iter()
-            .map(|call| {
-                let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
-                json!({ "to": to, "value": value.to_string(), "data": Bytes::from(call.data.clone()) })
-            })
-            .collect()
-    }
+/// What happens to the earlier versions and their state.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Choices {
+    pub reset_state: bool,
+    pub keep_state: bool,
+    pub keep_earlier: bool,
 }
 
 /// The inputs of planning.
@@ -86,21 +41,24 @@ impl Step {
 pub(crate) struct Inputs<'a> {
     pub network: &'a Network,
     pub manifest: &'a Manifest,
-    pub options: &'a PublishOptions,
+    pub options: Choices,
     pub found: &'a OnChain,
-    pub payer: &'a Payer,
     pub known: &'a Decoder,
 }
 
-/// The planned steps.
+/// What a publication changes.
 #[derive(Debug)]
 pub(crate) struct Plan {
     /// The wanted state on the chain.
     pub wanted: Target,
     /// Descriptions of the items that already exist.
     pub already: Vec<String>,
-    /// The steps to send, in order.
-    pub steps: Vec<Step>,
+    /// The transactions that store code and policy. Anybody can send them.
+    pub uploads: Vec<Intent>,
+    /// The account's own calls, which follow as one batch.
+    pub calls: Vec<Call>,
+    /// Their purpose, for messages.
+    pub what: String,
     /// The workflow's id, if exactly this one is already published.
     pub published: Option<u64>,
     /// Otherwise, the publication, with the ones that it continues.
@@ -117,11 +75,6 @@ pub(crate) struct Plan {
     pub enforced: Enforced,
     /// Consequences that the author may not expect.
     pub warnings: Vec<String>,
-    /// Whether the account's calls are sent as an operation, and not by a wallet.
-    pub sends_operation: bool,
-    storage: StoragePrice,
-    fees: Fees,
-    value: U256,
 }
 
 impl Plan {
@@ -130,7 +83,7 @@ impl Plan {
     /// # Errors
     /// When something is impossible.
     pub(crate) async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
-        let Inputs { network, manifest, options, found, payer, .. } = inputs;
+        let Inputs { network, manifest, options, found, .. } = inputs;
         let reserve = match wanted.wallet.maker {
             Maker::Other => PREFUND_GAS,
             Maker::Safe | Maker::Nexus => WALLET_VALIDATION_GAS,
@@ -143,28 +96,29 @@ impl Plan {
             // Versions that stay share the session, and have other steps.
             enforced: if options.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },
             warnings: Vec::new(),
-            sends_operation: wanted.wallet.signs_here() && options.signing.file().is_none(),
-            storage: network.block.rules.storage,
             already: Vec::new(),
-            steps: Vec::new(),
+            uploads: Vec::new(),
+            calls: Vec::new(),
+            what: String::new(),
             published: None,
             publishes: None,
             replaced: Vec::new(),
             resumed: None,
             resets_state: false,
             session_until: 0,
-            fees: payer.fees(),
-            value: U256::ZERO,
             wanted,
         };
-        plan.content(inputs).await?;
+        plan.content(inputs);
         plan.operation(inputs).await?;
-        plan.pay(inputs).await?;
         Ok(plan)
     }
 
-    async fn content(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
-        let Inputs { network: Network { contracts, .. }, found, payer, known, .. } = inputs;
+    /// Whether there is nothing to send.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.uploads.is_empty() && self.calls.is_empty()
+    }
+
+    fn content(&mut self, Inputs { network, found, .. }: Inputs<'_>) {
         let code = WorkflowRegistry::publishCodeCall { code: self.wanted.code.clone() }.abi_encode();
         let policy = WorkflowRegistry::publishPolicyCall { policy: self.wanted.policy.clone() }.abi_encode();
         let sizes = (bytes(self.wanted.code.len() as u64), bytes(self.wanted.policy.len() as u64));
@@ -176,47 +130,15 @@ impl Plan {
             ],
         };
         for (there, what, data) in contents {
-            if there {
-                self.already.push(what);
-                continue;
+            match there {
+                true => self.already.push(what),
+                false => self.uploads.push(Intent {
+                    what: format!("publish {what}"),
+                    to: network.contracts.registry,
+                    value: U256::ZERO,
+                    data: data.into(),
+                }),
             }
-            let estimate = gas::content(self.storage, data.len());
-            // Under Glamsterdam, gas for state does not count towards the cap.
-            if estimate > TRANSACTION_GAS && !self.storage.is_dear() {
-                bail!(
-                    "{what}: storing it takes about {} gas, and a transaction may use at most {} (EIP-7825). \
-                     `publish = \"compiled\"` leaves types and comments out",
-                    grouped(estimate),
-                    grouped(TRANSACTION_GAS)
-                );
-            }
-            let intent = Intent {
-                what: format!("publish {what}"),
-                to: contracts.registry,
-                value: U256::ZERO,
-                data: data.into(),
-            };
-            let gas = payer.estimate(&intent).await.map_err(|error| {
-                let error = would_fail(&intent.what, error, known);
-                if estimate <= TRANSACTION_GAS {
-                    return error;
-                }
-                error.context(format!(
-                    "storing {what} takes about {} gas, more than the endpoint or a block allows. `publish = \
-                     \"compiled\"` leaves types and comments out",
-                    grouped(estimate)
-                ))
-            })?;
-            self.steps.push(Step::Transaction { intent, gas });
         }
-        Ok(())
-    }
-}
-
-/// Explains an endpoint's refusal to estimate gas.
-pub(crate) fn would_fail(what: &str, error: RpcError, known: &Decoder) -> anyhow::Error {
-    match error {
-        RpcError::Reverted(data) => anyhow::anyhow!("{what}: it would revert: {}", known.revert(&data)),
-        error => anyhow::Error::new(error).context(format!("{what}: the endpoint does not estimate it")),
     }
 }

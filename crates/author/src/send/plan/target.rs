@@ -9,10 +9,9 @@ use ditto_workflow::curated::Follow;
 use crate::chain::following::Following;
 use crate::chain::wallet::Wallet;
 use crate::model::limits;
-use crate::model::project::Project;
+use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
 use crate::send::onchain::Wanted;
-use crate::trial::compile::build;
 
 /// The wanted state on the chain.
 #[derive(Debug)]
@@ -35,28 +34,15 @@ pub(crate) struct Target {
     pub follows: Option<Following>,
     /// The kind of account.
     pub wallet: Wallet,
-    first_block: u64,
 }
 
 impl Target {
     #[cfg(test)]
     pub(crate) fn of_session(session_key: Address, policy_hash: B256, workflow: WorkflowRegistry::Workflow) -> Self {
         let (code, policy) = (Bytes::new(), Bytes::new());
-        let (account, code_hash, limits, first_block) = (Address::ZERO, B256::ZERO, Vec::new(), 0);
+        let (account, code_hash, limits) = (Address::ZERO, B256::ZERO, Vec::new());
         let (follows, wallet) = (None, Wallet::default());
-        Self {
-            account,
-            code,
-            code_hash,
-            policy,
-            policy_hash,
-            session_key,
-            limits,
-            workflow,
-            follows,
-            wallet,
-            first_block,
-        }
+        Self { account, code, code_hash, policy, policy_hash, session_key, limits, workflow, follows, wallet }
     }
 
     /// The items to look up on the chain.
@@ -67,25 +53,24 @@ impl Target {
             policy: self.policy_hash,
             account: self.account,
             session_key: self.session_key,
-            first_block: self.first_block,
+            is_new: false,
         }
     }
 }
 
-/// The state that the project describes. A follower's project has the curator's code, and its owner signs the terms of
+/// The state that a manifest and its code describe. A follower has the curator's code, and its owner signs the terms of
 /// following instead.
 ///
 /// # Errors
 /// When it cannot be published.
 pub(crate) fn wanted(
-    project: &Project,
+    manifest: &Manifest,
+    code: Vec<u8>,
     followed: Option<(Follow, Following)>,
     wallet: Wallet,
 ) -> anyhow::Result<Target> {
-    let manifest = &project.manifest;
     let account =
         manifest.account.context("`account` is not set in workflow.toml: which smart account does it act for?")?;
-    let built = build(project)?;
     let policy = Bytes::from(publication::policy(manifest)?.abi_encode());
     let signed = followed.as_ref().map(|(follow, _)| follow.encode());
     let (code, code_hash, policy_hash) = match signed {
@@ -93,7 +78,10 @@ pub(crate) fn wanted(
             let hash = keccak256(&signed);
             (signed, hash, hash)
         }
-        None => (built.code, built.hash, keccak256(&policy)),
+        None => {
+            let hash = keccak256(&code);
+            (code, hash, keccak256(&policy))
+        }
     };
     let (after, until) = publication::window(manifest)?;
     let session_key = manifest.session_key(account);
@@ -120,6 +108,5 @@ pub(crate) fn wanted(
         workflow,
         follows: followed.map(|(_, following)| following),
         wallet,
-        first_block: manifest.registry_first_block,
     })
 }

@@ -7,7 +7,7 @@ use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
 use ditto_chain::Rpc;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 
 use crate::chain::rehearsal::{self, SentCall, Simulated};
 use crate::model::erc20;

@@ -4,14 +4,14 @@
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Request, Rpc, at};
+use ditto_workflow::internal::with_margin;
 use ditto_workflow::registry::triggers::Trigger;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::chain::block::Block;
-use crate::chain::network::announced_for;
 use crate::chain::{cost, rehearsal, wallet};
 use crate::model::amount::Amount;
-use crate::model::manifest::PolicyTable;
+use crate::model::manifest::{Manifest, PolicyTable};
 use crate::model::project::Project;
 use crate::model::{limits, publication};
 use crate::trial::hazards::written;
@@ -24,16 +24,35 @@ const LEAST_FEE: u128 = 1_000_000_000;
 /// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
 const PRECOMPILED: u32 = 0x1_0000;
 
-/// Finds features that the workflow uses but its network does not announce: chains, and options of later editions.
-pub(crate) async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
-    let manifest = &project.manifest;
+/// [`of_network`] for a workflow's directory.
+#[cfg(unix)]
+pub(crate) async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
+    let announced = match project.manifest.contracts() {
+        Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
+        None => None,
+    };
+    let (written, chains) = (written::file(&project.manifest_path), announced.map(|announced| announced.chains));
+    of_network((&project.manifest, &written), rpc, block, chains.as_deref()).await
+}
+
+/// Finds features that the workflow uses but its network lacks: options of later editions, and chains other than the
+/// `announced` ones.
+pub(crate) async fn of_network(
+    (manifest, written): (&Manifest, &Value),
+    rpc: &Rpc,
+    block: &Block,
+    announced: Option<&[u64]>,
+) -> Vec<String> {
     let mut messages: Vec<String> = fee_cap(&manifest.policy, block).into_iter().collect();
+    messages.extend(daily_fees(manifest, block));
     messages.extend(crate::trial::hazards::interval::warning(manifest, Some(block.rules.edition), block.timestamp));
-    messages.extend(budget_units(project, rpc, block).await);
-    let Some(contracts) = manifest.contracts() else { return messages };
+    messages.extend(budget_units(manifest, written, rpc, block).await);
+    if manifest.contracts().is_none() {
+        return messages;
+    }
     let limits = limits::of(manifest).ok().flatten();
     messages.extend(limits.and_then(|limits| limits.doubt(block.rules.terms.verification_gas)));
-    let Some(announced) = announced_for(rpc, &contracts, block).await else { return messages };
+    let Some(announced) = announced else { return messages };
     if manifest.any_event && !block.rules.edition.rules().one_in_flight {
         messages.push(
             "`any_event` needs the protocol's second edition, which the network does not follow yet. Until then, all \
@@ -41,7 +60,7 @@ pub(crate) async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> V
                 .into(),
         );
     }
-    if announced.chains.is_empty() {
+    if announced.is_empty() {
         return messages;
     }
     let mut wanted: Vec<u64> = manifest.chain_ids().into_iter().collect();
@@ -51,10 +70,10 @@ pub(crate) async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> V
         Trigger::Condition(condition) => Some(condition.chain_id),
         _ => None,
     }));
-    wanted.retain(|chain| !announced.chains.contains(chain));
+    wanted.retain(|chain| !announced.contains(chain));
     wanted.sort_unstable();
     wanted.dedup();
-    let known = announced.chains.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+    let known = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
     messages.extend(wanted.into_iter().map(|chain| {
         format!(
             "chain {chain} is not one that the network follows: its announcement names {known}. A run that reads it ends with \
@@ -62,6 +81,19 @@ pub(crate) async fn of_network(project: &Project, rpc: &Rpc, block: &Block) -> V
         )
     }));
     messages
+}
+
+/// Reports a daily limit on fees that even the smallest operation exceeds.
+fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
+    let limit = manifest.policy.max_fees_per_day?;
+    let least = cost::operation(block, with_margin(cost::LEAST_CALL_GAS), &[], manifest.paymaster.as_ref());
+    let offered = U256::from(least.gas()) * U256::from(least.max_fee).min(manifest.policy.max_fee_per_gas.0);
+    (limit.0 < offered).then(|| {
+        let offered = Amount(offered).rounded();
+        format!(
+            "`policy.max_fees_per_day` is {limit}, and one operation offers at least {offered} now, so none can execute"
+        )
+    })
 }
 
 /// Reports a fee cap that is too high to be effective.
@@ -126,11 +158,11 @@ fn is_precompiled(address: Address) -> bool {
 }
 
 /// Finds budgets that are written in `ether` for a token that does not have 18 decimals.
-async fn budget_units(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
-    let tokens = limits::of(&project.manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+async fn budget_units(manifest: &Manifest, written: &Value, rpc: &Rpc, block: &Block) -> Vec<String> {
+    let tokens = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
     let mut warnings = Vec::new();
     for (key, token, amount) in
-        written::budgets_in_ether(&project.manifest_path).into_iter().filter(|(_, token, _)| tokens.contains(token))
+        written::budgets_in_ether(written).into_iter().filter(|(_, token, _)| tokens.contains(token))
     {
         let unit = rehearsal::units(rpc, block.hash, &[token]).await.remove(&token);
         warnings.extend(unit.filter(|unit| unit.decimals != 18).map(|unit| format!(

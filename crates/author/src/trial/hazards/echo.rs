@@ -2,40 +2,43 @@
 
 use alloy::dyn_abi::DynSolType;
 use alloy::primitives::Address;
-use ditto_workflow::registry::triggers::{EventFilter, Trigger};
+use alloy::sol_types::{SolCall, SolValue};
+use ditto_sandbox_api::Call;
+use ditto_workflow::registry::triggers::EventFilter;
 
+use crate::chain::rehearsal::{Log, TRANSFER};
 use crate::model::decoder::Decoder;
+use crate::model::erc20::transferCall;
 use crate::model::manifest::Manifest;
 use crate::model::publication;
-use crate::trial::report::EventReport;
+use crate::trial::report::{self, EventReport};
 
-/// The workflow's event triggers.
-pub(crate) fn filters(manifest: &Manifest) -> impl Iterator<Item = EventFilter> {
-    let published = publication::triggers(manifest).unwrap_or_default();
-    published.into_iter().filter_map(|one| match Trigger::parse(one.kind, &one.data) {
-        Ok(Trigger::Event(event)) => Some(*event),
-        _ => None,
-    })
-}
-
-/// The events of a run that make the workflow due again; empty if something else has to happen, too.
+/// The events of a run that make the workflow due again; empty if something else has to happen, too. If the calls could
+/// not be tried, its transfers of tokens stand for the `emitted` events.
 #[must_use]
-pub(crate) fn own<'a>(manifest: &Manifest, emitted: &'a [EventReport]) -> Vec<&'a EventReport> {
-    let matching = |filter: &EventFilter| -> Vec<&'a EventReport> {
+pub(crate) fn own(manifest: &Manifest, calls: &[Call], emitted: &[EventReport], known: &Decoder) -> Vec<EventReport> {
+    let transfer = |call: &Call| {
+        let transferCall { to, amount } = transferCall::abi_decode(&call.data).ok()?;
+        let topics = vec![TRANSFER, manifest.account?.into_word(), to.into_word()];
+        Some(Log { address: call.to.into(), topics, data: amount.abi_encode().into() })
+    };
+    let transfers = report::events(&Vec::from_iter(calls.iter().filter_map(transfer)), known);
+    let emitted = if emitted.is_empty() { &transfers } else { emitted };
+    let matching = |filter: EventFilter| -> Vec<&EventReport> {
         // Calls on the target chain emit nothing on another one.
         let emitted = emitted.iter().filter(|_| filter.chain_id == manifest.target_chain);
         emitted.filter(|event| filter.matches(event.address, &event.topics)).collect()
     };
-    let found: Vec<Vec<&EventReport>> = filters(manifest).map(|filter| matching(&filter)).collect();
+    let found: Vec<Vec<&EventReport>> = publication::event_filters(manifest).map(matching).collect();
     if !manifest.any_event && found.iter().any(Vec::is_empty) {
         return Vec::new();
     }
-    found.into_iter().flatten().collect()
+    found.into_iter().flatten().cloned().collect()
 }
 
 /// The warning for these events of the workflow's own.
 #[must_use]
-pub(crate) fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Option<String> {
+pub(crate) fn in_words(manifest: &Manifest, own: &[EventReport], known: &Decoder) -> Option<String> {
     let first = own.first()?;
     let event = first.decoded.clone().unwrap_or_else(|| "an event".to_owned());
     let remedy = receiver(manifest, own, known).map_or_else(
@@ -60,9 +63,9 @@ pub(crate) fn in_words(manifest: &Manifest, own: &[&EventReport], known: &Decode
 
 /// The indexed address parameter that equals the account in third-party events but not in the workflow's own, such as a
 /// payment's recipient. `None` if the trigger already has a filter.
-fn receiver(manifest: &Manifest, own: &[&EventReport], known: &Decoder) -> Option<(String, Address)> {
+fn receiver(manifest: &Manifest, own: &[EventReport], known: &Decoder) -> Option<(String, Address)> {
     let account = manifest.account?;
-    if filters(manifest).any(|filter| !filter.topics.is_empty()) {
+    if publication::event_filters(manifest).any(|filter| !filter.topics.is_empty()) {
         return None;
     }
     let indexed = known.indexed(*own.first()?.topics.first()?);

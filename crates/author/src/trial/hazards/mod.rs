@@ -61,7 +61,12 @@ impl Hazard {
 /// Finds the hazards that can be detected offline.
 #[must_use]
 pub(crate) fn of(project: &Project) -> Vec<Hazard> {
-    let mut found = written::of(&project.manifest, &project.manifest_path);
+    of_written(project, &written::file(&project.manifest_path))
+}
+
+/// The same for a manifest that was written with these values.
+pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
+    let mut found = written::of(&project.manifest, written);
     found.extend(repeats::of(&project.manifest));
     if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
         let problem =

@@ -2,7 +2,7 @@
 
 use alloy::dyn_abi::DynSolValue;
 use alloy::json_abi::Param;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use serde_json::Value;
 
 use crate::model::decoder::Decoder;
@@ -62,6 +62,15 @@ fn minimum<'a>(params: &'a [Param], values: &[DynSolValue]) -> Option<(&'a str, 
     params.iter().zip(values).find_map(|(param, value)| match value {
         DynSolValue::Uint(number, _) if is_minimum(&param.name) => Some((param.name.as_str(), number.is_zero())),
         DynSolValue::Tuple(values) => minimum(&param.components, values),
+        // One limit among a list of tokens is enough to stop the swap, but each swap of a list needs its own.
+        DynSolValue::Array(items) | DynSolValue::FixedArray(items) => {
+            let all = items.iter().filter_map(|item| minimum(std::slice::from_ref(param), std::slice::from_ref(item)));
+            if param.components.is_empty() {
+                all.min_by_key(|(_, is_zero)| *is_zero)
+            } else {
+                all.max_by_key(|(_, is_zero)| *is_zero)
+            }
+        }
         _ => None,
     })
 }
@@ -69,6 +78,9 @@ fn minimum<'a>(params: &'a [Param], values: &[DynSolValue]) -> Option<(&'a str, 
 /// Recognizes `amountOutMinimum`, `minReturn`, `min_dy`, `_minAmountOut`: `min` as a separate word, or `minimum`.
 fn is_minimum(name: &str) -> bool {
     let name = name.trim_start_matches('_');
+    if ["delay", "time", "duration", "interval"].iter().any(|word| name.to_lowercase().ends_with(word)) {
+        return false;
+    }
     let ends = |rest: &str| !rest.starts_with(|c: char| c.is_ascii_lowercase()) || rest.starts_with("imum");
     let begins = name.strip_prefix("min").or(name.strip_prefix("Min")).is_some_and(ends);
     begins || name.match_indices("Min").any(|(at, _)| ends(&name[at + 3..])) || name.contains("_min")
@@ -80,7 +92,7 @@ mod tests {
 
     use alloy::dyn_abi::JsonAbiExt;
     use alloy::primitives::U256;
-    use ditto_sandbox::ReadRequest;
+    use ditto_sandbox_api::ReadRequest;
 
     use super::*;
     use crate::model::manifest::tests::{GOOD, load};

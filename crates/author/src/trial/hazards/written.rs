@@ -7,9 +7,9 @@ use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
-use crate::model::due;
-use crate::model::manifest::{AllowTable, Manifest};
+use crate::model::manifest::{AllowTable, Manifest, ManifestError};
 use crate::model::units::date;
+use crate::model::{due, publication};
 use crate::trial::hazards::{Hazard, Severity, mistyped};
 
 /// The recipient in the template.
@@ -21,28 +21,38 @@ const LEAST_FEE: U256 = U256::from_limbs([1_000_000, 0, 0, 0]);
 /// An hour in milliseconds. The same number of seconds is more than a month.
 const HOUR_MS: u64 = 3_600_000;
 
-/// Checks the values in the file, and the arguments after overrides.
-pub(crate) fn of(manifest: &Manifest, path: &Path) -> Vec<Hazard> {
+/// The values in a manifest's file, which is known to parse. It has none from variables and flags.
+pub(crate) fn file(path: &Path) -> Value {
+    let table = std::fs::read_to_string(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
+    serde_json::to_value(table).unwrap_or_default()
+}
+
+/// The addresses whose checksums are wrong.
+pub(crate) fn mistyped_addresses(written: &Value) -> Vec<ManifestError> {
     let mut found = Vec::new();
-    let text = std::fs::read_to_string(path).unwrap_or_default();
-    // The file is known to parse. It does not contain values from variables and flags.
-    if let Ok(table) = text.parse::<toml::Table>() {
-        walk("", &serde_json::to_value(table).unwrap_or_default(), &mut |key, value| {
-            let problem = value.as_str().and_then(mistyped);
-            found.extend(problem.map(|problem| Hazard::new(Severity::Wrong, format!("`{key}`: {problem}"))));
-        });
-    }
+    walk("", written, &mut |key, value| {
+        found.extend(value.as_str().and_then(mistyped).map(|problem| ManifestError::new(key, problem)));
+    });
+    found
+}
+
+/// The conditions that compare the first of several results, because they name none.
+pub(crate) fn unnamed_results(manifest: &Manifest) -> impl Iterator<Item = ManifestError> {
+    manifest.triggers.iter().enumerate().filter_map(|(index, trigger)| {
+        let problem = crate::model::document::unnamed_result(trigger.onchain.as_ref()?)?;
+        Some(ManifestError::new(format!("triggers[{index}].onchain.result"), problem))
+    })
+}
+
+/// Checks the values as they are written, and the arguments after overrides.
+pub(crate) fn of(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
+    let mistyped = mistyped_addresses(written).into_iter();
+    let mut found: Vec<Hazard> = mistyped.map(|error| Hazard::new(Severity::Wrong, error.to_string())).collect();
     found.extend(arguments(&Value::Object(manifest.args.clone())));
     found.extend(stand_in(manifest));
-    for (index, trigger) in manifest.triggers.iter().enumerate() {
-        let problem = trigger.onchain.as_ref().and_then(crate::model::document::unnamed_result);
-        found.extend(
-            problem.map(|problem| {
-                Hazard::new(Severity::Doubtful, format!("`triggers[{index}].onchain.result`: {problem}"))
-            }),
-        );
-    }
+    found.extend(unnamed_results(manifest).map(|error| Hazard::new(Severity::Doubtful, error.to_string())));
     found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Doubtful, problem)));
+    found.extend(grant_too_short(manifest, due::now()).map(|problem| Hazard::new(Severity::Doubtful, problem)));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);
         found.push(Hazard::new(Severity::Doubtful, problem));
@@ -88,6 +98,17 @@ pub(crate) fn over(manifest: &Manifest, now: u64) -> Option<String> {
     let until = manifest.valid_until?.0;
     (until != 0 && until < now)
         .then(|| format!("`valid_until`: it was {}, which has passed, so the workflow never runs", date(until)))
+}
+
+/// Reports a wallet's permission that ends before the workflow can first use it.
+fn grant_too_short(manifest: &Manifest, now: u64) -> Option<String> {
+    let expiry = manifest.granted()?.expiry()?;
+    let next = due::next(manifest, &publication::triggers(manifest).ok()?, now, 1).unwrap_or_default();
+    let earliest = now.max(manifest.valid_after.map_or(0, |after| after.0));
+    let first = next.first().map_or(earliest, |(_, time)| time.timestamp().unsigned_abs());
+    (expiry <= first).then(|| {
+        format!("`grant`: the wallet's permission ends at {}, before the first run: grant a longer one", date(expiry))
+    })
 }
 
 /// Reports that ether may go to the template's placeholder address. On a local chain this is fine.
@@ -145,9 +166,7 @@ pub(crate) fn walk(key: &str, value: &Value, look: &mut impl FnMut(&str, &Value)
 }
 
 /// The budgets that the file writes with the unit `ether`: key, target and amount.
-pub(crate) fn budgets_in_ether(path: &Path) -> Vec<(String, Address, Amount)> {
-    let table = std::fs::read_to_string(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
-    let file = serde_json::to_value(table).unwrap_or_default();
+pub(crate) fn budgets_in_ether(file: &Value) -> Vec<(String, Address, Amount)> {
     let entries = file["policy"]["allow"].as_array().into_iter().flatten().enumerate();
     let budgets = entries.flat_map(|(index, entry)| {
         ["per_run", "per_day"].map(|key| {

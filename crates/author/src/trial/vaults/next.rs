@@ -6,7 +6,7 @@ use alloy::sol;
 use alloy::sol_types::SolCall;
 use ditto_chain::Request;
 use ditto_evm::Step;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 

@@ -1,0 +1,84 @@
+//! Says what a manifest permits the operators to do, in sentences for an account's owner.
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+
+use crate::model::amount::Amount;
+use crate::model::erc20::{approveCall, transferCall, transferFromCall};
+use crate::model::grant::MANAGER;
+use crate::model::limits::{Allowed, Entry, entries};
+use crate::model::manifest::{Manifest, ManifestError};
+use crate::model::sentence;
+use crate::model::tokens::Units;
+use crate::model::units::date;
+
+/// `is_enforced` says that the chain enforces the policy.
+pub(crate) fn sentences(manifest: &Manifest, units: &Units, is_enforced: bool) -> Result<Vec<String>, ManifestError> {
+    let (policy, grant) = (&manifest.policy, manifest.granted());
+    let granted = grant.iter().map(|grant| {
+        let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), sentence::every);
+        let until = grant.expiry().map(|end| format!(", until {}", date(end))).unwrap_or_default();
+        format!(
+            "Operators may move {} from your wallet to your account {}: at most {} {period}{until}.",
+            grant.token.map_or_else(|| "ether".to_owned(), |token| name(token, units)),
+            grant.delegation.delegate,
+            sentence::amount(grant.token, grant.allowance, units)
+        )
+    });
+    let entries = entries(&policy.allow)?;
+    let own = entries.iter().filter(|entry| grant.is_none() || entry.target != MANAGER);
+    let daily = policy.max_fees_per_day.map(|most| format!(", and at most {most} a day")).unwrap_or_default();
+    let gas = match manifest.paymaster {
+        Some(_) => "A paymaster pays for the gas.".to_owned(),
+        None => format!("The account pays for the gas: at most {} a unit{daily}.", policy.max_fee_per_gas),
+    };
+    let end = manifest.valid_until.filter(|end| end.0 != 0).map(|end| format!("{}, or until ", date(end.0)));
+    let end = format!("This holds until {}you cancel the workflow.", end.unwrap_or_default());
+    Ok(granted.chain(own.map(|entry| allowed(entry, units, is_enforced))).chain([gas, end]).collect())
+}
+
+/// A token's author chooses its symbol, so the name has the address too.
+fn name(token: Address, units: &Units) -> String {
+    format!("{} ({token})", units.here(token).and_then(|unit| unit.symbol.as_deref()).unwrap_or("tokens"))
+}
+
+fn allowed(entry: &Entry, units: &Units, is_enforced: bool) -> String {
+    // The argument that names who gets the tokens. Their amount follows it.
+    let beneficiary = match entry.selector.0 {
+        transferCall::SELECTOR | approveCall::SELECTOR => Some(0),
+        transferFromCall::SELECTOR => Some(1),
+        _ => None,
+    };
+    let bound = |word| entry.bounds.iter().find(|bound| Some(bound.argument.word) == word).map(|bound| &bound.allowed);
+    let tokens = |amount| match beneficiary {
+        Some(_) => sentence::amount(Some(entry.target), amount, units),
+        None => format!("{amount} units"),
+    };
+    let most = match bound(beneficiary.map(|word| word + 1)) {
+        Some(Allowed::OneOf(amounts)) => amounts.iter().max().copied(),
+        Some(Allowed::Range(_, most)) => Some(*most).filter(|most| *most != U256::MAX),
+        None => None,
+    };
+    let at_a_time = (!entry.max_value.is_zero()).then(|| Amount(entry.max_value).to_string()).into_iter();
+    let mut limits: Vec<String> = at_a_time.chain(most.map(tokens)).map(|most| format!("{most} at a time")).collect();
+    if let Some(budget) = &entry.budget {
+        let spent = |amount| if budget.amount.is_some() { tokens(amount) } else { Amount(amount).to_string() };
+        limits.extend((budget.per_day != Some(budget.per_run)).then(|| format!("{} a run", spent(budget.per_run))));
+        limits.extend(budget.per_day.map(|day| format!("{} a day", spent(day))));
+    }
+    let recipients = match bound(beneficiary) {
+        Some(Allowed::OneOf(words)) if is_enforced => {
+            Vec::from_iter(words.iter().map(|word| Address::from_word((*word).into()).to_string())).join(" or ")
+        }
+        _ => "anybody".to_owned(),
+    };
+    let (target, token) = (entry.target, name(entry.target, units));
+    let action = match (&entry.name, beneficiary) {
+        (None, _) => format!("send ether to {target}"),
+        (Some(function), None) => format!("call {function} of {target}"),
+        _ if entry.selector == approveCall::SELECTOR => format!("let {recipients} spend {token}"),
+        _ => format!("send {token} to {recipients}"),
+    };
+    let lead = if limits.is_empty() { "" } else { ": at most " };
+    format!("Operators may {action}{lead}{}.", limits.join(", and "))
+}

@@ -1,0 +1,44 @@
+//! Calls the host's functions, with JSON both ways: `workflows/sdk/engine/wasm.js`.
+
+use std::io::{Error, Result};
+use std::path::Path;
+
+use alloy::primitives::Bytes;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use super::{Entry, Output};
+
+#[link(wasm_import_module = "host")]
+unsafe extern "C" {
+    /// Calls a function, and returns the length of its answer.
+    fn call(request: *const u8, length: usize) -> usize;
+    /// Copies that answer.
+    fn take(answer: *mut u8);
+}
+
+/// `request` is a list of the function's name and its arguments.
+pub(crate) fn host<T: DeserializeOwned>(request: &Value) -> Result<T> {
+    let request = request.to_string();
+    // SAFETY: the host reads `length` bytes of the request.
+    let mut answer = vec![0; unsafe { call(request.as_ptr(), request.len()) }];
+    // SAFETY: it writes as many bytes as it has announced.
+    unsafe { take(answer.as_mut_ptr()) };
+    serde_json::from_slice::<std::result::Result<T, String>>(&answer)?.map_err(Error::other)
+}
+
+pub(crate) fn now_ms() -> u64 {
+    host(&json!(["now"])).unwrap_or_default()
+}
+
+pub(crate) fn entry(path: &Path) -> Result<Entry> {
+    host(&json!(["entry", path]))
+}
+
+pub(crate) fn read(path: &Path) -> Result<Vec<u8>> {
+    host::<Bytes>(&json!(["read", path])).map(Vec::from)
+}
+
+pub(crate) fn run(program: &Path, arguments: &[String], dir: &Path, input: &str) -> Result<Output> {
+    host(&json!(["run", program, arguments, dir, input]))
+}

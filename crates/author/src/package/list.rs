@@ -1,0 +1,58 @@
+//! An account's workflows, as `listWorkflows` returns them.
+
+use alloy::primitives::Address;
+use ditto_workflow::registry::REVERTS;
+use ditto_workflow::registry::options::for_script;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::wording::sentences;
+use crate::chain::grant::GrantStatus;
+use crate::chain::network::Network;
+use crate::chain::published::is_failing;
+use crate::chain::{index, inspect};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::trial::outlook::Outlook;
+
+#[derive(Deserialize)]
+pub(super) struct Listing {
+    account: Address,
+    /// Includes cancelled and replaced workflows.
+    #[serde(default)]
+    all: bool,
+}
+
+pub(super) async fn workflows(network: &Network, Listing { account, all }: Listing) -> anyhow::Result<Vec<Value>> {
+    let (Network { rpc, contracts, block, first_block, .. }, known) = (network, Decoder::standard());
+    let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    published.retain(|publication| all || !publication.cancelled);
+    let mut listed = Vec::new();
+    for mut status in inspect::all(network, account, published, REVERTS, &known).await? {
+        Outlook::examine(network, &mut status, &known, false).await;
+        let (found, state) = (&status.found, status.state);
+        let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
+        listed.push(json!({
+            "id": found.id,
+            "name": Some(found.options().name).filter(|name| !name.is_empty()),
+            "state": state,
+            "successes": inspect::successes(network, &status).await?,
+            "args": args.ok().filter(Value::is_object).unwrap_or_else(|| json!({})),
+            "codeHash": found.workflow.codeHash,
+            "sessionKey": found.workflow.sessionKey,
+            "validAfter": found.window().0,
+            "validUntil": found.window().1,
+            "failing": is_failing(state, &status.hindrances),
+            "hindrances": sentences(status.hindrances.iter().cloned()),
+            "grant": status.grant.as_ref().map(grant),
+        }));
+    }
+    Ok(listed)
+}
+
+fn grant(GrantStatus { state, wallet, token, left, grant, .. }: &GrantStatus) -> Value {
+    json!({
+        "state": state, "wallet": wallet, "token": token, "left": Amount(*left), "allowance": Amount(grant.allowance),
+        "periodSeconds": grant.period_seconds,
+    })
+}

@@ -1,0 +1,106 @@
+//! The engine of the npm package `@ditto/workflow`: it bundles scripts, plans transactions and lists workflows with the
+//! command line's code. The package's JavaScript only converts values, and talks to the wallet.
+//!
+//! A session is one request and its result, as lines of JSON ([`channel`]). It runs in WebAssembly, or else in
+//! `ditto-operator workflow engine`.
+
+pub(crate) mod channel;
+pub(crate) mod description;
+mod list;
+mod manifest;
+mod owner;
+mod planned;
+mod publish;
+#[cfg(not(unix))]
+mod wasm;
+mod wording;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use alloy::primitives::Bytes;
+use anyhow::Context;
+use ditto_chain::RpcError;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use self::channel::Channel;
+use self::description::Description;
+use crate::chain::block::Block;
+use crate::model::amount::Amount;
+use crate::model::grant::{Grant, MANAGER};
+use crate::model::manifest::ManifestError;
+use crate::model::project::source_of;
+
+#[derive(Deserialize)]
+struct Request {
+    action: String,
+    parameters: Value,
+    /// For the actions that read the chain.
+    network: Option<Value>,
+    block: Option<Block>,
+}
+
+/// Answers a request, and returns the last line of the session.
+pub(crate) async fn answer(request: &str, channel: Arc<Channel>) -> String {
+    let error = match act(request, channel).await {
+        Ok(result) => return json!({ "result": result }).to_string(),
+        Err(error) => error,
+    };
+    let error = match error.downcast_ref::<ManifestError>() {
+        Some(ManifestError { key, problem }) => json!({ "field": key, "message": wording::without_commands(problem) }),
+        None => json!({
+            "message": wording::without_commands(&ditto_core::terminal::with_causes(&error)),
+            "isEndpoint": matches!(error.downcast_ref(), Some(RpcError::Node { .. })),
+        }),
+    };
+    json!({ "error": error }).to_string()
+}
+
+async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
+    let Request { action, parameters, network, block } = serde_json::from_str(request)?;
+    match action.as_str() {
+        "bundle" => return bundle(&read::<PathBuf>("script", &parameters)?),
+        "amount" => return Ok(json!(read::<Amount>("amount", &parameters)?)),
+        "grant" => return grant(&read::<Bytes>("grant.context", &parameters)?),
+        _ => {}
+    }
+    let description: Description = read("network", &network.unwrap_or_default())?;
+    let network = description.open(block.context("the request has no block")?, channel).await?;
+    Ok(match action.as_str() {
+        "publish" => json!(publish::plan(&network, &description, read("", &parameters)?).await?),
+        "account" => json!(owner::account(&network, &description, read("", &parameters)?).await?),
+        "deposit" => json!(owner::deposit(&network, read("", &parameters)?).await?),
+        "withdraw" => json!(owner::withdraw(&network, read("", &parameters)?).await?),
+        "revoke" => json!(owner::revoke(&network, read("", &parameters)?).await?),
+        "pause" => json!(owner::pause(&network, read("", &parameters)?).await?),
+        "resume" => json!(owner::resume(&network, read("", &parameters)?).await?),
+        "cancel" => json!(owner::cancel(&network, read("", &parameters)?).await?),
+        "list" => json!(list::workflows(&network, read("", &parameters)?).await?),
+        other => anyhow::bail!("this release has no action {other:?}"),
+    })
+}
+
+/// Reads a value. An error names its key, below `prefix`.
+fn read<T: DeserializeOwned>(prefix: &str, value: &Value) -> Result<T, ManifestError> {
+    serde_path_to_error::deserialize(value).map_err(|error| {
+        let (path, problem) = (error.path().to_string(), error.inner().to_string());
+        let missing = problem.strip_prefix("missing field `").and_then(|rest| rest.strip_suffix('`'));
+        let parts = [prefix, &path, missing.unwrap_or_default()].into_iter().filter(|part| !["", "."].contains(part));
+        ManifestError::new(Vec::from_iter(parts).join("."), &problem)
+    })
+}
+
+/// A script as it is published, and the first line of each file in it.
+fn bundle(script: &std::path::Path) -> anyhow::Result<Value> {
+    let bundle = source_of(script)?;
+    let files = bundle.pieces.iter().map(|piece| json!({ "path": piece.path, "firstLine": piece.first_line }));
+    Ok(json!({ "code": bundle.code, "files": Vec::from_iter(files) }))
+}
+
+/// Checks a wallet's answer to a request for a permission.
+fn grant(context: &[u8]) -> anyhow::Result<Value> {
+    let grant = Grant::read(context).map_err(|why| ManifestError::new("grant.context", why.to_string()))?;
+    Ok(json!({ "manager": MANAGER, "expiry": grant.expiry() }))
+}

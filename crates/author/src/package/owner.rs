@@ -1,0 +1,141 @@
+//! The package's plans for an account and its published workflows.
+
+use alloy::primitives::{Address, U256};
+use anyhow::{bail, ensure};
+use ditto_chain::RpcError;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::policy;
+use serde::Deserialize;
+
+use super::description::Description;
+use super::planned::Planned;
+use super::wording::sentences;
+use crate::chain::account::NewAccount;
+use crate::chain::network::{self, Network};
+use crate::chain::published::{self, Found};
+use crate::chain::residence::Residence;
+use crate::chain::revision;
+use crate::model::amount::Amount;
+use crate::model::manifest::ManifestError;
+use crate::model::units::date;
+use crate::send::closing::{Closing, sharing};
+use crate::send::{onchain, stopping};
+
+#[derive(Deserialize)]
+pub(super) struct Creation {
+    owner: Address,
+    #[serde(default)]
+    salt: u64,
+}
+
+pub(super) async fn account(
+    network: &Network,
+    description: &Description,
+    Creation { owner, salt }: Creation,
+) -> anyhow::Result<Planned> {
+    let Some(factory) = description.account_factory else {
+        bail!(ManifestError::new("network.accountFactory", "it is missing: write the network's file again"));
+    };
+    let (module, salt) = (network.contracts.validator_module, U256::from(salt).into());
+    let new = NewAccount { factory, owner: non_zero("owner", owner)?, module, sessions: Vec::new(), salt };
+    let (account, exists) = new.find(&network.rpc, network.block.hash).await?;
+    let mut plan = Planned { account, from: owner, ..Planned::default() };
+    if !exists {
+        plan.upload(new.intent().into());
+        plan.permits.push(format!("You create the account {account}, which {owner} owns."));
+    }
+    Ok(plan)
+}
+
+#[derive(Deserialize)]
+pub(super) struct OfAccount {
+    account: Address,
+    amount: Option<Amount>,
+    /// The sender of a deposit, and the recipient of a withdrawal.
+    from: Option<Address>,
+    to: Option<Address>,
+}
+
+pub(super) async fn deposit(
+    network: &Network,
+    OfAccount { account, amount, from, .. }: OfAccount,
+) -> anyhow::Result<Planned> {
+    let value = amount.unwrap_or_default().0;
+    ensure!(!value.is_zero(), ManifestError::new("amount", "write more than 0"));
+    // Otherwise nobody may be able to withdraw it.
+    onchain::check_account(network, account).await?;
+    let mut plan = Planned::of_calls(network, account, &[], String::new()).await?;
+    plan.deposit(network, value);
+    Ok(Planned { from: from.unwrap_or(plan.from), ..plan })
+}
+
+pub(super) async fn withdraw(
+    network: &Network,
+    OfAccount { account, amount, to, .. }: OfAccount,
+) -> anyhow::Result<Planned> {
+    let (deposit, to) = (network::deposit(network, account).await?, non_zero("to", to.unwrap_or(account))?);
+    let (value, mut calls) = (amount.unwrap_or(Amount(deposit)), Vec::new());
+    if amount.is_some() || !deposit.is_zero() {
+        let payment = vec![stopping::withdraw(network, deposit, to, value.0)?];
+        calls = [revision::once(network, account, &policy::account::execute(&payment)).await?, payment].concat();
+    }
+    Planned::of_calls(network, account, &calls, format!("You withdraw {value} of the gas deposit to {to}.")).await
+}
+
+pub(super) async fn revoke(network: &Network, OfAccount { account, .. }: OfAccount) -> anyhow::Result<Planned> {
+    let revocation = stopping::revoke(network, account).await?;
+    if let (Residence::Elsewhere, Some(problem)) = (revocation.residence, revocation.residence.warning()) {
+        bail!(ManifestError::new("account", problem));
+    }
+    let permit = "Operators can do nothing more for this account.".to_owned();
+    let warnings = vec!["Token allowances that workflows gave stay, and so do vault workflows.".to_owned()];
+    Ok(Planned { warnings, ..Planned::of_calls(network, account, &revocation.calls, permit).await? })
+}
+
+#[derive(Deserialize)]
+pub(super) struct OfWorkflow {
+    id: WorkflowId,
+    until: Option<u64>,
+}
+
+pub(super) async fn pause(network: &Network, OfWorkflow { id, until }: OfWorkflow) -> anyhow::Result<Planned> {
+    let found = find(network, id).await?;
+    let pause = stopping::pause(network, &found, until).await?;
+    let permit =
+        format!("Operators cannot run workflow {id} until {}.", pause.until.map_or("you resume it".into(), date));
+    let plan = Planned::of_calls(network, found.workflow.account, &pause.calls, permit).await?;
+    Ok(Planned { warnings: sharing_session(network, &found).await, ..plan })
+}
+
+pub(super) async fn resume(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
+    let found = find(network, id).await?;
+    let permit = format!("Operators may run workflow {id} again, within its limits.");
+    let plan =
+        Planned::of_calls(network, found.workflow.account, &stopping::resume(network, &found).await?, permit).await?;
+    Ok(Planned { warnings: sharing_session(network, &found).await, ..plan })
+}
+
+pub(super) async fn cancel(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
+    let found = find(network, id).await?;
+    let closing = Closing::of(network, &found).await;
+    let calls = stopping::cancel(network, &found, &closing).await?;
+    let permit = format!("Workflow {id} ends. A run that has begun may still execute.");
+    let warnings = sentences(matches!(closing, Closing::Used(_) | Closing::Unknown(_)).then(|| closing.in_words("")));
+    Ok(Planned { warnings, ..Planned::of_calls(network, found.workflow.account, &calls, permit).await? })
+}
+
+async fn sharing_session(network: &Network, found: &Found) -> Vec<String> {
+    let others = sharing(network, found).await.unwrap_or_default();
+    others.iter().map(|other| format!("This concerns workflow {} too, which has the same session.", other.id)).collect()
+}
+
+async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+    published::find(network, id).await.map_err(|error| match error.is::<RpcError>() {
+        true => error,
+        false => ManifestError::new("id", error.to_string()).into(),
+    })
+}
+
+fn non_zero(key: &str, address: Address) -> Result<Address, ManifestError> {
+    if address.is_zero() { Err(ManifestError::new(key, "write an address other than zero")) } else { Ok(address) }
+}

@@ -1,0 +1,121 @@
+//! What is read and checked around a publication's plan, by the command line and by the npm package.
+
+use alloy::primitives::U256;
+use anyhow::ensure;
+use ditto_workflow::registry::options::Options;
+
+use crate::chain::nearby::Nearby;
+use crate::chain::network::Network;
+use crate::chain::published::Found;
+use crate::chain::{cost, inspect, outdated};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::manifest::Manifest;
+use crate::model::state::State;
+use crate::model::{due, publication, schedule};
+use crate::send::onchain::{self, OnChain, Wanted};
+use crate::send::plan::{Inputs, Plan, Target};
+use crate::send::{before, in_flight, replaced, similar, suspended, twins};
+use crate::trial::hazards;
+
+/// The chain's state for a publication.
+pub(crate) struct Existing {
+    pub found: OnChain,
+    /// About versions that operators have suspended.
+    pub warnings: Vec<String>,
+    /// A warning that the endpoint cannot search earlier deployments.
+    pub unsearched: Option<String>,
+}
+
+/// `is_new`: an earlier transaction of the same plan creates the account.
+pub(crate) async fn existing(
+    network: &Network,
+    manifest: &Manifest,
+    wanted: &Target,
+    is_new: bool,
+    known: &Decoder,
+) -> anyhow::Result<Existing> {
+    let Network { rpc, contracts, block, .. } = network;
+    let sought = Wanted { is_new, ..wanted.look_for() };
+    let (mut found, mut unsearched) = (onchain::look(network, &sought).await?, None);
+    // A limit continues the count of an earlier deployment of the contracts.
+    let is_first = !is_new && found.earlier.is_empty() && found.cancelled.is_none() && manifest.earlier.is_none();
+    if is_first && (manifest.count.is_some() || manifest.interval.is_some()) {
+        match before::successes(rpc, contracts, block, &sought).await {
+            Ok(before) => found.before = before,
+            Err(error) => {
+                unsearched = Some(format!(
+                    "cannot find out whether it ran in an earlier deployment of Ditto's contracts: {error}. If it did, \
+                 write the number of its successes and the time of the last one, so that they count: `earlier = {{ \
+                 count = 1, last = 2026-12-01T09:00:00Z }}`"
+                ))
+            }
+        }
+    }
+    ensure!(
+        manifest.paymaster.is_none() || network.is_in_second_edition(),
+        "`paymaster`: accounts pay for their operations on this network, which follows the first edition of the protocol. \
+         Remove the table, or publish when the network has switched to the second one"
+    );
+    ensure!(
+        wanted.follows.is_none() || network.is_in_second_edition(),
+        "`follow`: this network follows the first edition of the protocol, in which operators know no curators"
+    );
+    let resting = suspended::among(network, &found, wanted, known).await;
+    found.resting = resting.iter().map(|resting| resting.id).collect();
+    Ok(Existing { found, warnings: resting.iter().map(suspended::Suspended::in_words).collect(), unsearched })
+}
+
+/// Possible mistakes in the schedule, the targets and the fee.
+pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<String>> {
+    let (Network { rpc, block, .. }, now) = (network, due::now());
+    let mut messages = schedule::doubts(manifest);
+    if hazards::written::over(manifest, now).is_none() {
+        messages.extend(due::not_within_a_year(manifest, &publication::triggers(manifest)?, now));
+    }
+    let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
+    let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
+    messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
+    let (cap, request) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
+    if cap < request {
+        messages.push(format!(
+            "`policy.max_fee_per_gas` is {cap}, and the chain asks {request} for a unit of gas now: nothing runs until that falls"
+        ));
+    }
+    Ok(messages)
+}
+
+/// The warnings that follow from the account's other workflows, and those of them about workflows that do the same.
+pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<String>, Vec<String>) {
+    let Inputs { network, manifest, found, known, .. } = inputs;
+    let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
+    let (alike, twins): (Vec<u64>, Vec<String>) = twins.into_iter().unzip();
+    let mut warnings = twins.clone();
+    let declared = Options { feeds: manifest.feeds.clone(), ..Options::default() };
+    let at = (network.block.hash, network.block.timestamp);
+    warnings.extend(outdated::warnings(&network.rpc, at, &plan.wanted.workflow.triggers, &declared).await);
+    if plan.publishes.is_some() {
+        warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
+        warnings.extend(replaced::warnings(network, plan, known).await);
+    }
+    warnings.extend(in_flight::warnings(network, plan, known).await);
+    warnings.extend(used_up(network, plan, found, known).await);
+    (warnings, twins)
+}
+
+/// Reports that it and its earlier versions have already executed `count` times.
+async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<String> {
+    let unchanged = found.earlier.iter().find(|earlier| Some(earlier.id) == plan.published);
+    // A new workflow has no id yet, and no workflow has id 0.
+    let (id, workflow) =
+        unchanged.map(|same| (same.id, same.workflow.clone())).or(plan.publishes.clone().map(|new| (0, new)))?;
+    let (cancelled, policy, session) = (false, None, None);
+    let (deposit, balance) = (found.deposit, found.balance);
+    let new = Found { id, workflow, cancelled, published_at: 0, session, policy, deposit, balance, paymaster: None };
+    let status = inspect::at(network, new, 0, known).await.ok()?;
+    (status.state == State::Done).then(|| {
+        let text = status.hindrances.join(", ");
+        let next = status.counted().saturating_add(1);
+        format!("it will not run: with its earlier versions {text}. For one more execution, set `count = {next}`")
+    })
+}

@@ -1,0 +1,187 @@
+//! Checks a run's calls against the policy and on the chain, and computes their cost.
+
+use std::sync::Arc;
+
+use alloy::primitives::Address;
+use ditto_chain::Rpc;
+use ditto_protocol::userop::UserOperation;
+use ditto_sandbox_api::Call;
+use ditto_workflow::internal::with_margin;
+use ditto_workflow::policy::Policy;
+
+use crate::chain::block::Block;
+use crate::chain::cost;
+use crate::chain::grant::{GrantState, GrantStatus};
+use crate::chain::rehearsal::Change;
+use crate::chain::sponsor::{self, Sponsor};
+use crate::model::decoder::Decoder;
+use crate::model::grant::Grant;
+use crate::model::limits;
+use crate::model::manifest::Manifest;
+use crate::model::sentence::Payments;
+use crate::trial::report::{self, Cost, EventReport, Trial, Verdict};
+use crate::trial::{hazards, operation, outlook, verdict};
+
+/// Where and when the calls are made.
+pub(crate) struct RunContext<'a> {
+    pub rpc: &'a Arc<Rpc>,
+    pub block: &'a Block,
+    /// The start of the run's slot, in Unix seconds.
+    pub seconds: u64,
+}
+
+pub(crate) struct Judgement {
+    pub policy: Verdict,
+    pub trial: Trial,
+    pub events: Vec<EventReport>,
+    pub changes: Vec<Change>,
+    pub cost: Option<Cost>,
+    /// Approvals that remain, and targets without code.
+    pub warnings: Vec<String>,
+}
+
+pub(crate) async fn of(
+    manifest: &Manifest,
+    calls: &[Call],
+    policy: &Policy,
+    known: &mut Decoder,
+    context: &RunContext<'_>,
+) -> Judgement {
+    let RunContext { rpc, block, .. } = *context;
+    let explanation = "`account` is not set in workflow.toml".to_owned();
+    let mut judged = Judgement {
+        policy: verdict::policy(manifest, policy, calls, known),
+        trial: Trial { works: None, gas: None, explanation, failure: Vec::new() },
+        events: Vec::new(),
+        changes: Vec::new(),
+        cost: None,
+        warnings: Vec::new(),
+    };
+    if let Some(account) = manifest.account {
+        let at = operation::TrialContext {
+            rpc,
+            block: block.hash,
+            time: block.timestamp,
+            gas: block.rules.storage.trial_gas(),
+            latest: latest(manifest, context.seconds),
+            contracts: manifest.contracts(),
+            account,
+        };
+        let operation::Tried { mut trial, logs, changes } = operation::trial(&at, calls, known).await;
+        let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
+        explain_funds(&mut trial, context, account, calls, known).await;
+        if trial.works != Some(false)
+            && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
+        {
+            (trial.works, trial.explanation) = (Some(false), explanation);
+        }
+        known.units.learn(rpc, block.hash, logs.iter().map(|log| log.address)).await;
+        (judged.trial, judged.events, judged.changes) = (trial, report::events(&logs, known), changes);
+        judged.cost = costs(manifest, context, account, paid, calls).await;
+        judged.warnings = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
+    }
+    verdict::caps(&mut judged.policy, policy, judged.trial.gas.map(with_margin), cost::least_fee(block));
+    let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
+    judged.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
+    judged
+}
+
+/// Why operators would not execute the run, as a warning before publishing.
+pub(crate) fn refusal(
+    manifest: &Manifest,
+    problem: Option<String>,
+    judged: Option<(&Verdict, &Trial)>,
+) -> Option<String> {
+    let judged = judged.and_then(|(verdict, trial)| {
+        verdict.breach.clone().or_else(|| (trial.works == Some(false)).then(|| trial.explanation.clone()))
+    });
+    let lead = match manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
+        true => "a dry run with the last event, which may be handled already, fails",
+        false => "operators would execute nothing now",
+    };
+    Some(format!("{lead}: {}\n`ditto-operator workflow run` shows more", problem.or(judged)?))
+}
+
+/// The last second at which an operation of a slot that starts then may execute.
+fn latest(manifest: &Manifest, start: u64) -> u64 {
+    /// Slots for which operations are valid, unless the network announces another number.
+    const VALIDITY: u64 = 3;
+    // Without the network's slots: at least one block later, on any chain.
+    start.saturating_add(manifest.network.map_or(12, |schedule| VALIDITY.saturating_mul(schedule.slot_seconds)))
+}
+
+/// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together.
+async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call], known: &Decoder) {
+    let (rpc, block) = (context.rpc, context.block.hash);
+    let grant = match calls.iter().find_map(Grant::redeemed_by).filter(|_| trial.works != Some(true)) {
+        Some(redeemed) => match GrantStatus::read(rpc, block, redeemed).await {
+            Ok(grant) => Some(grant),
+            Err(_) => return,
+        },
+        None if trial.works.is_none() => None,
+        None => return,
+    };
+    (trial.works, trial.explanation) = match (&grant, Payments::of(calls)) {
+        // A new permission begins at the wallet's time, which is after the latest block's.
+        (Some(grant), _) if grant.state == GrantState::Waiting => {
+            (None, "the wallet's permission has not begun".into())
+        }
+        (Some(grant), _) if grant.state != GrantState::Active => (Some(false), format!("it takes {}", grant.in_words)),
+        (_, Some(payments)) => {
+            match outlook::shortfall((rpc, block), account, grant.as_ref(), &payments, &known.units).await {
+                Some(lack) => (Some(false), format!("its next payment needs {lack}")),
+                None => return,
+            }
+        }
+        _ => return,
+    };
+}
+
+/// The cost of a run, and how many runs the account or its paymaster can pay for.
+async fn costs(
+    manifest: &Manifest,
+    context: &RunContext<'_>,
+    account: Address,
+    gas: u64,
+    calls: &[Call],
+) -> Option<Cost> {
+    let named = manifest.paymaster.as_ref();
+    let data = ditto_workflow::policy::account::execute(calls);
+    let for_limits = limits::enforced::gas(manifest, context.block.rules.terms.verification_gas);
+    let run_wei = cost::of_run(context.block, gas.saturating_add(for_limits), &data, named);
+    let policy = &manifest.policy;
+    let fee = policy.max_fee_per_gas.0.saturating_to();
+    let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
+    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    // Without an EntryPoint at its usual address, the cost is unknown.
+    let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await.ok()?;
+    let paymaster = match named {
+        Some(named) => Some(Sponsor::read(context.rpc, entry_point, block, named.address).await.ok()?),
+        None => None,
+    };
+    let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
+    let runs = cost::runs(funds, run_wei, cost::prefund(context.block, gas, &data, named));
+    Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
+}
+
+/// Why the paymaster would not pay for the run's operation; `None` if it would, or if the account pays.
+async fn unpaid(
+    manifest: &Manifest,
+    context: &RunContext<'_>,
+    account: Address,
+    gas: u64,
+    calls: &[Call],
+    known: &Decoder,
+) -> Option<String> {
+    let paymaster = manifest.paymaster.as_ref()?;
+    let data = ditto_workflow::policy::account::execute(calls);
+    let built = cost::operation(context.block, with_margin(gas), &data, Some(paymaster));
+    let operation = UserOperation { sender: account, ..built };
+    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    let refusal = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await?;
+    Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
+}
+
+fn entry_point(manifest: &Manifest) -> Address {
+    manifest.contracts().map_or(cost::ENTRY_POINT, |contracts| contracts.entry_point)
+}

@@ -1,0 +1,106 @@
+//! Finds runs that a workflow has missed.
+//!
+//! A due workflow need not have missed anything: most runs have nothing to do, and leave no trace on the chain. So
+//! this module runs the workflow as of the slot in which it was due. Only a run that returns calls was missed.
+
+use std::collections::BTreeMap;
+
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::declared_calls;
+
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::published;
+use crate::model::outcome::Attempt;
+use crate::model::units::date;
+use crate::trial::attempt;
+use crate::trial::overdue::{OverdueCheck, due_at};
+
+/// The results of earlier checks, by workflow.
+#[derive(Debug, Default)]
+pub struct Memory(BTreeMap<WorkflowId, Seen>);
+
+#[derive(Clone, Debug, Default)]
+struct Seen {
+    /// The due time that was checked last, and the result.
+    tried: Option<(u64, Option<String>)>,
+    /// The time since which a chain has made it due.
+    since: Option<u64>,
+}
+
+impl Memory {
+    /// The missed run, if there is one.
+    pub async fn missed(&mut self, look: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<String> {
+        let seen = self.0.entry(status.found.id).or_default();
+        let date = due_at(look, status, &mut seen.since).await?;
+        if let Some((_, text)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
+            return text.clone();
+        }
+        let text = would_act(look, status, date).await;
+        seen.tried = Some((date, text.clone()));
+        text
+    }
+}
+
+/// The calls of a run at that time, if it returns any.
+pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<String> {
+    let OverdueCheck { network, nodes, .. } = look;
+    let found = &status.found;
+    let code = published::code(network, found).await.ok()?;
+    // Past values are not kept. Only declared calls are known to act whatever the value is.
+    let options = found.options();
+    if !options.feed_triggers.is_empty() || (!options.feeds.is_empty() && declared_calls(&code).is_none()) {
+        return None;
+    }
+    let pace = network.pace()?;
+    let slot = match found.for_operators().events().next() {
+        // The first slot whose pin contains the event.
+        Some(_) => Some(pace.slot_from(second.saturating_add(pace.pin_lag))),
+        None => pace.schedule.slot_at_ms(second.saturating_mul(1_000)),
+    };
+    let then = attempt::attempt(network, found, &code, nodes, slot).await;
+    // The endpoint may no longer have that block's state.
+    let tried = match then.ok().filter(|attempt| attempt.outcome != "read_failed") {
+        Some(attempt) => attempt,
+        None => attempt::attempt(network, found, &code, nodes, None).await.ok()?,
+    };
+    describe_missed(&tried, &status.hindrances, second)
+}
+
+fn describe_missed(tried: &Attempt, blockers: &[String], second: u64) -> Option<String> {
+    if tried.outcome == "nothing_to_do" {
+        return None;
+    }
+    let mut why: Vec<&str> = blockers.iter().chain(&tried.problems).map(String::as_str).collect();
+    if why.is_empty() {
+        why.push("the chain shows no reason; an operator may know it (`workflow status --operator URL`)");
+    }
+    let why = why.join("; ").replace('\n', "; ");
+    Some(format!("was due at {} but did not run: {why}. A later attempt may still make the run", date(second)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_with_nothing_to_do_is_not_missed() {
+        let tried = |outcome, problems: &[&str]| Attempt {
+            watching: Vec::new(),
+            has_broken_condition: false,
+            block: 1,
+            outcome,
+            calls: Vec::new(),
+            works: problems.is_empty(),
+            problems: problems.iter().map(|&problem| problem.to_owned()).collect(),
+            tells: true,
+            warnings: Vec::new(),
+        };
+        assert_eq!(describe_missed(&tried("nothing_to_do", &[]), &["it has no money".into()], 0), None);
+        let refused = describe_missed(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0)
+            .unwrap_or_default();
+        assert!(refused.contains("its fee cap is low; the policy refuses it"), "{refused}");
+        assert!(
+            describe_missed(&tried("calls", &[]), &[], 0).is_some_and(|text| text.contains("an operator may know"))
+        );
+    }
+}

@@ -1,0 +1,127 @@
+// What lies between a dapp and the command line's code: JavaScript's values, wallets' endpoints, and both forms of the engine.
+import * as actions from "@ditto/workflow/actions";
+import { type Hex, concat, createWalletClient, custom, decodeFunctionData, encodeAbiParameters, encodeEventTopics, encodeFunctionResult, parseAbi, parseAbiItem, toFunctionSelector, toHex, zeroAddress, zeroHash } from "viem";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { directory, workflow } from "./support/commands";
+import { type Devnet, type User, connect, copyChain } from "./support/devnet";
+
+const [payee, token] = ["2", "4"].map((digit) => `0x${digit.repeat(40)}` as const);
+const TRANSFER = "transfer(address to, uint256 amount)";
+const chain = await copyChain();
+let devnet: Devnet;
+let network: actions.Network;
+let user: User;
+
+beforeAll(async () => {
+  devnet = await connect(chain.file);
+  network = devnet.network;
+  user = await devnet.user("engine");
+  // It answers every call with 6.
+  await user.client.setCode({ address: token, bytecode: "0x600660005260206000f3" });
+});
+afterAll(chain.stop);
+
+const manifestOf = (fields: object = {}) =>
+  ({
+    name: "test",
+    account: user.account,
+    triggers: [{ cron: "@daily" }],
+    steps: [{ target: token, abi: TRANSFER, args: [payee, "5"] }, { target: payee, abi: "", value: "1000000000" }],
+    policy: { max_fee_per_gas: "100 gwei", max_value: "1 ether", allow: [{ target: token, call: TRANSFER }, { target: payee, max_value: "1 ether" }] },
+    ...fields,
+  }) as actions.Manifest;
+const prepare = (fields: object, client: Parameters<typeof actions.preparePublish>[0] = user.client) => actions.preparePublish(client, { network, manifest: manifestOf(fields) });
+const through = (request: (request: { method: string; params: never[] }) => Promise<unknown>) => createWalletClient({ transport: custom({ request }, { retryCount: 0 }) });
+
+test("JavaScript's values mean what their texts mean", async () => {
+  const transfer = parseAbiItem(`function ${TRANSFER}`);
+  const written = await prepare({ count: 3, valid_after: "2090-01-01T00:00:00Z", valid_until: 4_000_000_000 });
+  const typed = await prepare({
+    count: "3",
+    interval: undefined,
+    late_hours: null,
+    valid_after: new Date("2090-01-01"),
+    valid_until: 4_000_000_000n,
+    triggers: [{ cron: "@DAILY" }],
+    steps: [{ target: token, abi: transfer, args: [payee, 5n] }, { target: payee, abi: "", value: "1 gwei" }],
+    policy: { max_fee_per_gas: 10n ** 11n, max_value: 10n ** 18n, max_call_gas: 500_000n, allow: [{ target: token, call: transfer }, { target: payee, max_value: 10n ** 18n }] },
+  });
+  expect(typed).toEqual(written);
+});
+
+test.each([
+  ["steps[0].value", { steps: [{ target: payee, abi: "", value: 1e18 }] }],
+  ["policy.max_fee_per_gas", { policy: { allow: [{ target: payee }] } }],
+  ["policy.allow[0].target", { policy: { max_fee_per_gas: 1, allow: [{}] } }],
+  ["triggers[0].crom", { triggers: [{ crom: "@daily" }] }],
+  ["steps[0].target", { steps: [{ target: "0xA0B86991c6218b36c1d19D4a2e9Eb0cE3606eB48", abi: "" }] }],
+  ["target_chain", { target_chain: 1 }],
+  ["code", { steps: undefined }],
+])("an error names %s", async (field, fields) => {
+  await expect(prepare(fields)).rejects.toSatisfy((error) => error instanceof actions.FieldError && error.field === field);
+});
+
+test("the network file of an earlier release gives the same transactions", async () => {
+  const { protocolEdition, accountFactory, preVerificationGas, priorityFeeWei, chains, ...released } = network;
+  expect([protocolEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
+  expect((await actions.preparePublish(user.client, { network: released, manifest: manifestOf() })).transactions).toEqual((await prepare({})).transactions);
+});
+
+test("a wallet that knows only the usual methods, and wraps errors, gets the plan and the warnings", async () => {
+  const wallet = through(async ({ method, params }) => {
+    expect(JSON.stringify(params ?? [])).not.toContain("blockHash");
+    if (method === "eth_simulateV1" || (method === "eth_call" && params.length > 2)) throw { code: -32601, message: "not supported" };
+    return user.client.request({ method, params } as never).catch((error) => Promise.reject({ code: -32603, message: "Internal JSON-RPC error.", data: error.walk() }));
+  });
+  const event = { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337 };
+  const plan = await prepare({ triggers: [{ event }] }, wallet);
+  expect(plan.transactions).toEqual((await prepare({ triggers: [{ event }] })).transactions);
+  expect(plan.warnings).toEqual([expect.stringContaining("It triggers itself")]);
+});
+
+test("a new project's copy of the package plans the same, in the command line", async () => {
+  const dir = directory();
+  await workflow(dir, "new", "project");
+  const copied: typeof actions = await import(`${dir}/project/sdk/actions/index.js`);
+  const parameters = { network, manifest: manifestOf({ name: "copied", triggers: [{ cron: "* 9 * * *" }] }) };
+  expect(await copied.preparePublish(user.client, parameters)).toEqual(await actions.preparePublish(user.client, parameters));
+  await copied.publishWorkflow(user.client, parameters);
+  const listing = { network, account: user.account };
+  expect(await copied.listWorkflows(user.client, listing)).toEqual(await actions.listWorkflows(user.client, listing));
+  await expect(copied.preparePause(user.client, { network, id: 99_999 })).rejects.toMatchObject({ field: "id" });
+});
+
+test("successes leave out reverts, however long ago they were", async () => {
+  const { account, client } = await devnet.user("successes");
+  const { id } = await actions.publishWorkflow(client, { network, manifest: manifestOf({ account }) });
+  const [{ sessionKey }] = await actions.listWorkflows(client, { network, account });
+  await client.increaseTime({ seconds: 600 * network.slotSeconds });
+  await client.mine({ blocks: 1 });
+  const block = await client.getBlock();
+  const word = Math.floor((Number(block.timestamp) - network.genesisSeconds) / network.slotSeconds / 256) - 1;
+  const abi = parseAbi([
+    "function spentWords(address, uint256, uint256) view returns (uint256[])",
+    "event UserOperationEvent(bytes32 indexed hash, address indexed sender, address indexed paymaster, uint256 nonce, bool success, uint256 cost, uint256 gas)",
+  ]);
+  const results = [..."-+-+++++++"];
+  const logs = results.map((result, index) => ({
+    address: network.entryPoint,
+    topics: encodeEventTopics({ abi, eventName: "UserOperationEvent", args: { hash: zeroHash, sender: account, paymaster: zeroAddress } }),
+    data: encodeAbiParameters(abi[1].inputs.slice(3), [BigInt(index), result === "+", 0n, 0n]),
+    blockNumber: toHex(block.number),
+    blockHash: block.hash,
+    transactionHash: toHex(index, { size: 32 }),
+    transactionIndex: toHex(index),
+    logIndex: toHex(index),
+  }));
+  const executed = through(async ({ method, params }) => {
+    const first: Hex & { address?: string; data?: Hex } = params?.[0];
+    if (method === "eth_getLogs" && `${first.address}`.toLowerCase() === network.entryPoint.toLowerCase()) return logs;
+    if (method === "eth_getTransactionByHash") return { input: concat([toHex(BigInt(account), { size: 32 }), first, sessionKey, toHex((id << 64n) + BigInt(word * 256) + BigInt(first), { size: 32 })]) };
+    if (method !== "eth_call" || !first.data?.startsWith(toFunctionSelector(abi[0]))) return client.request({ method, params } as never);
+    const [, start, count] = decodeFunctionData({ abi, data: first.data }).args;
+    const words = Array.from({ length: Number(count) }, (_, index) => (start + BigInt(index) === (id << 56n) + BigInt(word) ? 2n ** BigInt(results.length) - 1n : 0n));
+    return encodeFunctionResult({ abi, result: words });
+  });
+  expect(await actions.listWorkflows(executed, { network, account })).toMatchObject([{ successes: 8, failing: false }]);
+});
