@@ -49,7 +49,7 @@ test: setup
 	scripts/abi.sh --check
 	node_modules/.bin/tsc --project workflows
 	cargo $(TEST) --workspace
-	$(MAKE) --no-print-directory --jobs=2 sim guide released paths
+	$(MAKE) --no-print-directory --jobs=2 sim guide released paths module
 	$(MAKE) --no-print-directory forks
 	$(MAKE) --no-print-directory e2e
 	$(MAKE) --no-print-directory npm
@@ -140,6 +140,11 @@ released: setup
 .PHONY: paths
 paths: setup
 	MAKEFLAGS= nice scripts/public_paths.py --check
+
+# The WebAssembly module of the npm package. `make npm` needs it, and `make test` builds it while others wait for slots.
+.PHONY: module
+module:
+	MAKEFLAGS= nice scripts/module.sh
 
 .PHONY: slither
 slither: setup

@@ -6,6 +6,7 @@ pub mod edition;
 pub mod event;
 pub mod job;
 pub mod limits;
+mod nesting;
 pub mod outcome;
 pub mod read;
 
@@ -14,3 +15,9 @@ pub use event::Event;
 pub use job::{ReadAnswer, ReadReply, ReadRequest, Reads};
 pub use outcome::Call;
 pub use read::{BLOCK_FIELDS, LOG_ALTERNATIVES, LOG_RANGE_BLOCKS, Read, STATE_BLOCKS};
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::nesting::exceeds as nests_deeper;
+}

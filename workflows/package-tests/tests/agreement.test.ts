@@ -4,7 +4,7 @@ import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
 import { maxUint256 } from "viem";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { directory, root, workflowJson } from "./support/commands";
+import { directory, root, workflow, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain } from "./support/devnet";
 
 const [payee, other, token, sixDecimals] = ["2", "3", "4", "6"].map((digit) => `0x${digit.repeat(40)}` as const);
@@ -117,16 +117,21 @@ test.each([
 
 test("both find the same hindrances", async () => {
   const { network, file } = devnet;
-  const HINDRANCES = { funds: /next payment needs/, fee: /for a unit of gas/, gas: /cannot pay for gas/ };
+  const HINDRANCES = { funds: /next payment needs/, fee: /for a unit of gas/, gas: /cannot pay for gas/, budget: /exceeds the session's budget/, daily: /fee limit leaves/, policy: /policy refuses/ };
   const kinds = (all: { hindrances: string[] }[]) => all.map(({ hindrances }) => Object.keys(HINDRANCES).filter((name) => HINDRANCES[name].test(hindrances.join())).join());
   async function hindrances() {
     const listed = kinds(await actions.listWorkflows(user.client, { network, account: user.account }));
     expect(kinds((await workflowJson(".", "list", "--no-run", "--account", user.account, "--network", file)).workflows)).toEqual(listed);
     return listed;
   }
-  const all = [pays(60, 40), pays(60, 41), { ...pays(101), ...event({ filter: { to: other } }) }, policy({}, { max_fee_per_gas: 100 })];
+  const all = [pays(60, 40), pays(60, 41), { ...pays(101), ...event({ filter: { to: other } }) }, policy({}, { max_fee_per_gas: 100 }), policy({ budget: { amount: "amount", per_day: 4 } }), policy({}, { max_fees_per_day: 1000 }), policy({ call: "approve(address, uint256)" })];
   for (const [index, fields] of all.entries()) await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name: `health ${index}`, ...fields }) });
-  expect(await hindrances()).toEqual(["", "funds", "", "fee"]);
+  expect(await hindrances()).toEqual(["", "funds", "", "fee", "budget", "daily", "policy"]);
+  for (const { id, failing } of await actions.listWorkflows(user.client, { network, account: user.account })) {
+    for (const command of [["watch", "--once"], ["status", "--no-run"]]) expect(await workflow(".", ...command, `${id}`, "--network", file).then(() => false, () => true), `${command} ${id}`).toBe(failing);
+  }
   await user.client.setBalance({ address: user.account, value: 1n });
   expect((await hindrances())[0]).toBe("gas");
+  const warnings = async (deposit?: string) => (await actions.preparePublish(user.client, { network, manifest: manifestOf({}), deposit })).warnings.join();
+  expect([await warnings(), await warnings("1 ether")]).toEqual([expect.stringContaining("cannot pay for gas"), expect.not.stringContaining("cannot pay for gas")]);
 });

@@ -55,10 +55,51 @@ test.each([
   ["policy.allow[0].target", { policy: { max_fee_per_gas: 1, allow: [{}] } }],
   ["triggers[0].crom", { triggers: [{ crom: "@daily" }] }],
   ["steps[0].target", { steps: [{ target: "0xA0B86991c6218b36c1d19D4a2e9Eb0cE3606eB48", abi: "" }] }],
+  ...[undefined, null].map((to) => ["policy.allow[0].where.to", { policy: { max_fee_per_gas: 1, allow: [{ target: token, call: TRANSFER, where: { to } }] } }]),
+  ["policy.allow[0].budget", { policy: { max_fee_per_gas: 1, allow: [{ target: payee, budget: null }] } }],
   ["target_chain", { target_chain: 1 }],
   ["code", { steps: undefined }],
-])("an error names %s", async (field, fields) => {
+] as [string, object][])("an error names %s", async (field, fields) => {
   await expect(prepare(fields)).rejects.toSatisfy((error) => error instanceof actions.FieldError && error.field === field);
+});
+
+test("arguments keep their digits, and viem's events need no more keys", async () => {
+  const args = { rates: Array.from({ length: 200 }, (_, index) => 550 / (index + 1)) };
+  const event = { signature: parseAbiItem("event Paid(address indexed from, uint256 value)"), contractAddress: token, chainId: 31337 };
+  const { account, client } = await devnet.user("digits");
+  await actions.publishWorkflow(client, { network, manifest: manifestOf({ account, steps: undefined, args, triggers: [{ event }] }), code: "export default { run() {} };" });
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ args }]);
+});
+
+test.each(["export default 1 +* 2;", 'import { a } from "./a"; export default a;', `export default ${"[".repeat(30_000)}${"]".repeat(30_000)};`])("code that cannot run gets a warning (%#)", async (code) => {
+  expect((await actions.preparePublish(user.client, { network, manifest: manifestOf({ steps: undefined }), code })).warnings.join()).toContain("cannot run the code");
+});
+
+test("whichever call an endpoint fails, the plan is the same, or there is none", async () => {
+  const { id } = await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name: "failures" }) });
+  const edit = (client) => prepare({ name: "failures", count: 5 }, client);
+  for (const plan of [edit, (client) => actions.preparePause(client, { network, id })]) {
+    const seen = new Set<string>();
+    const failing = (call?: string) =>
+      through(async (request) => {
+        if (request.method === "eth_call") seen.add(JSON.stringify(request.params));
+        if (JSON.stringify(request.params) === call && call) throw { code: -32005, message: "too many requests" };
+        return user.client.request(request as never);
+      });
+    const { from, transactions } = await plan(failing());
+    for (const call of [...seen]) expect(await plan(failing(call)).catch((error) => ({ from, transactions: error.code === -32005 ? transactions : error })), call).toMatchObject({ from, transactions });
+  }
+});
+
+test("a contract's wallet without batches gets single transactions, unless it is a Safe", async () => {
+  const call = { to: payee, value: 0n, data: "0x" } as const;
+  for (const [from, bytecode, outcome] of [[toHex(0xaa01, { size: 20 }), "0x60006000fd", "1"], [token, "0x600660005260206000f3", "Safe's own app"]] as const) {
+    await Promise.all([user.client.setCode({ address: from, bytecode }), user.client.impersonateAccount({ address: from }), user.client.setBalance({ address: from, value: 10n ** 18n })]);
+    const request = (request) => (request.method.startsWith("wallet_") ? Promise.reject({ code: 4200, message: "unsupported" }) : user.client.request(request));
+    const client = createWalletClient({ account: from, transport: custom({ request }, { retryCount: 0 }), pollingInterval: 100 });
+    const plan = { account: from, from, uploads: [], calls: [call], transactions: [call], permits: [], warnings: [] };
+    expect(await actions.sendPlan(client, { network, plan }).then(({ hashes }) => `${hashes.length}`, String)).toContain(outcome);
+  }
 });
 
 test("the network file of an earlier release gives the same transactions", async () => {

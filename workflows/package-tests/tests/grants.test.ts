@@ -102,6 +102,7 @@ test("every view shows what is left of a grant, and that it was revoked", async 
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
     "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06:40 UTC.",
     "Operators may send USD (…) to ….",
+    "The workflow ends after 2 runs.",
     "The account pays for the gas: at most 100 gwei a unit.",
     "This holds until you cancel the workflow.",
   ]);
@@ -124,7 +125,7 @@ test("every view shows what is left of a grant, and that it was revoked", async 
   await key.waitForTransactionReceipt({ hash: await key.writeContract({ ...manager, functionName: "disableDelegation", args: [delegation] }) });
   expect(await listed()).toMatchObject({ failing: true, hindrances: expect.arrayContaining([expect.stringContaining("The wallet's permission was revoked")]), grant: { state: "revoked", left: 0n } });
   for (const command of [["status", "rent"], ["list"], ["watch", "--once"]]) expect(oneLine(await workflow(dir, ...command).catch(String))).toContain("permission was revoked");
-  expect(oneLine(await workflow(dir, "publish", "--dry-run", "--set", "count=3"))).toMatch(/would execute nothing now: it takes .* permission was revoked/);
+  expect(oneLine(await workflow(dir, "publish", "--dry-run", "--set", "count=3"))).toMatch(/would execute nothing now: the wallet's permission was revoked/);
   await eventually(() => page(`account/${account}`)).toContain("permission was revoked");
 });
 

@@ -131,6 +131,15 @@ test("a test refuses what cannot be published, and an error names the author's f
   expect((await runWorkflow(`${dir}/workflow.ts`).catch((error) => error)).stack).toMatch(new RegExp(`${dir}/lib.ts:2:[^]*${dir}/workflow.ts:2:`));
 });
 
+test("tests and commands refuse code that nests too deep, and name its file", async () => {
+  const deep = `export const a = ${"[".repeat(20_000)}${"]".repeat(20_000)};`;
+  for (const files of [{ "workflow.ts": script(deep, "a") }, { "workflow.ts": script('import { a } from "./deep";', "a"), "deep.ts": deep }]) {
+    const dir = directory({ "workflow.toml": manifest, ...files });
+    await expect(runWorkflow(`${dir}/workflow.ts`)).rejects.toThrow(`${Object.keys(files).at(-1)}: the code nests deeper`);
+    for (const command of ["build", "check"]) await expect(workflow(dir, command)).rejects.toThrow("nests deeper");
+  }
+});
+
 test("the package needs no command line. A project's copy without one warns, and replay finds the difference", async () => {
   const test = (from: string) => `import { runWorkflow } from "${from}";\nObject.assign(process.env, { RECORD_RUNS: "runs", PATH: "" });\nprocess.on("warning", console.log);\nconsole.log((await runWorkflow("workflow.ts")).logs);`;
   const dir = directory({ ...withEffect, "packed.mjs": test("@ditto/workflow/testing"), "copied.mjs": test("./new/sdk/testing/index.js") });

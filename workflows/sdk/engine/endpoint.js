@@ -15,12 +15,14 @@ const [INTERNAL_ERROR, REVERTED] = [-32603, 3];
 /** The node's own error. viem has it as a cause, and wallets nest it in `data`. @param {unknown} thrown */
 function errorOf(thrown) {
   let error = { code: INTERNAL_ERROR, message: `${Object(thrown).shortMessage ?? thrown}`, data: undefined };
+  let isRevert = false;
   for (let cause = Object(thrown); isTable(cause) || cause instanceof Error; cause = Object(cause).cause ?? Object(cause).data?.originalError ?? Object(cause).data) {
     const { code, details, message = "", data } = Object(cause);
-    if (Number.isSafeInteger(code)) error = { code, message: `${details ?? message}`, data };
-    if (code === REVERTED) return { ...error, message: "execution reverted" };
+    if (!Number.isSafeInteger(code)) continue;
+    error = { code, message: `${details ?? message}`, data };
+    isRevert ||= code === REVERTED || /execution reverted/i.test(error.message);
   }
-  return error;
+  return isRevert ? { ...error, message: "execution reverted" } : error;
 }
 
 export class Endpoint {
@@ -70,7 +72,7 @@ export class Endpoint {
 
   /** Searches a contract's logs, in smaller pages if the endpoint refuses. @param {Filter} filter */
   async #logs(filter) {
-    const [first, end, pages] = [BigInt(filter.fromBlock), BigInt(filter.toBlock) + 1n, []];
+    const [first, end, pages] = [BigInt(filter.fromBlock), BigInt(filter.toBlock) + 1n, /** @type {unknown[]} */ ([])];
     for (let from = first, length = end - first; from < end; ) {
       const next = from + length < end ? from + length : end;
       try {

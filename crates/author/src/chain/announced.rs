@@ -80,3 +80,35 @@ async fn slots(rpc: &Rpc, center: Address, block: B256) -> Option<Value> {
     let (first, second): (u64, u64) = (start(0).await?.saturating_to(), start(1).await?.saturating_to());
     (second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first }))
 }
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use ditto_protocol::network::Edition;
+
+    use super::*;
+
+    #[test]
+    fn the_terms_are_those_of_the_edition_that_applies() {
+        let network = json!({ "genesis_seconds": 1_000, "slot_seconds": 10 });
+        let announced = "[network]\nname = \"n\"\npriority_fee_wei = 1000000000\n[chains.1]\npin_lag_seconds = 16\n";
+        let first = Rules::from_announcement(1, announced, &network, 1, 2_000, |_| ());
+        assert_eq!((first.edition, first.terms.priority_fee_wei, first.pin_lag), (Edition::One, 1_000_000_000, 16));
+        let later = format!("#: network.edition_2_from = 100\n{announced}");
+        let at = |now| Rules::from_announcement(1, &later, &network, 1, now, |_| ());
+        assert_eq!(at(1_999).terms, first.terms, "announced, and not in force yet");
+        assert_eq!(at(2_000).edition, Edition::Two);
+        assert_eq!([1_999, 2_000].map(|time| at(9_000).edition_at(time)), [Edition::One, Edition::Two]);
+        assert!(at(2_000).terms.verification_gas > first.terms.verification_gas);
+        assert_eq!(
+            Rules::from_announcement(1, &later, &Value::Null, 1, 0, |_| ()).terms,
+            at(2_000).terms,
+            "it is unknown when slots begin"
+        );
+        // A node's configuration file takes precedence.
+        let own = json!({ "genesis_seconds": 1_000, "slot_seconds": 10, "edition_2_from": 50, "validity_slots": 7 });
+        let rules = Rules::from_announcement(1, announced, &own, 1, 1_500, |_| ());
+        assert_eq!((rules.edition, rules.attempt_every), (Edition::Two, 9));
+    }
+}

@@ -102,7 +102,7 @@ impl GrantState {
             Self::Revoked => "the wallet's permission was revoked: grant a new one, and publish again",
             Self::Paused => "MetaMask has paused all permissions on this chain",
             Self::Unusable => {
-                "the wallet's permission cannot be redeemed: is the wallet still a MetaMask smart account?"
+                "the wallet's permission cannot be redeemed: the wallet may no longer be a MetaMask smart account"
             }
         })
     }

@@ -28,11 +28,16 @@ alloy::sol! {
     function getOwner(address account) external view returns (address);
 }
 
-/// The answer of a function that a contract may not have. An endpoint's silence stays an error.
+/// Words of the errors that a contract can cause without reverting, such as by using all gas.
+const EXECUTION: [&str; 7] = ["execution", "revert", "gas", "oog", "vm ", "memory", "too large"];
+
+/// The answer of a function that a contract may not have. An endpoint's own failure stays an error, because it says
+/// nothing about the contract.
 pub(crate) fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
     match answer {
         Ok(value) => Ok(Some(value)),
-        Err(RpcError::Reverted(_) | RpcError::Node { .. } | RpcError::Shape { .. } | RpcError::TooLarge { .. }) => {
+        Err(RpcError::Reverted(_) | RpcError::Shape { .. } | RpcError::TooLarge { .. }) => Ok(None),
+        Err(RpcError::Node { message, .. }) if EXECUTION.iter().any(|word| message.to_lowercase().contains(word)) => {
             Ok(None)
         }
         Err(error) => Err(error),

@@ -4,12 +4,17 @@ use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
+use ditto_workflow::internal::with_margin;
 
+use crate::chain::block::Block;
+use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::numbering;
+use crate::chain::published::Found;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::limits::ETHER;
+use crate::model::limits::onchain;
 use crate::model::tokens::{Units, counts_token};
 
 /// A session's limits on the chain.
@@ -43,6 +48,23 @@ impl Permissions {
         known.units = Units::on(rpc.chain());
         known.units.learn(rpc, block.hash, tokens).await;
         Ok(Self { limits, today, known })
+    }
+
+    /// Why the module would refuse a run with these calls, if they use this much gas.
+    pub(crate) fn refusal<'a>(
+        &self,
+        block: &Block,
+        found: &Found,
+        calls: impl Iterator<Item = (Address, U256, &'a [u8])>,
+        gas: Option<u64>,
+    ) -> Option<String> {
+        let Self { limits, today, .. } = self;
+        onchain::refused_in_units(limits, today, |rule, amount| self.spending(rule, amount), calls).or_else(|| {
+            let operation = cost::operation(block, with_margin(gas?), &[], found.options().paymaster.as_ref());
+            let fee =
+                U256::from(operation.gas()) * U256::from(operation.max_fee.min(found.policy.as_ref()?.maxFeePerGas));
+            onchain::refused_fee(limits, today, fee)
+        })
     }
 
     /// For each rule, the call and its conditions.

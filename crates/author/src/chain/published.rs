@@ -69,6 +69,13 @@ pub struct Past {
 /// # Errors
 /// When there is no workflow with this number, or the endpoint does not respond.
 pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+    let found = read(network, id).await?;
+    let published_at = recent::event(network, WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, id).await;
+    Ok(Found { published_at: published_at.unwrap_or_default(), ..found })
+}
+
+/// The same without its time of publication, which takes a search of logs.
+pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let Network { rpc, contracts, block, .. } = network;
     let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
         Ok(workflow) => workflow,
@@ -79,8 +86,7 @@ pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
         Err(error) => return Err(error).context("the registry does not answer"),
     };
     let cancelled = rpc.call(contracts.registry, &WorkflowRegistry::isCancelledCall { id }, block.hash).await?;
-    let published_at = recent::event(network, WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, id).await;
-    surrounded(network, id, workflow, cancelled, published_at).await
+    surrounded(network, id, workflow, cancelled, None).await
 }
 
 /// Reads the session, policy and funds of a loaded workflow.

@@ -26,6 +26,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
+use crate::chain::published::is_failing;
 use crate::chain::recent::time_of;
 use crate::chain::wallet::DETACHED;
 use crate::chain::webhook::Webhook;
@@ -277,7 +278,7 @@ impl<'a> Watcher<'a> {
                 vacant.insert(at.context("the endpoint does not return a block's time")?);
             }
         }
-        let status = inspect::all(network, account, found, outlook::REPEATED, &self.nearby.known).await?;
+        let mut status = inspect::all(network, account, found, outlook::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.looked {
             let going = status.iter().filter(|status| !is_over(status)).count();
@@ -285,7 +286,7 @@ impl<'a> Watcher<'a> {
         }
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
-        for status in &status {
+        for status in &mut status {
             let now = if is_over(status) { Vec::new() } else { self.troubles(network, status).await };
             self.well &= now.is_empty();
             let id = status.found.id;
@@ -329,7 +330,7 @@ impl<'a> Watcher<'a> {
         }
     }
 
-    async fn troubles(&mut self, network: &Network, status: &WorkflowStatus) -> Vec<(Kind, String)> {
+    async fn troubles(&mut self, network: &Network, status: &mut WorkflowStatus) -> Vec<(Kind, String)> {
         let mut found = Vec::new();
         if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
             let reason = last.reason.as_deref().unwrap_or("without saying why");
@@ -365,8 +366,11 @@ impl<'a> Watcher<'a> {
             };
             found.push((Kind::Low, format!("runs out of gas money: {payer} can pay for about {left} more runs")));
         } else if status.state == State::Active {
-            let shortfall = Outlook::of(network, status, &self.nearby.known).await.shortfall;
-            found.extend(shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
+            let outlook = Outlook::examine(network, status, &self.nearby.known, false).await.unwrap_or_default();
+            found.extend(outlook.shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
+        }
+        if found.is_empty() && is_failing(status.state, &status.hindrances) {
+            found.push((Kind::Missed, format!("cannot run: {}", status.hindrances.join("; "))));
         }
         found
     }

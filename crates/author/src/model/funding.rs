@@ -32,7 +32,13 @@ pub(crate) fn add_grant(
         return refuse("grant.amount", "write how much of the granted token a run takes from the wallet".into());
     };
     if amount.is_zero() || amount > grant.allowance {
-        return refuse("grant.amount", format!("a run takes {amount}, and the wallet allows 1 to {}", grant.allowance));
+        return refuse(
+            "grant.amount",
+            format!(
+                "a run takes {amount} in the smallest unit: write more than 0, and at most the wallet's allowance of {}",
+                grant.allowance
+            ),
+        );
     }
     let call = json!({ "data": Bytes::from(grant.redemption(amount).abi_encode()), "to": MANAGER.to_string() });
     if steps.is_some() {

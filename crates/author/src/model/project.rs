@@ -8,7 +8,7 @@ use anyhow::{Context, bail, ensure};
 use ditto_core::text;
 use ditto_sandbox_api::{Call, Edition};
 
-use crate::model::bundle::{Bundle, Piece, bundle, libraries};
+use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::{document, funding, schedule, system};
@@ -179,7 +179,9 @@ fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
 /// The source that a workflow with this script publishes.
 pub(crate) fn source_of(path: &Path) -> anyhow::Result<Bundle> {
     ensure!(system::is_file(path), "there is no file {}", path.display());
-    joined(path, &read(path)?)
+    let bundle = joined(path, &read(path)?)?;
+    check_nesting(path, &bundle.code)?;
+    Ok(bundle)
 }
 
 /// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.

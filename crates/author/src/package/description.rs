@@ -68,8 +68,8 @@ impl Description {
         })
     }
 
-    /// The network at this block.
-    pub(super) async fn open(&self, block: Block, host: Arc<dyn Host>) -> anyhow::Result<Network> {
+    /// The network at this block. Only a caller that computes costs needs `prices`.
+    pub(super) async fn open(&self, block: Block, prices: bool, host: Arc<dyn Host>) -> anyhow::Result<Network> {
         let number = self.protocol_edition.unwrap_or(self.edition);
         let edition = Edition::ALL.into_iter().skip(1).find(|edition| *edition as usize + 1 == number);
         let edition =
@@ -92,7 +92,7 @@ impl Description {
         // Nothing that the package does reads these two.
         let (attestation_center, obls) = (Address::ZERO, Address::ZERO);
         Ok(Network {
-            block: Block { rules: rules.with_prices(&rpc, block.hash).await, ..block },
+            block: Block { rules: if prices { rules.with_prices(&rpc, block.hash).await } else { rules }, ..block },
             rpc,
             contracts: ContractsConfig { attestation_center, obls, hook, validator_module, registry, entry_point },
             schedule: Some(SlotSchedule {

@@ -10,6 +10,7 @@ use crate::model::amount::Amount;
 use crate::model::bundle::libraries;
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::project::{self, MAX_CODE, Project};
+use crate::model::publication;
 use crate::trial::hazards::written;
 
 /// Only the command line uses these, so a parsed `workflow.toml` may have them.
@@ -23,6 +24,11 @@ pub(super) fn project(network: &Network, written: &Value, code: Option<String>) 
         return Err(error);
     }
     let declared = project::complete(&mut manifest)?;
+    // The released package names the whole list for a date that does not exist.
+    publication::triggers(&manifest).map_err(|error| match error.problem.contains("no year has") {
+        true => ManifestError::new("triggers", error.problem),
+        false => error,
+    })?;
     let code = match (&declared, code) {
         (Some(_), None) => String::new(),
         (Some(_), Some(_)) => return Err(ManifestError::new("steps", "they exclude `code`")),

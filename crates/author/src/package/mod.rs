@@ -67,7 +67,8 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
         _ => {}
     }
     let description: Description = read("network", &network.unwrap_or_default())?;
-    let network = description.open(block.context("the request has no block")?, channel).await?;
+    let prices = matches!(action.as_str(), "publish" | "list");
+    let network = description.open(block.context("the request has no block")?, prices, channel).await?;
     Ok(match action.as_str() {
         "publish" => json!(publish::plan(&network, &description, read("", &parameters)?).await?),
         "account" => json!(owner::account(&network, &description, read("", &parameters)?).await?),

@@ -18,7 +18,7 @@ use crate::chain::revision;
 use crate::model::amount::Amount;
 use crate::model::manifest::ManifestError;
 use crate::model::units::date;
-use crate::send::closing::{Closing, sharing};
+use crate::send::closing::Closing;
 use crate::send::{onchain, stopping};
 
 #[derive(Deserialize)]
@@ -103,16 +103,13 @@ pub(super) async fn pause(network: &Network, OfWorkflow { id, until }: OfWorkflo
     let pause = stopping::pause(network, &found, until).await?;
     let permit =
         format!("Operators cannot run workflow {id} until {}.", pause.until.map_or("you resume it".into(), date));
-    let plan = Planned::of_calls(network, found.workflow.account, &pause.calls, permit).await?;
-    Ok(Planned { warnings: sharing_session(network, &found).await, ..plan })
+    Planned::of_calls(network, found.workflow.account, &pause.calls, permit).await
 }
 
 pub(super) async fn resume(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
     let found = find(network, id).await?;
     let permit = format!("Operators may run workflow {id} again, within its limits.");
-    let plan =
-        Planned::of_calls(network, found.workflow.account, &stopping::resume(network, &found).await?, permit).await?;
-    Ok(Planned { warnings: sharing_session(network, &found).await, ..plan })
+    Planned::of_calls(network, found.workflow.account, &stopping::resume(network, &found).await?, permit).await
 }
 
 pub(super) async fn cancel(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
@@ -124,13 +121,8 @@ pub(super) async fn cancel(network: &Network, OfWorkflow { id, .. }: OfWorkflow)
     Ok(Planned { warnings, ..Planned::of_calls(network, found.workflow.account, &calls, permit).await? })
 }
 
-async fn sharing_session(network: &Network, found: &Found) -> Vec<String> {
-    let others = sharing(network, found).await.unwrap_or_default();
-    others.iter().map(|other| format!("This concerns workflow {} too, which has the same session.", other.id)).collect()
-}
-
 async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
-    published::find(network, id).await.map_err(|error| match error.is::<RpcError>() {
+    published::read(network, id).await.map_err(|error| match error.is::<RpcError>() {
         true => error,
         false => ManifestError::new("id", error.to_string()).into(),
     })

@@ -18,8 +18,8 @@ use crate::model::decoder::Decoder;
 use crate::model::limits::permitted;
 use crate::model::manifest::ManifestError;
 use crate::model::project::Project;
-use crate::model::publication;
 use crate::model::tokens::Units;
+use crate::model::{bundle, publication};
 use crate::send::checks::{self, Existing};
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::trial::hazards;
@@ -86,13 +86,10 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     }
     plan.uploads.iter().for_each(|intent| planned.upload(intent.clone().into()));
     if !plan.is_empty() {
+        planned.permits.extend(plan.replaced.iter().map(|old| format!("This replaces workflow {}.", old.id)));
         planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits().is_some())?);
-        warnings.extend(plan.enforced.warning());
-        // The released package refused none of these.
-        warnings.extend(hazards::of_written(&project, &written).iter().map(|hazard| hazard.in_words(&project)));
-        warnings.extend(checks::doubts(network, manifest).await?);
-        warnings.extend(hazards::chain::of_network((manifest, &written), rpc, block, Some(&description.chains)).await);
-        warnings.extend(dry_run(network, &project, &mut known).await?);
+        warnings.extend(plan.enforced.warning().into_iter().chain(checks::lacks_gas(inputs, missing)));
+        warnings.extend(mistakes(network, description, &project, &written, known.clone()).await?);
     }
     Ok(Planned { id: plan.published, warnings: sentences(warnings), ..planned })
 }
@@ -106,6 +103,26 @@ fn after_creation(creation: Planned, plan: &Plan) -> Planned {
         data: policy::account::execute(&plan.calls),
     });
     Planned { from, uploads, transactions, permits, ..Planned::unsent(account, &plan.calls) }
+}
+
+/// All of them are warnings, because the released package refused none.
+async fn mistakes(
+    network: &Network,
+    description: &Description,
+    project: &Project,
+    written: &Value,
+    mut known: Decoder,
+) -> anyhow::Result<Vec<String>> {
+    let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
+    let broken = bundle::check_built(&project.code_path, &project.code).err();
+    let mut warnings = Vec::from_iter(broken.map(|error| format!("operators cannot run the code: {error}")));
+    warnings.extend(hazards::of_written(project, written).iter().map(|hazard| hazard.in_words(project)));
+    let (doubts, of_network, tried) = futures::join!(
+        checks::doubts(network, manifest),
+        hazards::chain::of_network((manifest, written), rpc, block, Some(&description.chains)),
+        dry_run(network, project, &mut known)
+    );
+    Ok([warnings, doubts?, of_network, tried?].concat())
 }
 
 /// Tries the triggers on the target chain, and the declared calls. Only the command line has a sandbox for scripts.

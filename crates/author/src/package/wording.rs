@@ -12,7 +12,10 @@ pub(super) fn without_commands(message: &str) -> String {
         ["; ", ": "].iter().filter_map(|mark| sentence[..command].rfind(mark)).max().map(|end| &sentence[..end])
     });
     let kept = Vec::from_iter(kept).join(". ");
-    if kept.is_empty() { message } else { &kept }.replace("workflow.toml", "the manifest")
+    if kept.is_empty() { message } else { &kept }
+        .replace("workflow.toml", "the manifest")
+        .replace("a [[", "a `")
+        .replace("]] table", "` entry")
 }
 
 /// The messages as sentences, each once.

@@ -8,7 +8,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::chain::{cost, inspect, outdated};
-use crate::model::amount::Amount;
+use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::state::State;
@@ -117,5 +117,15 @@ async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decode
         let text = status.hindrances.join(", ");
         let next = status.counted().saturating_add(1);
         format!("it will not run: with its earlier versions {text}. For one more execution, set `count = {next}`")
+    })
+}
+
+/// Reports that the account has too little for a run's gas, even with the `deposit` that the plan adds.
+pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<String> {
+    let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], None);
+    let has = found.deposit.saturating_add(found.balance).saturating_add(deposit);
+    (manifest.paymaster.is_none() && has < needed).then(|| {
+        let (has, needed) = (ether(Amount(has)), Amount(needed).rounded());
+        format!("the account cannot pay for gas: it has {has}, and a run needs {needed} at least. Deposit for it, or send it ether")
     })
 }

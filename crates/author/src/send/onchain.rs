@@ -2,19 +2,19 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
-use anyhow::bail;
-use ditto_chain::bindings::EntryPoint;
+use anyhow::{bail, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_chain::{ContractsConfig, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::options::Successes;
-use serde_json::json;
+use futures::future::try_join_all;
+use futures::{FutureExt, TryFutureExt};
 
 use crate::chain::block::Block;
 use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;
-use crate::chain::wallet;
+use crate::chain::{cost, wallet};
 use crate::model::manifest::ManifestError;
 
 /// A publication of the account that is not cancelled.
@@ -78,38 +78,31 @@ pub(crate) struct Wanted {
 pub(crate) async fn look(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let Wanted { account, session_key, .. } = *wanted;
-    for (what, address) in [
-        ("registry", contracts.registry),
-        ("validator_module", contracts.validator_module),
-        ("entry_point", contracts.entry_point),
-    ] {
-        if wallet::code(rpc, address, block.hash).await?.is_empty() {
-            bail!("`{what}`: there is no contract at {address} on chain {}", rpc.chain());
-        }
-    }
+    let has_code = async |(what, address)| {
+        let code = wallet::code(rpc, address, block.hash).await?;
+        ensure!(!code.is_empty(), "`{what}`: there is no contract at {address} on chain {}", rpc.chain());
+        Ok(())
+    };
+    let ContractsConfig { registry, validator_module: module, entry_point, .. } = *contracts;
+    try_join_all([("registry", registry), ("validator_module", module), ("entry_point", entry_point)].map(has_code))
+        .await?;
     if !wanted.is_new {
         check_account(network, account).await?;
     }
-    let request = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
-    let code = content(rpc, contracts, block, &request, wanted.code);
-    let request = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
-    let policy = content(rpc, contracts, block, &request, wanted.policy);
-    let (code, policy) = futures::try_join!(code, policy)?;
-    let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
-    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
-        Ok(session) => Some(session),
-        Err(RpcError::Reverted(_)) => None,
-        Err(error) => return Err(error.into()),
-    };
-    let request = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
-    let limits = match rpc.call(contracts.validator_module, &request, block.hash).await {
-        Ok(limits) => Some(limits),
-        Err(RpcError::Reverted(_)) => None,
-        Err(error) => return Err(error.into()),
-    };
-    let deposit = rpc.call(contracts.entry_point, &EntryPoint::balanceOfCall { account }, block.hash).await?;
-    let balance = rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block.hash)]))).await?;
-    let earlier = published(rpc, contracts.registry, block, *first_block, account).await?;
+    let (code, policy) = (
+        WorkflowRegistry::codeOfCall { codeHash: wanted.code },
+        WorkflowRegistry::policyOfCall { policyHash: wanted.policy },
+    );
+    let session = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
+    let limits = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
+    let (code, policy, session, limits, (deposit, balance), earlier) = futures::try_join!(
+        content(rpc, contracts, block, &code, wanted.code),
+        content(rpc, contracts, block, &policy, wanted.policy),
+        rpc.call(module, &session, block.hash).map(unless_reverted),
+        rpc.call(module, &limits, block.hash).map(unless_reverted),
+        cost::funds(rpc, entry_point, block.hash, account).err_into(),
+        published(rpc, registry, block, *first_block, account)
+    )?;
     let (of_session, mut others): (Vec<_>, Vec<_>) =
         earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
     others.retain(|publication| !publication.cancelled);
@@ -135,12 +128,19 @@ pub(crate) async fn look(network: &Network, wanted: &Wanted) -> anyhow::Result<O
     })
 }
 
+fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> {
+    match answer {
+        Err(RpcError::Reverted(_)) => Ok(None),
+        answer => Ok(Some(answer?)),
+    }
+}
+
 /// Refuses an account that cannot execute this network's operations.
 pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
     let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
     let problem = if wallet::code(rpc, account, block).await?.is_empty() {
         format!(
-            "there is no contract at {account} on chain {}. `ditto-operator workflow account prepare` prepares a plain wallet",
+            "there is no contract at {account} on chain {}, and it must be a smart account. `ditto-operator workflow account prepare` prepares a plain wallet",
             rpc.chain()
         )
     } else if !rpc.call(module, &DittoValidatorModule::isInitializedCall { account }, block).await? {

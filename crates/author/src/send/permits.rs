@@ -295,8 +295,16 @@ mod tests {
     }
 
     #[test]
+    fn only_a_session_without_limits_gets_a_warning() {
+        let none = Limits { rules: Vec::new(), budgets: Vec::new() };
+        let warning = |text: &str| Enforced::of(&load(text).unwrap(), Some(&none), 200_000).unwrap().warning();
+        assert_eq!(warning(GOOD), None);
+        let unlimited = warning(&GOOD.replace("[policy]", "[policy]\nenforce_on_chain = false"));
+        assert!(unlimited.unwrap().contains("no limits on the chain"));
+    }
+
+    #[test]
     fn the_summary_shows_the_signed_permissions() {
-        assert_eq!(permits(GOOD, 0).warning(), None);
         let permits = permits(&GOOD.replace("[policy]", "[policy]\nenforce_on_chain = false"), 0);
         let text = summary_of(&permits);
         for part in [
@@ -313,17 +321,15 @@ mod tests {
         ] {
             assert!(text.contains(part), "{part}: {text}");
         }
-        assert!(permits.warning().unwrap().contains("no limits on the chain"));
     }
 
     #[test]
-    fn limits_and_an_end_are_shown_and_need_no_warning() {
+    fn limits_and_an_end_are_shown() {
         let permits = permits(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"), 1_900_000_000);
         let text = summary_of(&permits);
         assert!(text.contains("limits by the chain: transfer") && text.contains("until 2030-03-17"), "{text}");
         let limited = self::permits(&GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = \"0.5 ether\""), 0);
         assert!(self::summary_of(&limited).contains("the chain allows 0.5 ether"));
-        assert_eq!(permits.warning(), None);
         let mut report = json!({ "cost_wei": "1" });
         permits.add_to(&mut report);
         assert_eq!(

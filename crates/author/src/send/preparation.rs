@@ -115,6 +115,7 @@ impl Prepared {
         warnings.extend(index::pruning_warning(&network).await);
         let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
         warnings.extend(compared);
+        warnings.extend(checks::lacks_gas(inputs, options.deposit.unwrap_or_default().0).filter(|_| !plan.is_empty()));
         if let Some(follows) = &plan.wanted.follows {
             warnings.extend(follows.changes("do not publish this, or run `ditto-operator workflow cancel`"));
             warnings.extend(follows.doubts());

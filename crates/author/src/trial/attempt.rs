@@ -5,12 +5,11 @@
 
 use std::path::PathBuf;
 
-use alloy::primitives::{U256, keccak256};
+use alloy::primitives::keccak256;
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::curated::Follow;
-use ditto_workflow::dry_run::with_margin;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use serde_json::json;
@@ -22,9 +21,8 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::permissions::Permissions;
 use crate::chain::published::Found;
-use crate::chain::{cost, curators, sdk};
+use crate::chain::{curators, sdk};
 use crate::model::decoder::Decoder;
-use crate::model::limits::onchain;
 use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
@@ -96,18 +94,12 @@ async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<Follo
 
 /// Checks the calls against the session's limits. The module of the first deployment has none.
 async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<String> {
-    let (block, session) = (&network.block, (found.workflow.account, found.workflow.sessionKey));
     let mut known = Decoder::standard();
     known.learn_code(code);
-    let permissions = Permissions::read(network, session, known).await.ok()?;
-    let Permissions { limits, today, .. } = &permissions;
+    let permissions =
+        Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
     let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
-    onchain::refused_in_units(limits, today, |rule, amount| permissions.spending(rule, amount), calls).or_else(|| {
-        let (gas, policy) = (report.trial.as_ref()?.gas?, found.policy.as_ref()?);
-        let operation = cost::operation(block, with_margin(gas), &[], found.options().paymaster.as_ref());
-        let fee = U256::from(operation.gas()) * U256::from(operation.max_fee.min(policy.maxFeePerGas));
-        onchain::refused_fee(limits, today, fee)
-    })
+    permissions.refusal(&network.block, found, calls, report.trial.as_ref().and_then(|trial| trial.gas))
 }
 
 fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {

@@ -46,6 +46,7 @@ fn is_silent(step: &Step) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::{Address, U256};
     use alloy::sol_types::{Revert, SolError};
 
     use super::*;

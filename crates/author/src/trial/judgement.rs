@@ -69,7 +69,9 @@ pub(crate) async fn of(
         };
         let operation::Tried { mut trial, logs, changes } = operation::trial(&at, calls, known).await;
         let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
-        explain_funds(&mut trial, context, account, calls, known).await;
+        if trial.works != Some(true) {
+            explain_funds(&mut trial, context, account, calls, known).await;
+        }
         if trial.works != Some(false)
             && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
         {
@@ -113,28 +115,24 @@ fn latest(manifest: &Manifest, start: u64) -> u64 {
 /// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together.
 async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call], known: &Decoder) {
     let (rpc, block) = (context.rpc, context.block.hash);
-    let grant = match calls.iter().find_map(Grant::redeemed_by).filter(|_| trial.works != Some(true)) {
+    let grant = match calls.iter().find_map(Grant::redeemed_by) {
         Some(redeemed) => match GrantStatus::read(rpc, block, redeemed).await {
             Ok(grant) => Some(grant),
             Err(_) => return,
         },
-        None if trial.works.is_none() => None,
-        None => return,
+        None => None,
     };
-    (trial.works, trial.explanation) = match (&grant, Payments::of(calls)) {
+    if let Some(GrantStatus { state, in_words, .. }) = grant.as_ref().filter(|grant| grant.state != GrantState::Active)
+    {
         // A new permission begins at the wallet's time, which is after the latest block's.
-        (Some(grant), _) if grant.state == GrantState::Waiting => {
-            (None, "the wallet's permission has not begun".into())
-        }
-        (Some(grant), _) if grant.state != GrantState::Active => (Some(false), format!("it takes {}", grant.in_words)),
-        (_, Some(payments)) => {
-            match outlook::shortfall((rpc, block), account, grant.as_ref(), &payments, &known.units).await {
-                Some(lack) => (Some(false), format!("its next payment needs {lack}")),
-                None => return,
-            }
-        }
-        _ => return,
-    };
+        trial.works = (*state != GrantState::Waiting).then_some(false);
+        trial.explanation = state.problem().map_or_else(|| format!("its grant allows {in_words}"), str::to_owned);
+    } else if let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))
+        && let Some(lack) = outlook::shortfall((rpc, block), account, grant.as_ref(), &payments, &known.units).await
+    {
+        let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
+        (trial.works, trial.explanation) = (Some(false), format!("its next payment needs {lack}{revert}"));
+    }
 }
 
 /// The cost of a run, and how many runs the account or its paymaster can pay for.

@@ -8,11 +8,13 @@ use ditto_workflow::registry::triggers::KIND_CRON;
 use ditto_workflow::state::Store;
 use serde_json::json;
 
+use crate::chain::cost;
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved;
 use crate::chain::network::Network;
+use crate::chain::permissions::Permissions;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::balanceOfCall;
@@ -38,13 +40,15 @@ pub(crate) struct Outlook {
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
     pub shortfall: Option<String>,
+    /// Why its policy or its limits allow no run on any day.
+    pub refusal: Option<String>,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
 }
 
 impl Outlook {
-    /// Adds what a workflow's last execution and its next payment show to its hindrances. A dry run finds a lack of funds
-    /// itself, so `before_dry_run` leaves that out, and the result is `None`, as for a workflow that has ended.
+    /// Completes a workflow's hindrances, for every view. A dry run finds refused calls and a lack of funds
+    /// itself, so `before_dry_run` leaves those out, and the result is `None`, as for a workflow that has ended.
     pub(crate) async fn examine(
         network: &Network,
         status: &mut WorkflowStatus,
@@ -56,6 +60,7 @@ impl Outlook {
             return None;
         }
         let outlook = Self::of(network, status, known).await;
+        status.hindrances.extend(outlook.refusal.clone());
         status.hindrances.extend(outlook.shortfall.clone().filter(|_| outlook.is_certain));
         Some(outlook)
     }
@@ -114,6 +119,7 @@ impl Outlook {
             next: status.next(network, 1).first().map(|next| next.at.unsigned_abs().next_multiple_of(unit)),
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
+            refusal: refusal(network, status, steps.unwrap_or_default(), &known).await,
             is_certain: steps.is_some(),
         }
     }
@@ -124,6 +130,19 @@ fn last_revert(status: &WorkflowStatus) -> Option<String> {
     let last =
         status.executions.first().filter(|last| status.state == State::Active && last.ended == Ended::Reverted)?;
     Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
+}
+
+/// Checks the declared calls, and the smallest operation's fee, on a day without earlier spending.
+async fn refusal(network: &Network, status: &WorkflowStatus, steps: &[Call], known: &Decoder) -> Option<String> {
+    let found = Some(&status.found).filter(|_| !status.state.is_over())?;
+    if let Err(breach) = found.policy.as_ref()?.check(steps, &[]) {
+        return Some(format!("the policy refuses its calls: {breach}"));
+    }
+    let session = (found.workflow.account, found.workflow.sessionKey);
+    let permissions =
+        Permissions { today: Vec::new(), ..Permissions::read(network, session, known.clone()).await.ok()? };
+    let calls = steps.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+    permissions.refusal(&network.block, found, calls, Some(cost::LEAST_CALL_GAS))
 }
 
 /// The first payment that the account cannot make, and what it has.

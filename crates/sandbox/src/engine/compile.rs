@@ -13,7 +13,7 @@ use oxc::transformer::{TransformOptions, Transformer};
 
 use crate::edition::Edition;
 use crate::engine::compile_error::{CompileError, line_of};
-use crate::engine::{WORKFLOW_FILE, holdings, imports, nesting};
+use crate::engine::{WORKFLOW_FILE, holdings, imports};
 use crate::outcome::Outcome;
 
 /// A compiled source.
@@ -40,7 +40,7 @@ impl Compiled {
 
 /// Returns JavaScript for the engine, or the outcome of every run.
 pub(super) fn compile(edition: Edition, source: &str, brackets: u32) -> Result<Compiled, Outcome> {
-    if nesting::exceeds(source, brackets) {
+    if ditto_sandbox_api::internal::nests_deeper(source, brackets) {
         return Err(CompileError::TooDeep.outcome(source));
     }
     generate(edition, source, None).map_err(|error| error.outcome(source))

@@ -1,6 +1,6 @@
 //! The engine's part of [`crate::fuzz_api`]: native code that processes a workflow's text.
 
-use super::{abi, nesting};
+use super::abi;
 
 /// Calls a function of the SDK's native half, by number; `None` when there is no such function.
 pub fn sdk(function: u8, first: &str, second: &str) -> Option<Result<String, String>> {
@@ -23,5 +23,5 @@ pub fn sdk(function: u8, first: &str, second: &str) -> Option<Result<String, Str
 
 /// Whether the compiler would refuse the source for its nesting.
 pub fn too_deep(source: &str, brackets: u32) -> bool {
-    nesting::exceeds(source, brackets)
+    ditto_sandbox_api::internal::nests_deeper(source, brackets)
 }

@@ -17,7 +17,6 @@ mod holes;
 mod imports;
 mod large_pages;
 mod lines;
-mod nesting;
 mod observed;
 mod ops;
 mod port;

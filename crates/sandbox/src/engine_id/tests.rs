@@ -19,7 +19,7 @@ const SOURCES: [&str; 14] = [
     include_str!("../engine/ens/normal_form.rs"),
     include_str!("../engine/ens/tables.rs"),
     include_str!("../engine/imports.rs"),
-    include_str!("../engine/nesting.rs"),
+    include_str!("../../../sandbox-api/src/nesting.rs"),
     include_str!("../../../sandbox-api/src/event.rs"),
     include_str!("../../../sandbox-api/src/read.rs"),
 ];

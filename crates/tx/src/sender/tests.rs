@@ -4,6 +4,8 @@
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 
+use alloy::primitives::Bytes;
+
 use super::*;
 use crate::testing::{CHAIN, GWEI, Node, PAYEE, key, until};
 

@@ -1,5 +1,12 @@
 #![allow(clippy::unwrap_used)]
-use super::published::Published;
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, keccak256};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Batcher, RpcError};
+use ditto_runtime::stage::Deadline;
+
 use super::*;
 use crate::curated::Follow;
 use crate::policy::Policy;

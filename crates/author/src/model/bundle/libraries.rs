@@ -16,7 +16,7 @@ use crate::model::{foreign_packages, system};
 pub(crate) const PIECE: &str = "node_modules";
 const HEADING: &str = "// From npm: ";
 /// The packages that the sandbox provides, also to libraries.
-const PROVIDED: [&str; 2] = ["viem", "@ditto/workflow"];
+pub(super) const PROVIDED: [&str; 2] = ["viem", "@ditto/workflow"];
 const REQUIRE: &str = "const require = (name) => { if (name === \"viem\") return npm$viem; throw new Error(`cannot require ${name}`); };\n";
 /// Minifying also removes file paths, so the hash is the same in every directory. Builds for browsers are those that
 /// need no Node modules.

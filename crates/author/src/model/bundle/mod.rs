@@ -14,6 +14,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
 
+pub(crate) use self::module::check_nesting;
 use self::module::{Edit, Import, Module};
 use self::names::{Key, Names};
 use crate::model::system;
@@ -47,6 +48,19 @@ pub(crate) fn bundle(
     read: &dyn Fn(&Path) -> anyhow::Result<String>,
 ) -> anyhow::Result<Bundle> {
     libraries::include(path, join(path, text, read)?)
+}
+
+/// Why operators could not run code that is published as it is.
+pub(crate) fn check_built(path: &Path, code: &str) -> anyhow::Result<()> {
+    let module = Module::read(path, code)?;
+    let is_foreign = |import: &&Import| {
+        let is_used = import.names.is_empty() || import.names.iter().any(|(name, ..)| module.used.contains_key(name));
+        is_used && !libraries::PROVIDED.iter().any(|package| import.source.starts_with(package))
+    };
+    match module.imports.iter().find(is_foreign) {
+        Some(import) => bail!("it imports {:?}, so it is not the built file", import.source),
+        None => Ok(()),
+    }
 }
 
 fn join(path: &Path, text: String, read: &dyn Fn(&Path) -> anyhow::Result<String>) -> anyhow::Result<Bundle> {

@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
+use ditto_sandbox_api::internal::nests_deeper;
+use ditto_sandbox_api::limits::Limits;
 use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
 use oxc::ast::ast::{
@@ -117,9 +119,21 @@ pub(crate) fn is_local(source: &str) -> bool {
     source.starts_with("./") || source.starts_with("../")
 }
 
+/// Refuses what operators refuse, before a parser runs out of stack on it.
+pub(crate) fn check_nesting(path: &Path, text: &str) -> anyhow::Result<()> {
+    let brackets = Limits::default().code_nesting;
+    anyhow::ensure!(
+        !nests_deeper(text, brackets),
+        "{}: the code nests deeper than {brackets} brackets, or has a statement of thousands of parts: split it",
+        path.display()
+    );
+    Ok(())
+}
+
 impl Module {
     /// Parses a script. An error has the file and the line.
     pub(crate) fn read(path: &Path, text: &str) -> anyhow::Result<Self> {
+        check_nesting(path, text)?;
         let allocator = Allocator::default();
         let parsed = Parser::new(&allocator, text, SourceType::ts()).parse();
         if let Some(error) = parsed.diagnostics.first() {

@@ -140,7 +140,13 @@ fn json<T: DeserializeOwned>(text: &str, kind: &str) -> Result<Option<T>, String
     };
     items.retain(|item| item["type"] == kind);
     match (items.pop(), items.len()) {
-        (Some(item), 0) => serde_json::from_value(item).map(Some).map_err(|error| error.to_string()),
+        (Some(Value::Object(mut item)), 0) => {
+            // viem leaves these out.
+            for (key, default) in [("anonymous", Value::Bool(false)), ("outputs", Value::Array(Vec::new()))] {
+                item.entry(key).or_insert(default);
+            }
+            serde_json::from_value(item.into()).map(Some).map_err(|error| error.to_string())
+        }
         (None, _) => Err(format!("this JSON holds no {kind}")),
         (Some(_), more) => Err(format!("this JSON holds {} {kind}s: keep only the one you mean", more + 1)),
     }

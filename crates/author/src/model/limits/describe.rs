@@ -94,7 +94,7 @@ impl Entry {
         Address::from(call.to) == self.target && selector == self.selector.0
     }
 
-    fn allowed(&self, bound: &Bound) -> String {
+    pub(super) fn allowed(&self, bound: &Bound) -> String {
         self.in_words(&bound.argument.kind, &bound.allowed)
     }
 

@@ -10,7 +10,7 @@ use crate::model::limits::{Allowed, Entry, entries};
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::sentence;
 use crate::model::tokens::Units;
-use crate::model::units::date;
+use crate::model::units::{counted, date};
 
 /// `is_enforced` says that the chain enforces the policy.
 pub(crate) fn sentences(manifest: &Manifest, units: &Units, is_enforced: bool) -> Result<Vec<String>, ManifestError> {
@@ -32,9 +32,13 @@ pub(crate) fn sentences(manifest: &Manifest, units: &Units, is_enforced: bool) -
         Some(_) => "A paymaster pays for the gas.".to_owned(),
         None => format!("The account pays for the gas: at most {} a unit{daily}.", policy.max_fee_per_gas),
     };
+    let count = manifest
+        .count
+        .filter(|count| *count > 0)
+        .map(|count| format!("The workflow ends after {}.", counted(count as usize, "run")));
     let end = manifest.valid_until.filter(|end| end.0 != 0).map(|end| format!("{}, or until ", date(end.0)));
     let end = format!("This holds until {}you cancel the workflow.", end.unwrap_or_default());
-    Ok(granted.chain(own.map(|entry| allowed(entry, units, is_enforced))).chain([gas, end]).collect())
+    Ok(granted.chain(own.map(|entry| allowed(entry, units, is_enforced))).chain(count).chain([gas, end]).collect())
 }
 
 /// A token's author chooses its symbol, so the name has the address too.
@@ -75,7 +79,16 @@ fn allowed(entry: &Entry, units: &Units, is_enforced: bool) -> String {
     let (target, token) = (entry.target, name(entry.target, units));
     let action = match (&entry.name, beneficiary) {
         (None, _) => format!("send ether to {target}"),
-        (Some(function), None) => format!("call {function} of {target}"),
+        (Some(function), None) => {
+            let bounds = entry.bounds.iter().filter(|_| is_enforced);
+            let bounds =
+                Vec::from_iter(bounds.map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound))));
+            format!(
+                "call {function} of {target}{}{}",
+                if bounds.is_empty() { "" } else { " if " },
+                bounds.join(" and ")
+            )
+        }
         _ if entry.selector == approveCall::SELECTOR => format!("let {recipients} spend {token}"),
         _ => format!("send {token} to {recipients}"),
     };

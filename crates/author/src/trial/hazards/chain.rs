@@ -132,7 +132,7 @@ pub(crate) async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoItera
     });
     let chain = rpc.chain();
     let messages = empty.map(|(target, _)| {
-        format!("there is no contract at {target} on chain {chain}: calling it costs gas and does nothing. Is a digit wrong?")
+        format!("there is no contract at {target} on chain {chain}: calling it costs gas and does nothing, and it emits no events. Is a digit wrong?")
     });
     messages.collect()
 }

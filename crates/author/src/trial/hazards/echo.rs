@@ -105,7 +105,7 @@ mod tests {
     }
 
     fn warning_for(manifest: &Manifest, emitted: &[EventReport]) -> Option<String> {
-        in_words(manifest, &own(manifest, emitted), &Decoder::gather(manifest, ""))
+        in_words(manifest, &own(manifest, &[], emitted, &Decoder::default()), &Decoder::gather(manifest, ""))
     }
 
     #[test]

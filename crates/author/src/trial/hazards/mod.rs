@@ -19,6 +19,7 @@ pub(crate) mod written;
 
 use std::ops::Range;
 
+use crate::model::bundle::check_nesting;
 use crate::model::manifest::AllowTable;
 use crate::model::project::Project;
 
@@ -86,6 +87,8 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
     found.extend(written::compared_by_case(&project.manifest, &project.code));
     match &project.declared {
         Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
+        // The compiler reports that.
+        None if check_nesting(&project.code_path, &project.code).is_err() => {}
         None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),
     }
     found

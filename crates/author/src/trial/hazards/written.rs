@@ -191,7 +191,7 @@ mod tests {
     fn problems(text: &str) -> Vec<String> {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(file.path(), text).unwrap();
-        of(&load(text).unwrap(), file.path()).into_iter().map(|hazard| hazard.problem).collect()
+        of(&load(text).unwrap(), &super::file(file.path())).into_iter().map(|hazard| hazard.problem).collect()
     }
 
     #[test]

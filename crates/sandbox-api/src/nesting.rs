@@ -35,7 +35,7 @@ const BEFORE_REGEX: [&str; 14] = [
 
 /// Whether more than `brackets` brackets are open at once, or an equivalent number of tokens follow each other
 /// without a separator.
-pub(super) fn exceeds(source: &str, brackets: u32) -> bool {
+pub fn exceeds(source: &str, brackets: u32) -> bool {
     let mut scan =
         Scan { source, at: 0, levels: Vec::new(), level: Level::default(), outside: 0, before: Before::Operator };
     while let Some(token) = scan.next() {
