@@ -57,6 +57,7 @@ mod meters;
 mod metrics;
 #[cfg(unix)]
 mod mock_transport;
+mod newest_logs;
 mod outcomes;
 #[cfg(unix)]
 mod priority_queues;

@@ -8,7 +8,6 @@
 
 #[cfg(unix)]
 pub(super) mod cache;
-mod newest;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bloom, BloomInput, Bytes};

@@ -14,7 +14,6 @@ use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U256};
-use alloy::sol_types::SolCall;
 use backon::{BackoffBuilder, ExponentialBuilder};
 use ditto_evm::{Call, GasProfile, Override, StateKey};
 use parking_lot::RwLock;

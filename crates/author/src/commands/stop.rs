@@ -6,7 +6,6 @@
 //! own account pays. So an account without a deposit can be stopped too.
 
 use alloy::primitives::{Address, U256};
-use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;

@@ -4,7 +4,6 @@
 //! deposit can be taken out.
 
 use alloy::primitives::{Address, U256};
-use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::Context;
 use clap::Args;

@@ -14,7 +14,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::Earlier;
-use crate::trial::overdue;
+use crate::trial::open_run::open_run;
 
 /// The new version's option `takes_over`, and a warning about the run that the old version still owes.
 pub(crate) async fn takeover(
@@ -76,7 +76,7 @@ pub(crate) async fn takeover(
         }
         return Ok((takeover, Some(warning)));
     }
-    let open = if is_done { None } else { overdue::open_run(network, &status, old.published_at).await };
+    let open = if is_done { None } else { open_run(network, &status, old.published_at).await };
     let warning = open.map(|due| {
         let owed = match old.events().next() {
             Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),

@@ -15,7 +15,7 @@ use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use serde_json::json;
 
 use crate::chain::feeds::FeedFlags;
-use crate::chain::following::{self};
+use crate::chain::following;
 use crate::chain::holding::Holding;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};

@@ -24,6 +24,7 @@ pub(crate) mod missed;
 pub(crate) mod no_address;
 #[cfg(unix)]
 pub(crate) mod notes;
+pub(crate) mod open_run;
 pub(crate) mod operation;
 pub(crate) mod outlook;
 pub(crate) mod overdue;

@@ -1,34 +1,18 @@
-//! The state of following the registry, and the code of its workflows.
+//! Fetches and keeps the code of published workflows.
 
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::{Batcher, LogPager, RpcError};
-use ditto_protocol::task::WorkflowId;
+use ditto_chain::{Batcher, RpcError};
 use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
 
-use super::audit::Audit;
-use super::published::{Published, Workflow};
-use super::store;
+use super::Registry;
 
 /// Codes fetched per request. They are large: a full batch would time out.
 const CODES: usize = 8;
-
-/// The state of following the registry.
-pub struct Registry {
-    pub(super) address: Address,
-    pub(super) first_block: u64,
-    pub(super) pager: LogPager,
-    pub(super) audit: Audit,
-    pub(super) published: Published,
-    pub(super) store: Option<store::EventStore>,
-    pub(super) codes: HashMap<B256, Arc<[u8]>>,
-    /// The code last in force for workflows that follow a curator, by their own code hash.
-    pub(super) followed: HashMap<B256, B256>,
-}
 
 /// Why code cannot be fetched.
 #[derive(Clone, Debug, thiserror::Error)]
@@ -49,38 +33,6 @@ pub enum CodeError {
 }
 
 impl Registry {
-    /// The registry at this address, created in or after `first_block`.
-    #[must_use]
-    pub fn new(address: Address, first_block: u64) -> Self {
-        Self {
-            address,
-            first_block,
-            pager: LogPager::default(),
-            audit: Audit::default(),
-            published: Published::default(),
-            store: None,
-            codes: HashMap::new(),
-            followed: HashMap::new(),
-        }
-    }
-
-    /// The workflows that are published and not cancelled at the synced block.
-    pub fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
-        self.published.workflows()
-    }
-
-    /// One of [`Self::workflows`].
-    #[must_use]
-    pub fn workflow(&self, id: WorkflowId) -> Option<&Arc<Workflow>> {
-        self.published.get(id)
-    }
-
-    /// The workflows that were published or cancelled since the last call. `None` if any may have been: at first, and
-    /// after a reorganisation.
-    pub fn take_changes(&mut self) -> Option<Vec<WorkflowId>> {
-        self.published.changed.replace(Vec::new())
-    }
-
     /// The code of these hashes, each fetched once and checked. A code that cannot be fetched, or not before
     /// `until`, is an error of that code alone.
     pub async fn codes(

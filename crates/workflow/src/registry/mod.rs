@@ -27,19 +27,75 @@ mod sync;
 pub(crate) mod takeover;
 pub mod triggers;
 
+#[cfg(unix)]
+use {
+    alloy::primitives::{Address, B256},
+    audit::Audit,
+    ditto_chain::LogPager,
+    ditto_protocol::task::WorkflowId,
+    published::Published,
+    std::{collections::HashMap, sync::Arc},
+};
+
 pub use declared::{DeclaredError, declared_calls};
 pub use published::{Publication, Workflow};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
 #[cfg(unix)]
-pub use {
-    codes::{CodeError, Registry},
-    probe::FirstEvents,
-    running::Code,
-};
+pub use {codes::CodeError, probe::FirstEvents, running::Code};
 
 /// Number of consecutive reverted operations after which a workflow is suspended until it is published again. Each
 /// costs its account gas. One is not enough, because for example a swap that came too late may succeed the next
 /// time.
 pub const REVERTS: usize = 5;
+
+/// The state of following the registry.
+#[cfg(unix)]
+pub struct Registry {
+    address: Address,
+    first_block: u64,
+    pager: LogPager,
+    audit: Audit,
+    published: Published,
+    store: Option<store::EventStore>,
+    codes: HashMap<B256, Arc<[u8]>>,
+    /// The code last in force for workflows that follow a curator, by their own code hash.
+    followed: HashMap<B256, B256>,
+}
+
+#[cfg(unix)]
+impl Registry {
+    /// The registry at this address, created in or after `first_block`.
+    #[must_use]
+    pub fn new(address: Address, first_block: u64) -> Self {
+        Self {
+            address,
+            first_block,
+            pager: LogPager::default(),
+            audit: Audit::default(),
+            published: Published::default(),
+            store: None,
+            codes: HashMap::new(),
+            followed: HashMap::new(),
+        }
+    }
+
+    /// The workflows that are published and not cancelled at the synced block.
+    pub fn workflows(&self) -> impl Iterator<Item = &Arc<Workflow>> {
+        self.published.workflows()
+    }
+
+    /// One of [`Self::workflows`].
+    #[must_use]
+    pub fn workflow(&self, id: WorkflowId) -> Option<&Arc<Workflow>> {
+        self.published.get(id)
+    }
+
+    /// The workflows that were published or cancelled since the last call. `None` if any may have been: at first, and
+    /// after a reorganisation.
+    pub fn take_changes(&mut self) -> Option<Vec<WorkflowId>> {
+        self.published.changed.replace(Vec::new())
+    }
+}
+
 #[cfg(test)]
 mod tests;

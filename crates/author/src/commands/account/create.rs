@@ -1,7 +1,6 @@
 //! `workflow account new`. An account's address follows from its owner and a salt, so a repetition finds the same one.
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use alloy::sol_types::SolCall;
 use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;

@@ -156,8 +156,7 @@ mod tests {
         assert_eq!(pay(1, 1), None);
         assert!(pay(9, 1).is_some() && pay(1, 100).is_some());
 
-        let mut rules = crate::chain::block::Rules::default();
-        rules.storage = StoragePrice(110_020);
+        let rules = crate::chain::block::Rules { storage: StoragePrice(110_020), ..Default::default() };
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 0, base_fee_per_gas: Some(1), rules };
         let caps = (manifest.policy.max_call_gas, manifest.policy.max_fee_per_gas.0.to());
         let highest = cost::most_of_run(&block, caps, None, None);
