@@ -57,6 +57,11 @@ test.each([
   ["steps[0].target", { steps: [{ target: "0xA0B86991c6218b36c1d19D4a2e9Eb0cE3606eB48", abi: "" }] }],
   ...[undefined, null].map((to) => ["policy.allow[0].where.to", { policy: { max_fee_per_gas: 1, allow: [{ target: token, call: TRANSFER, where: { to } }] } }]),
   ["policy.allow[0].budget", { policy: { max_fee_per_gas: 1, allow: [{ target: payee, budget: null }] } }],
+  ["triggers[0].every", { triggers: [{ every: 0 }] }],
+  ["triggers[0].phase", { triggers: [{ every: 5, phase: 5 }] }],
+  ["steps[0].args", { steps: [{ target: token, abi: "f(uint8 x)", args: [256] }] }],
+  ["args", { args: { $ditto: 1 } }],
+  ["paymaster.address", { paymaster: { address: `0x${"0".repeat(40)}`, verification_gas: 50_000 } }],
   ["target_chain", { target_chain: 1 }],
   ["code", { steps: undefined }],
 ] as [string, object][])("an error names %s", async (field, fields) => {
@@ -115,8 +120,9 @@ test("a wallet that knows only the usual methods, and wraps errors, gets the pla
     return user.client.request({ method, params } as never).catch((error) => Promise.reject({ code: -32603, message: "Internal JSON-RPC error.", data: error.walk() }));
   });
   const event = { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337 };
-  const plan = await prepare({ triggers: [{ event }] }, wallet);
-  expect(plan.transactions).toEqual((await prepare({ triggers: [{ event }] })).transactions);
+  const fields = { triggers: [{ event }], steps: [{ target: token, abi: TRANSFER, args: [payee, 6] }] };
+  const plan = await prepare(fields, wallet);
+  expect(plan.transactions).toEqual((await prepare(fields)).transactions);
   expect(plan.warnings).toEqual([expect.stringContaining("It triggers itself")]);
 });
 

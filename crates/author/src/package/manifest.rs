@@ -16,6 +16,29 @@ use crate::trial::hazards::written;
 /// Only the command line uses these, so a parsed `workflow.toml` may have them.
 const LOCAL_KEYS: [&str; 5] = ["code", "publish", "network", "chains", "registry_first_block"];
 
+/// Mistakes for which the released package names another key than the command line: a part of the message, the last
+/// part of the key that stays, and what follows it.
+const RELEASED_KEYS: [(&str, &str, &str); 11] = [
+    ("no year has", "triggers", ""),
+    ("`every` is 0", "]", ".every"),
+    ("everySlots > phase", "]", ".phase"),
+    ("is more than `per_day`", "budget", ".per_day"),
+    ("write `per_run`, `per_day` or both", "budget", ".per_run"),
+    ("`amount` is missing", "budget", ".amount"),
+    ("this key is the operators'", "args", ""),
+    ("`signer` is the zero address", "", ".signer"),
+    ("`threshold` must be", "", ".threshold"),
+    ("elements, the type has", ".args", ""),
+    ("is not a uint", ".args", ""),
+];
+
+/// The key of an error as the released package names it. Dapps mark the fields of their forms by it.
+pub(super) fn released_key(ManifestError { key, problem }: &ManifestError) -> String {
+    let mut known = RELEASED_KEYS.iter().filter(|(part, ..)| problem.contains(part));
+    let renamed = known.find_map(|(_, last, more)| Some([&key[..key.rfind(last)? + last.len()], more].concat()));
+    renamed.unwrap_or_else(|| key.clone())
+}
+
 pub(super) fn project(network: &Network, written: &Value, code: Option<String>) -> Result<Project, ManifestError> {
     let mut manifest = manifest(network, written.clone())?;
     if let Some(error) =
@@ -24,11 +47,7 @@ pub(super) fn project(network: &Network, written: &Value, code: Option<String>) 
         return Err(error);
     }
     let declared = project::complete(&mut manifest)?;
-    // The released package names the whole list for a date that does not exist.
-    publication::triggers(&manifest).map_err(|error| match error.problem.contains("no year has") {
-        true => ManifestError::new("triggers", error.problem),
-        false => error,
-    })?;
+    publication::triggers(&manifest)?;
     let code = match (&declared, code) {
         (Some(_), None) => String::new(),
         (Some(_), Some(_)) => return Err(ManifestError::new("steps", "they exclude `code`")),
@@ -63,6 +82,7 @@ fn manifest(network: &Network, mut written: Value) -> Result<Manifest, ManifestE
         ("name", manifest.name.is_empty(), "write a name; publishing it again replaces the workflow"),
         ("account", manifest.account.is_none(), "write the smart account that it acts for"),
         ("target_chain", manifest.target_chain != chain, "the network executes on another chain"),
+        ("paymaster.address", manifest.paymaster.as_ref().is_some_and(|it| it.address.is_zero()), "it is zero"),
         ("follow", manifest.follow.is_some(), "only the command line can follow a curator"),
     ] {
         if is_wrong {

@@ -49,7 +49,9 @@ pub(crate) async fn answer(request: &str, channel: Arc<Channel>) -> String {
         Err(error) => error,
     };
     let error = match error.downcast_ref::<ManifestError>() {
-        Some(ManifestError { key, problem }) => json!({ "field": key, "message": wording::without_commands(problem) }),
+        Some(error) => {
+            json!({ "field": manifest::released_key(error), "message": wording::without_commands(&error.problem) })
+        }
         None => json!({
             "message": wording::without_commands(&ditto_core::terminal::with_causes(&error)),
             "isEndpoint": matches!(error.downcast_ref(), Some(RpcError::Node { .. })),
