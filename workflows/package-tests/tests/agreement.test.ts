@@ -124,9 +124,9 @@ test("both find the same hindrances", async () => {
     expect(kinds((await workflowJson(".", "list", "--no-run", "--account", user.account, "--network", file)).workflows)).toEqual(listed);
     return listed;
   }
-  const all = [pays(60, 40), pays(60, 41), { ...pays(101), ...event({ filter: { to: other } }) }, policy({}, { max_fee_per_gas: 100 }), policy({ budget: { amount: "amount", per_day: 4 } }), policy({}, { max_fees_per_day: 1000 }), policy({ call: "approve(address, uint256)" })];
+  const all = [pays(60, 40), pays(60, 41), { ...pays(101), ...event({ filter: { to: other } }) }, policy({}, { max_fee_per_gas: 100 }), policy({ budget: { amount: "amount", per_day: 4 } }), policy({}, { max_fees_per_day: 1000 }), policy({ call: "approve(address, uint256)" }), policy({}, { max_call_gas: 5000 })];
   for (const [index, fields] of all.entries()) await actions.publishWorkflow(user.client, { network, manifest: manifestOf({ name: `health ${index}`, ...fields }) });
-  expect(await hindrances()).toEqual(["", "funds", "", "fee", "budget", "daily", "policy"]);
+  expect(await hindrances()).toEqual(["", "funds", "", "fee", "budget", "daily", "policy", "policy"]);
   for (const { id, failing } of await actions.listWorkflows(user.client, { network, account: user.account })) {
     for (const command of [["watch", "--once"], ["status", "--no-run"]]) expect(await workflow(".", ...command, `${id}`, "--network", file).then(() => false, () => true), `${command} ${id}`).toBe(failing);
   }

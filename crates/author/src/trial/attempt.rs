@@ -42,6 +42,17 @@ pub async fn attempt(
     nodes: &[RpcFlag],
     slot: Option<Slot>,
 ) -> anyhow::Result<Attempt> {
+    Ok(with_renewal(network, found, code, nodes, slot).await?.0)
+}
+
+/// As [`attempt`], and whether only today's spending prevents the run.
+pub(super) async fn with_renewal(
+    network: &Network,
+    found: &Found,
+    code: &[u8],
+    nodes: &[RpcFlag],
+    slot: Option<Slot>,
+) -> anyhow::Result<(Attempt, bool)> {
     let mut project = project(network, found, code)?;
     if keccak256(code) != found.workflow.codeHash {
         project.manifest.follow = follow(network, found).await?;
@@ -75,9 +86,10 @@ pub async fn attempt(
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
     // The current value may be handled already.
     attempt.tells &= found.options().feed_triggers.is_empty();
+    let renews = attempt.works && refused.as_ref().is_some_and(|(_, renews)| *renews);
     attempt.works &= refused.is_none();
-    attempt.problems.extend(refused);
-    Ok(attempt)
+    attempt.problems.extend(refused.map(|(refusal, _)| refusal));
+    Ok((attempt, renews))
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.
@@ -92,14 +104,18 @@ async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<Follo
     }))
 }
 
-/// Checks the calls against the session's limits. The module of the first deployment has none.
-async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<String> {
+/// Checks the calls against the session's limits: the refusal, and whether it ends at midnight (UTC). The module
+/// of the first deployment has none.
+async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<(String, bool)> {
     let mut known = Decoder::standard();
     known.learn_code(code);
-    let permissions =
+    let mut permissions =
         Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
     let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
-    permissions.refusal(&network.block, found, calls, report.trial.as_ref().and_then(|trial| trial.gas))
+    let gas = report.trial.as_ref().and_then(|trial| trial.gas);
+    let refusal = permissions.refusal(&network.block, found, calls.clone(), gas)?;
+    permissions.today.clear();
+    Some((refusal, permissions.refusal(&network.block, found, calls, gas).is_none()))
 }
 
 fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {

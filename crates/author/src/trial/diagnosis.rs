@@ -21,7 +21,8 @@ pub(crate) async fn current_attempt(
     code: &[u8],
     nodes: &[RpcFlag],
 ) -> anyhow::Result<Attempt> {
-    let mut attempt = attempt::attempt(network, &status.found, code, nodes, None).await?;
+    let (mut attempt, renews) = attempt::with_renewal(network, &status.found, code, nodes, None).await?;
+    attempt.tells &= !(renews && status.waits_for_another_day(network));
     attempt.tells &= status.is_armed() != Some(false);
     let mut triggers = status.found.triggers().unwrap_or_default();
     triggers.retain(|trigger| !matches!(trigger, Trigger::Limit(_)));

@@ -29,6 +29,7 @@ pub(crate) mod operation;
 pub(crate) mod outlook;
 pub(crate) mod overdue;
 pub(crate) mod recorder;
+mod refusal;
 pub(crate) mod report;
 #[cfg(unix)]
 pub(crate) mod returned;

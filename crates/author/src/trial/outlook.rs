@@ -8,13 +8,11 @@ use ditto_workflow::registry::triggers::KIND_CRON;
 use ditto_workflow::state::Store;
 use serde_json::json;
 
-use crate::chain::cost;
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved;
 use crate::chain::network::Network;
-use crate::chain::permissions::Permissions;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::balanceOfCall;
@@ -22,6 +20,7 @@ use crate::model::restored::text_or_calls;
 use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
 use crate::model::tokens::Units;
+use crate::trial::refusal;
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub(crate) const REPEATED: usize = 2;
@@ -40,7 +39,7 @@ pub(crate) struct Outlook {
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
     pub shortfall: Option<String>,
-    /// Why its policy or its limits allow no run on any day.
+    /// Why operators refuse its runs.
     pub refusal: Option<String>,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
@@ -108,6 +107,8 @@ impl Outlook {
             }
             None => None,
         };
+        let is_tried = is_scheduled && shortfall.is_none();
+        let refusal = refusal::of(network, status, steps.unwrap_or_default(), is_tried, &known).await;
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         // A slot may begin before its scheduled minute.
@@ -119,7 +120,7 @@ impl Outlook {
             next: status.next(network, 1).first().map(|next| next.at.unsigned_abs().next_multiple_of(unit)),
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
-            refusal: refusal(network, status, steps.unwrap_or_default(), &known).await,
+            refusal,
             is_certain: steps.is_some(),
         }
     }
@@ -130,19 +131,6 @@ fn last_revert(status: &WorkflowStatus) -> Option<String> {
     let last =
         status.executions.first().filter(|last| status.state == State::Active && last.ended == Ended::Reverted)?;
     Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
-}
-
-/// Checks the declared calls, and the smallest operation's fee, on a day without earlier spending.
-async fn refusal(network: &Network, status: &WorkflowStatus, steps: &[Call], known: &Decoder) -> Option<String> {
-    let found = Some(&status.found).filter(|_| !status.state.is_over())?;
-    if let Err(breach) = found.policy.as_ref()?.check(steps, &[]) {
-        return Some(format!("the policy refuses its calls: {breach}"));
-    }
-    let session = (found.workflow.account, found.workflow.sessionKey);
-    let permissions =
-        Permissions { today: Vec::new(), ..Permissions::read(network, session, known.clone()).await.ok()? };
-    let calls = steps.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-    permissions.refusal(&network.block, found, calls, Some(cost::LEAST_CALL_GAS))
 }
 
 /// The first payment that the account cannot make, and what it has.

@@ -47,8 +47,17 @@ pub fn an_edit_keeps_the_open_run_and_the_spent_budget(shared: &SharedDevnet) {
 
     let list = run("list");
     let [only] = &list["workflows"].as_array().unwrap()[..] else { panic!("the old version still runs: {list:#}") };
-    let is_spent = only["failing"] == true && only["hindrances"].to_string().contains("used up");
-    assert!(is_spent || day() != first_day, "{list:#}");
+    let status = run("status wages");
+    assert!(status["run"]["problems"].to_string().contains("used up") || day() != first_day, "{status:#}");
+    let is_due_today = status["next"][0]["at"].as_u64().unwrap() / 86_400 == day();
+    assert!(only["failing"] == false || is_due_today, "the budget renews before the next run: {list:#}");
+
+    shared.edit("wages", "cron = \"7 9 1 1 *\"", "every = 1");
+    publish("");
+    for list in [run("list"), run("list --no-run")] {
+        let is_spent = list["workflows"][0]["hindrances"].to_string().contains("used up");
+        assert!(is_spent || (SystemClock.now_ms() + 60_000) / 86_400_000 != first_day, "{list:#}");
+    }
 }
 
 /// Creates a contract that emits `Due()` at every call: `PUSH32 topic, PUSH0, PUSH0, LOG1`.
