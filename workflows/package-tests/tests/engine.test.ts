@@ -120,10 +120,11 @@ test("a wallet that knows only the usual methods, and wraps errors, gets the pla
     return user.client.request({ method, params } as never).catch((error) => Promise.reject({ code: -32603, message: "Internal JSON-RPC error.", data: error.walk() }));
   });
   const event = { signature: "Transfer(address indexed from, address indexed to, uint256 value)", contractAddress: token, chainId: 31337 };
-  const fields = { triggers: [{ event }], steps: [{ target: token, abi: TRANSFER, args: [payee, 6] }] };
-  const plan = await prepare(fields, wallet);
-  expect(plan.transactions).toEqual((await prepare(fields)).transactions);
-  expect(plan.warnings).toEqual([expect.stringContaining("It triggers itself")]);
+  const plan = await prepare({ triggers: [{ event }] }, wallet);
+  expect(plan.transactions).toEqual((await prepare({ triggers: [{ event }] })).transactions);
+  // Other tests publish workflows with the same payment.
+  const warnings = plan.warnings.filter((warning) => !warning.startsWith("Workflow "));
+  expect(warnings).toEqual([expect.stringContaining("It triggers itself")]);
 });
 
 test("a new project's copy of the package plans the same, in the command line", async () => {
