@@ -60,7 +60,7 @@ fn no_stage_imports_another() {
 }
 
 /// The layers of `ditto-author`, lowest first.
-const LAYERS: [&[&str]; 5] = [&["model"], &["chain"], &["trial"], &["send"], &["commands", "author_api", "package"]];
+const LAYERS: [&[&str]; 6] = [&["model"], &["chain"], &["trial"], &["send"], &["package"], &["commands", "author_api"]];
 
 #[test]
 fn the_authors_layers_import_downwards_and_only_commands_print() {

@@ -130,8 +130,13 @@ test("both find the same hindrances", async () => {
   for (const { id, failing } of await actions.listWorkflows(user.client, { network, account: user.account })) {
     for (const command of [["watch", "--once"], ["status", "--no-run"]]) expect(await workflow(".", ...command, `${id}`, "--network", file).then(() => false, () => true), `${command} ${id}`).toBe(failing);
   }
-  await user.client.setBalance({ address: user.account, value: 1n });
-  expect((await hindrances())[0]).toBe("gas");
+  const fee = 2n * ((await user.client.getBlock()).baseFeePerGas ?? 0n) + BigInt(network.priorityFeeWei ?? 0);
+  // The smallest call has a gas limit of 50,000.
+  const leastGas = BigInt(network.verificationGas + (network.preVerificationGas ?? 0) + 50_000);
+  for (const [lack, expected] of [[0n, ""], [1n, "gas"]] as const) {
+    await user.client.setBalance({ address: user.account, value: fee * leastGas - lack });
+    expect((await hindrances())[0]).toBe(expected);
+  }
   const warnings = async (deposit?: string) => (await actions.preparePublish(user.client, { network, manifest: manifestOf({}), deposit })).warnings.join();
   expect([await warnings(), await warnings("1 ether")]).toEqual([expect.stringContaining("cannot pay for gas"), expect.not.stringContaining("cannot pay for gas")]);
 });

@@ -97,6 +97,13 @@ pub(crate) fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster:
     U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
 }
 
+/// What an operation counts against a session's daily fee limit, under a policy's cap on the fee per unit of gas.
+#[must_use]
+pub(crate) fn offered(block: &Block, call_gas: u64, paymaster: Option<&Paymaster>, cap: U256) -> U256 {
+    let operation = operation(block, with_margin(call_gas), &[], paymaster);
+    U256::from(operation.gas()) * U256::from(operation.max_fee).min(cap)
+}
+
 /// An operation as operators build it, without its account. It is the first one of its lane, which needs the most gas.
 #[must_use]
 pub(crate) fn operation(

@@ -102,11 +102,10 @@ impl WorkflowStatus {
 
     /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew.
     pub(crate) fn waits_for_another_day(&self, network: &Network) -> bool {
-        const DAY: u64 = 86_400;
         // A slot may begin before its scheduled time.
         let slot_seconds = network.schedule.map_or(0, |schedule| schedule.slot_seconds);
         let next = self.next(network, 1).first().map(|next| next.at.unsigned_abs().saturating_add(slot_seconds));
-        next.is_some_and(|next| next / DAY > network.block.timestamp / DAY)
+        next.is_some_and(|next| next / due::DAY > network.block.timestamp / due::DAY)
     }
 
     /// The successes that count for `count`, also those of earlier versions.

@@ -4,7 +4,6 @@ use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
-use ditto_workflow::internal::with_margin;
 
 use crate::chain::block::Block;
 use crate::chain::cost;
@@ -25,6 +24,15 @@ pub(crate) struct Permissions {
     pub today: Vec<U256>,
     /// With the units of the tokens that the rules name.
     pub known: Decoder,
+}
+
+/// Why a session's limits refuse a run.
+#[derive(Default)]
+pub(crate) struct Refusal {
+    /// After the spending since midnight (UTC).
+    pub today: Option<String>,
+    /// Even with unspent budgets.
+    pub on_any_day: Option<String>,
 }
 
 impl Permissions {
@@ -55,16 +63,17 @@ impl Permissions {
         &self,
         block: &Block,
         found: &Found,
-        calls: impl Iterator<Item = (Address, U256, &'a [u8])>,
+        calls: impl Iterator<Item = (Address, U256, &'a [u8])> + Clone,
         gas: Option<u64>,
-    ) -> Option<String> {
-        let Self { limits, today, .. } = self;
-        onchain::refused_in_units(limits, today, |rule, amount| self.spending(rule, amount), calls).or_else(|| {
-            let operation = cost::operation(block, with_margin(gas?), &[], found.options().paymaster.as_ref());
-            let fee =
-                U256::from(operation.gas()) * U256::from(operation.max_fee.min(found.policy.as_ref()?.maxFeePerGas));
-            onchain::refused_fee(limits, today, fee)
-        })
+    ) -> Refusal {
+        let fee = gas.zip(found.policy.as_ref()).map(|(gas, policy)| {
+            cost::offered(block, gas, found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas))
+        });
+        let after = |spent: &[U256]| {
+            onchain::refused_in_units(&self.limits, spent, |rule, amount| self.spending(rule, amount), calls.clone())
+                .or_else(|| onchain::refused_fee(&self.limits, spent, fee?))
+        };
+        Refusal { today: after(&self.today), on_any_day: after(&[]) }
     }
 
     /// For each rule, the call and its conditions.

@@ -22,7 +22,7 @@ const MINUTES: u64 = 366 * 24 * 60;
 /// How far to search back without a schedule in minutes, in slots.
 const SLOTS: u64 = 1_000_000;
 /// Seconds of a day.
-const DAY: u64 = 86_400;
+pub(crate) const DAY: u64 = 86_400;
 
 /// A slot, and the time at which it begins.
 pub(crate) type DueSlot = (Slot, DateTime<Utc>);

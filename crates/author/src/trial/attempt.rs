@@ -19,7 +19,7 @@ use crate::chain::following;
 use crate::chain::holding::Holding;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
-use crate::chain::permissions::Permissions;
+use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::Found;
 use crate::chain::{curators, sdk};
 use crate::model::decoder::Decoder;
@@ -82,13 +82,13 @@ pub(super) async fn with_renewal(
             report.watching.push(format!("its condition on {} {verdict}: {}", condition.target, held.detail));
         }
     }
-    let refused = of_session(network, found, &project.code, &report).await;
+    let refused = of_session(network, found, &project.code, &report).await.unwrap_or_default();
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
     // The current value may be handled already.
     attempt.tells &= found.options().feed_triggers.is_empty();
-    let renews = attempt.works && refused.as_ref().is_some_and(|(_, renews)| *renews);
-    attempt.works &= refused.is_none();
-    attempt.problems.extend(refused.map(|(refusal, _)| refusal));
+    let renews = attempt.works && refused.today.is_some() && refused.on_any_day.is_none();
+    attempt.works &= refused.today.is_none();
+    attempt.problems.extend(refused.today);
     Ok((attempt, renews))
 }
 
@@ -104,18 +104,14 @@ async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<Follo
     }))
 }
 
-/// Checks the calls against the session's limits: the refusal, and whether it ends at midnight (UTC). The module
-/// of the first deployment has none.
-async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<(String, bool)> {
+/// Checks the calls against the session's limits. The module of the first deployment has none.
+async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<Refusal> {
     let mut known = Decoder::standard();
     known.learn_code(code);
-    let mut permissions =
+    let permissions =
         Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
     let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
-    let gas = report.trial.as_ref().and_then(|trial| trial.gas);
-    let refusal = permissions.refusal(&network.block, found, calls.clone(), gas)?;
-    permissions.today.clear();
-    Some((refusal, permissions.refusal(&network.block, found, calls, gas).is_none()))
+    Some(permissions.refusal(&network.block, found, calls, report.trial.as_ref().and_then(|trial| trial.gas)))
 }
 
 fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {

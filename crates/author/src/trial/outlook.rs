@@ -39,8 +39,6 @@ pub(crate) struct Outlook {
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
     pub shortfall: Option<String>,
-    /// Why operators refuse its runs.
-    pub refusal: Option<String>,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
 }
@@ -58,14 +56,21 @@ impl Outlook {
         if before_dry_run || status.state.is_over() {
             return None;
         }
-        let outlook = Self::of(network, status, known).await;
-        status.hindrances.extend(outlook.refusal.clone());
+        let (outlook, steps, known) = Self::with_steps(network, status, known).await;
+        let is_tried = is_scheduled(status) && outlook.shortfall.is_none();
+        let refusal = refusal::of(network, status, &steps, is_tried, &known).await;
+        status.hindrances.extend(refusal);
         status.hindrances.extend(outlook.shortfall.clone().filter(|_| outlook.is_certain));
         Some(outlook)
     }
 
     /// Leaves out what the endpoint does not return.
     pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
+        Self::with_steps(network, status, known).await.0
+    }
+
+    /// Also returns the declared calls, and a decoder that knows the workflow's functions and tokens.
+    async fn with_steps(network: &Network, status: &WorkflowStatus, known: &Decoder) -> (Self, Vec<Call>, Decoder) {
         let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
         let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
         let code = published::code(network, found).await.and_then(|code| text_or_calls(&code));
@@ -99,31 +104,32 @@ impl Outlook {
                 changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
-        // Other triggers may wait for the funds to arrive.
-        let is_scheduled = status.state == State::Active && workflow.chains().next().is_none();
-        let shortfall = match expected.filter(|_| is_scheduled) {
+        let shortfall = match expected.filter(|_| is_scheduled(status)) {
             Some(payments) => {
                 shortfall((rpc, block.hash), session.0, status.grant.as_ref(), &payments, &known.units).await
             }
             None => None,
         };
-        let is_tried = is_scheduled && shortfall.is_none();
-        let refusal = refusal::of(network, status, steps.unwrap_or_default(), is_tried, &known).await;
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         // A slot may begin before its scheduled minute.
         let unit = if found.workflow.triggers.iter().any(|trigger| trigger.kind == KIND_CRON) { 60 } else { 1 };
-        Self {
+        let outlook = Self {
             sentence: sentence::of(&workflow, steps, slot_seconds, &known),
             grant: status.grant.as_ref().map(|grant| grant.in_words.clone()),
             last,
             next: status.next(network, 1).first().map(|next| next.at.unsigned_abs().next_multiple_of(unit)),
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
-            refusal,
             is_certain: steps.is_some(),
-        }
+        };
+        (outlook, declared.map(|declared| declared.calls).unwrap_or_default(), known)
     }
+}
+
+/// Whether it is active and no trigger reads a chain. Such a trigger may wait for the funds to arrive.
+fn is_scheduled(status: &WorkflowStatus) -> bool {
+    status.state == State::Active && status.found.for_operators().chains().next().is_none()
 }
 
 /// Reports that the latest execution reverted.

@@ -8,7 +8,7 @@ use ditto_workflow::policy::Breach;
 use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::permissions::Permissions;
+use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::{cost, published};
 use crate::model::decoder::Decoder;
 use crate::trial::operation::{self, TrialContext};
@@ -24,12 +24,12 @@ pub(super) async fn of(
     known: &Decoder,
 ) -> Option<String> {
     let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
-    let policy = found.policy.as_ref().filter(|_| !status.state.is_over())?;
+    let policy = found.policy.as_ref()?;
     let refused = |breach: Breach| Some(format!("the policy refuses its calls: {breach}"));
     if let Err(breach) = policy.check(steps, &[]) {
         return refused(breach);
     }
-    // A known hindrance or the grant's state already gives the reason.
+    // Skip the simulation if another problem or an inactive grant already explains the failure.
     let is_granted = status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active);
     let is_tried = is_tried && is_granted && status.hindrances.is_empty() && !steps.is_empty();
     let context = TrialContext {
@@ -48,15 +48,11 @@ pub(super) async fn of(
     }
 
     let session = (found.workflow.account, found.workflow.sessionKey);
-    let mut permissions = Permissions::read(network, session, known.clone()).await.ok()?;
-    let check = |permissions: &Permissions| {
-        let calls = steps.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-        permissions.refusal(block, found, calls, gas.or(Some(cost::LEAST_CALL_GAS)))
-    };
-    let today = check(&permissions);
-    permissions.today.clear();
-    if let Some(on_any_day) = check(&permissions) {
-        return Some(on_any_day);
+    let permissions = Permissions::read(network, session, known.clone()).await.ok()?;
+    let calls = steps.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+    let Refusal { today, on_any_day } = permissions.refusal(block, found, calls, gas.or(Some(cost::LEAST_CALL_GAS)));
+    if on_any_day.is_some() {
+        return on_any_day;
     }
     let trial = trial?;
     if today.is_some() && !status.waits_for_another_day(network) {

@@ -55,7 +55,8 @@ pub fn an_edit_keeps_the_open_run_and_the_spent_budget(shared: &SharedDevnet) {
     shared.edit("wages", "cron = \"7 9 1 1 *\"", "every = 1");
     publish("");
     for list in [run("list"), run("list --no-run")] {
-        let is_spent = list["workflows"][0]["hindrances"].to_string().contains("used up");
+        let only = &list["workflows"][0];
+        let is_spent = only["failing"] == true && only["hindrances"].to_string().contains("used up");
         assert!(is_spent || (SystemClock.now_ms() + 60_000) / 86_400_000 != first_day, "{list:#}");
     }
 }

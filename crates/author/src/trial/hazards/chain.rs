@@ -4,7 +4,6 @@
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Request, Rpc, at};
-use ditto_workflow::internal::with_margin;
 use ditto_workflow::registry::triggers::Trigger;
 use serde_json::{Value, json};
 
@@ -86,8 +85,8 @@ pub(crate) async fn of_network(
 /// Reports a daily limit on fees that even the smallest operation exceeds.
 fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
     let limit = manifest.policy.max_fees_per_day?;
-    let least = cost::operation(block, with_margin(cost::LEAST_CALL_GAS), &[], manifest.paymaster.as_ref());
-    let offered = U256::from(least.gas()) * U256::from(least.max_fee).min(manifest.policy.max_fee_per_gas.0);
+    let cap = manifest.policy.max_fee_per_gas.0;
+    let offered = cost::offered(block, cost::LEAST_CALL_GAS, manifest.paymaster.as_ref(), cap);
     (limit.0 < offered).then(|| {
         let offered = Amount(offered).rounded();
         format!(
