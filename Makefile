@@ -8,6 +8,8 @@ IGNORED := $(if $(shell cargo nextest --version 2>/dev/null),--run-ignored only 
 
 # Property tests use the same cases in every run, so that only a change can break them. Another seed finds new cases.
 export PROPTEST_RNG_SEED ?= 7162939
+# For compilations beside the end-to-end tests. They get only the processor time that those leave unused.
+WHEN_IDLE := MAKEFLAGS= chrt --idle 0
 # A crate's first compilation takes a quarter less.
 export RUSTC_WRAPPER ?= $(CURDIR)/scripts/compile.sh
 
@@ -49,9 +51,9 @@ test: setup
 	scripts/abi.sh --check
 	node_modules/.bin/tsc --project workflows
 	cargo $(TEST) --workspace
-	$(MAKE) --no-print-directory --jobs=2 sim guide released paths module
+	$(MAKE) --no-print-directory --jobs=2 sim guide released
 	$(MAKE) --no-print-directory forks
-	$(MAKE) --no-print-directory e2e
+	$(MAKE) --no-print-directory --jobs=2 e2e module paths
 	$(MAKE) --no-print-directory npm
 	tests/released/check target/debug
 	systemd/check.sh
@@ -136,15 +138,15 @@ released: setup
 	tests/released/deployment.py target/debug
 	tests/released/deployment.py target/debug 9e081520
 
-# docs/promises.md. `make test` runs it beside `released`, which leaves the processor idle.
+# docs/promises.md.
 .PHONY: paths
 paths: setup
-	MAKEFLAGS= nice scripts/public_paths.py --check
+	$(WHEN_IDLE) scripts/public_paths.py --check
 
-# The WebAssembly module of the npm package. `make npm` needs it, and `make test` builds it while others wait for slots.
+# The WebAssembly module of the npm package. `make npm` needs it.
 .PHONY: module
 module:
-	MAKEFLAGS= nice scripts/module.sh
+	$(WHEN_IDLE) scripts/module.sh
 
 .PHONY: slither
 slither: setup

@@ -201,6 +201,10 @@ impl Build {
         let metered = self.meter(workflow.account, &call_data, cap, block).await?;
         let call_gas = match metered.trial {
             Trial::Works { gas } => ditto_workflow::dry_run::with_margin(gas),
+            Trial::Fails(data) if data.is_empty() => {
+                let why = format_args!("a call reverts without a reason, or the calls need more than {cap} gas");
+                return Ok(self.refuse(due, Reason::Reverts, &why));
+            }
             Trial::Fails(data) => {
                 return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
             }

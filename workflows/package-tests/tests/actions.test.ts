@@ -250,7 +250,7 @@ test("an endpoint's limits and failures never cause a second publication", async
   const pruned = through((method) => method === "eth_getLogs" && []);
   expect(await actions.preparePublish(pruned, parameters)).toMatchObject({ id, transactions: [] });
   expect((await actions.prepareCancel(pruned, { network, id })).calls).toHaveLength(2);
-  await expect(actions.preparePause(through((method) => method === "eth_call" && failure()), { network, id })).rejects.toThrow("internal error");
+  await expect(actions.preparePause(through((method) => method === "eth_call" && failure()), { network, id })).rejects.toMatchObject({ name: "ContractFunctionExecutionError", message: expect.stringContaining("internal error") });
   await expect(actions.preparePublish(through((method) => method === "eth_chainId" && "0x1"), parameters)).rejects.toThrow("switch to chain 31337");
   await expect(actions.pauseWorkflow(await devnet.wallet("stranger"), { network, id })).rejects.toThrow(`connect ${user.client.account.address}`);
 });
@@ -278,6 +278,12 @@ test.each([
   const manifest = manifestOf(fields);
   await expect(actions.preparePublish(user.client, { network, manifest, code: script })).rejects.toMatchObject({ field });
   await expect(workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": script }), "publish", "--dry-run")).rejects.toThrow(field.replace("manifest.", "").split(/\W/)[0]);
+});
+
+test("both refuse an empty script", async () => {
+  const manifest = manifestOf({});
+  await expect(actions.preparePublish(user.client, { network, manifest, code: "" })).rejects.toMatchObject({ field: "code" });
+  await expect(workflow(directory({ "workflow.toml": stringify(manifest), "workflow.ts": "" }), "publish", "--dry-run")).rejects.toThrow("workflow.ts has no code");
 });
 
 // Release 0.2's command line accepted such manifests. The package never did.

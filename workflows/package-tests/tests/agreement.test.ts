@@ -46,7 +46,8 @@ const MISTAKES = {
   milliseconds: /are these milliseconds/,
   chain: /not one that the network follows/,
   refused: /would execute nothing now/,
-  daily: /one operation offers at least/,
+  daily: /so none can execute/,
+  few: /of a day's 1440 runs can execute/,
   broken: /cannot be evaluated/,
   cheap: /nothing runs until that falls/,
   dear: /ready to pay/,
@@ -85,6 +86,8 @@ test.each([
   ["refused", { steps: [{ target: payee, abi: "", value: "2" }], ...policy({ target: payee, call: undefined, max_value: 1 }, { max_value: 5 }) }],
   ["refused", policy({}, { max_call_gas: 1000 })],
   ["daily", policy({}, { max_fees_per_day: 1000 })],
+  ["few", { ...cron("* * * * *"), ...policy({}, { max_fees_per_day: "0.05 ether" }) }],
+  ["", { steps: undefined, ...cron("* * * * *"), ...policy({}, { max_fees_per_day: "0.05 ether" }) }],
   ["broken", { triggers: [{ onchain: { ...onchain, abi: "missing() returns (uint256)" } }], interval: 60 }],
   ["cheap", policy({}, { max_fee_per_gas: 100 })],
   ["dear", policy({}, { max_fee_per_gas: "100000 gwei" })],
@@ -139,4 +142,30 @@ test("both find the same hindrances", async () => {
   }
   const warnings = async (deposit?: string) => (await actions.preparePublish(user.client, { network, manifest: manifestOf({}), deposit })).warnings.join();
   expect([await warnings(), await warnings("1 ether")]).toEqual([expect.stringContaining("cannot pay for gas"), expect.not.stringContaining("cannot pay for gas")]);
+});
+
+test("commands show the scheduled minute in the schedule's zone", async () => {
+  const { client, account } = await devnet.user("zone");
+  const manifest = manifestOf({ account, ...cron("0 9 * * *", { time_zone: "Asia/Tokyo" }), steps: [{ target: sixDecimals, abi: "harvest()" }], ...policy({ target: sixDecimals, call: "harvest()" }) });
+  const { id } = await actions.publishWorkflow(client, { network: devnet.network, manifest, deposit: "1 ether" });
+  for (const command of [["list", "--account", account], ["status", `${id}`]]) {
+    expect(await workflow(".", ...command, "--network", devnet.file)).toMatch(/ 00:00:00 UTC \(\w+ 09:00 in Asia\/Tokyo\)/);
+  }
+});
+
+// It moves the chain's clock, so it comes last.
+test("a step that reverts counts in both once its run is overdue", async () => {
+  const [{ network, file }, { client, account }, reverting] = [devnet, await devnet.user("overdue"), `0x${"7".repeat(40)}` as const];
+  await client.setCode({ address: reverting, bytecode: "0x60006000fd" });
+  const manifest = manifestOf({ account, ...cron("0 * * * *"), ...calls(reverting, "harvest()", []) });
+  await actions.publishWorkflow(client, { network, manifest, deposit: "1 ether" });
+  async function hindrances() {
+    const [listed] = await actions.listWorkflows(client, { network, account });
+    expect((await workflowJson(".", "list", "--no-run", "--account", account, "--network", file)).workflows).toMatchObject([{ failing: listed.failing }]);
+    return [listed.failing, listed.hindrances];
+  }
+  expect(await hindrances()).toEqual([false, []]);
+  await client.increaseTime({ seconds: 7200 });
+  await client.mine({ blocks: 1 });
+  expect(await hindrances()).toEqual([true, [expect.stringContaining("calls revert")]]);
 });

@@ -108,6 +108,8 @@ test("every view shows what is left of a grant, and that it was revoked", async 
   ]);
   const late = { ...parameters, manifest: paying(account, to, grant, { valid_after: 4_000_000_001 }) };
   expect((await actions.preparePublish(client, late)).warnings.join()).toContain("before the first run");
+  const longer = { ...parameters, manifest: paying(account, to, grant, { valid_until: 4_000_000_001 }) };
+  expect((await actions.preparePublish(client, longer)).warnings.join()).toContain("before `valid_until`");
   const { id } = await actions.publishWorkflow(client, parameters);
   await eventually(() => balanceOf(to)).toBe(parseEther("4"));
   const dir = directory({ "workflow.toml": stringify(parameters.manifest) });

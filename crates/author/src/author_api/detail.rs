@@ -25,7 +25,7 @@ use crate::model::grant::Grant;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::send::permits;
-use crate::trial::examination::Status;
+use crate::trial::examination::{Details, Status, with_details};
 use crate::trial::outlook::{Outlook, REPEATED};
 use crate::trial::report;
 
@@ -36,8 +36,7 @@ const SCRIPT: usize = 20_000;
 
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
-    let (mut status, known, _) =
-        crate::trial::examination::inspect_with_names(network, id, EXECUTIONS, &Nearby::nothing(), None).await?;
+    let (mut status, Details { known, .. }) = with_details(network, id, EXECUTIONS, &Nearby::nothing(), None).await?;
     let (found, session) = (published::find(network, id).await?, (status.account, status.session_key));
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
     report.explain(network, id, session, &known).await;

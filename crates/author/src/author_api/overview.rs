@@ -21,7 +21,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::tokens::Units;
 use crate::model::units::date;
-use crate::trial::listing::Line;
+use crate::trial::listing::{self, Entry, Line};
 use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
 /// Most accounts and vaults that are shown in full, and most further ones that are linked. Anybody can create accounts
@@ -32,7 +32,7 @@ const LINKED: usize = 500;
 struct Account {
     address: Address,
     kind: String,
-    lines: Vec<Line>,
+    entries: Vec<Entry>,
     has_sessions: bool,
 }
 
@@ -73,18 +73,18 @@ pub(crate) async fn page(
             (layout::list(further.iter().take(LINKED).map(|address| link(*address))))
         }
     };
-    let next = accounts.iter().flat_map(|account| &account.lines).filter_map(|line| line.next).min();
+    let next = accounts.iter().flat_map(|account| &account.entries).filter_map(|entry| entry.line.next).min();
     Ok((layout::whole("Workflows of an account", &body), if is_complete { next } else { Some(0) }))
 }
 
 async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
     let (Network { rpc, contracts, block, .. }, nearby) = (network, Nearby::nothing());
-    let mut lines = crate::trial::listing::lines(network, address, &nearby).await?;
+    let mut entries = listing::entries(network, address, &nearby, false).await?;
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
-    if lines.is_empty() && sessions.is_empty() {
+    if entries.is_empty() && sessions.is_empty() {
         return Ok(None);
     }
-    for line in &mut lines {
+    for Entry { line, .. } in &mut entries {
         if line.state != State::Active {
             continue;
         }
@@ -102,17 +102,17 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
         Wallet { maker: Maker::Other, .. } => "Account".to_owned(),
         Wallet { maker, .. } => format!("{maker:?}"),
     };
-    Ok(Some(Account { address, kind, lines, has_sessions: !sessions.is_empty() }))
+    Ok(Some(Account { address, kind, entries, has_sessions: !sessions.is_empty() }))
 }
 
 fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[String]) -> Markup {
     let (mut problems, mut running, mut all) = (Vec::new(), 0, 0);
-    for line in accounts.iter().flat_map(|account| &account.lines) {
+    for Entry { line, outlook, .. } in accounts.iter().flat_map(|account| &account.entries) {
         all += usize::from(!line.state.is_over());
         running += usize::from(line.state.goes_on() && !line.failing);
         if line.failing || line.state == State::Resting {
             problems.push(html! { (name(line)) ": " (prose(&line.hindrances.join("; "))) });
-        } else if let Some(shortfall) = line.outlook.as_ref().and_then(|outlook| outlook.shortfall.as_ref()) {
+        } else if let Some(shortfall) = outlook.as_ref().and_then(|outlook| outlook.shortfall.as_ref()) {
             problems.push(html! { (name(line)) ": " (Text(shortfall)) });
         } else if line.session_left_open {
             problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
@@ -150,26 +150,26 @@ fn name(line: &Line) -> Markup {
     html! { a href={ "/workflow/" (line.workflow) } { (title(line.workflow, line.name.as_deref())) } }
 }
 
-fn of_account(Account { address, kind, lines, has_sessions }: &Account) -> Markup {
-    let (ended, open): (Vec<&Line>, Vec<&Line>) =
-        lines.iter().rev().partition(|line| line.state.is_over() && !line.session_left_open);
+fn of_account(Account { address, kind, entries, has_sessions }: &Account) -> Markup {
+    let (ended, open): (Vec<&Entry>, Vec<&Entry>) =
+        entries.iter().rev().partition(|Entry { line, .. }| line.state.is_over() && !line.session_left_open);
     html! {
         section {
             h2 { (kind) " " small { (link(*address)) } }
-            @for line in open { article { (card(line)) (buttons(*address, line.workflow, line.state)) } }
+            @for entry in open { article { (card(entry)) (buttons(*address, entry.line.workflow, entry.line.state)) } }
             @if !ended.is_empty() {
-                details { summary { (ended.len()) " ended or replaced" } @for line in ended { article { (card(line)) } } }
+                details { summary { (ended.len()) " ended or replaced" } @for entry in ended { article { (card(entry)) } } }
             }
             @if *has_sessions { p { button data-action="revoke" data-account=(address) { "Revoke all of this account" } } }
         }
     }
 }
 
-fn card(line: &Line) -> Markup {
+fn card(Entry { line, outlook, .. }: &Entry) -> Markup {
     html! {
         div {
             h3 { (name(line)) " " (badge(line.state, line.failing)) }
-            (layout::outlook(line.outlook.as_ref(), line.executed + line.executed_earlier))
+            (layout::outlook(outlook.as_ref(), line.executed + line.executed_earlier))
         }
     }
 }
@@ -218,10 +218,11 @@ mod tests {
             ended: None,
             hindrances: vec![evil.clone()],
             session_left_open: false,
-            outlook: Some(Outlook { sentence: evil.clone(), last: Some(evil.clone()), ..Outlook::default() }),
             failing: true,
         };
-        let account = Account { address: Address::ZERO, kind: String::new(), lines: vec![line], has_sessions: true };
+        let outlook = Some(Outlook { sentence: evil.clone(), last: Some(evil.clone()), ..Outlook::default() });
+        let entries = vec![Entry { line, dates: Default::default(), outlook }];
+        let account = Account { address: Address::ZERO, kind: String::new(), entries, has_sessions: true };
         let shown = render(Address::ZERO, &[account], &[], &[format!("`{evil}`")]).into_string();
         assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=\"good\""), "{shown}");
         let text = layout::run(&Run { slot: 1, attempt: 1, at: 1, state: evil.clone(), reason: Some(evil) });

@@ -20,6 +20,7 @@ use crate::chain::recent::{self, MAX_REQUESTS, time_of};
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{cost, index};
 use crate::model::amount::Amount;
+use crate::model::due_dates::DueDates;
 use crate::model::schedule;
 pub use crate::model::session::NEVER;
 use crate::model::session::Opening;
@@ -172,6 +173,10 @@ impl Found {
     pub fn triggers(&self) -> Result<Vec<Trigger>, String> {
         let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
         Trigger::parse_all(published).map_err(|error| error.to_string())
+    }
+
+    pub(crate) fn due_dates(&self) -> DueDates {
+        DueDates::of(self.triggers().unwrap_or_default())
     }
 
     /// The workflow as operators read it.

@@ -19,11 +19,12 @@ use crate::chain::published::times;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, index, operator};
 use crate::model::amount::Amount;
+use crate::model::due_dates::DueDates;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
-use crate::trial::examination::{Status, inspect_with_names};
+use crate::trial::examination::{Details, Status, with_details};
 use crate::trial::notes::Notes;
 
 /// Columns before the text of an entry.
@@ -77,8 +78,8 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
             None => Ok(None),
         }
     };
-    let (status, runs) = tokio::join!(inspect_with_names(&network, id, options.last.into(), &nearby, nodes), runs);
-    let (mut status, known, grant) = status?;
+    let (status, runs) = tokio::join!(with_details(&network, id, options.last.into(), &nearby, nodes), runs);
+    let (mut status, Details { known, grant, dates }) = status?;
     if let Some(mut report) = runs? {
         report.explain(&network, id, (status.account, status.session_key), &known).await;
         status.add_report(report);
@@ -100,12 +101,12 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     if options.json {
         println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant })?);
     } else {
-        show(&network, &status, grant.as_ref());
+        show(&network, &status, grant.as_ref(), &dates);
     }
     Ok(good)
 }
 
-fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>) {
+fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: &DueDates) {
     let style = if status.is_failing() {
         BAD
     } else if status.state == State::Active {
@@ -127,7 +128,7 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>) {
     status.feeds.iter().for_each(|feed| entry("feed", &feed.in_words()));
     let window = (status.valid_after.unwrap_or_default(), status.valid_until.unwrap_or_default());
     describe::window(window).into_iter().for_each(|words| entry("valid", &words));
-    let dates: Vec<String> = status.next.iter().map(|next| date(next.at.unsigned_abs())).collect();
+    let dates: Vec<String> = status.next.iter().map(|next| dates.in_words(next.at)).collect();
     match status.state {
         State::Active | State::Waiting if dates.is_empty() && status.by_clock => {
             entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));

@@ -8,6 +8,7 @@ pub(crate) mod decoder;
 pub(crate) mod describe;
 pub(crate) mod document;
 pub(crate) mod due;
+pub(crate) mod due_dates;
 pub(crate) mod erc20;
 pub(crate) mod excerpt;
 pub(crate) mod foreign_packages;

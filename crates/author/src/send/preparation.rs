@@ -95,7 +95,9 @@ impl Prepared {
         }
         let mut warnings = mistakes(&mut project, &network).await?;
         let (manifest, wallet) = (&project.manifest, wallet(&project, &network, owner.as_ref(), options).await?);
-        let wanted = plan::wanted(manifest, build(&project)?.code, followed, wallet)?;
+        let code = build(&project)?.code;
+        anyhow::ensure!(followed.is_some() || !code.is_empty(), "{} has no code", project.code_path.display());
+        let wanted = plan::wanted(manifest, code, followed, wallet)?;
         let keys = Keys::confirm(&network, wanted.account, owner, payer_key).await?;
         let mut known = Decoder::gather(manifest, &project.code);
         if let Some(declared) = project.declared.as_ref().filter(|_| !options.json) {

@@ -23,6 +23,7 @@ use crate::chain::sponsor::Sponsor;
 use crate::chain::{operator, outdated, saved_state};
 use crate::model::decoder::Decoder;
 use crate::model::describe;
+use crate::model::due_dates::DueDates;
 use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
@@ -147,17 +148,25 @@ pub async fn look(
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
 ) -> anyhow::Result<Status> {
-    Ok(inspect_with_names(network, id, last, nearby, nodes).await?.0)
+    Ok(with_details(network, id, last, nearby, nodes).await?.0)
 }
 
-/// Like [`look`], with the names that the workflow's code contains, and its grant.
-pub(crate) async fn inspect_with_names(
+/// What reports need besides a [`Status`].
+pub(crate) struct Details {
+    /// The names that the workflow's code contains.
+    pub known: Decoder,
+    pub grant: Option<GrantStatus>,
+    pub dates: DueDates,
+}
+
+/// Like [`look`], with the details.
+pub(crate) async fn with_details(
     network: &Network,
     id: WorkflowId,
     last: usize,
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
-) -> anyhow::Result<(Status, Decoder, Option<GrantStatus>)> {
+) -> anyhow::Result<(Status, Details)> {
     let found = published::find(network, id).await?;
     let code = published::code(network, &found).await;
     let mut known = nearby.known.clone();
@@ -199,19 +208,11 @@ pub(crate) async fn inspect_with_names(
     warnings.extend(outlook.shortfall.filter(|_| !outlook.is_certain));
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
-    let (saved_state, grant) = (saved.unwrap_or_default(), status.grant.take());
+    let (saved_state, grant, dates) = (saved.unwrap_or_default(), status.grant.take(), status.found.due_dates());
+    let status = assemble(network, status, &known, nearby, attempt);
     Ok((
-        Status {
-            saved_state,
-            feeds,
-            follows,
-            missed,
-            congestion,
-            warnings,
-            ..assemble(network, status, &known, nearby, attempt)
-        },
-        known,
-        grant,
+        Status { saved_state, feeds, follows, missed, congestion, warnings, ..status },
+        Details { known, grant, dates },
     ))
 }
 

@@ -13,6 +13,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::published::{Found, is_failing, times};
 use crate::model::describe;
+use crate::model::due_dates::DueDates;
 use crate::model::session::ENDS_SOON;
 use crate::model::state::State;
 use crate::trial::outlook::Outlook;
@@ -51,9 +52,14 @@ pub struct Line {
     pub failing: bool,
     /// Whether its session is still open, although it has ended and no other workflow uses the session.
     pub session_left_open: bool,
+}
+
+/// A [`Line`], and what only its text form needs.
+pub(crate) struct Entry {
+    pub line: Line,
+    pub dates: DueDates,
     /// For one that has not ended, in a listing without dry runs.
-    #[serde(skip)]
-    pub(crate) outlook: Option<Outlook>,
+    pub outlook: Option<Outlook>,
 }
 
 impl Line {
@@ -75,20 +81,20 @@ pub fn executed(own: u64, earlier: u64) -> String {
 /// # Errors
 /// When the node does not respond.
 pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
-    checked_lines(network, account, nearby, false).await
+    Ok(entries(network, account, nearby, false).await?.into_iter().map(|entry| entry.line).collect())
 }
 
-pub(crate) async fn checked_lines(
+pub(crate) async fn entries(
     network: &Network,
     account: Address,
     nearby: &Nearby,
     dry_run: bool,
-) -> anyhow::Result<Vec<Line>> {
+) -> anyhow::Result<Vec<Entry>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
     let statuses = inspect::all(network, account, published, REVERTS, &nearby.known).await?;
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
-    let mut lines = Vec::with_capacity(statuses.len());
+    let mut entries = Vec::with_capacity(statuses.len());
     for mut status in statuses {
         let outlook = Outlook::examine(network, &mut status, &nearby.known, dry_run).await;
         #[cfg(unix)]
@@ -96,10 +102,10 @@ pub(crate) async fn checked_lines(
             let problems = crate::trial::diagnosis::dry_run(network, &status).await;
             status.hindrances.extend(problems);
         }
-        let session_left_open = left_open.contains(&status.found.id);
-        lines.push(Line { session_left_open, outlook, ..line(network, status, nearby) });
+        let (session_left_open, dates) = (left_open.contains(&status.found.id), status.found.due_dates());
+        entries.push(Entry { line: Line { session_left_open, ..line(network, status, nearby) }, dates, outlook });
     }
-    Ok(lines)
+    Ok(entries)
 }
 
 /// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.
@@ -137,7 +143,6 @@ pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -
         failing: is_failing(state, &blockers),
         hindrances: blockers,
         session_left_open: false,
-        outlook: None,
     }
 }
 
@@ -160,7 +165,6 @@ pub(crate) mod tests {
             ended,
             hindrances: Vec::new(),
             failing: false,
-            outlook: None,
             session_left_open: false,
         }
     }

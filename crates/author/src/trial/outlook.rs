@@ -4,7 +4,6 @@
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::{Request, Rpc, at};
 use ditto_sandbox_api::Call;
-use ditto_workflow::registry::triggers::KIND_CRON;
 use ditto_workflow::state::Store;
 use serde_json::json;
 
@@ -33,8 +32,8 @@ pub(crate) struct Outlook {
     pub grant: Option<String>,
     /// What its last success moved.
     pub last: Option<String>,
-    /// The next scheduled time, in Unix seconds.
-    pub next: Option<u64>,
+    /// The next scheduled time.
+    pub next: Option<String>,
     /// Whether its crossing has fired.
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
@@ -112,13 +111,11 @@ impl Outlook {
         };
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
-        // A slot may begin before its scheduled minute.
-        let unit = if found.workflow.triggers.iter().any(|trigger| trigger.kind == KIND_CRON) { 60 } else { 1 };
         let outlook = Self {
             sentence: sentence::of(&workflow, steps, slot_seconds, &known),
             grant: status.grant.as_ref().map(|grant| grant.in_words.clone()),
             last,
-            next: status.next(network, 1).first().map(|next| next.at.unsigned_abs().next_multiple_of(unit)),
+            next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),

@@ -19,7 +19,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::commands::addresses::address;
 use crate::model::units::{counted, date};
-use crate::trial::listing::{Line, checked_lines, executed, lines};
+use crate::trial::listing::{Entry, Line, entries, executed};
 use crate::trial::sources::Sources;
 
 #[derive(Args)]
@@ -101,7 +101,7 @@ pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
 /// An account's workflows, as the list shows them.
 pub struct Listed {
     account: Address,
-    lines: Vec<Line>,
+    entries: Vec<Entry>,
     /// How many have ended, and are not shown.
     hidden: usize,
     left_open: Vec<WorkflowId>,
@@ -115,7 +115,7 @@ impl Listed {
     /// # Errors
     /// When the node does not respond.
     pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
-        Ok(Self::of(network, account, lines(network, account, nearby).await?, all))
+        Ok(Self::of(network, account, entries(network, account, nearby, false).await?, all))
     }
 
     pub(crate) async fn with_options(
@@ -124,37 +124,42 @@ impl Listed {
         nearby: &Nearby,
         options: &ListOptions,
     ) -> anyhow::Result<Self> {
-        Ok(Self::of(network, account, checked_lines(network, account, nearby, !options.no_run).await?, options.all))
+        Ok(Self::of(network, account, entries(network, account, nearby, !options.no_run).await?, options.all))
     }
 
-    fn of(network: &Network, account: Address, found: Vec<Line>, all: bool) -> Self {
+    fn of(network: &Network, account: Address, found: Vec<Entry>, all: bool) -> Self {
         let now = network.block.timestamp;
-        let left_open = found.iter().filter(|line| line.session_left_open).map(|line| line.workflow).collect();
-        let (lines, hidden): (Vec<Line>, Vec<Line>) =
-            found.into_iter().partition(|line| all || line.is_of_interest(now));
-        Self { account, lines, hidden: hidden.len(), left_open, flags: network.flags.clone() }
+        let lines = found.iter().map(|entry| &entry.line);
+        let left_open = lines.filter(|line| line.session_left_open).map(|line| line.workflow).collect();
+        let (entries, hidden): (Vec<Entry>, Vec<Entry>) =
+            found.into_iter().partition(|entry| all || entry.line.is_of_interest(now));
+        Self { account, entries, hidden: hidden.len(), left_open, flags: network.flags.clone() }
+    }
+
+    fn lines(&self) -> Vec<&Line> {
+        self.entries.iter().map(|entry| &entry.line).collect()
     }
 
     /// Whether the account has published nothing.
     #[must_use]
     pub fn is_empty(&self) -> bool {
-        self.lines.is_empty() && self.hidden == 0
+        self.entries.is_empty() && self.hidden == 0
     }
 
     #[must_use]
     pub fn as_json(&self) -> Value {
         json!({
-            "account": self.account, "workflows": self.lines, "hidden": self.hidden, "sessions_left_open": self.left_open,
+            "account": self.account, "workflows": self.lines(), "hidden": self.hidden, "sessions_left_open": self.left_open,
         })
     }
 
     pub fn show(&self) {
-        let Self { account, lines, hidden, left_open, flags } = self;
+        let (Self { account, entries, hidden, left_open, flags }, lines) = (self, self.lines());
         println!("{BOLD}{account}{BOLD:#} has {}", counted(lines.len(), "workflow"));
         if *hidden > 0 {
             println!("{DIM}and {hidden} that have ended: `--all` shows them{DIM:#}");
         }
-        lines.iter().for_each(show);
+        entries.iter().for_each(show);
         let mut seen = BTreeSet::new();
         for line in lines.iter().filter(|line| !line.state.is_over()) {
             if let Some(name) = line.name.as_ref().filter(|name| !name.is_empty() && !seen.insert(*name)) {
@@ -189,11 +194,11 @@ fn heading(line: &Line) -> String {
     format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.label(line.failing))
 }
 
-fn show(line: &Line) {
+fn show(Entry { line, dates, .. }: &Entry) {
     println!("\n  {}", heading(line));
     println!("         {}", hanging(&line.triggers.join(", and "), 9));
     if let Some(next) = line.next {
-        println!("         next {}", date(next.unsigned_abs()));
+        println!("         next {}", dates.in_words(next));
     }
     if let Some(until) = line.valid_until.filter(|_| !line.state.is_over()) {
         println!("         until {}", date(until));

@@ -18,7 +18,7 @@ use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::Sender;
 
 use crate::chain::block::Block;
-use crate::chain::inspect::{self, Next};
+use crate::chain::inspect::{self};
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::commands::sending::confirmed;
@@ -144,14 +144,14 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
     match status {
         None => println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9)),
         Some(status) if status.state.goes_on() => {
-            let next = status.next(&network, 3);
+            let (next, dates) = (status.next(&network, 3), status.found.due_dates());
             let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {
                 // Whether it also depends on chain state.
                 due::next(&project.manifest, &triggers, due::now(), 0)
             });
             let text = match by_clock {
                 Some(_) if next.is_empty() => "not once within a year: is the schedule as it is meant?".into(),
-                Some(_) => next.iter().map(Next::in_words).collect::<Vec<_>>().join(", "),
+                Some(_) => next.iter().map(|next| dates.in_words(next.at)).collect::<Vec<_>>().join(", "),
                 None => describe::triggers(&project.manifest).join(", and "),
             };
             println!("  {DIM}due{DIM:#}    {}", hanging(&text, 9));

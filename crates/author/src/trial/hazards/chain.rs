@@ -12,7 +12,7 @@ use crate::chain::{cost, rehearsal, wallet};
 use crate::model::amount::Amount;
 use crate::model::manifest::{Manifest, PolicyTable};
 use crate::model::project::Project;
-use crate::model::{limits, publication};
+use crate::model::{due, limits, publication};
 use crate::trial::hazards::written;
 
 /// A fee cap above this multiple of the current fee is a mistake.
@@ -82,17 +82,26 @@ pub(crate) async fn of_network(
     messages
 }
 
-/// Reports a daily limit on fees that even the smallest operation exceeds.
+/// Reports a daily limit on fees that even the smallest operation exceeds, or that is too low for a day's scheduled
+/// steps. A script may have nothing to do in most of its runs.
 fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
     let limit = manifest.policy.max_fees_per_day?;
     let cap = manifest.policy.max_fee_per_gas.0;
     let offered = cost::offered(block, cost::LEAST_CALL_GAS, manifest.paymaster.as_ref(), cap);
-    (limit.0 < offered).then(|| {
-        let offered = Amount(offered).rounded();
-        format!(
-            "`policy.max_fees_per_day` is {limit}, and one operation offers at least {offered} now, so none can execute"
-        )
-    })
+    let covered: u64 = limit.0.checked_div(offered)?.saturating_to();
+    let consequence = if covered == 0 {
+        "none can execute".to_owned()
+    } else {
+        // Only the clock must decide.
+        due::next(manifest, &publication::triggers(manifest).ok()?, block.timestamp, 0)?;
+        let runs =
+            due::in_a_day(manifest, block.timestamp).filter(|runs| !manifest.steps.is_empty() && *runs > covered)?;
+        format!("at most {covered} of a day's {runs} runs can execute")
+    };
+    let offered = Amount(offered).rounded();
+    Some(format!(
+        "`policy.max_fees_per_day` is {limit}, and one operation offers at least {offered} now, so {consequence}"
+    ))
 }
 
 /// Reports a fee cap that is too high to be effective.

@@ -100,15 +100,18 @@ pub(crate) fn over(manifest: &Manifest, now: u64) -> Option<String> {
         .then(|| format!("`valid_until`: it was {}, which has passed, so the workflow never runs", date(until)))
 }
 
-/// Reports a wallet's permission that ends before the workflow can first use it.
+/// Reports a wallet's permission that ends before the workflow's first run, or before its `valid_until`.
 fn grant_too_short(manifest: &Manifest, now: u64) -> Option<String> {
     let expiry = manifest.granted()?.expiry()?;
     let next = due::next(manifest, &publication::triggers(manifest).ok()?, now, 1).unwrap_or_default();
     let earliest = now.max(manifest.valid_after.map_or(0, |after| after.0));
     let first = next.first().map_or(earliest, |(_, time)| time.timestamp().unsigned_abs());
-    (expiry <= first).then(|| {
-        format!("`grant`: the wallet's permission ends at {}, before the first run: grant a longer one", date(expiry))
-    })
+    let before = match manifest.valid_until {
+        _ if expiry <= first => "the first run",
+        Some(until) if expiry < until.0 => "`valid_until`",
+        _ => return None,
+    };
+    Some(format!("`grant`: the wallet's permission ends at {}, before {before}: grant a longer one", date(expiry)))
 }
 
 /// Reports that ether may go to the template's placeholder address. On a local chain this is fine.
