@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import * as actions from "@ditto/workflow/actions";
 import { parse, stringify } from "smol-toml";
-import { createWalletClient, custom, hexToString, parseAbi, toHex, zeroHash } from "viem";
+import { createWalletClient, custom, hexToString, parseAbi, toFunctionSelector, toHex, zeroHash } from "viem";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { directory, workflow, workflowJson } from "./support/commands";
 import { type Devnet, type User, connect, copyChain, keyOf } from "./support/devnet";
@@ -247,6 +247,11 @@ test("an endpoint's limits and failures never cause a second publication", async
   const failure = () => Promise.reject({ code: -32603, message: "internal error" });
   const paging = through((method, filter) => method === "eth_getLogs" && Number(filter.toBlock) - Number(filter.fromBlock) > 9 && failure());
   expect(await actions.preparePublish(paging, parameters)).toMatchObject({ id, transactions: [] });
+  // A node that is adding a block may count that block's workflows too.
+  const counting = { to: network.registry, data: toFunctionSelector("count()") };
+  const count = BigInt((await user.client.call(counting)).data as string);
+  const ahead = through((method, call) => method === "eth_call" && call.data === counting.data && toHex(count + 50n, { size: 32 }));
+  expect(await actions.preparePublish(ahead, parameters)).toMatchObject({ id, transactions: [] });
   const pruned = through((method) => method === "eth_getLogs" && []);
   expect(await actions.preparePublish(pruned, parameters)).toMatchObject({ id, transactions: [] });
   expect((await actions.prepareCancel(pruned, { network, id })).calls).toHaveLength(2);

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { stringify } from "smol-toml";
-import { maxUint256 } from "viem";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Address, maxUint256, parseEther } from "viem";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { directory, root, workflow, workflowJson } from "./support/commands";
-import { type Devnet, type User, connect, copyChain } from "./support/devnet";
+import { type Client, type Devnet, type User, connect, copyChain } from "./support/devnet";
 
 const [payee, other, token, sixDecimals] = ["2", "3", "4", "6"].map((digit) => `0x${digit.repeat(40)}` as const);
 const TRANSFER = "transfer(address to, uint256 amount)";
@@ -153,19 +153,76 @@ test("commands show the scheduled minute in the schedule's zone", async () => {
   }
 });
 
-// It moves the chain's clock, so it comes last.
-test("a step that reverts counts in both once its run is overdue", async () => {
-  const [{ network, file }, { client, account }, reverting] = [devnet, await devnet.user("overdue"), `0x${"7".repeat(40)}` as const];
-  await client.setCode({ address: reverting, bytecode: "0x60006000fd" });
-  const manifest = manifestOf({ account, ...cron("0 * * * *"), ...calls(reverting, "harvest()", []) });
+/** The hindrances of an account's only workflow, if all views agree that it fails. */
+async function agreed({ network, file }: Devnet, client: Client, account: Address) {
+  const [{ id, failing, hindrances }] = await actions.listWorkflows(client, { network, account });
+  for (const flags of [[], ["--no-run"]]) expect((await workflowJson(".", "list", ...flags, "--account", account, "--network", file)).workflows, `list ${flags}`).toMatchObject([{ failing }]);
+  for (const command of [["watch", "--once"], ["status"]]) expect(await workflow(".", ...command, `${id}`, "--network", file).then(() => false, () => true), `${command}`).toBe(failing);
+  return failing ? hindrances.join() : "";
+}
+
+/** Publishes for a new account with this many tokens. */
+async function examined(name: string, fields: object, tokens = 0n) {
+  const { client, account } = await devnet.user(name);
+  await client.writeContractSync({ address: token, abi: demo.abi, functionName: "mint", args: [account, tokens] });
+  await actions.publishWorkflow(client, { network: devnet.network, manifest: manifestOf({ account, ...fields }), deposit: "1 ether" });
+  return () => agreed(devnet, client, account);
+}
+
+const inHours = (hours: number) => Math.floor(Date.now() / 1000) + 3600 * hours;
+test.each([
+  ["a step that reverts", calls(token, "harvest()", []), 0n, /calls revert/],
+  ["a condition that holds, without funds", { triggers: [{ onchain, once_per_crossing: true }] }, 1n, /next payment needs/],
+  ["a condition that does not hold, without funds", { triggers: [{ onchain: { ...onchain, onchainCondition: { condition: "EQUAL", value: 0 } } }] }, 1n, /^$/],
+  ["no run left, without funds", { ...cron(`0 ${new Date(inHours(12) * 1000).getUTCHours()} * * *`), valid_until: inHours(2) }, 0n, /^$/],
+  ["a later beginning", { valid_after: inHours(48) }, 5n, /^$/],
+] as [string, object, bigint, RegExp][])("all views agree on %s", async (name, fields, tokens, expected) => {
+  expect(await (await examined(name, fields, tokens))()).toMatch(expected);
+});
+
+test("all views report an event's payment that lacks funds", async () => {
+  const hindrances = await examined("event", event({ filter: { to: other } }));
+  expect(await hindrances()).toBe("");
+  await user.client.increaseTime({ seconds: 1 });
+  await user.client.writeContractSync({ address: token, abi: demo.abi, functionName: "mint", args: [other, 1n] });
+  expect(await hindrances()).toMatch(/next payment needs/);
+});
+
+test("a payment of ether must leave enough for gas", async () => {
+  const [{ network }, { client, account }] = [devnet, await devnet.user("exact")];
+  await actions.sendPlan(client, { network, plan: await actions.prepareWithdraw(client, { network, account, to: payee }) });
+  await client.setBalance({ address: account, value: parseEther("1") });
+  const manifest = manifestOf({ account, steps: [{ target: payee, abi: "", value: "1 ether" }], ...policy({}, { max_value: "1 ether", allow: [{ target: payee, max_value: "1 ether" }] }) });
+  expect((await actions.preparePublish(client, { network, manifest, deposit: "1 ether" })).warnings).toEqual([]);
+  expect((await actions.publishWorkflow(client, { network, manifest })).warnings.join()).toContain("besides the ether that a run sends");
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: true, hindrances: [expect.stringContaining("after paying for gas")] }]);
+  await actions.sendPlan(client, { network, plan: await actions.prepareDeposit(client, { network, account, amount: "1 ether" }) });
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: false }]);
+});
+
+test("a plan names the arguments that the chain fixes", async () => {
+  const manifest = manifestOf({ name: "pull", ...calls(token, "transferFrom(address from, address to, uint256 amount)", [other, payee, `${parseEther("4")}`]) });
+  expect((await actions.preparePublish(user.client, { network: devnet.network, manifest })).permits.slice(0, 2)).toEqual([
+    "Pays 4 of token 0x4444…4444 to 0x2222…2222 from 0x3333…3333 every day, 09:00 UTC.",
+    `Operators may send tokens (${token}) from ${other} to ${payee}: at most 4 of token 0x4444…4444 at a time.`,
+  ]);
+});
+
+test("a call that reverts after its success counts only once the next run is overdue", async () => {
+  const [live, once] = [await connect(), `0x${"7".repeat(40)}` as const];
+  const [{ network }, { client, account }] = [live, await live.user("cooldown")];
+  // Sets its first storage slot, and reverts if that is set.
+  await client.setCode({ address: once, bytecode: "0x600054600c576001600055005b600080fd" });
+  const manifest = manifestOf({ account, triggers: [{ every: 1 }], interval: 3600, ...calls(once, "harvest()", []) });
   await actions.publishWorkflow(client, { network, manifest, deposit: "1 ether" });
-  async function hindrances() {
-    const [listed] = await actions.listWorkflows(client, { network, account });
-    expect((await workflowJson(".", "list", "--no-run", "--account", account, "--network", file)).workflows).toMatchObject([{ failing: listed.failing }]);
-    return [listed.failing, listed.hindrances];
-  }
-  expect(await hindrances()).toEqual([false, []]);
-  await client.increaseTime({ seconds: 7200 });
-  await client.mine({ blocks: 1 });
-  expect(await hindrances()).toEqual([true, [expect.stringContaining("calls revert")]]);
+  await expect.poll(async () => (await actions.listWorkflows(client, { network, account }))[0].successes, { timeout: 120_000, interval: 1000 }).toBe(1);
+  expect(await agreed(live, client, account)).toBe("");
+
+  const later = await copyChain();
+  onTestFinished(later.stop);
+  const copy = await connect(later.file);
+  const reader = await copy.wallet("cooldown");
+  await reader.increaseTime({ seconds: 7200 });
+  await reader.mine({ blocks: 1 });
+  expect(await agreed(copy, reader, account)).toMatch(/calls revert/);
 });

@@ -97,11 +97,12 @@ test("every view shows what is left of a grant, and that it was revoked", async 
   const [{ key, client, after, account }, to] = [await newUser("views"), toHex(0xd3 * 2 ** 32, { size: 20 })];
   const grant = await actions.requestGrant(client, { network, account, token, amount: parseEther("10"), periodSeconds: 86_400, expiry: 4_000_000_000 });
   const parameters = { network, manifest: paying(account, to, grant), after, deposit: "1 ether" };
-  expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x\w+/g, "…"))).toEqual([
+  expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x[\w…]+/g, "…"))).toEqual([
     "You create the account …, which … owns.",
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
+    "Pays 4 USD to … as soon as possible, at most every day, 2 times in all.",
     "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06:40 UTC.",
-    "Operators may send USD (…) to ….",
+    "Operators may send USD (…) to …: at most 4 USD at a time.",
     "The workflow ends after 2 runs.",
     "The account pays for the gas: at most 100 gwei a unit.",
     "This holds until you cancel the workflow.",
@@ -178,13 +179,22 @@ test("every view tells an allowance that renews from a wallet without funds", as
   const dir = directory({ "workflow.toml": stringify(parameters.manifest) });
   const listed = async () => (await actions.listWorkflows(client, { network, account }))[0];
   expect(await listed()).toMatchObject({ failing: false, grant: { state: "exhausted", left: parseEther("1") } });
-  expect(oneLine(await workflow(dir, "status", "rent").catch(String))).toMatch(/is active account .* 1 USD left now, so runs fail until the allowance renews/);
+  expect(oneLine(await workflow(dir, "status", "rent").catch(String))).toMatch(/is active account .* 1 USD left now, which is too little for a run until the allowance renews/);
   expect(await workflow(dir, "list")).not.toContain("failing");
   await workflow(dir, "watch", "--once");
 
   await key.waitForTransactionReceipt({ hash: await key.writeContract({ address: token, abi: demo.abi, functionName: "transfer", args: [to, parseEther("95")] }) });
   expect(await listed()).toMatchObject({ failing: true, hindrances: expect.arrayContaining([expect.stringContaining("The wallet has less than a run takes")]), grant: { state: "unfunded" } });
   for (const command of [["status", "rent"], ["list"], ["watch", "--once"]]) expect(oneLine(await workflow(dir, ...command).catch(String))).toContain("wallet has less than a run takes");
+});
+
+test("a grant that renews too late for the next run makes the workflow fail", async () => {
+  const [{ client, after, account }, to] = [await newUser("weekly"), toHex(0xd7 * 2 ** 32, { size: 20 })];
+  const grant = await actions.requestGrant(client, { network, account, token, amount: parseEther("5"), periodSeconds: 7 * 86_400 });
+  const { warnings } = await actions.publishWorkflow(client, { network, manifest: paying(account, to, grant), after, deposit: "1 ether" });
+  expect(warnings.join()).toContain("covers only 1 run every 7 days");
+  await eventually(() => balanceOf(to)).toBe(parseEther("4"));
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: true, hindrances: expect.arrayContaining([expect.stringContaining("is used up until")]) }]);
 });
 
 test("whatever would let a quorum choose the recipient is refused", async () => {

@@ -22,6 +22,7 @@ use crate::model::amount::Amount;
 use crate::model::bundle::libraries;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
+use crate::model::sentence;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::send::permits;
@@ -203,7 +204,7 @@ fn of_history(
         }
         p {
             small {
-                @if totals.is_empty() { "No transfer was found in" } @else { "The sum of" }
+                @if totals.is_empty() { "The account's own balances did not change in" } @else { "The sum of" }
                 " the last " (counted(history.len(), "execution"))
                 @if is_partial { " as far as their results are known" }
                 ", without gas and ether received."
@@ -217,7 +218,9 @@ fn result(execution: &Execution, moved: Option<&Moved>, known: &Decoder) -> Mark
     match (&execution.ended, moved) {
         (Ended::Succeeded, Some(moved)) => {
             let amounts: Vec<_> = moved.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount).collect();
-            html! { span.good { "succeeded" } " " b { (Text(amounts.join(", "))) } }
+            // Payments from a wallet change none of the account's balances.
+            let paid = sentence::paid(&moved.calls, &known.units).filter(|_| amounts.is_empty());
+            html! { span.good { "succeeded" } " " b { (Text(paid.unwrap_or_else(|| amounts.join(", ")))) } }
         }
         (Ended::Succeeded, None) => html! { span.good { "succeeded" } "; its transfers are not known" },
         (Ended::Reverted, _) => {

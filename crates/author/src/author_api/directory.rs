@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
-use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, workflowOfCall};
+use ditto_chain::bindings::registry::WorkflowRegistry::countCall;
 use tokio::sync::Mutex;
 
-use crate::chain::index::call_all;
+use crate::chain::index;
 use crate::chain::network::Network;
 use crate::chain::owners;
 
@@ -47,11 +47,15 @@ impl Directory {
     ) -> anyhow::Result<(Vec<Address>, bool)> {
         let (Network { rpc, contracts, block, .. }, start) = (network, Instant::now());
         let mut known = self.0.lock().await;
-        let count = rpc.call(contracts.registry, &countCall {}, block.hash).await?;
+        let mut count = rpc.call(contracts.registry, &countCall {}, block.hash).await?;
         let mut last = known.last.min(count).saturating_sub(REREAD);
         while last < count && start.elapsed() < BUDGET {
-            let calls = (last + 1..=count).take(CHUNK).map(|id| workflowOfCall { id }).collect();
-            for workflow in call_all(rpc, contracts.registry, block, calls).await? {
+            let ids = Vec::from_iter((last + 1..=count).take(CHUNK));
+            let workflows = index::workflows(rpc, contracts.registry, block, &ids).await?;
+            if workflows.len() < ids.len() {
+                count = last + workflows.len() as u64;
+            }
+            for workflow in workflows {
                 known.contracts.entry(workflow.account).or_default();
                 last += 1;
             }

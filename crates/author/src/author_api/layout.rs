@@ -78,6 +78,7 @@ pub(crate) fn outlook(outlook: Option<&Outlook>, runs: u64) -> Markup {
             @if runs == 0 { "It has not run yet." } @else { "It has run " (times(runs)) "." }
             @if let Some(last) = outlook.and_then(|outlook| outlook.last.as_ref()) { " Last time it " (Text(last)) "." }
             @if outlook.is_some_and(|outlook| outlook.is_disarmed) { " It acts again only after the value has returned." }
+            @if let Some(end) = outlook.and_then(|outlook| outlook.resumes) { " It is paused until " (date(end)) "." }
             @if let Some(next) = outlook.and_then(|outlook| outlook.next.as_ref()) { " Next: " (Text(next)) "." }
         }
     }

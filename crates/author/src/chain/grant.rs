@@ -15,7 +15,7 @@ use crate::model::grant::{ARGUMENT, Grant, MANAGER, getDelegationHashCall};
 use crate::model::restored::text_or_calls;
 use crate::model::sentence;
 use crate::model::tokens::Units;
-use crate::model::units::digits;
+use crate::model::units::{date, digits};
 
 alloy::sol! {
     function getAvailableAmount(bytes32 delegation, address manager, bytes terms) returns (uint256);
@@ -84,10 +84,25 @@ impl GrantStatus {
         };
         let mut units = Units::on(rpc.chain());
         units.learn(rpc, block, grant.token).await;
-        let waits = if state == GrantState::Exhausted { ", so runs fail until the allowance renews" } else { "" };
+        let waits = if state == GrantState::Exhausted {
+            ", which is too little for a run until the allowance renews"
+        } else {
+            ""
+        };
         let rest = format!("{} left now{waits}", sentence::amount(grant.token, left, &units));
         let in_words = format!("{}; {}", sentence::grant(&grant, &units), state.problem().unwrap_or(&rest));
         Ok(Self { state, wallet, token: grant.token, left, per_run: amount, grant, in_words })
+    }
+
+    /// Why the run that is due at `next` is lost, although it may be `late` by this many seconds.
+    pub(crate) fn lost_run(&self, now: u64, next: u64, late: u64) -> Option<String> {
+        let ends = self.grant.expiry().filter(|end| now < *end && *end <= next);
+        let renews = self.grant.renewal(now).filter(|_| self.state == GrantState::Exhausted);
+        let problem = match (ends, renews.filter(|renewal| next.saturating_add(late) < *renewal)) {
+            (Some(end), _) => format!("ends at {}", date(end)),
+            (None, renewal) => format!("is used up until {}", date(renewal?)),
+        };
+        Some(format!("the wallet's permission {problem}, so the next run fails: grant a new one, and publish again"))
     }
 }
 

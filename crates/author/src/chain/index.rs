@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use alloy::sol_types::{SolCall, SolEvent};
+use alloy::sol_types::{SolCall, SolError, SolEvent};
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::registry::WorkflowRegistry::{
@@ -15,6 +15,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry::{
 };
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
+use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
@@ -42,21 +43,6 @@ pub(crate) async fn publications(
     first_block: u64,
     account: Address,
 ) -> anyhow::Result<Vec<Publication>> {
-    let read = || read_publications(rpc, registry, block, first_block, account);
-    match read().await {
-        // Only an unknown id reverts. A node that is adding a block may have counted that block's workflows too.
-        Err(error) if matches!(error.downcast_ref(), Some(RpcError::Reverted(_))) => read().await,
-        result => result,
-    }
-}
-
-async fn read_publications(
-    rpc: &Rpc,
-    registry: Address,
-    block: &Block,
-    first_block: u64,
-    account: Address,
-) -> anyhow::Result<Vec<Publication>> {
     let count = rpc.call(registry, &countCall {}, block.hash).await.context("the registry does not answer")?;
     if count == 0 {
         return Ok(Vec::new());
@@ -75,10 +61,10 @@ async fn read_publications(
         missing <= MAX_RECOVERED,
         "the endpoint's logs lack up to {missing} of the registry's {count} workflows. {REMEDY}"
     );
-    let missing: Vec<WorkflowId> = gaps.into_iter().flatten().filter(|id| !found.contains_key(id)).collect();
+    let mut missing: Vec<WorkflowId> = gaps.into_iter().flatten().filter(|id| !found.contains_key(id)).collect();
+    missing.sort_unstable();
     for ids in missing.chunks(SAMPLES as usize) {
-        let workflows =
-            call_all(rpc, registry, block, ids.iter().map(|id| workflowOfCall { id: *id }).collect()).await?;
+        let workflows = workflows(rpc, registry, block, ids).await?;
         for (id, workflow) in ids.iter().zip(workflows).filter(|(_, workflow)| workflow.account == account) {
             let earliest = found.range(..id).next_back().map_or(first_block, |(_, (block, _))| *block);
             found.insert(*id, (earliest, workflow));
@@ -146,15 +132,27 @@ async fn events(rpc: &Rpc, registry: Address, topics: Value, range: (u64, u64)) 
     Ok(events.collect())
 }
 
-pub(crate) async fn call_all<C: SolCall>(
+/// The workflows with these ascending ids, up to the first that the registry does not know. A node that is adding a
+/// block may have counted that block's workflows too.
+pub(crate) async fn workflows(
     rpc: &Rpc,
-    to: Address,
+    registry: Address,
     block: &Block,
-    calls: Vec<C>,
-) -> anyhow::Result<Vec<C::Return>> {
+    ids: &[WorkflowId],
+) -> anyhow::Result<Vec<Workflow>> {
+    let request = |id: &WorkflowId| Request::call(registry, &workflowOfCall { id: *id }.abi_encode(), block.hash);
+    let answers = rpc.ask_all(ids.iter().map(request).collect()).await.into_iter();
+    let is_unknown = |error: &RpcError| matches!(error, RpcError::Reverted(data) if data.starts_with(&WorkflowRegistry::UnknownWorkflow::SELECTOR));
+    answers.take_while(|answer| !answer.as_ref().is_err_and(is_unknown)).map(decode::<workflowOfCall>).collect()
+}
+
+fn decode<C: SolCall>(answer: Result<impl std::ops::Deref<Target = RawValue>, RpcError>) -> anyhow::Result<C::Return> {
+    Ok(C::abi_decode_returns(&serde_json::from_str::<Bytes>(answer?.get())?)?)
+}
+
+async fn call_all<C: SolCall>(rpc: &Rpc, to: Address, block: &Block, calls: Vec<C>) -> anyhow::Result<Vec<C::Return>> {
     let requests = calls.into_iter().map(|call| Request::call(to, &call.abi_encode(), block.hash)).collect();
-    let answers = rpc.ask_all(requests).await.into_iter();
-    answers.map(|answer| Ok(C::abi_decode_returns(&serde_json::from_str::<Bytes>(answer?.get())?)?)).collect()
+    rpc.ask_all(requests).await.into_iter().map(decode::<C>).collect()
 }
 
 /// A publication of an account.

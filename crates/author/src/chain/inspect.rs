@@ -70,7 +70,7 @@ pub struct WorkflowStatus {
     /// The cost of a run, estimated from the latest ones.
     pub run_wei: U256,
     /// The funds that a run needs at its start.
-    prefund: U256,
+    pub(crate) prefund: U256,
 }
 
 /// Operations that only saved state, re-armed a crossing or discarded events.
@@ -208,7 +208,11 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
     }
     for status in all.iter_mut().filter(|status| !has_ended(status)) {
         status.grant = GrantStatus::of(network, &status.found).await?;
-        status.hindrances.extend(status.grant.as_ref().and_then(|grant| grant.state.problem()).map(str::to_owned));
+        let Some(grant) = &status.grant else { continue };
+        let late = status.found.options().late_hours.saturating_mul(3_600);
+        let lost = || grant.lost_run(network.block.timestamp, status.next(network, 1).first()?.at.unsigned_abs(), late);
+        let problem = grant.state.problem().map(str::to_owned).or_else(lost);
+        status.hindrances.extend(problem);
     }
     Ok(())
 }

@@ -29,6 +29,8 @@ use crate::model::units::{counted, date};
 
 /// Ends the only blocker of an active workflow that its author asked for.
 const BY_INTERVAL: &str = "because of its `interval`";
+/// The beginning of the hindrance of a workflow before its `valid_after`.
+const BEGINS: &str = "its time begins at";
 
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
@@ -264,7 +266,7 @@ impl Found {
             (State::Paused, _) => {
                 found.push(format!("it is paused: `workflow resume {}` resumes it", self.id));
             }
-            (State::Waiting, _) => found.push(format!("its time begins at {}", date(self.window().0))),
+            (State::Waiting, _) => found.push(format!("{BEGINS} {}", date(self.window().0))),
             (State::Resting, _) => found.push(
                 "its last operations reverted, so it is suspended: correct the cause, and run `workflow publish`, which makes it \
                  run again even if nothing has changed"
@@ -332,7 +334,12 @@ pub fn times(number: u64) -> String {
 
 /// Whether a workflow should run, but does not work.
 pub(crate) fn is_failing(state: State, blockers: &[String]) -> bool {
-    state == State::Active && blockers.iter().any(|problem| !problem.ends_with(BY_INTERVAL))
+    state == State::Active && !only_waits(blockers)
+}
+
+/// Whether nothing hinders it but the times that its author chose.
+pub(crate) fn only_waits(hindrances: &[String]) -> bool {
+    hindrances.iter().all(|problem| problem.ends_with(BY_INTERVAL) || problem.starts_with(BEGINS))
 }
 
 impl Following {

@@ -97,7 +97,8 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
             .push("its session has no limits on the chain, so only the operators check its policy".to_owned());
     }
     // A workflow that has finished is in a good state.
-    let good = (status.hindrances.is_empty() && status.missed.is_none()) || status.state == State::Done;
+    let good = (crate::chain::published::only_waits(&status.hindrances) && status.missed.is_none())
+        || status.state == State::Done;
     if options.json {
         println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant })?);
     } else {

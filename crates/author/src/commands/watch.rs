@@ -358,7 +358,9 @@ impl<'a> Watcher<'a> {
             found.extend(missed.map(|text| (Kind::Missed, text + &cause)));
             found.extend(self.feed_trouble(status).await);
         }
-        let left = status.runs_left().filter(|left| *left < U256::from(self.options.low));
+        let counts = Some(status.found.limit().count).filter(|count| *count > 0);
+        let wanted = counts.map_or(U256::MAX, |count| U256::from(count.saturating_sub(status.counted())));
+        let left = status.runs_left().filter(|left| *left < wanted.min(U256::from(self.options.low)));
         if let Some(left) = left.filter(|_| !status.state.is_over()) {
             let payer = match status.found.paymaster {
                 Some(paymaster) => format!("paymaster {}", paymaster.address),
@@ -366,7 +368,7 @@ impl<'a> Watcher<'a> {
             };
             found.push((Kind::Low, format!("runs out of gas money: {payer} can pay for about {left} more runs")));
         } else if status.state == State::Active {
-            let outlook = Outlook::examine(network, status, &self.nearby.known, false).await.unwrap_or_default();
+            let outlook = Outlook::examine(network, status, &self.nearby.known).await.unwrap_or_default();
             found.extend(outlook.shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
         }
         if found.is_empty() && is_failing(status.state, &status.hindrances) {

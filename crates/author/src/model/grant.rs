@@ -110,6 +110,13 @@ impl Grant {
         windows.filter_map(|one| U256::from_be_slice(&one.terms[16..]).try_into().ok()).filter(|end| *end != 0).min()
     }
 
+    /// When its allowance renews next after `now`, in Unix seconds. The terms end with the start of the first period.
+    pub(crate) fn renewal(&self, now: u64) -> Option<u64> {
+        let start: u64 = U256::from_be_bytes(*self.counter.terms.last_chunk::<32>()?).try_into().ok()?;
+        let period = self.period_seconds?;
+        start.checked_add((now.saturating_sub(start).checked_div(period)? + 1).checked_mul(period)?)
+    }
+
     /// The grant that a call redeems, and the amount that it takes.
     pub(crate) fn redeemed_by(call: &Call) -> Option<(Self, U256)> {
         let arguments = redeemDelegationsCall::abi_decode(&call.data).ok().filter(|_| MANAGER == call.to)?;

@@ -13,7 +13,7 @@ use ditto_workflow::registry::triggers::{Condition, KIND_CRON, Trigger};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::describe;
-use crate::model::erc20::transferCall;
+use crate::model::erc20::{transferCall, transferFromCall};
 use crate::model::grant::Grant;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, in_groups};
@@ -42,11 +42,15 @@ impl Payments {
                 _ if call.data.is_empty() => (None, target, value),
                 _ => return None,
             };
-            let sum = payments.sums.entry(token).or_default();
-            *sum = sum.saturating_add(amount);
-            payments.recipients.insert(to);
+            payments.add(token, to, amount);
         }
         (!payments.sums.is_empty()).then_some(payments)
+    }
+
+    fn add(&mut self, token: Option<Address>, to: Address, amount: U256) {
+        let sum = self.sums.entry(token).or_default();
+        *sum = sum.saturating_add(amount);
+        self.recipients.insert(to);
     }
 
     /// `3,800 USDC to 0x3333…3333`.
@@ -57,6 +61,21 @@ impl Payments {
             _ => format!("{sums} to {}", counted(self.recipients.len(), "recipient")),
         }
     }
+}
+
+/// The payments of calls that do nothing else, in words. They may all take another holder's tokens.
+pub(crate) fn paid(calls: &[Call], units: &Units) -> Option<String> {
+    if let Some(payments) = Payments::of(calls) {
+        return Some(payments.in_words(units));
+    }
+    let (mut payments, mut payer) = (Payments::default(), None);
+    for call in calls {
+        let transferFromCall { from, to, amount } = transferFromCall::abi_decode(&call.data).ok()?;
+        // An NFT has the same function, and no decimals.
+        units.here(call.to.into()).filter(|_| *payer.get_or_insert(from) == from)?;
+        payments.add(Some(call.to.into()), to, amount);
+    }
+    Some(format!("{} from {}", payments.in_words(units), short(payer?)))
 }
 
 /// An amount of a token, or of ether.
@@ -83,8 +102,8 @@ pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
 
 /// One sentence about a workflow. `steps` are its calls, unless a script decides them.
 pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, known: &Decoder) -> String {
-    let what = match (steps, steps.and_then(Payments::of)) {
-        (_, Some(payments)) => format!("Pays {}", payments.in_words(&known.units)),
+    let what = match (steps, steps.and_then(|steps| paid(steps, &known.units))) {
+        (_, Some(payments)) => format!("Pays {payments}"),
         (Some([call]), None) => {
             let name = call.data.first_chunk().and_then(|selector| known.name(*selector));
             format!("Calls {}{}", name.map(|name| format!("{name} of ")).unwrap_or_default(), short(call.to.into()))

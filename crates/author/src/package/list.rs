@@ -29,7 +29,7 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
     for mut status in inspect::all(network, account, published, REVERTS, &known).await? {
-        Outlook::examine(network, &mut status, &known, false).await;
+        Outlook::examine(network, &mut status, &known).await;
         let (found, state) = (&status.found, status.state);
         let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
         listed.push(json!({

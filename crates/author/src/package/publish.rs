@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
 use ditto_workflow::policy;
+use ditto_workflow::registry::Workflow;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -19,7 +20,7 @@ use crate::model::limits::permitted;
 use crate::model::manifest::ManifestError;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{bundle, publication};
+use crate::model::{bundle, publication, sentence};
 use crate::send::checks::{self, Existing};
 use crate::send::plan::{self, Choices, Inputs, Plan};
 use crate::trial::hazards;
@@ -87,7 +88,10 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     plan.uploads.iter().for_each(|intent| planned.upload(intent.clone().into()));
     if !plan.is_empty() {
         planned.permits.extend(plan.replaced.iter().map(|old| format!("This replaces workflow {}.", old.id)));
-        planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits().is_some())?);
+        let (workflow, steps) = (Workflow::new(0, plan.wanted.workflow.clone(), 0), project.declared.as_ref());
+        let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
+        planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits())?);
         warnings.extend(plan.enforced.warning().into_iter().chain(checks::lacks_gas(inputs, missing)));
         warnings.extend(mistakes(network, description, &project, &written, known.clone()).await?);
     }

@@ -11,8 +11,9 @@ use crate::chain::{cost, inspect, outdated};
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
+use crate::model::sentence::Payments;
 use crate::model::state::State;
-use crate::model::{due, publication, schedule};
+use crate::model::{due, project, publication, schedule};
 use crate::send::onchain::{self, OnChain, Wanted};
 use crate::send::plan::{Inputs, Plan, Target};
 use crate::send::{before, in_flight, replaced, similar, suspended, twins};
@@ -124,8 +125,13 @@ async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decode
 pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<String> {
     let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], None);
     let has = found.deposit.saturating_add(found.balance).saturating_add(deposit);
+    // The dry run reports a balance below the payment, and a grant provides its own funds.
+    let steps = project::declared(manifest).ok().flatten().filter(|_| manifest.grant.is_none());
+    let sent = steps.and_then(|steps| Payments::of(&steps.calls)?.sums.get(&None).copied());
+    let sent = sent.filter(|sent| *sent <= found.balance).unwrap_or_default();
+    let (has, besides) = (has - sent, if sent.is_zero() { "" } else { " besides the ether that a run sends" });
     (manifest.paymaster.is_none() && has < needed).then(|| {
         let (has, needed) = (ether(Amount(has)), Amount(needed).rounded());
-        format!("the account cannot pay for gas: it has {has}, and a run needs {needed} at least. Deposit for it, or send it ether")
+        format!("the account cannot pay for gas: it has {has}{besides}, and a run needs {needed} at least. Deposit for it, or send it ether")
     })
 }

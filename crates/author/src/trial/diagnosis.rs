@@ -1,5 +1,6 @@
 //! Signs that an active workflow does not work, although its session, policy and funds are in order.
 
+use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::triggers::Trigger;
 
 use crate::chain::executions::Ended;
@@ -10,9 +11,9 @@ use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
-use crate::trial::attempt;
 use crate::trial::missed::Memory;
 use crate::trial::overdue::{OverdueCheck, is_due, patience};
+use crate::trial::{attempt, next_run};
 
 /// Dry-runs the workflow now. A run receives the last event, so its result counts only if that event still waits.
 pub(crate) async fn current_attempt(
@@ -24,6 +25,9 @@ pub(crate) async fn current_attempt(
     let (mut attempt, renews) = attempt::with_renewal(network, &status.found, code, nodes, None).await?;
     attempt.tells &= !(renews && status.waits_for_another_day(network));
     attempt.tells &= status.is_armed() != Some(false);
+    let steps = declared_calls(code).and_then(Result::ok);
+    attempt.tells &= attempt.works || !steps.is_some_and(|steps| next_run::may_recover(status, &steps));
+    attempt.tells &= !next_run::is_past_last_run(network, status).await;
     let mut triggers = status.found.triggers().unwrap_or_default();
     triggers.retain(|trigger| !matches!(trigger, Trigger::Limit(_)));
     if triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)))

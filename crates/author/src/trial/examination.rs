@@ -177,7 +177,7 @@ pub(crate) async fn with_details(
     let mut follows = Following::of_workflow(network, &found).await;
     let mut status = inspect::at(network, found, last, &known).await?;
     status.hindrances.extend(saved.as_ref().err().map(ToString::to_string));
-    let outlook = Outlook::examine(network, &mut status, &known, nodes.is_some()).await.unwrap_or_default();
+    let outlook = Outlook::examine(network, &mut status, &known).await.unwrap_or_default();
     let nodes = nodes.filter(|_| !status.state.is_over());
     for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
         let Some(nodes) = nodes else { break };
@@ -209,6 +209,8 @@ pub(crate) async fn with_details(
     let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
     let congestion = space.ok().and_then(|space| space.congestion());
     let (saved_state, grant, dates) = (saved.unwrap_or_default(), status.grant.take(), status.found.due_dates());
+    let told = attempt.iter().flatten().filter(|attempt| attempt.tells && !outlook.is_refused);
+    status.hindrances.extend(told.flat_map(|attempt| attempt.problems.clone()));
     let status = assemble(network, status, &known, nearby, attempt);
     Ok((
         Status { saved_state, feeds, follows, missed, congestion, warnings, ..status },
@@ -245,17 +247,12 @@ fn assemble(
 ) -> Status {
     let (runs_left, next) = (status.runs_left(), status.next(network, 3));
     let (uncounted, armed) = (status.uncounted.count, network.schedule.and(status.is_armed()));
-    let WorkflowStatus {
-        found, state, executed, executions, executed_earlier, earlier, hindrances: mut blockers, ..
-    } = status;
+    let WorkflowStatus { found, state, executed, executions, executed_earlier, earlier, hindrances, .. } = status;
     let (attempt, not_tried) = match attempt {
         Some(Ok(attempt)) => (Some(attempt), None),
         Some(Err(error)) => (None, Some(format!("{error:#}"))),
         None => (None, None),
     };
-    if let Some(attempt) = attempt.as_ref().filter(|attempt| attempt.tells) {
-        blockers.extend(attempt.problems.iter().cloned());
-    }
     let (after, until) = found.window();
     let open = |session: &&Session| Opening::of(session, network.block.timestamp).goes_on();
     let session = found.session.as_ref().filter(open);
@@ -284,7 +281,7 @@ fn assemble(
         armed,
         missed: None,
         congestion: None,
-        hindrances: blockers,
+        hindrances,
         attempt,
         not_tried,
         runs: Vec::new(),

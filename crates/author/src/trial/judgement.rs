@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::Address;
+use alloy::primitives::{Address, U256};
 use ditto_chain::Rpc;
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
@@ -128,7 +128,8 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
         trial.works = (*state != GrantState::Waiting).then_some(false);
         trial.explanation = state.problem().map_or_else(|| format!("its grant allows {in_words}"), str::to_owned);
     } else if let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))
-        && let Some(lack) = outlook::shortfall((rpc, block), account, grant.as_ref(), &payments, &known.units).await
+        && let Some(lack) =
+            outlook::shortfall((rpc, block), (account, U256::ZERO), grant.as_ref(), &payments, &known.units).await
     {
         let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
         (trial.works, trial.explanation) = (Some(false), format!("its next payment needs {lack}{revert}"));

@@ -58,7 +58,7 @@ pub struct Line {
 pub(crate) struct Entry {
     pub line: Line,
     pub dates: DueDates,
-    /// For one that has not ended, in a listing without dry runs.
+    /// `None` for most that have ended.
     pub outlook: Option<Outlook>,
 }
 
@@ -72,8 +72,12 @@ impl Line {
 /// `2 times, and once as earlier versions`.
 #[must_use]
 pub fn executed(own: u64, earlier: u64) -> String {
-    let own = if own == 0 { "never yet".to_owned() } else { times(own) };
-    if earlier == 0 { own } else { format!("{own}, and {} as earlier versions", times(earlier)) }
+    match (own, earlier) {
+        (0, 0) => "never yet".to_owned(),
+        (_, 0) => times(own),
+        (0, _) => format!("{} as earlier versions", times(earlier)),
+        _ => format!("{}, and {} as earlier versions", times(own), times(earlier)),
+    }
 }
 
 /// Reads an account's publications and their states.
@@ -96,9 +100,13 @@ pub(crate) async fn entries(
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
     let mut entries = Vec::with_capacity(statuses.len());
     for mut status in statuses {
-        let outlook = Outlook::examine(network, &mut status, &nearby.known, dry_run).await;
+        let mut outlook = Outlook::examine(network, &mut status, &nearby.known).await;
+        let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
+        if !dry_run && ran_lately && matches!(status.state, State::Done | State::Expired) {
+            outlook = Some(Outlook::of(network, &status, &nearby.known).await);
+        }
         #[cfg(unix)]
-        if dry_run && status.state == State::Active {
+        if dry_run && status.state == State::Active && !outlook.as_ref().is_some_and(|outlook| outlook.is_refused) {
             let problems = crate::trial::diagnosis::dry_run(network, &status).await;
             status.hindrances.extend(problems);
         }
@@ -195,7 +203,7 @@ pub(crate) mod tests {
 
     #[test]
     fn executions_of_earlier_versions_are_shown_separately() {
-        assert_eq!(executed(0, 1), "never yet, and once as earlier versions");
+        assert_eq!(executed(0, 1), "once as earlier versions");
         assert_eq!(executed(2, 0), "2 times");
     }
 }

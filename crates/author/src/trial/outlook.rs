@@ -2,6 +2,7 @@
 //! of the web page can ask for it.
 
 use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::SolCall;
 use ditto_chain::{Request, Rpc, at};
 use ditto_sandbox_api::Call;
 use ditto_workflow::state::Store;
@@ -14,12 +15,13 @@ use crate::chain::moved;
 use crate::chain::network::Network;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
-use crate::model::erc20::balanceOfCall;
+use crate::model::erc20::{balanceOfCall, transferFromCall};
 use crate::model::restored::text_or_calls;
 use crate::model::sentence::{self, Payments};
+use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::tokens::Units;
-use crate::trial::refusal;
+use crate::trial::{next_run, refusal};
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub(crate) const REPEATED: usize = 2;
@@ -40,36 +42,41 @@ pub(crate) struct Outlook {
     pub shortfall: Option<String>,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
+    /// Whether [`Self::examine`] found why its runs fail. A dry run would only repeat that.
+    pub is_refused: bool,
+    /// The end of its pause, in Unix seconds.
+    pub resumes: Option<u64>,
 }
 
 impl Outlook {
-    /// Completes a workflow's hindrances, for every view. A dry run finds refused calls and a lack of funds
-    /// itself, so `before_dry_run` leaves those out, and the result is `None`, as for a workflow that has ended.
-    pub(crate) async fn examine(
-        network: &Network,
-        status: &mut WorkflowStatus,
-        known: &Decoder,
-        before_dry_run: bool,
-    ) -> Option<Self> {
+    /// Completes a workflow's hindrances, for every view. The result is `None` for a workflow that has ended.
+    pub(crate) async fn examine(network: &Network, status: &mut WorkflowStatus, known: &Decoder) -> Option<Self> {
         status.hindrances.extend(last_revert(status));
-        if before_dry_run || status.state.is_over() {
+        if status.state.is_over() {
             return None;
         }
-        let (outlook, steps, known) = Self::with_steps(network, status, known).await;
-        let is_tried = is_scheduled(status) && outlook.shortfall.is_none();
-        let refusal = refusal::of(network, status, &steps, is_tried, &known).await;
-        status.hindrances.extend(refusal);
-        status.hindrances.extend(outlook.shortfall.clone().filter(|_| outlook.is_certain));
-        Some(outlook)
+        let is_expected = next_run::is_expected(network, status).await;
+        let (outlook, steps, known) = Self::with_steps(network, status, known, is_expected).await;
+        let refusal = refusal::of(network, status, &steps, is_expected && outlook.shortfall.is_none(), &known).await;
+        let problems =
+            Vec::from_iter(refusal.into_iter().chain(outlook.shortfall.clone().filter(|_| outlook.is_certain)));
+        let is_refused = !problems.is_empty();
+        status.hindrances.extend(problems);
+        Some(Self { is_refused, ..outlook })
     }
 
     /// Leaves out what the endpoint does not return.
     pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
-        Self::with_steps(network, status, known).await.0
+        Self::with_steps(network, status, known, next_run::is_expected(network, status).await).await.0
     }
 
     /// Also returns the declared calls, and a decoder that knows the workflow's functions and tokens.
-    async fn with_steps(network: &Network, status: &WorkflowStatus, known: &Decoder) -> (Self, Vec<Call>, Decoder) {
+    async fn with_steps(
+        network: &Network,
+        status: &WorkflowStatus,
+        known: &Decoder,
+        is_expected: bool,
+    ) -> (Self, Vec<Call>, Decoder) {
         let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
         let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
         let code = published::code(network, found).await.and_then(|code| text_or_calls(&code));
@@ -94,18 +101,22 @@ impl Outlook {
         let moved = runs.iter().take(1).flat_map(|last| last.changes.0.keys());
         let tokens = expected.iter().flat_map(|payments| payments.sums.keys()).chain(moved).flatten().copied();
         let read = workflow.conditions().filter(|(_, of)| of.chain_id == rpc.chain()).map(|(_, of)| of.target);
-        known.units.learn(rpc, block.hash, tokens.chain(read).collect::<Vec<_>>()).await;
+        let calls = steps.into_iter().flatten().chain(runs.iter().take(1).flat_map(|last| &last.calls));
+        let taken = calls.filter(|call| call.data.starts_with(&transferFromCall::SELECTOR)).map(|call| call.to.into());
+        known.units.learn(rpc, block.hash, tokens.chain(taken).chain(read).collect::<Vec<_>>()).await;
 
-        let last = runs.first().and_then(|last| match paid(&last.calls) {
-            Some(payments) => Some(format!("paid {}", payments.in_words(&known.units))),
+        let last = runs.first().and_then(|last| match sentence::paid(store.split(&last.calls).0, &known.units) {
+            Some(payments) => Some(format!("paid {payments}")),
             None => {
                 let changes = last.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount);
                 changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
-        let shortfall = match expected.filter(|_| is_scheduled(status)) {
+        let shortfall = match expected.filter(|_| is_expected && (steps.is_some() || next_run::is_scheduled(status))) {
             Some(payments) => {
-                shortfall((rpc, block.hash), session.0, status.grant.as_ref(), &payments, &known.units).await
+                let for_gas =
+                    if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
+                shortfall((rpc, block.hash), (session.0, for_gas), status.grant.as_ref(), &payments, &known.units).await
             }
             None => None,
         };
@@ -119,14 +130,14 @@ impl Outlook {
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),
+            is_refused: false,
+            resumes: match found.opening(block.timestamp) {
+                Some(Opening::Paused(end)) if status.state == State::Paused => end,
+                _ => None,
+            },
         };
         (outlook, declared.map(|declared| declared.calls).unwrap_or_default(), known)
     }
-}
-
-/// Whether it is active and no trigger reads a chain. Such a trigger may wait for the funds to arrive.
-fn is_scheduled(status: &WorkflowStatus) -> bool {
-    status.state == State::Active && status.found.for_operators().chains().next().is_none()
 }
 
 /// Reports that the latest execution reverted.
@@ -136,10 +147,11 @@ fn last_revert(status: &WorkflowStatus) -> Option<String> {
     Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
 }
 
-/// The first payment that the account cannot make, and what it has.
+/// The first payment that the account cannot make, and what it has. `for_gas` is the ether that an operation takes from
+/// its balance before the calls.
 pub(crate) async fn shortfall(
     (rpc, block): (&Rpc, B256),
-    account: Address,
+    (account, for_gas): (Address, U256),
     grant: Option<&GrantStatus>,
     payments: &Payments,
     units: &Units,
@@ -150,6 +162,9 @@ pub(crate) async fn shortfall(
             None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.ok(),
         };
         let granted = grant.filter(|grant| grant.token == *token).map(|grant| grant.per_run);
+        let for_gas = if token.is_none() { for_gas } else { U256::ZERO };
+        let after = if for_gas.is_zero() || has == Some(U256::ZERO) { "" } else { " after paying for gas" };
+        let has = has.map(|has| has.saturating_sub(for_gas));
         let holder = if granted.is_some() {
             "with what a run takes from the wallet, the account has"
         } else {
@@ -157,7 +172,7 @@ pub(crate) async fn shortfall(
         };
         if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed) {
             let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
-            return Some(format!("{needed}, and {holder} only {has}"));
+            return Some(format!("{needed}, and {holder} only {has}{after}"));
         }
     }
     None

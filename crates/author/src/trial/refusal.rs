@@ -11,6 +11,7 @@ use crate::chain::network::Network;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::{cost, published};
 use crate::model::decoder::Decoder;
+use crate::trial::next_run;
 use crate::trial::operation::{self, TrialContext};
 use crate::trial::overdue::{OverdueCheck, due_at, patience};
 
@@ -31,7 +32,8 @@ pub(super) async fn of(
     }
     // Skip the simulation if another problem or an inactive grant already explains the failure.
     let is_granted = status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active);
-    let is_tried = is_tried && is_granted && status.hindrances.is_empty() && !steps.is_empty();
+    let is_tried =
+        is_tried && is_granted && !published::is_failing(status.state, &status.hindrances) && !steps.is_empty();
     let context = TrialContext {
         rpc,
         block: block.hash,
@@ -58,8 +60,12 @@ pub(super) async fn of(
     if today.is_some() && !status.waits_for_another_day(network) {
         return today;
     }
-    // The budget renews, and a revert may end, before the next run. So they count only once a run is overdue.
-    let now = today.or((trial.works == Some(false)).then_some(trial.explanation))?;
+    let revert = (trial.works == Some(false)).then_some(trial.explanation);
+    if revert.is_some() && !next_run::may_recover(status, steps) {
+        return revert;
+    }
+    // The budget renews, and this revert may end, before the next run. So they count only once a run is overdue.
+    let now = today.or(revert)?;
     let published = published::publication_time(network, found).await?;
     let overdue = OverdueCheck { network, nodes: &[], patience: patience(network), published };
     due_at(&overdue, status, &mut None).await.map(|_| now)

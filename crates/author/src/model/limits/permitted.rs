@@ -1,7 +1,10 @@
 //! Says what a manifest permits the operators to do, in sentences for an account's owner.
 
+use std::collections::BTreeSet;
+
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
 
 use crate::model::amount::Amount;
 use crate::model::erc20::{approveCall, transferCall, transferFromCall};
@@ -12,8 +15,12 @@ use crate::model::sentence;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, date};
 
-/// `is_enforced` says that the chain enforces the policy.
-pub(crate) fn sentences(manifest: &Manifest, units: &Units, is_enforced: bool) -> Result<Vec<String>, ManifestError> {
+/// `enforced` has the limits on the chain, if there are any.
+pub(crate) fn sentences(
+    manifest: &Manifest,
+    units: &Units,
+    enforced: Option<&Limits>,
+) -> Result<Vec<String>, ManifestError> {
     let (policy, grant) = (&manifest.policy, manifest.granted());
     let granted = grant.iter().map(|grant| {
         let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), sentence::every);
@@ -38,7 +45,7 @@ pub(crate) fn sentences(manifest: &Manifest, units: &Units, is_enforced: bool) -
         .map(|count| format!("The workflow ends after {}.", counted(count as usize, "run")));
     let end = manifest.valid_until.filter(|end| end.0 != 0).map(|end| format!("{}, or until ", date(end.0)));
     let end = format!("This holds until {}you cancel the workflow.", end.unwrap_or_default());
-    Ok(granted.chain(own.map(|entry| allowed(entry, units, is_enforced))).chain(count).chain([gas, end]).collect())
+    Ok(granted.chain(own.map(|entry| allowed(entry, units, enforced))).chain(count).chain([gas, end]).collect())
 }
 
 /// A token's author chooses its symbol, so the name has the address too.
@@ -46,21 +53,33 @@ fn name(token: Address, units: &Units) -> String {
     format!("{} ({token})", units.here(token).and_then(|unit| unit.symbol.as_deref()).unwrap_or("tokens"))
 }
 
-fn allowed(entry: &Entry, units: &Units, is_enforced: bool) -> String {
+/// The values of an argument, if every rule on the chain for this function fixes it. Declared steps have such rules.
+fn fixed(entry: &Entry, limits: &Limits, word: u16) -> Option<Allowed> {
+    let rules = limits.rules.iter().filter(|rule| rule.target == entry.target && rule.selector == entry.selector);
+    let value = |rule: &CallRule| Some(rule.arguments.iter().find(|of| of.number == word && of.least == of.most)?.most);
+    let values: BTreeSet<U256> = rules.map(value).collect::<Option<_>>()?;
+    (!values.is_empty()).then(|| Allowed::OneOf(values.into_iter().collect()))
+}
+
+fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
+    let is_enforced = enforced.is_some();
     // The argument that names who gets the tokens. Their amount follows it.
     let beneficiary = match entry.selector.0 {
         transferCall::SELECTOR | approveCall::SELECTOR => Some(0),
         transferFromCall::SELECTOR => Some(1),
         _ => None,
     };
-    let bound = |word| entry.bounds.iter().find(|bound| Some(bound.argument.word) == word).map(|bound| &bound.allowed);
+    let bound = |word: Option<u16>| {
+        let written = entry.bounds.iter().find(|bound| Some(bound.argument.word) == word);
+        written.map(|bound| bound.allowed.clone()).or_else(|| fixed(entry, enforced?, word?))
+    };
     let tokens = |amount| match beneficiary {
         Some(_) => sentence::amount(Some(entry.target), amount, units),
         None => format!("{amount} units"),
     };
     let most = match bound(beneficiary.map(|word| word + 1)) {
         Some(Allowed::OneOf(amounts)) => amounts.iter().max().copied(),
-        Some(Allowed::Range(_, most)) => Some(*most).filter(|most| *most != U256::MAX),
+        Some(Allowed::Range(_, most)) => Some(most).filter(|most| *most != U256::MAX),
         None => None,
     };
     let at_a_time = (!entry.max_value.is_zero()).then(|| Amount(entry.max_value).to_string()).into_iter();
@@ -70,12 +89,13 @@ fn allowed(entry: &Entry, units: &Units, is_enforced: bool) -> String {
         limits.extend((budget.per_day != Some(budget.per_run)).then(|| format!("{} a run", spent(budget.per_run))));
         limits.extend(budget.per_day.map(|day| format!("{} a day", spent(day))));
     }
-    let recipients = match bound(beneficiary) {
+    let addresses = |word| match bound(word) {
         Some(Allowed::OneOf(words)) if is_enforced => {
             Vec::from_iter(words.iter().map(|word| Address::from_word((*word).into()).to_string())).join(" or ")
         }
         _ => "anybody".to_owned(),
     };
+    let recipients = addresses(beneficiary);
     let (target, token) = (entry.target, name(entry.target, units));
     let action = match (&entry.name, beneficiary) {
         (None, _) => format!("send ether to {target}"),
@@ -90,6 +110,9 @@ fn allowed(entry: &Entry, units: &Units, is_enforced: bool) -> String {
             )
         }
         _ if entry.selector == approveCall::SELECTOR => format!("let {recipients} spend {token}"),
+        _ if entry.selector == transferFromCall::SELECTOR => {
+            format!("send {token} from {} to {recipients}", addresses(Some(0)))
+        }
         _ => format!("send {token} to {recipients}"),
     };
     let lead = if limits.is_empty() { "" } else { ": at most " };

@@ -7,9 +7,12 @@ use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
+use crate::model::grant::Grant;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError};
+use crate::model::units::counted;
 use crate::model::units::date;
 use crate::model::{due, publication};
+use crate::model::{project, sentence};
 use crate::trial::hazards::{Hazard, Severity, mistyped};
 
 /// The recipient in the template.
@@ -52,7 +55,8 @@ pub(crate) fn of(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
     found.extend(stand_in(manifest));
     found.extend(unnamed_results(manifest).map(|error| Hazard::new(Severity::Doubtful, error.to_string())));
     found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Doubtful, problem)));
-    found.extend(grant_too_short(manifest, due::now()).map(|problem| Hazard::new(Severity::Doubtful, problem)));
+    let of_grant = grant_too_short(manifest, due::now()).into_iter().chain(grant_too_small(manifest, due::now()));
+    found.extend(of_grant.map(|problem| Hazard::new(Severity::Doubtful, problem)));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);
         found.push(Hazard::new(Severity::Doubtful, problem));
@@ -112,6 +116,21 @@ fn grant_too_short(manifest: &Manifest, now: u64) -> Option<String> {
         _ => return None,
     };
     Some(format!("`grant`: the wallet's permission ends at {}, before {before}: grant a longer one", date(expiry)))
+}
+
+/// Reports scheduled steps that take more within one period than the wallet's permission allows.
+fn grant_too_small(manifest: &Manifest, now: u64) -> Option<String> {
+    /// Bounds the search for due times.
+    const MAX_RUNS: usize = 1_000;
+    let (grant, amount) = Grant::redeemed_by(project::declared(manifest).ok()??.calls.first()?)?;
+    let covered = usize::try_from(grant.allowance.checked_div(amount)?).ok().filter(|runs| *runs < MAX_RUNS)?;
+    let due = due::next(manifest, &publication::triggers(manifest).ok()?, now, covered + 1)?;
+    let span = (due.get(covered)?.1 - due.first()?.1).num_seconds().unsigned_abs();
+    // Slots and changes of the clocks shift due times by up to an hour, and a run may be late.
+    grant.period_seconds.is_none_or(|period| span.saturating_add(3_660) < period).then(|| {
+        let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), sentence::every);
+        format!("`grant`: it covers only {} {period}, and more are scheduled: grant more", counted(covered, "run"))
+    })
 }
 
 /// Reports that ether may go to the template's placeholder address. On a local chain this is fine.

@@ -1,0 +1,62 @@
+//! Decides whether the chain's present state predicts a workflow's next run. All views use these rules.
+
+use alloy::sol_types::SolCall;
+use ditto_sandbox_api::Call;
+
+use crate::chain::executions::Ended;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::network::Network;
+use crate::chain::{holding, published};
+use crate::model::erc20::transferFromCall;
+use crate::model::sentence::Payments;
+use crate::model::state::State;
+use crate::trial::overdue;
+
+/// Whether it is active and no trigger reads a chain.
+pub(super) fn is_scheduled(status: &WorkflowStatus) -> bool {
+    status.state == State::Active && status.found.for_operators().chains().next().is_none()
+}
+
+/// Whether a run is scheduled, or the triggers on the chain fire now. Until they do, the funds may still arrive.
+pub(super) async fn is_expected(network: &Network, status: &WorkflowStatus) -> bool {
+    if is_scheduled(status) {
+        return !is_past_last_run(network, status).await;
+    }
+    let (Network { rpc, block, .. }, workflow) = (network, status.found.for_operators());
+    if status.state != State::Active || status.is_armed() == Some(false) || has_feed_trigger(status) {
+        return false;
+    }
+    if workflow.events().next().is_some() {
+        return is_due(network, status).await;
+    }
+    for (_, condition) in workflow.conditions() {
+        if condition.chain_id != rpc.chain() || holding::compared(rpc, block, condition, None).await.0 != Some(true) {
+            return false;
+        }
+    }
+    true
+}
+
+/// Whether its schedule has no due time left before `valid_until`, and no run is owed.
+pub(super) async fn is_past_last_run(network: &Network, status: &WorkflowStatus) -> bool {
+    let has_end = network.schedule.is_some() && status.found.window().1 != 0;
+    let by_clock = is_scheduled(status) && !has_feed_trigger(status);
+    has_end && by_clock && status.next(network, 1).is_empty() && !is_due(network, status).await
+}
+
+/// Whether a revert of its steps may end by itself before the next run. Contracts often refuse a call for some time
+/// after it has succeeded. Tokens do not.
+pub(super) fn may_recover(status: &WorkflowStatus, steps: &[Call]) -> bool {
+    let only_pays =
+        Payments::of(steps).is_some() || steps.iter().all(|call| call.data.starts_with(&transferFromCall::SELECTOR));
+    is_scheduled(status) && !only_pays && status.latest().is_some_and(|last| last.ended == Ended::Succeeded)
+}
+
+fn has_feed_trigger(status: &WorkflowStatus) -> bool {
+    !status.found.options().feed_triggers.is_empty()
+}
+
+async fn is_due(network: &Network, status: &WorkflowStatus) -> bool {
+    let Some(published) = published::publication_time(network, &status.found).await else { return false };
+    overdue::is_due(network, status, published).await
+}
