@@ -9,7 +9,7 @@ IGNORED := $(if $(shell cargo nextest --version 2>/dev/null),--run-ignored only 
 # Property tests use the same cases in every run, so that only a change can break them. Another seed finds new cases.
 export PROPTEST_RNG_SEED ?= 7162939
 # For compilations beside the end-to-end tests. They get only the processor time that those leave unused.
-WHEN_IDLE := MAKEFLAGS= chrt --idle 0
+WHEN_IDLE = MAKEFLAGS= $(shell chrt --idle 0 echo chrt --idle 0 2>/dev/null || echo nice)
 # A crate's first compilation takes a quarter less.
 export RUSTC_WRAPPER ?= $(CURDIR)/scripts/compile.sh
 

@@ -201,13 +201,7 @@ impl Build {
         let metered = self.meter(workflow.account, &call_data, cap, block).await?;
         let call_gas = match metered.trial {
             Trial::Works { gas } => ditto_workflow::dry_run::with_margin(gas),
-            Trial::Fails(data) if data.is_empty() => {
-                let why = format_args!("a call reverts without a reason, or the calls need more than {cap} gas");
-                return Ok(self.refuse(due, Reason::Reverts, &why));
-            }
-            Trial::Fails(data) => {
-                return Ok(self.refuse(due, Reason::Reverts, &ditto_workflow::dry_run::decode_revert(&data)));
-            }
+            Trial::Fails(data) => return Ok(self.refuse(due, Reason::Reverts, &revert_reason(&data, cap))),
         };
         if call_gas > cap {
             let breach = Breach::Gas { gas: call_gas, cap: cap.into() };
@@ -387,6 +381,14 @@ async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) 
         return Ok(Signed::Follow(Arc::new(follow)));
     }
     ditto_workflow::policy::read(&bytes).map(|policy| Signed::Policy(Arc::new(policy))).map_err(NoPolicy::Breach)
+}
+
+/// Why calls failed with `cap` gas. Running out of gas leaves no revert data.
+fn revert_reason(data: &Bytes, cap: u64) -> String {
+    if data.is_empty() {
+        return format!("a call reverts without a reason, or the calls need more than {cap} gas");
+    }
+    ditto_workflow::dry_run::decode_revert(data)
 }
 
 #[cfg(test)]

@@ -19,6 +19,12 @@ fn the_margin_is_a_quarter_and_a_floor_rounded_up() {
     assert_eq!(with_margin(u64::MAX) % 5_000, 0);
 }
 
+#[test]
+fn a_failure_without_data_names_the_gas_cap() {
+    assert!(revert_reason(&Bytes::new(), 5_000).ends_with("more than 5000 gas"));
+    assert_eq!(revert_reason(&Bytes::from_static(&[1, 2]), 5_000), "0x0102");
+}
+
 /// A run that returned calls, in a slot whose time for results ends immediately.
 fn simulated() -> Simulated {
     let context = SlotContext { results_until: Deadline::after(Duration::ZERO), ..SlotContext::bare(10) };

@@ -200,12 +200,29 @@ test("a payment of ether must leave enough for gas", async () => {
   expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: false }]);
 });
 
+test("`watch` asks for gas only for the runs that are left, and no view for a feed's payment before its value", async () => {
+  const cases = [[{}, false], [{ count: 2 }, true], [{ valid_until: inHours(48) }, true]] as const;
+  const { client, account } = await devnet.user("few runs");
+  await client.writeContractSync({ address: token, abi: demo.abi, functionName: "mint", args: [account, 5n] });
+  for (const [index, [fields, isEnough]] of cases.entries()) {
+    const { id } = await actions.publishWorkflow(client, { network: devnet.network, manifest: manifestOf({ account, name: `gas ${index}`, ...fields }) });
+    expect(await workflow(".", "watch", "--once", "--low", "1000000000", `${id}`, "--network", devnet.file).then(() => true, () => false), `${index}`).toBe(isEnough);
+  }
+  const manifest = manifestOf({ account, name: "feed", ...pays(6), triggers: [{ feed: "nav" }], feeds: { nav: { signer: other } } });
+  await actions.publishWorkflow(client, { network: devnet.network, manifest });
+  expect((await actions.listWorkflows(client, { network: devnet.network, account })).at(-1)).toMatchObject({ name: "feed", failing: false });
+});
+
 test("a plan names the arguments that the chain fixes", async () => {
   const manifest = manifestOf({ name: "pull", ...calls(token, "transferFrom(address from, address to, uint256 amount)", [other, payee, `${parseEther("4")}`]) });
   expect((await actions.preparePublish(user.client, { network: devnet.network, manifest })).permits.slice(0, 2)).toEqual([
     "Pays 4 of token 0x4444…4444 to 0x2222…2222 from 0x3333…3333 every day, 09:00 UTC.",
     `Operators may send tokens (${token}) from ${other} to ${payee}: at most 4 of token 0x4444…4444 at a time.`,
   ]);
+  const steps = [[payee, 4n], [other, 7n]].map(([to, amount]) => ({ target: token, abi: TRANSFER, args: [to, parseEther(`${amount}`)] }));
+  const two = manifestOf({ name: "two", steps, ...policy({}, { allow: [payee, other].map((to) => ({ target: token, call: TRANSFER, where: { to } })) }) });
+  const { permits } = await actions.preparePublish(user.client, { network: devnet.network, manifest: two });
+  expect(permits.slice(1, 3)).toEqual([expect.stringContaining(`${payee}: at most 4 `), expect.stringContaining(`${other}: at most 7 `)]);
 });
 
 test("a call that reverts after its success counts only once the next run is overdue", async () => {

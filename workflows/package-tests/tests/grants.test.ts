@@ -190,9 +190,9 @@ test("every view tells an allowance that renews from a wallet without funds", as
 
 test("a grant that renews too late for the next run makes the workflow fail", async () => {
   const [{ client, after, account }, to] = [await newUser("weekly"), toHex(0xd7 * 2 ** 32, { size: 20 })];
-  const grant = await actions.requestGrant(client, { network, account, token, amount: parseEther("5"), periodSeconds: 7 * 86_400 });
+  const grant = await actions.requestGrant(client, { network, account, token, amount: parseEther("5"), periodSeconds: 2 * 86_400 });
   const { warnings } = await actions.publishWorkflow(client, { network, manifest: paying(account, to, grant), after, deposit: "1 ether" });
-  expect(warnings.join()).toContain("covers only 1 run every 7 days");
+  expect(warnings.join()).toContain("covers only 1 run every 2 days");
   await eventually(() => balanceOf(to)).toBe(parseEther("4"));
   expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: true, hindrances: expect.arrayContaining([expect.stringContaining("is used up until")]) }]);
 });

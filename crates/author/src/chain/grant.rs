@@ -94,11 +94,13 @@ impl GrantStatus {
         Ok(Self { state, wallet, token: grant.token, left, per_run: amount, grant, in_words })
     }
 
-    /// Why the run that is due at `next` is lost, although it may be `late` by this many seconds.
-    pub(crate) fn lost_run(&self, now: u64, next: u64, late: u64) -> Option<String> {
+    /// Why the grant cannot pay for the run that is due at `next`.
+    pub(crate) fn lost_run(&self, now: u64, next: u64) -> Option<String> {
+        /// A run that waits up to an hour for the renewal is no problem.
+        const WAIT: u64 = 3_600;
         let ends = self.grant.expiry().filter(|end| now < *end && *end <= next);
         let renews = self.grant.renewal(now).filter(|_| self.state == GrantState::Exhausted);
-        let problem = match (ends, renews.filter(|renewal| next.saturating_add(late) < *renewal)) {
+        let problem = match (ends, renews.filter(|renewal| next.saturating_add(WAIT) < *renewal)) {
             (Some(end), _) => format!("ends at {}", date(end)),
             (None, renewal) => format!("is used up until {}", date(renewal?)),
         };

@@ -142,7 +142,8 @@ pub(crate) async fn workflows(
 ) -> anyhow::Result<Vec<Workflow>> {
     let request = |id: &WorkflowId| Request::call(registry, &workflowOfCall { id: *id }.abi_encode(), block.hash);
     let answers = rpc.ask_all(ids.iter().map(request).collect()).await.into_iter();
-    let is_unknown = |error: &RpcError| matches!(error, RpcError::Reverted(data) if data.starts_with(&WorkflowRegistry::UnknownWorkflow::SELECTOR));
+    let unknown = WorkflowRegistry::UnknownWorkflow::SELECTOR;
+    let is_unknown = |error: &RpcError| matches!(error, RpcError::Reverted(data) if data.starts_with(&unknown));
     answers.take_while(|answer| !answer.as_ref().is_err_and(is_unknown)).map(decode::<workflowOfCall>).collect()
 }
 

@@ -209,8 +209,7 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
     for status in all.iter_mut().filter(|status| !has_ended(status)) {
         status.grant = GrantStatus::of(network, &status.found).await?;
         let Some(grant) = &status.grant else { continue };
-        let late = status.found.options().late_hours.saturating_mul(3_600);
-        let lost = || grant.lost_run(network.block.timestamp, status.next(network, 1).first()?.at.unsigned_abs(), late);
+        let lost = || grant.lost_run(network.block.timestamp, status.next(network, 1).first()?.at.unsigned_abs());
         let problem = grant.state.problem().map(str::to_owned).or_else(lost);
         status.hindrances.extend(problem);
     }

@@ -15,7 +15,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published::times;
+use crate::chain::published::{only_waits, times};
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, index, operator};
 use crate::model::amount::Amount;
@@ -97,8 +97,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
             .push("its session has no limits on the chain, so only the operators check its policy".to_owned());
     }
     // A workflow that has finished is in a good state.
-    let good = (crate::chain::published::only_waits(&status.hindrances) && status.missed.is_none())
-        || status.state == State::Done;
+    let good = (only_waits(&status.hindrances) && status.missed.is_none()) || status.state == State::Done;
     if options.json {
         println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant })?);
     } else {

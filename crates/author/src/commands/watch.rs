@@ -37,6 +37,7 @@ use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
 use crate::trial::missed::Memory;
+use crate::trial::next_run;
 use crate::trial::notes::Notes;
 use crate::trial::outlook::{self, Outlook};
 use crate::trial::overdue::{OverdueCheck, patience};
@@ -358,9 +359,8 @@ impl<'a> Watcher<'a> {
             found.extend(missed.map(|text| (Kind::Missed, text + &cause)));
             found.extend(self.feed_trouble(status).await);
         }
-        let counts = Some(status.found.limit().count).filter(|count| *count > 0);
-        let wanted = counts.map_or(U256::MAX, |count| U256::from(count.saturating_sub(status.counted())));
-        let left = status.runs_left().filter(|left| *left < wanted.min(U256::from(self.options.low)));
+        let is_enough = |left: &U256| next_run::ends_within(network, status, left.saturating_to());
+        let left = status.runs_left().filter(|left| *left < U256::from(self.options.low) && !is_enough(left));
         if let Some(left) = left.filter(|_| !status.state.is_over()) {
             let payer = match status.found.paymaster {
                 Some(paymaster) => format!("paymaster {}", paymaster.address),

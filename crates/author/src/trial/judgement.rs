@@ -19,6 +19,7 @@ use crate::model::grant::Grant;
 use crate::model::limits;
 use crate::model::manifest::Manifest;
 use crate::model::sentence::Payments;
+use crate::model::tokens::Units;
 use crate::trial::report::{self, Cost, EventReport, Trial, Verdict};
 use crate::trial::{hazards, operation, outlook, verdict};
 
@@ -70,7 +71,7 @@ pub(crate) async fn of(
         let operation::Tried { mut trial, logs, changes } = operation::trial(&at, calls, known).await;
         let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
         if trial.works != Some(true) {
-            explain_funds(&mut trial, context, account, calls, known).await;
+            explain_funds(&mut trial, context, account, calls).await;
         }
         if trial.works != Some(false)
             && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
@@ -113,7 +114,7 @@ fn latest(manifest: &Manifest, start: u64) -> u64 {
 }
 
 /// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together.
-async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call], known: &Decoder) {
+async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call]) {
     let (rpc, block) = (context.rpc, context.block.hash);
     let grant = match calls.iter().find_map(Grant::redeemed_by) {
         Some(redeemed) => match GrantStatus::read(rpc, block, redeemed).await {
@@ -127,10 +128,12 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
         // A new permission begins at the wallet's time, which is after the latest block's.
         trial.works = (*state != GrantState::Waiting).then_some(false);
         trial.explanation = state.problem().map_or_else(|| format!("its grant allows {in_words}"), str::to_owned);
-    } else if let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))
-        && let Some(lack) =
-            outlook::shortfall((rpc, block), (account, U256::ZERO), grant.as_ref(), &payments, &known.units).await
-    {
+    } else if let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some)) {
+        // People read this sentence, also where the calls are reported in raw units.
+        let mut units = Units::on(rpc.chain());
+        units.learn(rpc, block, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
+        let lack = outlook::shortfall((rpc, block), (account, U256::ZERO), grant.as_ref(), &payments, &units).await;
+        let Some(lack) = lack else { return };
         let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
         (trial.works, trial.explanation) = (Some(false), format!("its next payment needs {lack}{revert}"));
     }

@@ -20,7 +20,7 @@ pub(crate) mod listing;
 pub(crate) mod location;
 #[cfg(unix)]
 pub(crate) mod missed;
-mod next_run;
+pub(crate) mod next_run;
 #[cfg(unix)]
 pub(crate) mod no_address;
 #[cfg(unix)]

@@ -12,9 +12,9 @@ use crate::model::sentence::Payments;
 use crate::model::state::State;
 use crate::trial::overdue;
 
-/// Whether it is active and no trigger reads a chain.
+/// Whether it is active, and the clock alone makes it due.
 pub(super) fn is_scheduled(status: &WorkflowStatus) -> bool {
-    status.state == State::Active && status.found.for_operators().chains().next().is_none()
+    status.state == State::Active && status.found.for_operators().chains().next().is_none() && !has_feed_trigger(status)
 }
 
 /// Whether a run is scheduled, or the triggers on the chain fire now. Until they do, the funds may still arrive.
@@ -39,9 +39,15 @@ pub(super) async fn is_expected(network: &Network, status: &WorkflowStatus) -> b
 
 /// Whether its schedule has no due time left before `valid_until`, and no run is owed.
 pub(super) async fn is_past_last_run(network: &Network, status: &WorkflowStatus) -> bool {
-    let has_end = network.schedule.is_some() && status.found.window().1 != 0;
-    let by_clock = is_scheduled(status) && !has_feed_trigger(status);
-    has_end && by_clock && status.next(network, 1).is_empty() && !is_due(network, status).await
+    ends_within(network, status, 0) && !is_due(network, status).await
+}
+
+/// Whether `count` or `valid_until` leaves it no more than this many due times.
+pub(crate) fn ends_within(network: &Network, status: &WorkflowStatus, runs: u16) -> bool {
+    let count = status.found.limit().count;
+    let has_end = is_scheduled(status) && network.schedule.is_some() && status.found.window().1 != 0;
+    (count > 0 && count.saturating_sub(status.counted()) <= u64::from(runs))
+        || (has_end && status.next(network, usize::from(runs) + 1).len() <= usize::from(runs))
 }
 
 /// Whether a revert of its steps may end by itself before the next run. Contracts often refuse a call for some time

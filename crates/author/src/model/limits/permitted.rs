@@ -53,12 +53,25 @@ fn name(token: Address, units: &Units) -> String {
     format!("{} ({token})", units.here(token).and_then(|unit| unit.symbol.as_deref()).unwrap_or("tokens"))
 }
 
-/// The values of an argument, if every rule on the chain for this function fixes it. Declared steps have such rules.
+/// The values of an argument, if every rule on the chain for this entry fixes it. Declared steps have such rules.
 fn fixed(entry: &Entry, limits: &Limits, word: u16) -> Option<Allowed> {
+    let values = |rule: &CallRule, word: u16| match &rule.recipients[..] {
+        [_, ..] if rule.recipientArgument == word => {
+            Some(Vec::from_iter(rule.recipients.iter().map(|to| to.into_word().into())))
+        }
+        _ => Some(vec![rule.arguments.iter().find(|of| of.number == word && of.least == of.most)?.most]),
+    };
+    // Another entry for the same function has other recipients.
+    let is_own = |rule: &&CallRule| {
+        entry.bounds.iter().all(|bound| match (&bound.allowed, values(rule, bound.argument.word)) {
+            (Allowed::OneOf(own), Some(values)) => values.iter().any(|value| own.contains(value)),
+            _ => true,
+        })
+    };
     let rules = limits.rules.iter().filter(|rule| rule.target == entry.target && rule.selector == entry.selector);
-    let value = |rule: &CallRule| Some(rule.arguments.iter().find(|of| of.number == word && of.least == of.most)?.most);
-    let values: BTreeSet<U256> = rules.map(value).collect::<Option<_>>()?;
-    (!values.is_empty()).then(|| Allowed::OneOf(values.into_iter().collect()))
+    let all: Vec<Vec<U256>> = rules.filter(is_own).map(|rule| values(rule, word)).collect::<Option<_>>()?;
+    let distinct = BTreeSet::from_iter(all.concat());
+    (!distinct.is_empty()).then(|| Allowed::OneOf(distinct.into_iter().collect()))
 }
 
 fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
