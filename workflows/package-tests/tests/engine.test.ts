@@ -92,7 +92,7 @@ test("whichever call an endpoint fails, the plan is the same, or there is none",
         return user.client.request(request as never);
       });
     const { from, transactions } = await plan(failing());
-    for (const call of [...seen]) expect(await plan(failing(call)).catch((error) => ({ from, transactions: error.code === -32005 ? transactions : error })), call).toMatchObject({ from, transactions });
+    for (const call of [...seen]) expect(await plan(failing(call)).catch((error) => ({ from, transactions: error.cause?.code === -32005 ? transactions : error })), call).toMatchObject({ from, transactions });
   }
 });
 

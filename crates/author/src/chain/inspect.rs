@@ -40,7 +40,10 @@ impl Next {
     /// The time, and the slot if it is known.
     #[must_use]
     pub fn in_words(&self) -> String {
-        let time = date(self.at.unsigned_abs());
+        self.with_slot(date(self.at.unsigned_abs()))
+    }
+
+    pub(crate) fn with_slot(&self, time: String) -> String {
         self.slot.map_or_else(|| time.clone(), |slot| format!("{time} (slot {slot})"))
     }
 }

@@ -11,9 +11,9 @@ use crate::chain::network::Network;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::{cost, published};
 use crate::model::decoder::Decoder;
-use crate::trial::next_run;
 use crate::trial::operation::{self, TrialContext};
 use crate::trial::overdue::{OverdueCheck, due_at, patience};
+use crate::trial::{next_run, verdict};
 
 /// Checks the declared calls, or else the smallest operation, against the policy and the session's limits. With
 /// `is_tried` it also tries the calls on the chain.
@@ -26,7 +26,12 @@ pub(super) async fn of(
 ) -> Option<String> {
     let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
     let policy = found.policy.as_ref()?;
-    let refused = |breach: Breach| Some(format!("the policy refuses its calls: {breach}"));
+    let refused = |breach: Breach| {
+        Some(format!(
+            "the policy refuses its calls: {}. Correct the policy, and publish again",
+            verdict::in_words(&breach, known)
+        ))
+    };
     if let Err(breach) = policy.check(steps, &[]) {
         return refused(breach);
     }

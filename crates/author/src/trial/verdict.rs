@@ -36,12 +36,7 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
             }
             _ => {}
         }
-        breaches.push(match placed(breach, at) {
-            Breach::NotAllowed { index, target, selector } if !selector.is_zero() => {
-                format!("call {index}: no rule allows {} on {target}", named(selector, known))
-            }
-            breach => breach.to_string(),
-        });
+        breaches.push(in_words(&placed(breach, at), known));
     }
     breaches.extend(manifest.store().and_then(|store| store.check(calls).err()).map(|error| error.to_string()));
     // Errors in the limits are reported where the policy is read.
@@ -98,6 +93,16 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
             ),
             format!("# in [policy]\nmax_fee_per_gas = \"{roomy}\""),
         );
+    }
+}
+
+/// A breach, with the name of the function if that is known.
+pub(super) fn in_words(breach: &Breach, known: &Decoder) -> String {
+    match breach {
+        Breach::NotAllowed { index, target, selector } if !selector.is_zero() => {
+            format!("call {index}: no rule allows {} on {target}", named(*selector, known))
+        }
+        breach => breach.to_string(),
     }
 }
 

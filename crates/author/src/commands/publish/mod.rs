@@ -151,7 +151,9 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
             });
             let text = match by_clock {
                 Some(_) if next.is_empty() => "not once within a year: is the schedule as it is meant?".into(),
-                Some(_) => next.iter().map(|next| dates.in_words(next.at)).collect::<Vec<_>>().join(", "),
+                Some(_) => {
+                    next.iter().map(|next| next.with_slot(dates.in_words(next.at))).collect::<Vec<_>>().join(", ")
+                }
                 None => describe::triggers(&project.manifest).join(", and "),
             };
             println!("  {DIM}due{DIM:#}    {}", hanging(&text, 9));
