@@ -17,9 +17,9 @@ elif [ ! -d "$(rustc --print target-libdir --target $target)" ] && ! timeout 120
     exit 1
   }
   echo "installing Rust $fallback with $target into target/wasm" >&2
-  # Its dependencies are another C compiler, which the module does not need.
+  # Its dependencies include another C compiler, which the module does not need. Build scripts need the host's library.
   micromamba create --yes --quiet --no-deps --prefix "$built/rust" --channel conda-forge \
-    "rust=$fallback" "rust-std-$target=$fallback" >&2
+    "rust=$fallback" "rust-std-$target=$fallback" "rust-std-x86_64-unknown-linux-gnu=$fallback" >&2
   PATH="$built/rust/bin:$PATH"
 fi
 
