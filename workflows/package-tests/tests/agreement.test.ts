@@ -46,7 +46,7 @@ const MISTAKES = {
   milliseconds: /are these milliseconds/,
   chain: /not one that the network follows/,
   refused: /would execute nothing now/,
-  daily: /so none can execute/,
+  daily: /one operation offers at least .* so none can execute/,
   few: /of a day's 1440 runs can execute/,
   broken: /cannot be evaluated/,
   cheap: /nothing runs until that falls/,

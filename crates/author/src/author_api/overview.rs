@@ -21,7 +21,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::tokens::Units;
 use crate::model::units::date;
-use crate::trial::listing::{self, Entry, Line};
+use crate::trial::listing::{self, Entry, Line, View};
 use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
 /// Most accounts and vaults that are shown in full, and most further ones that are linked. Anybody can create accounts
@@ -79,7 +79,7 @@ pub(crate) async fn page(
 
 async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow::Result<Option<Account>> {
     let (Network { rpc, contracts, block, .. }, nearby) = (network, Nearby::nothing());
-    let mut entries = listing::entries(network, address, &nearby, false).await?;
+    let mut entries = listing::entries(network, address, &nearby, View::Page).await?;
     let sessions = rpc.call(contracts.validator_module, &sessionKeysOfCall { account: address }, block.hash).await?;
     if entries.is_empty() && sessions.is_empty() {
         return Ok(None);

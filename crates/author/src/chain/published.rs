@@ -27,9 +27,9 @@ use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 
-/// Ends the only blocker of an active workflow that its author asked for.
+/// Suffix of the message for a workflow that waits for its `interval`.
 const BY_INTERVAL: &str = "because of its `interval`";
-/// The beginning of the hindrance of a workflow before its `valid_after`.
+/// Prefix of the message for a workflow that waits for `valid_after`.
 const BEGINS: &str = "its time begins at";
 
 /// A workflow in the registry, with its session and funds.
@@ -337,7 +337,7 @@ pub(crate) fn is_failing(state: State, blockers: &[String]) -> bool {
     state == State::Active && !only_waits(blockers)
 }
 
-/// Whether nothing hinders it but the times that its author chose.
+/// Whether the workflow only waits for its `interval` or `valid_after`.
 pub(crate) fn only_waits(hindrances: &[String]) -> bool {
     hindrances.iter().all(|problem| problem.ends_with(BY_INTERVAL) || problem.starts_with(BEGINS))
 }

@@ -11,7 +11,7 @@ use ditto_workflow::internal::local_time;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::{Done, Pace};
 use ditto_workflow::registry::triggers::{
-    KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, PublishedTrigger, Trigger,
+    Calendar, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, PublishedTrigger, Trigger,
 };
 
 use crate::model::manifest::Manifest;
@@ -185,14 +185,23 @@ pub(crate) fn in_words(due: &[DueSlot], with_slots: bool) -> String {
 /// The same dates in the zone of a schedule that has one, to follow [`in_words`]; otherwise nothing.
 #[must_use]
 pub(crate) fn in_zone(due: &[DueSlot], triggers: &[PublishedTrigger]) -> String {
-    let calendar = triggers.iter().find_map(|one| match Trigger::parse(one.kind, &one.data) {
-        Ok(Trigger::Calendar(calendar)) if calendar.zone() != "UTC" => Some(calendar),
-        _ => None,
-    });
-    let Some(calendar) = calendar else { return String::new() };
-    let local =
-        |(slot, time): &DueSlot| Some((*slot, DateTime::from_timestamp(local_time(&calendar, time.timestamp())?, 0)?));
+    let triggers = Vec::from_iter(triggers.iter().filter_map(|one| Trigger::parse(one.kind, &one.data).ok()));
+    let Some(calendar) = zoned(&triggers) else { return String::new() };
+    let local = |(slot, time): &DueSlot| Some((*slot, wall_clock(calendar, time.timestamp())?));
     format!(", which is {} in {}", in_words(&due.iter().filter_map(local).collect::<Vec<_>>(), false), calendar.zone())
+}
+
+/// The first schedule whose zone is not UTC.
+pub(crate) fn zoned(triggers: &[Trigger]) -> Option<&Calendar> {
+    triggers.iter().find_map(|trigger| match trigger {
+        Trigger::Calendar(calendar) if calendar.zone() != "UTC" => Some(&**calendar),
+        _ => None,
+    })
+}
+
+/// The local time in a schedule's zone, for formatting.
+pub(crate) fn wall_clock(calendar: &Calendar, time: i64) -> Option<DateTime<Utc>> {
+    DateTime::from_timestamp(local_time(calendar, time)?, 0)
 }
 
 #[cfg(test)]

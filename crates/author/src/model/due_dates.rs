@@ -1,9 +1,8 @@
 //! Formats a published workflow's due times as its schedule names them.
 
-use chrono::DateTime;
-use ditto_workflow::internal::local_time;
 use ditto_workflow::registry::triggers::Trigger;
 
+use crate::model::due;
 use crate::model::units::date;
 
 /// The schedules among a workflow's triggers.
@@ -20,12 +19,9 @@ impl DueDates {
     pub(crate) fn in_words(&self, start: i64) -> String {
         // A slot may begin before its scheduled minute.
         let due = start.unsigned_abs().next_multiple_of(if self.0.is_empty() { 1 } else { 60 });
-        let local = self.0.iter().find_map(|trigger| match trigger {
-            Trigger::Calendar(calendar) if calendar.zone() != "UTC" => {
-                let local = DateTime::from_timestamp(local_time(calendar, i64::try_from(due).ok()?)?, 0)?;
-                Some(format!(" ({} in {})", local.format("%a %H:%M"), calendar.zone()))
-            }
-            _ => None,
+        let local = due::zoned(&self.0).and_then(|calendar| {
+            let local = due::wall_clock(calendar, i64::try_from(due).ok()?)?;
+            Some(format!(" ({} in {})", local.format("%a %H:%M"), calendar.zone()))
         });
         date(due) + &local.unwrap_or_default()
     }

@@ -72,7 +72,10 @@ pub(crate) fn paid(calls: &[Call], units: &Units) -> Option<String> {
     for call in calls {
         let transferFromCall { from, to, amount } = transferFromCall::abi_decode(&call.data).ok()?;
         // An NFT has the same function, and no decimals.
-        units.here(call.to.into()).filter(|_| *payer.get_or_insert(from) == from)?;
+        let is_token = units.here(call.to.into()).is_some();
+        if !is_token || *payer.get_or_insert(from) != from {
+            return None;
+        }
         payments.add(Some(call.to.into()), to, amount);
     }
     Some(format!("{} from {}", payments.in_words(units), short(payer?)))
@@ -90,9 +93,14 @@ pub(crate) fn amount(token: Option<Address>, amount: U256, units: &Units) -> Str
     format!("{}{}", in_groups(&text[..digits]), &text[digits..])
 }
 
+/// `every day`, or `in all` for a grant that never renews.
+pub(crate) fn period(grant: &Grant) -> String {
+    grant.period_seconds.map_or_else(|| "in all".to_owned(), every)
+}
+
 /// `up to 10 USDC every day from wallet 0x3333…3333`.
 pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
-    let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), every);
+    let period = period(grant);
     format!(
         "up to {} {period} from wallet {}",
         amount(grant.token, grant.allowance, units),

@@ -62,6 +62,16 @@ pub(crate) struct Entry {
     pub outlook: Option<Outlook>,
 }
 
+/// What a listing includes besides the health check.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum View {
+    Plain,
+    /// Also dry-runs the active workflows.
+    DryRun,
+    /// Also describes ended workflows whose last run was within a day.
+    Page,
+}
+
 impl Line {
     /// Whether it is still running, or ended by itself so recently that its author may not know.
     pub(crate) fn is_of_interest(&self, now: u64) -> bool {
@@ -85,14 +95,14 @@ pub fn executed(own: u64, earlier: u64) -> String {
 /// # Errors
 /// When the node does not respond.
 pub async fn lines(network: &Network, account: Address, nearby: &Nearby) -> anyhow::Result<Vec<Line>> {
-    Ok(entries(network, account, nearby, false).await?.into_iter().map(|entry| entry.line).collect())
+    Ok(entries(network, account, nearby, View::Plain).await?.into_iter().map(|entry| entry.line).collect())
 }
 
 pub(crate) async fn entries(
     network: &Network,
     account: Address,
     nearby: &Nearby,
-    dry_run: bool,
+    view: View,
 ) -> anyhow::Result<Vec<Entry>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
@@ -102,11 +112,14 @@ pub(crate) async fn entries(
     for mut status in statuses {
         let mut outlook = Outlook::examine(network, &mut status, &nearby.known).await;
         let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
-        if !dry_run && ran_lately && matches!(status.state, State::Done | State::Expired) {
+        if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
             outlook = Some(Outlook::of(network, &status, &nearby.known).await);
         }
         #[cfg(unix)]
-        if dry_run && status.state == State::Active && !outlook.as_ref().is_some_and(|outlook| outlook.is_refused) {
+        if view == View::DryRun
+            && status.state == State::Active
+            && !outlook.as_ref().is_some_and(|outlook| outlook.is_refused)
+        {
             let problems = crate::trial::diagnosis::dry_run(network, &status).await;
             status.hindrances.extend(problems);
         }

@@ -19,7 +19,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::commands::addresses::address;
 use crate::model::units::{counted, date};
-use crate::trial::listing::{Entry, Line, entries, executed};
+use crate::trial::listing::{Entry, Line, View, entries, executed};
 use crate::trial::sources::Sources;
 
 #[derive(Args)]
@@ -115,7 +115,7 @@ impl Listed {
     /// # Errors
     /// When the node does not respond.
     pub async fn read(network: &Network, account: Address, nearby: &Nearby, all: bool) -> anyhow::Result<Self> {
-        Ok(Self::of(network, account, entries(network, account, nearby, false).await?, all))
+        Ok(Self::of(network, account, entries(network, account, nearby, View::Plain).await?, all))
     }
 
     pub(crate) async fn with_options(
@@ -124,7 +124,8 @@ impl Listed {
         nearby: &Nearby,
         options: &ListOptions,
     ) -> anyhow::Result<Self> {
-        Ok(Self::of(network, account, entries(network, account, nearby, !options.no_run).await?, options.all))
+        let view = if options.no_run { View::Plain } else { View::DryRun };
+        Ok(Self::of(network, account, entries(network, account, nearby, view).await?, options.all))
     }
 
     fn of(network: &Network, account: Address, found: Vec<Entry>, all: bool) -> Self {

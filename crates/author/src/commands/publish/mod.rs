@@ -18,7 +18,7 @@ use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
 use ditto_tx::sender::Sender;
 
 use crate::chain::block::Block;
-use crate::chain::inspect::{self};
+use crate::chain::inspect;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::commands::sending::confirmed;

@@ -23,7 +23,7 @@ pub(crate) fn sentences(
 ) -> Result<Vec<String>, ManifestError> {
     let (policy, grant) = (&manifest.policy, manifest.granted());
     let granted = grant.iter().map(|grant| {
-        let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), sentence::every);
+        let period = sentence::period(grant);
         let until = grant.expiry().map(|end| format!(", until {}", date(end))).unwrap_or_default();
         format!(
             "Operators may move {} from your wallet to your account {}: at most {} {period}{until}.",

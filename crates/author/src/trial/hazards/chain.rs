@@ -91,11 +91,12 @@ fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
     let covered: u64 = limit.0.checked_div(offered)?.saturating_to();
     let consequence = if covered == 0 {
         "none can execute".to_owned()
+    } else if manifest.steps.is_empty() {
+        return None;
     } else {
         // Only the clock must decide.
         due::next(manifest, &publication::triggers(manifest).ok()?, block.timestamp, 0)?;
-        let runs =
-            due::in_a_day(manifest, block.timestamp).filter(|runs| !manifest.steps.is_empty() && *runs > covered)?;
+        let runs = due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > covered)?;
         format!("at most {covered} of a day's {runs} runs can execute")
     };
     let offered = Amount(offered).rounded();

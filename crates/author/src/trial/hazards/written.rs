@@ -9,10 +9,8 @@ use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
 use crate::model::grant::Grant;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError};
-use crate::model::units::counted;
-use crate::model::units::date;
-use crate::model::{due, publication};
-use crate::model::{project, sentence};
+use crate::model::units::{counted, date};
+use crate::model::{due, project, publication, sentence};
 use crate::trial::hazards::{Hazard, Severity, mistyped};
 
 /// The recipient in the template.
@@ -128,7 +126,7 @@ fn grant_too_small(manifest: &Manifest, now: u64) -> Option<String> {
     let span = (due.get(covered)?.1 - due.first()?.1).num_seconds().unsigned_abs();
     // Slots and changes of the clocks shift due times by up to an hour, and a run may be late.
     grant.period_seconds.is_none_or(|period| span.saturating_add(3_660) < period).then(|| {
-        let period = grant.period_seconds.map_or_else(|| "in all".to_owned(), sentence::every);
+        let period = sentence::period(&grant);
         format!("`grant`: it covers only {} {period}, and more are scheduled: grant more", counted(covered, "run"))
     })
 }
