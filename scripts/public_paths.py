@@ -1,39 +1,33 @@
 #!/usr/bin/env python3
-"""Lists the public paths of the workspace's libraries, or checks that there are no new ones.
+"""Records the public items of the workspace's libraries, or checks them against the releases' records.
 
     scripts/public_paths.py > testing/released/tests/paths/all_RELEASE.rs        on the commit of a release
+    scripts/public_paths.py --members > testing/released/members/RELEASE.txt     on the commit of a release
     scripts/public_paths.py --check
 
-The list is Rust code that compiles only while its paths exist. It has modules, items and enum variants under every path that
-reaches them, and inherent methods and constants under the shortest path of their type. Generic methods and the members of
-generic types and of traits are comments, because naming them needs type arguments. Modules named `internal` are left out.
+The list of paths is Rust code that compiles only while its paths exist. It has modules, items and enum variants under every path
+that reaches them, and inherent methods and constants under the shortest path of their type. Generic methods and the members of
+generic types and of traits are comments, because naming them needs type arguments. Modules named `internal` and hidden methods
+are left out.
 
-`--check` fails on a path that is neither in a release's list nor in testing/released/added.txt. It does not see fields, or the
-methods of a private type that only a type alias makes public.
+`--check` fails on a path that is neither in a release's list nor in testing/released/added.txt, unless it is a generated binding.
+It also fails if a released struct or enum gains or loses a member. It does not see the methods of a private type that only a type
+alias makes public.
 """
 
 import argparse
 import gc
-import json
-import os
 import re
-import subprocess
 import sys
 from collections import defaultdict
-from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
 
-Item = dict[str, Any]
-RustPath = tuple[str, ...]
+import released_members
+from rustdoc_json import ROOT, Build, RustPath, Workspace, is_generated, kind
 
-ROOT = Path(__file__).resolve().parent.parent
 LISTS = Path("testing/released/tests/paths")
 ADDED = Path("testing/released/added.txt")
-# The other crates in testing/ are not part of the product.
-RELEASED_TESTING = {"ditto-devnet", "ditto-fuzz", "ditto-harness", "ditto-testing"}
 HEADER = """\
 //! The public paths of a release, written by `scripts/public_paths.py`. This file only has to compile.
 #![allow(unused_imports, dead_code)]
@@ -41,172 +35,6 @@ HEADER = """\
 ADVICE = f"""
 A release has to keep every public path (docs/promises.md). Make the item `pub(crate)`. If another crate of the workspace needs
 it, export it only from the crate's `#[doc(hidden)] pub mod internal`. If users need it, add it to {ADDED}."""
-
-
-def output(*command: str, **variables: str) -> str:
-    """Runs a command in the repository's root, and exits if it fails."""
-    done = subprocess.run(command, cwd=ROOT, env=os.environ | variables, stdout=subprocess.PIPE, text=True, check=False)
-    if done.returncode != 0:
-        sys.exit(f"scripts/public_paths.py: {' '.join(command[:3])} failed")
-    return done.stdout
-
-
-def library_file(artifact: Item) -> Path:
-    return next(Path(file) for file in artifact["filenames"] if not file.endswith(".rmeta"))
-
-
-def without_trait_impls(crate: Item) -> Item:
-    """Drops the implementations of traits, which have no paths and are most of the JSON."""
-    index = crate["index"]
-    for id_, item in list(index.items()):
-        if (block := item["inner"].get("impl")) and block["trait"] is not None:
-            for member in (id_, *block["items"]):
-                # The members of a blanket implementation occur in many blocks.
-                index.pop(str(member), None)
-    return crate
-
-
-class Build:
-    """Runs rustdoc on the libraries of `cargo build`, with the features, dependencies and variables that rustc had.
-
-    `cargo doc` would compile all dependencies a second time. A wrapper in rustc's place, as in lint.sh, would still compile the
-    JavaScript engine again, because its build script uses a crate of the workspace.
-    """
-
-    def __init__(self) -> None:
-        self.libraries: dict[str, list[Item]] = defaultdict(list)
-        self.scripts: dict[str, Item] = {}
-        messages = output("cargo", "build", "--workspace", "--lib", "--quiet", "--message-format=json-render-diagnostics")
-        for message in map(json.loads, messages.splitlines()):
-            if message["reason"] == "build-script-executed":
-                self.scripts[message["package_id"]] = message
-            elif message["reason"] == "compiler-artifact" and message["target"]["kind"] != ["custom-build"]:
-                self.libraries[message["package_id"]].append(message)
-        metadata = json.loads(output("cargo", "metadata", "--format-version=1", "--filter-platform=host-tuple", "--quiet"))
-        self.target = Path(metadata["target_directory"])
-        self.members = [package for package in metadata["packages"] if package["id"] in metadata["workspace_members"]]
-        self.dependencies = {node["id"]: node["deps"] for node in metadata["resolve"]["nodes"]}
-
-    def externs(self, package: Item, library: Path) -> Iterator[str]:
-        # Cargo may build a dependency twice, once for build scripts and macros. The library records which one it uses.
-        used = output("rustc", "-Zls=root", str(library), RUSTC_BOOTSTRAP="1").split()
-        for dependency in self.dependencies[package["id"]]:
-            if any(use["kind"] is None for use in dependency["dep_kinds"]):
-                files = [library_file(artifact) for artifact in self.libraries.get(dependency["pkg"], [])]
-                for file in files:
-                    if len(files) == 1 or file.stem.removeprefix("lib") in used:
-                        yield f"--extern={dependency['name']}={file}"
-
-    def document(self, package: Item) -> Item:
-        """Rustdoc's JSON for a package's library. It is kept until the library or this script changes."""
-        artifact = self.libraries[package["id"]][0]
-        target, library = artifact["target"], library_file(artifact)
-        kept = self.target / "public-paths" / f"{target['name']}.json"
-        if not kept.exists() or kept.stat().st_mtime <= max(library.stat().st_mtime, Path(__file__).stat().st_mtime):
-            script = self.scripts.get(package["id"], {})
-            cfgs = [*(f'feature="{feature}"' for feature in artifact["features"]), *script.get("cfgs", [])]
-            variables = {f"CARGO_PKG_{key.upper()}": package[key] or "" for key in ("name", "version", "description")}
-            variables |= {"CARGO_CRATE_NAME": target["name"], "CARGO_MANIFEST_DIR": str(Path(package["manifest_path"]).parent)}
-            variables |= {"OUT_DIR": script["out_dir"], **dict(script["env"])} if script else {}
-            text = output(
-                *("rustdoc", "--crate-name", target["name"], "--crate-type=lib", "--edition", target["edition"]),
-                *(target["src_path"], f"-Ldependency={self.target}/debug/deps", *self.externs(package, library)),
-                *(f"--cfg={cfg}" for cfg in cfgs),
-                *("-Zunstable-options", "--output-format=json", "--out-dir=-", "--document-hidden-items", "--cap-lints=allow"),
-                RUSTC_BOOTSTRAP="1",
-                **variables,
-            )
-            kept.parent.mkdir(exist_ok=True)
-            kept.with_suffix(".part").write_text(json.dumps(without_trait_impls(json.loads(text))))
-            kept.with_suffix(".part").replace(kept)
-        return dict(json.loads(kept.read_text()))
-
-    def document_product(self) -> dict[str, Item]:
-        """Rustdoc's JSON for each library of the product, by the crate's name."""
-        packages = {
-            self.libraries[package["id"]][0]["target"]["name"]: package
-            for package in self.members
-            if package["id"] in self.libraries
-            and (package["name"] in RELEASED_TESTING or not Path(package["manifest_path"]).is_relative_to(ROOT / "testing"))
-        }
-        with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-            return dict(zip(packages, pool.map(self.document, packages.values()), strict=True))
-
-
-def kind(item: Item) -> str:
-    return str(next(iter(item["inner"])))
-
-
-def has_type_parameters(definition: Item) -> bool:
-    return any("lifetime" not in parameter["kind"] for parameter in definition["generics"]["params"])
-
-
-class Workspace:
-    """The documented crates, with re-exports between them resolved."""
-
-    def __init__(self, crates: dict[str, Item]) -> None:
-        self.crates = crates
-        self.ids: dict[tuple[RustPath, str], int] = {
-            (tuple(summary["path"]), summary["kind"]): int(id_)
-            for crate in self.crates.values()
-            for id_, summary in crate["paths"].items()
-            if summary["crate_id"] == 0
-        }
-
-    def resolve(self, crate: str, id_: int | None) -> tuple[str, Item] | None:
-        """An item with the crate that defines it, or None for an item of a dependency."""
-        item = self.crates[crate]["index"].get(str(id_))
-        if item is not None and item["crate_id"] == 0:
-            return crate, item
-        summary = self.crates[crate]["paths"].get(str(id_))
-        there = summary and self.ids.get((tuple(summary["path"]), summary["kind"]))
-        if there is None or summary["path"][0] == crate:
-            return None
-        return self.resolve(summary["path"][0], there)
-
-    def members(self, crate: str, item: Item) -> Iterator[tuple[str, tuple[str, Item] | None]]:
-        """The names in a module or an enum."""
-        inner = item["inner"][kind(item)]
-        for id_ in {"module": inner.get("items"), "enum": inner.get("variants")}.get(kind(item)) or []:
-            member = self.crates[crate]["index"][str(id_)]
-            if kind(member) != "use":
-                yield member["name"], (crate, member)
-                continue
-            use = member["inner"]["use"]
-            target = self.resolve(crate, use["id"])
-            if not use["is_glob"]:
-                yield use["name"], target
-            elif target is not None:
-                yield from self.members(*target)
-
-    def walk(self, path: RustPath, crate: str, item: Item) -> Iterator[tuple[RustPath, tuple[str, Item] | None]]:
-        if kind(item) not in ("module", "enum"):
-            return
-        for name, target in self.members(crate, item):
-            if name == "_" or (name == "internal" and target is not None and kind(target[1]) == "module"):
-                continue
-            yield (*path, name), target
-            if target is not None:
-                yield from self.walk((*path, name), *target)
-
-    def aliased(self, crate: str, item: Item) -> tuple[str, Item] | None:
-        """The item itself, or for a type alias the type of ours that it names."""
-        if kind(item) != "type_alias":
-            return crate, item
-        named = item["inner"]["type_alias"]["type"].get("resolved_path")
-        target = self.resolve(crate, named["id"]) if named else None
-        return self.aliased(*target) if target else None
-
-    def associated(self, crate: str, item: Item) -> Iterator[tuple[str, bool]]:
-        """The members of a trait or the inherent ones of a type, and whether each can be named without type arguments."""
-        index, inner = self.crates[crate]["index"], item["inner"][kind(item)]
-        if kind(item) == "trait":
-            yield from ((index[str(id_)]["name"], False) for id_ in inner["items"])
-        elif kind(item) in ("struct", "enum", "union"):
-            blocks = (index[str(id_)]["inner"]["impl"] for id_ in inner["impls"] if str(id_) in index)
-            for member in (index[str(id_)] for block in blocks for id_ in block["items"]):
-                generic = kind(member) == "function" and has_type_parameters(member["inner"]["function"])
-                yield member["name"], not generic and not has_type_parameters(inner)
 
 
 @dataclass
@@ -221,11 +49,7 @@ class Type:
 
 def surface(workspace: Workspace) -> tuple[set[RustPath], list[Type]]:
     """The paths that `use` can name, and the types among them."""
-    found = [
-        entry
-        for crate, documented in workspace.crates.items()
-        for entry in workspace.walk((crate,), crate, documented["index"][str(documented["root"])])
-    ]
+    found = workspace.public_items()
     types: dict[tuple[str, int], Type] = defaultdict(Type)
     ours = [(kind(target[1]) == "type_alias", path, workspace.aliased(*target)) for path, target in found if target]
     for _, path, target in sorted(ours, key=lambda entry: (entry[0], len(entry[1]), entry[1])):
@@ -248,7 +72,8 @@ def parsed(path: str) -> RustPath:
     return tuple(path.replace("r#", "").split("::"))
 
 
-def print_list(paths: set[RustPath], types: list[Type]) -> None:
+def print_list(workspace: Workspace) -> None:
+    paths, types = surface(workspace)
     names: dict[RustPath, set[str]] = defaultdict(set)
     for path in paths:
         names[path[:-1]].add(path[-1])
@@ -291,11 +116,13 @@ def new_paths(paths: set[RustPath], types: list[Type], known: set[RustPath]) -> 
     return new
 
 
-def check(paths: set[RustPath], types: list[Type]) -> None:
+def check(workspace: Workspace) -> None:
+    paths, types = surface(workspace)
     released = released_paths()
     members = {(*path, name) for type_ in types for path in type_.paths for name in type_.variants | type_.plain | type_.generic}
     unreleased = (paths | members) - released
-    problems, added = [], set()
+    problems = released_members.problems(workspace)
+    added: set[RustPath] = set()
     for number, line in enumerate((ROOT / ADDED).read_text().splitlines(), 1):
         if not line.strip() or line.lstrip().startswith("#"):
             continue
@@ -307,20 +134,25 @@ def check(paths: set[RustPath], types: list[Type]) -> None:
             problems.append(f"{ADDED}:{number}: {path} is not public, or is already released; correct or remove the line")
         elif not reason:
             problems.append(f"{ADDED}:{number}: write the reason after {path}")
-    if new := new_paths(paths, types, released | added):
+    generated = workspace.generated_paths()
+    if new := {path for path in new_paths(paths, types, released | added) if not is_generated(path, generated)}:
         problems += [*(f"new public path: {spelled(path)}" for path in sorted(new)), ADVICE]
     if problems:
         sys.exit("\n".join(problems))
-    print(f"every public path is released, or among the {len(added)} in {ADDED}")
+    print(f"released types keep their members, and every public path is released or among the {len(added)} in {ADDED}")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--check", action="store_true", help="fail on new public paths")
+    parser.set_defaults(action=print_list)
+    actions = parser.add_mutually_exclusive_group()
+    record = released_members.print_record
+    actions.add_argument("--members", dest="action", action="store_const", const=record, help="list fields and variants")
+    actions.add_argument("--check", dest="action", action="store_const", const=check, help="compare with the releases")
+    arguments = parser.parse_args()
     # Otherwise reading rustdoc's 300 MB of JSON mostly collects garbage, and finds none.
     gc.disable()
-    action = check if parser.parse_args().check else print_list
-    action(*surface(Workspace(Build().document_product())))
+    arguments.action(Workspace(Build().document_product()))
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::B256;
 use ditto_protocol::paymaster::Payer;
+use ditto_runtime::store::{TableDefinition, redb};
 use ditto_testing::{sign, signer, signer_key};
 use ditto_workflow::feeds::Source;
 use ditto_workflow::feeds::signed::FeedValue;
@@ -117,4 +118,30 @@ async fn values_survive_a_restart_and_are_gossiped_to_returning_peers() {
     assert_eq!(start(500).0.inputs(&workflow(1), 500).bytes(), [value]);
     start(900).1.save().await;
     assert!(start(500).0.inputs(&workflow(1), 500).missing.is_some(), "an expired value leaves the file");
+}
+
+/// The released file has no values, so the test first stores one as that release would. An operator replaces a file that it cannot
+/// open, which would lose the value.
+#[test]
+fn a_file_of_format_version_1_keeps_its_values() {
+    const RELEASED_TABLE: TableDefinition<'static, [u8; 32], Vec<Vec<u8>>> = TableDefinition::new("values");
+    let state = tempfile::tempdir().unwrap();
+    let path = state.path().join("feeds.redb");
+    std::fs::write(&path, include_bytes!("../../tests/released/f9175a91/state/operator-0/feeds.redb")).unwrap();
+    let value = signed(1, 100, 900, "a");
+    let database = redb::Database::open(&path).unwrap();
+    let mut transaction = database.begin_write().unwrap();
+    transaction.set_two_phase_commit(true);
+    transaction.open_table(RELEASED_TABLE).unwrap().insert(feed(1).0, vec![value.to_vec()]).unwrap();
+    transaction.commit().unwrap();
+    drop(database);
+
+    let network = serde_json::json!({
+        "name": "devnet", "target_chain": 31_337, "genesis_seconds": 0, "slot_seconds": 4, "aggregator": signer(0),
+    });
+    let feeds = Arc::new(Feeds::new(1, FeedsConfig::default()));
+    let _file = FeedsFile::open(feeds.clone(), state.path(), &serde_json::from_value(network).unwrap());
+    feeds.advance(500, 500);
+    feeds.declare([workflow(1)].iter());
+    assert_eq!(feeds.inputs(&workflow(1), 500).bytes(), [value]);
 }

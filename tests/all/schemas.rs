@@ -92,6 +92,9 @@ fn the_schemas_accept_the_examples_and_refuse_mistakes() {
         ("aggregator", "tests/released/9e081520/state/aggregator.toml"),
         ("workflow", "tests/released/9e081520/state/workflow/workflow.toml"),
         ("network", "tests/released/9e081520/state/network.toml"),
+        ("operator", "tests/released/f9175a91/state/operator-0.toml"),
+        ("aggregator", "tests/released/f9175a91/state/aggregator.toml"),
+        ("workflow", "tests/released/f9175a91/state/workflow/workflow.toml"),
     ];
     let files: Vec<_> = manifests.chain(others.map(|(name, file)| (name, path(file)))).collect();
     assert!(files.len() > 10, "{files:?}");

@@ -4,5 +4,6 @@
 
 mod all_9e081520;
 mod all_eb6ccadc;
+mod all_f9175a91;
 mod core_7162939;
 mod operator_7162939;
