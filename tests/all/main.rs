@@ -3,6 +3,7 @@
 
 mod build;
 mod command_line;
+mod frozen;
 mod imports;
 mod reads;
 mod schemas;
