@@ -156,10 +156,11 @@ fn file_imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
     let mut names = BTreeMap::new();
     for (file, found) in files.iter().zip(&found) {
         let words = tokens(&file.text);
+        let definitions = words.windows(2).filter(|pair| DEFINES.contains(&pair[0].0));
+        let defined: BTreeSet<&str> = definitions.map(|pair| pair[1].0).collect();
         for (path, alias, _) in found.iter().filter(|(path, ..)| path[..module_of(path)] != file.module) {
             let name = alias.as_ref().or(path.last()).unwrap();
-            let defines = words.windows(2).any(|pair| DEFINES.contains(&pair[0].0) && pair[1].0 == name);
-            if !defines {
+            if !defined.contains(name.as_str()) {
                 names.insert([file.module.as_slice(), std::slice::from_ref(name)].concat(), path.clone());
             }
         }

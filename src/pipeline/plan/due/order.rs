@@ -131,11 +131,17 @@ mod tests {
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 
+    fn scheduled(id: u64, every: u64) -> Workflow {
+        Workflow { triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]), ..Workflow::bare(id) }
+    }
+
+    fn context(slot: Slot) -> SlotContext {
+        SlotContext { edition: Edition::Two, ..SlotContext::bare(slot) }
+    }
+
     /// The position, in `slot`, of an occurrence of slot `of`.
     fn position(id: u64, every: u64, slot: Slot, of: Slot) -> Position {
-        let workflow = Workflow { triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]), ..Workflow::bare(id) };
-        let context = SlotContext { edition: Edition::Two, ..SlotContext::bare(slot) };
-        Position::of(&workflow, Occurrence { workflow: id, slot: of }, &context, &SCHEDULE)
+        Position::of(&scheduled(id, every), Occurrence { workflow: id, slot: of }, &context(slot), &SCHEDULE)
     }
 
     fn part(id: u64, every: u64, slot: Slot) -> u64 {
@@ -211,7 +217,14 @@ mod tests {
 
         #[test]
         fn every_schedule_is_first_in_about_a_third_of_its_slots(id in 1u64..10_000, every in 1u64..13) {
-            let first = (1..=900).filter(|due_slot| part(id, every, due_slot * every) == 0).count();
+            let workflow = scheduled(id, every);
+            // Creating a context takes far longer than finding a position.
+            let mut context = context(0);
+            let is_first = |slot: &Slot| {
+                context.slot = *slot;
+                Position::of(&workflow, Occurrence { workflow: id, slot: *slot }, &context, &SCHEDULE).part == 0
+            };
+            let first = (1..=900).map(|due_slot| due_slot * every).filter(is_first).count();
             prop_assert!((220..380).contains(&first), "{first} of 900");
         }
     }
