@@ -4,31 +4,31 @@
 FORGE := ../node_modules/@foundry-rs/forge-linux-amd64/bin/forge
 # nextest prints each test and its time. Used if it is installed.
 TEST := $(if $(shell cargo nextest --version 2>/dev/null),nextest run,test)
-IGNORED := $(if $(shell cargo nextest --version 2>/dev/null),--run-ignored only --no-capture,-- --ignored --test-threads=1 --nocapture)
+# .config/nextest.toml says which of the ignored tests may run at the same time. Without nextest, they run one by one.
+IGNORED := $(if $(filter nextest,$(TEST)),--run-ignored only --success-output immediate --,-- --ignored --test-threads=1 --nocapture)
 
 # Property tests use the same cases in every run, so that only a change can break them. Another seed finds new cases.
 export PROPTEST_RNG_SEED ?= 7162939
-# For compilations beside the end-to-end tests. They get only the processor time that those leave unused.
-WHEN_IDLE = MAKEFLAGS= $(shell chrt --idle 0 echo chrt --idle 0 2>/dev/null || echo nice)
-# A crate's first compilation takes a quarter less.
-export RUSTC_WRAPPER ?= $(CURDIR)/scripts/compile.sh
+# scripts/setup-node.sh installs a Node there if the machine's is too old.
+export PATH := $(CURDIR)/target/node/bin:$(PATH)
 
 .PHONY: help
 help:
 	@echo "make demo     a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots"
-	@echo "make test     everything that CI checks"
+	@echo "make check    after a change: lint, the unit tests of the changed crates, and a few seeds"
+	@echo "make test     everything that CI checks, and the time of each step"
 	@echo "make lint     only the linters: Rust, Python, shell, TypeScript and JavaScript"
 	@echo "make e2e      only the end-to-end tests, in a debug build"
 	@echo "make npm      the package @ditto/workflow from its tarball, and the examples on Uniswap and Aave"
 	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
-	@echo "make sim      simulated networks from 200 seeds, in five minutes"
+	@echo "make sim      simulated networks from 200 seeds"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
 	@echo "make client   a network on ethrex, across Glamsterdam, judged by the reference model"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
 	@echo "make released today's binaries on the contracts of earlier releases"
-	@echo "make paths    that the libraries have no new public paths"
+	@echo "make paths    that the libraries have no new public paths, and released types no new members"
 	@echo "make coverage the lines of the contracts that their tests reach"
 	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
@@ -39,62 +39,81 @@ help:
 	@echo "make fmt      format the Rust code"
 
 .PHONY: demo
-demo: setup
-	cargo build --workspace --bins
+demo: programs
 	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots
 
+# scripts/test.mk orders the steps, which are targets of this file.
 .PHONY: test
-test: setup
-	cargo fmt --all --check
-	$(MAKE) --no-print-directory lint
+test:
+	@scripts/step.sh --all make --no-print-directory --jobs --file scripts/test.mk
+
+# BASE is the commit to compare with. By default it is HEAD, or its parent if nothing is uncommitted.
+.PHONY: check
+check: setup
+	@scripts/step.sh --all scripts/check.py $(BASE)
+
+.PHONY: programs
+programs: setup
+	cargo build --workspace --bins
+
+.PHONY: test-programs
+test-programs: setup
+	cargo test --workspace --no-run
+
+.PHONY: unit-tests
+unit-tests: setup
+	cargo $(TEST) --workspace
+
+.PHONY: contracts
+contracts: setup
 	cd contracts && $(FORGE) test
 	scripts/abi.sh --check
-	node_modules/.bin/tsc --project workflows
-	cargo $(TEST) --workspace
-	$(MAKE) --no-print-directory --jobs=2 sim guide released
-	$(MAKE) --no-print-directory forks
-	$(MAKE) --no-print-directory --jobs=2 e2e module paths
-	$(MAKE) --no-print-directory npm
+
+# The programs against the files of earlier releases, the systemd units, the references and the manual's commands.
+.PHONY: files
+files: programs
 	tests/released/check target/debug
 	systemd/check.sh
+	scripts/metrics.sh --check
 	scripts/references.py --check
 	scripts/docs.py
 
-# Networks of real processes, one after the other.
 .PHONY: e2e
-e2e: setup
+e2e: networks alerts
+
+# Networks of real processes, under Prometheus.
+.PHONY: networks
+networks: programs
 	@scripts/setup.sh browser
-	cargo build --workspace --bins
-	scripts/metrics.sh --check
 	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test shared_devnet $(IGNORED)
+
+# Breaks the nodes of a network, and checks which alerts fire.
+.PHONY: alerts
+alerts: programs
 	scripts/monitoring.sh --faults
 
 # Leaves the tested tarball in target/npm.
 .PHONY: npm
-npm: setup
+npm: programs
 	@scripts/setup.sh browser
-	cargo build --workspace --bins
 	workflows/package-tests/run.sh
 
 # Whole networks in one thread each, made from seeds: docs/contributing.md.
 .PHONY: sim
-sim: setup
-	cargo build --workspace --bins
+sim: programs
 	target/debug/ditto-sim --seeds 200
 	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
 
-# The commands of docs/founders-guide.md. It mostly waits for slots, so `make test` runs it beside `sim`.
+# The commands of docs/founders-guide.md.
 .PHONY: guide
-guide: setup
-	cargo build --workspace --bins
+guide: programs
 	cargo test --workspace --test all -- --ignored the_guide_leads_from_an_empty_chain
 
 SEEDS ?= 5000
 FROM ?= 1000
 .PHONY: soak
-soak: setup
-	cargo build --workspace --bins
+soak: programs
 	target/debug/ditto-sim --seeds $(SEEDS) --from $(FROM)
 
 # Not part of `make test`: docs/chaos.md. OLD is a folder with the binaries of the release that is upgraded.
@@ -131,22 +150,21 @@ forks: setup
 coverage: setup
 	cd contracts && FOUNDRY_PROFILE=coverage $(FORGE) coverage --report summary --report lcov --report-file cache/lcov.info
 
-# Today's binaries on the contracts of earlier releases. It mostly waits for slots.
+# Today's binaries on the contracts of earlier releases.
 .PHONY: released
-released: setup
-	cargo build --workspace --bins
+released: programs
 	tests/released/deployment.py target/debug
 	tests/released/deployment.py target/debug 9e081520
 
 # docs/promises.md.
 .PHONY: paths
 paths: setup
-	$(WHEN_IDLE) scripts/public_paths.py --check
+	scripts/public_paths.py --check
 
 # The WebAssembly module of the npm package. `make npm` needs it.
 .PHONY: module
 module:
-	$(WHEN_IDLE) scripts/module.sh
+	scripts/module.sh
 
 .PHONY: slither
 slither: setup
@@ -162,11 +180,12 @@ deb: setup
 	scripts/deb.sh
 
 # Not part of `make test`, because it needs release builds, which take longer than all tests, root, and on the first run
-# a Debian mirror. Run it before a release; it takes two minutes.
+# a Debian mirror. Run it before a release. It also tests the npm package with the optimised module, which `make test` does not build.
 .PHONY: packages-test
 packages-test:
 	packaging/test.sh
 	packaging/image.sh
+	$(MAKE) --no-print-directory npm
 
 # Not part of `make test`, because cargo-deny takes minutes to build, and its findings change without a change in this
 # repository.
@@ -174,9 +193,13 @@ packages-test:
 audit:
 	scripts/audit.sh
 
-# The same lints as `cargo clippy --workspace --all-targets -- -D warnings`, without compiling all dependencies again.
 .PHONY: lint
-lint: lint-scripts
+lint: lint-scripts clippy
+
+# The same lints as `cargo clippy --workspace --all-targets -- -D warnings`, without compiling all dependencies again.
+.PHONY: clippy
+clippy:
+	cargo fmt --all --check
 	scripts/lint.sh
 
 # Python, shell, TypeScript and JavaScript, except the files in scripts/lint-exempt.txt.
@@ -184,6 +207,7 @@ lint: lint-scripts
 lint-scripts:
 	@scripts/setup.sh lint
 	scripts/lint_scripts.py
+	node_modules/.bin/tsc --project workflows
 
 # Uses the mdBook in PATH, or builds a pinned one.
 .PHONY: book

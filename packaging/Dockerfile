@@ -24,7 +24,7 @@ WORKDIR /source
 COPY scripts/setup.sh scripts/
 RUN scripts/setup.sh build
 COPY . .
-RUN cargo build --release --locked --bin ditto-operator
+RUN cargo build --profile maxperf --locked --bin ditto-operator
 
 FROM debian:bookworm-slim
 RUN apt-get update -qq \
@@ -34,7 +34,7 @@ RUN apt-get update -qq \
  && install --directory --owner ditto --group ditto --mode 700 /var/lib/ditto-operator
 COPY LICENSE-MIT LICENSE-APACHE /usr/share/doc/ditto-operator/
 COPY packaging/docker-entrypoint.sh /usr/bin/
-COPY --from=build /source/target/release/ditto-operator /usr/bin/
+COPY --from=build /source/target/maxperf/ditto-operator /usr/bin/
 USER 999
 VOLUME /var/lib/ditto-operator
 # It drains, for up to 5 s.

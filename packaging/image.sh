@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
 # Builds the image of packaging/Dockerfile without Docker's daemon, and runs the documented commands in it. buildah
 # executes the same instructions, with two replacements for what only a registry has: `debian:bookworm-slim` is the
-# clean root that packaging/test.sh created, and the build stage is target/release, which `make deb` built from the
+# clean root that packaging/test.sh created, and the build stage is target/maxperf, which `make deb` built from the
 # same sources. Installs buildah if it is missing, becomes root by sudo, and needs a network for the image's own apt-get.
 #
-#   packaging/test.sh && packaging/image.sh [DIRECTORY OF THE BINARY]        default: target/release
+#   packaging/test.sh && packaging/image.sh [DIRECTORY OF THE BINARY]        default: target/maxperf
 set -euo pipefail
 cd "$(dirname "$0")/.."
-bin=${1:-target/release}
+bin=${1:-target/${PROFILE:-maxperf}}
 say() { echo "packaging/image.sh: $*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || exec sudo "$PWD/packaging/image.sh" "$@"
 packaging/tools.sh buildah
@@ -30,8 +30,8 @@ quietly cargo metadata --offline --no-deps --format-version 1 --manifest-path "$
 root=$(buildah from scratch)
 quietly buildah add "$root" "$base" / || fail "the clean Debian"
 quietly buildah commit --rm "$root" docker.io/library/debian:bookworm-slim || fail "the clean Debian"
-mkdir -p "$work/build/source/target/release"
-cp "$bin/ditto-operator" "$work/build/source/target/release/"
+mkdir -p "$work/build/source/target/maxperf"
+cp "$bin/ditto-operator" "$work/build/source/target/maxperf/"
 sed -n '/^FROM debian:bookworm-slim/,$p' packaging/Dockerfile >"$work/Dockerfile"
 quietly buildah build --pull-never --network host --ignorefile .dockerignore --build-context "build=$work/build" \
   --file "$work/Dockerfile" --tag localhost/ditto-operator . || fail "the image is not built"

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Tries what the README promises: `cargo install --git` in an empty directory. Then the installed binary runs a new
 # workflow. Needs a C compiler and access to registries; run it where GitHub cannot be reached to see that the build
-# fetches nothing else. It installs the last commit, without later changes to the files. A release build takes some
-# twenty minutes on two cores.
+# fetches nothing else. It installs the last commit, without later changes to the files.
 #
-#   packaging/install.sh [cargo install's options]      such as --debug, which takes half the time
+#   packaging/install.sh [cargo install's options]      such as --debug
 set -euo pipefail
 repository="$(cd "$(dirname "$0")/.." && pwd)"
 work="$(mktemp -d)"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs every benchmark in release mode and merges the results into target/bench.json: an array of {name, value, unit,
+# Runs every benchmark with full optimisation and merges the results into target/bench.json: an array of {name, value, unit,
 # peer, peer_value, ratio, note}. To run only some of them, name their areas: scripts/bench.sh votes
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -29,14 +29,14 @@ for bench in "${benches[@]}"; do
 done
 if [ $# -eq 0 ] || [[ " $* " == *" watchers "* ]]; then
   echo "== watchers"
-  cargo build --quiet --release --workspace --bins
+  cargo build --quiet --profile maxperf --workspace --bins
   scripts/chaos/build-release.sh eb6ccadc --release
-  node benches/watchers/main.mjs --bin target/release --released target/chaos/eb6ccadc--release
+  node benches/watchers/main.mjs --bin target/maxperf --released target/chaos/eb6ccadc--release
 fi
 if [ $# -eq 0 ] || [[ " $* " == *" reaction "* ]]; then
   echo "== reaction"
-  cargo build --quiet --release --workspace --bins
-  reaction=(target/release/ditto-devnet --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
+  cargo build --quiet --profile maxperf --workspace --bins
+  reaction=(target/maxperf/ditto-devnet --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
   "${reaction[@]}" --reaction 100 --report target/bench/reaction-1000.json
   "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 --report target/bench/reaction-200.json
   "${reaction[@]}" --reaction 20 --slot-seconds 12 --block-seconds 12 --report target/bench/reaction-12000.json

@@ -2,12 +2,14 @@
 # Builds target/debian/ditto-{operator,aggregator,network}_*.deb. They contain the binaries, their units,
 # example configurations, documentation, man pages and completions, the notices of dependencies, and the list of
 # dependencies (CycloneDX), which is also stored next to each package. packaging/test.sh tests them.
+# PROFILE=release builds them faster, for trials. Published packages have the default, maxperf.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # The oldest C library that the binaries support: Debian 12 has 2.36, Ubuntu 24.04 has 2.39. docs/operators-guide.md
 # promises it.
 glibc=2.36
 target=x86_64-unknown-linux-gnu
+profile=${PROFILE:-maxperf}
 
 scripts/tools.sh cargo-deb cargo-about cargo-cyclonedx
 tools=target/tools/bin
@@ -19,7 +21,7 @@ cargo_home=${CARGO_HOME:-$HOME/.cargo}
 export CARGO_ENCODED_RUSTFLAGS="--remap-path-prefix=$PWD=."$'\x1f'"--remap-path-prefix=$cargo_home=cargo"
 export CFLAGS="-ffile-prefix-map=$PWD=. -ffile-prefix-map=$cargo_home=cargo"
 # Not the whole workspace: with it, the features that only other crates need would be in these binaries.
-cargo build --release --locked --package ditto-operator --package ditto-aggregator --package ditto-network \
+cargo build --profile $profile --locked --package ditto-operator --package ditto-aggregator --package ditto-network \
   --bin ditto-operator --bin ditto-aggregator --bin ditto-network
 rm -rf target/package target/debian
 mkdir -p target/package/man target/package/contracts target/debian
@@ -49,21 +51,21 @@ for name in ditto-operator ditto-aggregator ditto-network; do
   fi
   cp "$notices" target/package/$name.third-party.txt
   gzip -9nk target/package/$name.cdx.json target/package/$name.third-party.txt
-  target/release/$name man target/package/man
+  target/$profile/$name man target/package/man
   for shell in bash:$name.bash zsh:_$name fish:$name.fish; do
-    target/release/$name completions "${shell%%:*}" >"target/package/${shell#*:}"
+    target/$profile/$name completions "${shell%%:*}" >"target/package/${shell#*:}"
   done
 done
 
 for name in ditto-operator ditto-aggregator ditto-network; do
   # The libraries that the binary needs on the machine.
-  needs=$(objdump -T target/release/$name | grep -o 'GLIBC_[0-9.]*' | cut -d_ -f2 | sort -Vu | tail -1)
+  needs=$(objdump -T target/$profile/$name | grep -o 'GLIBC_[0-9.]*' | cut -d_ -f2 | sort -Vu | tail -1)
   if [ "$(printf '%s\n' "$needs" $glibc | sort -V | tail -1)" != $glibc ]; then
     echo "scripts/deb.sh: $name needs glibc $needs, but must run with $glibc: build it on Debian 12" >&2
     exit 1
   fi
   echo "$name needs glibc $needs"
-  $tools/cargo-deb --no-build --no-strip --package $name --output target/debian/
+  $tools/cargo-deb --profile $profile --no-build --no-strip --package $name --output target/debian/
   package=$(basename target/debian/${name}_*.deb .deb)
   cp target/package/$name.cdx.json "target/debian/$package.cdx.json"
 done

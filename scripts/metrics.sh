@@ -26,7 +26,7 @@ The binaries export these metrics at `/metrics`, in base units and under Prometh
 bounded set of values: stages, outcomes, chains, and endpoints by host and port. Every stage has the `ditto_stage_*` metrics under its name.
 An operator exports the `ditto_aggregator_*` metrics because it is also a standby for the aggregator.
 
-`scripts/metrics.sh` writes this page from the descriptions in the code, and `make e2e` fails if it is stale.
+`scripts/metrics.sh` writes this page from the descriptions in the code, and `make test` fails if it is stale.
 HEAD
   section "Both binaries" operator aggregator 1
   section "Only ditto-operator" operator aggregator 0

@@ -8,6 +8,7 @@
 #                                     chaos: also iproute2 and libfaketime
 #                                     client: also OpenSSL's headers, for ethrex
 #                                     browser: also Chromium, for the tests of the web page
+#                                     test: everything for `make test` that is not Rust: lint, browser, Prometheus and NATS
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 
@@ -26,6 +27,9 @@ if [ "${1:-}" != build ]; then
   command -v openssl >/dev/null || packages+=(openssl)
   # The end-to-end tests ask the chain with it.
   command -v curl >/dev/null || packages+=(curl ca-certificates)
+  # Tests signal their processes with `kill`, and the checks ask git for the repository's files.
+  type -P kill >/dev/null || packages+=(procps)
+  command -v git >/dev/null || packages+=(git)
 fi
 if [ "${1:-}" = chaos ]; then
   command -v ip >/dev/null || packages+=(iproute2)
@@ -34,10 +38,10 @@ fi
 if [ "${1:-}" = client ]; then
   pkg-config --exists openssl 2>/dev/null || packages+=(pkg-config libssl-dev)
 fi
-if [ "${1:-}" = browser ]; then
+if [[ "${1:-}" =~ ^(browser|test)$ ]]; then
   command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium fonts-dejavu-core)
 fi
-if [ "${1:-}" = lint ]; then
+if [[ "${1:-}" =~ ^(lint|test)$ ]]; then
   command -v shellcheck >/dev/null || packages+=(shellcheck)
   python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 fi
@@ -73,9 +77,17 @@ command -v cargo >/dev/null || {
 
 [ "${1:-}" != build ] || exit 0
 
+"$root/scripts/setup-node.sh"
+PATH="$root/target/node/bin:$PATH"
+
+if [ "${1:-}" = test ]; then
+  "$root/scripts/prometheus.sh" >/dev/null
+  "$root/scripts/nats.sh" >/dev/null
+fi
+
 venv="$root/target/venv"
 requirements="$root/scripts/lint-requirements.txt"
-if [ "${1:-}" = lint ] && ! { cmp -s "$requirements" "$venv/.installed" && [ -x "$venv/bin/python" ]; }; then
+if [[ "${1:-}" =~ ^(lint|test)$ ]] && ! { cmp -s "$requirements" "$venv/.installed" && [ -x "$venv/bin/python" ]; }; then
   echo "installing ruff and mypy into target/venv"
   python3 -m venv --clear "$venv"
   "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --requirement "$requirements" </dev/null

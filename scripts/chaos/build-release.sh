@@ -16,7 +16,7 @@ mkdir -p "$tree/binaries"
 git archive "$commit" | tar --extract --directory "$tree"
 ln -sfn "$PWD/node_modules" "$tree/node_modules"
 cd "$tree"
-env -u RUSTC_WRAPPER cargo build --locked --workspace --bins --target-dir target "${@:2}"
+cargo build --locked --workspace --bins --target-dir target "${@:2}"
 find target -maxdepth 2 -type f -executable -name 'ditto-*' -exec cp {} binaries \;
 mv binaries "$binaries"
 rm -rf "$tree"

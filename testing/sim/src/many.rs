@@ -1,13 +1,17 @@
 //! Runs many seeds, each in its own process, so that no run affects the next, and a run that hangs can be killed.
 
 use std::collections::BTreeMap;
-use std::io::Read;
+use std::io::{self, Read};
 use std::ops::Range;
+use std::os::unix::process::CommandExt;
+use std::path::Path;
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::time::{Duration, Instant};
 
-/// The longest time for a seed, even on a slow machine.
-const LONGEST: Duration = Duration::from_secs(120);
+/// The most processor time for a seed, even on a slow machine. It ends a seed that loops.
+const PROCESSOR_SECONDS: libc::rlim_t = 120;
+/// Ends a seed that is deadlocked. At idle priority, as in `make test`, a seed can wait minutes for the processor.
+const LONGEST: Duration = Duration::from_secs(1_200);
 /// Pause between two checks for ended processes.
 const POLL: Duration = Duration::from_millis(5);
 
@@ -15,6 +19,20 @@ struct Running {
     seed: u64,
     child: Child,
     since: Instant,
+}
+
+fn start(program: &Path, seed: u64, arguments: &[String]) -> io::Result<Child> {
+    let mut command = Command::new(program);
+    command.args(["--seed", &seed.to_string()]).args(arguments).stdout(Stdio::piped()).stderr(Stdio::inherit());
+    // SAFETY: between `fork` and `exec`, the function only makes a system call.
+    unsafe { command.pre_exec(limit_processor_time) };
+    command.spawn()
+}
+
+fn limit_processor_time() -> io::Result<()> {
+    let limit = libc::rlimit { rlim_cur: PROCESSOR_SECONDS, rlim_max: PROCESSOR_SECONDS };
+    // SAFETY: the pointer refers to a value that outlives the call.
+    if unsafe { libc::setrlimit(libc::RLIMIT_CPU, &limit) } == 0 { Ok(()) } else { Err(io::Error::last_os_error()) }
 }
 
 /// Runs the seeds with these further arguments, and prints the results.
@@ -33,12 +51,7 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64, arguments: &[String]) -> 
                 more = false;
                 break;
             };
-            let child = Command::new(&program)
-                .args(["--seed", &seed.to_string()])
-                .args(arguments)
-                .stdout(Stdio::piped())
-                .stderr(Stdio::inherit())
-                .spawn()?;
+            let child = start(&program, seed, arguments)?;
             running.push(Running { seed, child, since: Instant::now() });
         }
         let ended = running.extract_if(.., |one| {
