@@ -4,11 +4,12 @@
 FORGE := ../node_modules/@foundry-rs/forge-linux-amd64/bin/forge
 # nextest prints each test and its time. Used if it is installed.
 TEST := $(if $(shell cargo nextest --version 2>/dev/null),nextest run,test)
-# .config/nextest.toml says which of the ignored tests may run at the same time. Without nextest, they run one by one.
-IGNORED := $(if $(filter nextest,$(TEST)),--run-ignored only --success-output immediate --,-- --ignored --test-threads=1 --nocapture)
+IGNORED := $(if $(filter nextest,$(TEST)),--run-ignored only --no-capture,-- --ignored --test-threads=1 --nocapture)
 
 # Property tests use the same cases in every run, so that only a change can break them. Another seed finds new cases.
 export PROPTEST_RNG_SEED ?= 7162939
+# rustc's allocator then uses huge pages, which makes compiling about 5% faster.
+export MALLOC_CONF ?= thp:always,metadata_thp:always
 # scripts/setup-node.sh installs a Node there if the machine's is too old.
 export PATH := $(CURDIR)/target/node/bin:$(PATH)
 
@@ -49,7 +50,7 @@ test:
 
 # BASE is the commit to compare with. By default it is HEAD, or its parent if nothing is uncommitted.
 .PHONY: check
-check: setup
+check: setup setup-rust
 	@scripts/step.sh --all scripts/check.py $(BASE)
 
 .PHONY: programs
@@ -83,8 +84,7 @@ e2e: networks alerts
 
 # Networks of real processes, under Prometheus.
 .PHONY: networks
-networks: programs
-	@scripts/setup.sh browser
+networks: setup-browser programs
 	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test shared_devnet $(IGNORED)
 
 # Breaks the nodes of a network, and checks which alerts fire.
@@ -94,8 +94,7 @@ alerts: programs
 
 # Leaves the tested tarball in target/npm.
 .PHONY: npm
-npm: programs
-	@scripts/setup.sh browser
+npm: setup-browser setup-rust programs
 	workflows/package-tests/run.sh
 
 # Whole networks in one thread each, made from seeds: docs/contributing.md.
@@ -163,7 +162,7 @@ paths: setup
 
 # The WebAssembly module of the npm package. `make npm` needs it.
 .PHONY: module
-module:
+module: setup-rust
 	scripts/module.sh
 
 .PHONY: slither
@@ -180,12 +179,11 @@ deb: setup
 	scripts/deb.sh
 
 # Not part of `make test`, because it needs release builds, which take longer than all tests, root, and on the first run
-# a Debian mirror. Run it before a release. It also tests the npm package with the optimised module, which `make test` does not build.
+# a Debian mirror. Run it before a release; it takes two minutes.
 .PHONY: packages-test
 packages-test:
 	packaging/test.sh
 	packaging/image.sh
-	$(MAKE) --no-print-directory npm
 
 # Not part of `make test`, because cargo-deny takes minutes to build, and its findings change without a change in this
 # repository.
@@ -198,7 +196,7 @@ lint: lint-scripts clippy
 
 # The same lints as `cargo clippy --workspace --all-targets -- -D warnings`, without compiling all dependencies again.
 .PHONY: clippy
-clippy:
+clippy: setup-rust
 	cargo fmt --all --check
 	scripts/lint.sh
 
@@ -222,3 +220,11 @@ fmt:
 .PHONY: setup
 setup:
 	@scripts/setup.sh
+
+.PHONY: setup-browser
+setup-browser:
+	@scripts/setup.sh browser
+
+.PHONY: setup-rust
+setup-rust:
+	@scripts/setup-rust.sh

@@ -72,6 +72,10 @@ def contains(crate: Crate, file: Path) -> bool:
     return file.is_relative_to(crate.directory)
 
 
+def is_script(file: Path) -> bool:
+    return (ROOT / file).is_file() and lint_scripts.language_of(ROOT / file) is not None
+
+
 def with_dependencies(name: str, crates: list[Crate]) -> set[str]:
     reached = {name}
     while True:
@@ -111,14 +115,15 @@ def main() -> None:
     affects_all = bool(SETTINGS.intersection(files))
     changed = [crate for crate in crates if affects_all or any(contains(crate, file) for file in files)]
     print(f"{len(files)} changed files, in these crates: {', '.join(crate.name for crate in changed) or 'none'}", flush=True)
-    if any((ROOT / file).is_file() and lint_scripts.language_of(ROOT / file) for file in files):
+    if any(is_script(file) for file in files):
         step("lint-scripts", "make", "--no-print-directory", "lint-scripts")
     if any(file.suffix == ".md" for file in files):
         step("links", "scripts/docs.py", "--links")
     if changed:
         check_crates(changed, crates)
-    if any(file.suffix == ".sol" for file in files):
-        print("Contracts take minutes to compile, and were not checked: run `make contracts`.")
+    tested = SETTINGS | {file for file in files if file.suffix == ".md" or any(contains(crate, file) for crate in crates)}
+    if untested := [str(file) for file in files if file not in tested]:
+        print(f"These files are in no crate, so only `make test` tests them: {', '.join(untested)}")
 
 
 if __name__ == "__main__":

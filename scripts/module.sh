@@ -1,12 +1,9 @@
 #!/usr/bin/env bash
 # Builds the authors' crate as the WebAssembly module of @ditto/workflow, and prints its path.
-#
-# MODULE_PROFILE=wasm-test builds it without optimisation, as `make test` does. The package that is shipped has the default.
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 cd "$root"
 target=wasm32-unknown-unknown
-profile=${MODULE_PROFILE:-wasm}
 built="$root/target/wasm"
 
 scripts/setup-rust.sh
@@ -17,6 +14,6 @@ fi
 # Much of what compiles is used only by the command line. The parser of scripts recurses, so the stack is as large as a
 # main thread's on Linux. No path of this machine stays in the module.
 flags="['-Aunused', '-Clink-arg=-zstack-size=8388608', '--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=cargo']"
-cargo rustc --locked --package ditto-author --lib --crate-type cdylib --profile "$profile" --target $target \
+cargo rustc --locked --package ditto-author --lib --crate-type cdylib --profile wasm --target $target \
   --target-dir "$built" --config "target.$target.rustflags = $flags" "$@" >&2
-echo "$built/$target/$profile/ditto_author.wasm"
+echo "$built/$target/wasm/ditto_author.wasm"

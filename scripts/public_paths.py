@@ -7,12 +7,11 @@
 
 The list of paths is Rust code that compiles only while its paths exist. It has modules, items and enum variants under every path
 that reaches them, and inherent methods and constants under the shortest path of their type. Generic methods and the members of
-generic types and of traits are comments, because naming them needs type arguments. Modules named `internal` and hidden methods
-are left out.
+generic types and of traits are comments, because naming them needs type arguments. Modules named `internal` are left out.
 
-`--check` fails on a path that is neither in a release's list nor in testing/released/added.txt, unless it is a generated binding.
-It also fails if a released struct or enum gains or loses a member. It does not see the methods of a private type that only a type
-alias makes public.
+`--check` fails on a path that is neither in a release's list nor in testing/released/added.txt, unless it is a generated binding
+or a hidden method. It also fails if a released struct or enum gains or loses a member. It does not see the methods of a private
+type that only a type alias makes public.
 """
 
 import argparse
@@ -24,7 +23,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import released_members
-from rustdoc_json import ROOT, Build, RustPath, Workspace, is_generated, kind
+from rustdoc_json import ROOT, Build, RustPath, Workspace, has_attribute, is_generated, kind
 
 LISTS = Path("testing/released/tests/paths")
 ADDED = Path("testing/released/added.txt")
@@ -45,6 +44,7 @@ class Type:
     variants: set[str] = field(default_factory=set)
     plain: set[str] = field(default_factory=set)
     generic: set[str] = field(default_factory=set)
+    hidden: set[str] = field(default_factory=set)
 
 
 def surface(workspace: Workspace) -> tuple[set[RustPath], list[Type]]:
@@ -58,8 +58,10 @@ def surface(workspace: Workspace) -> tuple[set[RustPath], list[Type]]:
         type_ = types[target[0], target[1]["id"]]
         if not type_.paths:
             type_.variants = {name for name, _ in workspace.members(*target)}
-            for name, plain in workspace.associated(*target):
-                (type_.plain if plain else type_.generic).add(name)
+            for member, plain in workspace.associated(*target):
+                (type_.plain if plain else type_.generic).add(member["name"])
+                if has_attribute(member, "#[doc(hidden)]"):
+                    type_.hidden.add(member["name"])
         type_.paths.append(path)
     return {path for path, _ in found}, sorted(types.values(), key=lambda type_: type_.paths)
 
@@ -106,11 +108,11 @@ def released_paths() -> set[RustPath]:
 
 
 def new_paths(paths: set[RustPath], types: list[Type], known: set[RustPath]) -> set[RustPath]:
-    """What `known` lacks. A variant or a method is known if it is so under any path of its type."""
+    """What `known` lacks, except hidden methods. A variant or a method is known if it is so under any path of its type."""
     owners = {path for type_ in types for path in type_.paths}
     new = {path for path in paths - known if path[:-1] not in owners}
     for type_ in types:
-        for name in type_.variants | type_.plain | type_.generic:
+        for name in (type_.variants | type_.plain | type_.generic) - type_.hidden:
             if not any((*path, name) in known for path in type_.paths):
                 new.add((*type_.paths[0], name))
     return new

@@ -16,7 +16,6 @@ RustPath = tuple[str, ...]
 ROOT = Path(__file__).resolve().parent.parent
 # The other crates in testing/ are not part of the product.
 RELEASED_TESTING = {"ditto-devnet", "ditto-fuzz", "ditto-harness", "ditto-testing"}
-HIDDEN = "#[doc(hidden)]"
 
 
 def output(*command: str, **variables: str) -> str:
@@ -193,18 +192,13 @@ class Workspace:
         target = self.resolve(crate, named["id"]) if named else None
         return self.aliased(*target) if target else None
 
-    def associated(self, crate: str, item: Item) -> Iterator[tuple[str, bool]]:
-        """The members of a trait or the inherent ones of a type, and whether each can be named without type arguments.
-
-        Hidden methods are left out.
-        """
+    def associated(self, crate: str, item: Item) -> Iterator[tuple[Item, bool]]:
+        """The members of a trait or the inherent ones of a type, and whether each can be named without type arguments."""
         index, inner = self.crates[crate]["index"], item["inner"][kind(item)]
         if kind(item) == "trait":
-            members = (index[str(id_)] for id_ in inner["items"])
-            yield from ((member["name"], False) for member in members if not has_attribute(member, HIDDEN))
+            yield from ((index[str(id_)], False) for id_ in inner["items"])
         elif kind(item) in ("struct", "enum", "union"):
             blocks = (index[str(id_)]["inner"]["impl"] for id_ in inner["impls"] if str(id_) in index)
             for member in (index[str(id_)] for block in blocks for id_ in block["items"]):
                 generic = kind(member) == "function" and has_type_parameters(member["inner"]["function"])
-                if not has_attribute(member, HIDDEN):
-                    yield member["name"], not generic and not has_type_parameters(inner)
+                yield member, not generic and not has_type_parameters(inner)

@@ -3,16 +3,13 @@
 # Tests with real processes have deadlines, and the networks among them mostly wait for slots. They run at normal priority, mostly one
 # after another. Compilers and simulations have no deadlines, and use the processor time that remains.
 
-FOREGROUND := released alerts guide networks npm unit-tests
-# The foreground waits for these, so they come before the rest.
-PREPARATION := test-programs clippy module files
-BACKGROUND := lint-scripts contracts forks paths sim
+WITH_DEADLINES := released alerts networks npm guide files forks unit-tests
+# Compilations that those steps wait for.
+AWAITED := test-programs clippy module
+SPARE := lint-scripts contracts paths
 
-# The package's tests do not depend on how its module is optimised, which would take minutes.
-export MODULE_PROFILE := wasm-test
-
-.PHONY: all tools compilers programs $(FOREGROUND) $(PREPARATION) $(BACKGROUND)
-all: $(FOREGROUND) $(PREPARATION) $(BACKGROUND)
+.PHONY: all tools compilers programs sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
+all: sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
 
 # Nothing compiles until everything is installed.
 programs lint-scripts: tools compilers
@@ -20,22 +17,23 @@ programs lint-scripts: tools compilers
 released: programs
 alerts: released
 # A step that calls cargo would wait for its lock, so it starts after the long compilations.
-guide networks: alerts clippy
-npm: networks guide module
+networks: alerts clippy
+npm: networks module
+guide: networks
+files: guide
 unit-tests: npm files
+forks: contracts npm
 
-test-programs: programs
+test-programs sim: programs
 clippy: test-programs
-module files: clippy
-
-contracts: lint-scripts
-forks: contracts clippy
-sim: programs
+module: clippy
 paths: module
+contracts: lint-scripts
 
+# The order above has already made the targets' prerequisites. Making them again would wait for cargo's lock.
+MAKE_TARGET := make --no-print-directory $(addprefix --old-file=,setup setup-browser setup-rust)
+ON_PROGRAMS := $(MAKE_TARGET) --old-file=programs
 IDLE := $(shell chrt --idle 0 echo chrt --idle 0 2>/dev/null || echo nice -n 19)
-# The order above has already made these prerequisites. Making them again would wait for cargo's lock.
-MAKE_TARGET := make --no-print-directory --old-file=setup --old-file=programs
 
 tools:
 	@scripts/step.sh $@ scripts/setup.sh test
@@ -44,13 +42,17 @@ compilers:
 	@scripts/step.sh $@ scripts/setup-rust.sh
 
 programs:
-	@scripts/step.sh $@ make --no-print-directory --old-file=setup $@
-
-$(FOREGROUND):
 	@scripts/step.sh $@ $(MAKE_TARGET) $@
 
-$(PREPARATION):
-	@scripts/step.sh $@ nice -n 10 $(MAKE_TARGET) $@
+$(WITH_DEADLINES):
+	@scripts/step.sh $@ $(ON_PROGRAMS) $@
 
-$(BACKGROUND):
-	@scripts/step.sh $@ $(IDLE) $(MAKE_TARGET) $@
+$(AWAITED):
+	@scripts/step.sh $@ nice -n 10 $(ON_PROGRAMS) $@
+
+$(SPARE):
+	@scripts/step.sh $@ nice -n 15 $(ON_PROGRAMS) $@
+
+# The simulator can use every core until it ends, so it has the lowest priority.
+sim:
+	@scripts/step.sh $@ $(IDLE) $(ON_PROGRAMS) $@
