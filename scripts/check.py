@@ -22,6 +22,8 @@ SEEDS = 6
 # These two depend on all other crates and have no library. Selecting them gives every dependency the features that it has in
 # `make test`, so cargo compiles none of them again.
 ALL_FEATURES = ("ditto-released", SIMULATOR)
+# The test of `ditto-released`. In a smaller graph of targets, cargo would compile many macros' dependencies again.
+WHOLE_GRAPH = "--test=paths"
 # A change to one of these files affects every crate.
 SETTINGS = {Path("Cargo.lock"), Path("Cargo.toml"), Path("clippy.toml")}
 # The root package's directory contains all others, so only these paths are its own.
@@ -93,18 +95,16 @@ def step(name: str, *command: str) -> None:
 def check_crates(changed: list[Crate], crates: list[Crate]) -> None:
     names = {crate.name for crate in changed}
     selection = [f"--package={name}" for name in sorted({*names, *ALL_FEATURES})]
-    test = (
-        ["cargo", "nextest", "run", "--no-tests=pass", "--status-level=slow"]
-        if shutil.which("cargo-nextest")
-        else ["cargo", "test"]
-    )
+    runner = ["nextest", "run", "--no-tests=pass", "--status-level=slow"] if shutil.which("cargo-nextest") else ["test"]
+    targets = [WHOLE_GRAPH]
+    if any(crate.has_library for crate in changed):
+        targets.append("--lib")
+    if SIMULATOR in names:
+        targets.append(f"--bin={SIMULATOR}")
     step("format", "cargo", "fmt", "--all", "--check")
     step("programs", "cargo", "build", "--workspace", "--bins")
     step("clippy", "scripts/lint.sh", "--tests", *selection)
-    if any(crate.has_library for crate in changed):
-        step("unit-tests", *test, "--lib", *selection)
-    if SIMULATOR in names:
-        step("simulator-tests", *test, f"--bin={SIMULATOR}", *selection)
+    step("unit-tests", "cargo", *runner, *targets, *selection)
     if names & with_dependencies(SIMULATOR, crates):
         step("seeds", f"target/debug/{SIMULATOR}", f"--seeds={SEEDS}", "--twice=1")
 

@@ -32,7 +32,7 @@ if refusal="$(timeout $rustup_seconds rustup target add $target 2>&1)" && has_ta
 fi
 if ! command -v micromamba >/dev/null; then
   echo "$refusal" >&2
-  fail "rustup could not add Rust's target $target. Install it, or install micromamba, which can fetch a compiler that has it."
+  fail "Rust's target $target is missing. Make \`rustup target add $target\` work, or install micromamba, which can fetch a compiler with it."
 fi
 
 echo "installing Rust $fallback with $target into target/wasm/rust" >&2

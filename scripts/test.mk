@@ -12,7 +12,8 @@ SPARE := lint-scripts contracts paths
 all: sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
 
 # Nothing compiles until everything is installed.
-programs lint-scripts: tools compilers
+tools: compilers
+programs lint-scripts: tools
 
 released: programs
 alerts: released

@@ -1,5 +1,5 @@
-//! Measures runs per second, and where the time of a run goes. `cargo run --release -p ditto-sandbox --example
-//! throughput [SECONDS]`
+//! Measures runs per second, and where the time of a run goes. `cargo run --profile maxperf -p ditto-sandbox
+//! --example throughput [SECONDS]`
 //!
 //! This is also the smallest program that embeds the sandbox: see the first line of `main`.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
