@@ -22,6 +22,7 @@ help:
 	@echo "make e2e      only the end-to-end tests, in a debug build"
 	@echo "make npm      the package @ditto/workflow from its tarball, and the examples on Uniswap and Aave"
 	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
+	@echo "make jobs     payroll, billing, orders and other jobs at their real size, judged by balances"
 	@echo "make sim      simulated networks from 200 seeds"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
 	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
@@ -108,6 +109,11 @@ sim: programs
 .PHONY: guide
 guide: programs
 	cargo test --workspace --test all -- --ignored the_guide_leads_from_an_empty_chain
+
+# Ordinary jobs at their real size: docs/jobs.md.
+.PHONY: jobs
+jobs: programs
+	tests/jobs/main.py
 
 SEEDS ?= 5000
 FROM ?= 1000

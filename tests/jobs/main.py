@@ -1,0 +1,141 @@
+#!/usr/bin/env python3
+"""Runs ordinary jobs at their real size on a local network, and judges them by balances on the chain: docs/jobs.md."""
+
+import argparse
+import math
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import traceback
+from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
+from pathlib import Path
+
+# The modules `chain`, `nodes` and `system` are the soak test's.
+sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts/chaos"))
+
+import report
+from billing import Billing
+from bridge_payouts import BridgePayouts
+from evm import Failure, bytecodes
+from job import Job, Size
+from orders import Orders
+from orders_at_a_price import OrdersAtAPrice
+from payroll import Payroll
+from resolver import Resolver
+from stop_loss import StopLoss
+from system import ROOT
+from upkeep import Upkeep
+from weekly_settlement import WeeklySettlement
+
+from network import AGE_DAYS, DAY, HOUR, Network
+
+KINDS: tuple[type[Job], ...] = (
+    Payroll,
+    Billing,
+    Orders,
+    WeeklySettlement,
+    OrdersAtAPrice,
+    StopLoss,
+    Upkeep,
+    Resolver,
+    BridgePayouts,
+)
+# Time to publish the schedules and start the nodes. If that takes longer, the nodes catch up on the due time.
+LEAD_SECONDS = 20
+BEGAN = time.monotonic()
+
+
+def say(text: str) -> None:
+    print(f"{time.monotonic() - BEGAN:5.0f} s  {text}", flush=True)
+
+
+def positive(text: str) -> int:
+    if int(text) < 1:
+        raise argparse.ArgumentTypeError("must be at least 1")
+    return int(text)
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
+    parser.add_argument("--small", action="store_true", help="sizes for a run of a few minutes")
+    parser.add_argument("--scale", type=positive, default=1, metavar="N", help="N times the size, within the limits")
+    parser.add_argument("--only", action="append", choices=[kind.name for kind in KINDS], help="run this job; repeatable")
+    parser.add_argument("--latency", type=positive, default=0, metavar="MS", help="the operators' round trip to the chains")
+    parser.add_argument("--operators", type=positive, default=4, metavar="N", help="number of operators (default: 4)")
+    return parser.parse_args()
+
+
+def side_by_side(network: Network, jobs: Sequence[Job], step: Callable[[Job], None]) -> None:
+    """Takes a step of every job that has not failed. One job's failure does not stop the others."""
+
+    def take(job: Job) -> None:
+        try:
+            step(job)
+        except Exception as error:
+            job.failure = str(error) if isinstance(error, Failure) else traceback.format_exc()
+            say(f"{job.name} failed")
+
+    with ThreadPoolExecutor(len(jobs)) as pool:
+        try:
+            list(pool.map(take, [job for job in jobs if not job.failure]))
+        except KeyboardInterrupt:
+            # The pool waits for its threads.
+            network.stopping.set()
+            raise
+
+
+def run_job(job: Job) -> None:
+    job.run()
+    say(f"{job.name} is done")
+
+
+def run_jobs(network: Network, kinds: Sequence[type[Job]], size: Size) -> bool:
+    bytecodes()
+    network.found()
+    say(f"the network is founded, {AGE_DAYS} days ago")
+    jobs = [kind(network, size) for kind in kinds]
+    side_by_side(network, jobs, lambda job: job.prepare())
+    due = datetime.fromtimestamp(math.ceil((time.time() + LEAD_SECONDS) / 60) * 60, UTC)
+    side_by_side(network, jobs, lambda job: job.publish(due))
+    say("the jobs are published")
+    for days_ago in reversed(range(AGE_DAYS)):
+        # Even the last day's events are hours old when the nodes see them.
+        network.pass_time(int(time.time()) - days_ago * DAY - 2 * HOUR)
+        side_by_side(network, jobs, lambda job: job.on_past_day())
+    network.start_nodes()
+    say(f"the nodes are ready; schedules are due at {due:%H:%M} UTC")
+    side_by_side(network, jobs, run_job)
+    failed = [job for job in jobs if job.failure]
+    for job in failed:
+        print(f"\n{report.explanation(network, job)}")
+    print(f"\n{report.table(network, jobs)}")
+    return not failed
+
+
+def main() -> None:
+    arguments = parse_arguments()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    kinds = [kind for kind in KINDS if not arguments.only or kind.name in arguments.only]
+    directory = Path(tempfile.mkdtemp(prefix="ditto-jobs-"))
+    network = Network(arguments.bin.resolve(), directory, arguments.operators, arguments.latency)
+    has_passed = False
+    try:
+        has_passed = run_jobs(network, kinds, Size(arguments.small, arguments.scale))
+    except (Failure, OSError, RuntimeError) as error:
+        print(error, file=sys.stderr)
+    except KeyboardInterrupt:
+        print("interrupted", file=sys.stderr)
+    finally:
+        network.stop()
+    if not has_passed:
+        sys.exit(f"\nProjects, configurations and logs of this run are in {directory}")
+    shutil.rmtree(directory)
+
+
+if __name__ == "__main__":
+    main()
