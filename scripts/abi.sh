@@ -35,7 +35,7 @@ const [root, out, mode] = process.argv.slice(2);
 const contracts = [
   "AttestationCenter", "OBLS", "DittoHook", "DittoValidatorModule", "WorkflowRegistry", "Curators",
   "DittoEntryPoint", "ProtocolFees", "OblsRestaking", "RecurringVault", "AccountWorkflows", "CuratedCalls", "CuratedVault",
-  "DittoAccount", "DittoAccountFactory", "CallMeter", "DryRun", "SubmitProbe", "RunMeter",
+  "DittoAccount", "DittoAccountFactory", "CallMeter", "ItemMeter", "DryRun", "SubmitProbe", "RunMeter",
   "OccurrenceCounter", "DemoToken", "DemoOracle", "DemoVault", "DemoPool", "DemoUpkeep", "Mischief",
   "AvsGovernance", "InternalTaskHandler", "Rewards", "ChallengeManager", "Slasher", "MessageHandler", "StakePowers", "StakerPayments",
   "DevnetAllocationManager", "DevnetDelegationManager", "DevnetAVSDirectory", "DevnetStrategy", "DevnetRewardsCoordinator",

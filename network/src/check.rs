@@ -153,8 +153,8 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
-    if network.later().edition_4_from.is_none() {
-        findings.warn(SETTINGS, "edition", "`network.edition_4_from` is not announced", CORRECT_FILE);
+    if network.later().edition_5_from.is_none() {
+        findings.warn(SETTINGS, "edition", "`network.edition_5_from` is not announced", CORRECT_FILE);
     }
     let rule = planner.read(center, AttestationCenter::taskDefinitionCall { id: network.task_definition })?;
     if rule.active {

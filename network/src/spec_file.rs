@@ -336,7 +336,7 @@ mod tests {
     fn every_preset_announces_the_newest_edition() {
         for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
-            assert_eq!((announced.network.later().edition_4_from, announced.first_block), (Some(0), Some(7)));
+            assert_eq!((announced.network.later().edition_5_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
         }
     }
@@ -362,7 +362,7 @@ mod tests {
             ("set_settles_blocks", "set_settle_blocks", "set_settles_blocks"),
             ("set_settles_blocks = 128", "set_settles_blocks = 8", "network.set_settles_blocks"),
             ("grace_seconds = 3072", "grace_seconds = 600", "sets.grace_seconds"),
-            ("edition_4_from = 0", "edition_4_from = 9", "pin_lag_seconds"),
+            ("4_from = 0\nedition_5_from = 0", "4_from = 9\nedition_5_from = 9", "pin_lag_seconds"),
             ("pin_lag_seconds = 1", "pin_lag_seconds = 99", "pin_lag_seconds"),
             ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),

@@ -41,6 +41,7 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
         aggregator: new.aggregator,
         edition_3_from: begun(old.network.edition_3_from),
         edition_4_from: begun(old.network.edition_4_from),
+        edition_5_from: begun(old.network.edition_5_from),
         ..old.network.clone()
     };
     let unwritable = |error| Error::invalid(KEY, error);

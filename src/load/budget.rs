@@ -25,7 +25,7 @@ pub(crate) struct Budget {
     pub chain: (Batcher, Address),
     pub control: Arc<LoadControl>,
     pub offers: Arc<Offers>,
-    pub costs: Costs,
+    pub costs: Arc<Costs>,
     pub sponsors: Arc<Sponsors>,
     pub visits: Visits,
 }

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+pub(crate) use ditto_evaluator::internal::NotDue;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_protocol::verdict::Reason;
@@ -15,27 +16,6 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, ProposeInput, SlotContext, Trouble};
-
-/// Why a check found no occurrence.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum NotDue {
-    /// A trigger did not fire.
-    Idle,
-    /// No event waits, and only a new log can change that.
-    NoEvents,
-    /// Its crossing can neither fire nor be re-armed.
-    NoCrossing,
-    /// A success has served the due time, or the feeds' values.
-    Served,
-    /// Its other triggers did not fire, and its feeds' values stay new.
-    ValuesWait,
-    /// Its count, its interval or its reverts allow no run, at least before this slot.
-    Limited(Option<Slot>),
-    /// The due time is retried in other slots.
-    BetweenAttempts,
-    /// The script had nothing to do about the waiting events.
-    EventsIgnored,
-}
 
 /// How a run ends.
 #[derive(Debug)]
@@ -68,7 +48,7 @@ pub(crate) struct Run {
 impl From<&Due> for Run {
     fn from(due: &Due) -> Self {
         let Due { workflow, occurrence, due_slot, events, .. } = due;
-        let (workflow, follows_backlog) = (workflow.clone(), events.follows_backlog);
+        let (workflow, follows_backlog) = (workflow.clone(), events.owed.follows_backlog);
         Self { workflow, occurrence: *occurrence, due_slot: *due_slot, follows_backlog, is_announced: true }
     }
 }
@@ -195,7 +175,9 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
 pub(crate) async fn close(in_flight: &Arc<InFlight>, due_times: Vec<(WorkflowId, Slot)>, context: &SlotContext) {
     if !due_times.is_empty() {
         let in_flight = in_flight.clone();
-        let record = async move { due_times.into_iter().for_each(|(id, slot)| in_flight.record_empty_run(id, slot)) };
+        let slot = context.slot;
+        let record =
+            async move { due_times.into_iter().for_each(|(id, due_slot)| in_flight.close(id, due_slot, slot)) };
         context.gate.pass(record).await;
     }
 }

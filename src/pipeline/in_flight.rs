@@ -14,7 +14,7 @@
 //! a third of the power knows that and prevents a quorum for a late operation; if only the quorum was missing, no
 //! operator objects to a retry.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::path::Path;
 
 use ditto_protocol::clock::Slot;
@@ -34,6 +34,8 @@ const SCHEMA: u32 = 1;
 /// Slots for which an occurrence without result is remembered, for workflows with several operations in flight:
 /// longer than any occurrence is carried over.
 const RETENTION_SLOTS: Slot = 512;
+/// Slots for which a record can be undone, because a reorganisation may replace their pins.
+pub(super) const REPLACEABLE_SLOTS: Slot = 64;
 
 /// This operator's local records of workflows.
 #[derive(Default)]
@@ -49,6 +51,8 @@ struct Records {
     /// The last overloaded slot, and the workflows that were attempted in it.
     attempted: (Slot, HashSet<WorkflowId>),
     nothing: HashMap<WorkflowId, Slot>,
+    /// The recent changes of `nothing`, in order: the slot whose pin they rest on, the workflow, and its record before.
+    undo: VecDeque<(Slot, WorkflowId, Slot)>,
     /// Changes that are not on the disk yet.
     unsaved: HashMap<WorkflowId, Slot>,
     /// Occurrences without result, by slot, of workflows with several operations in flight.
@@ -155,6 +159,34 @@ impl InFlight {
         }
     }
 
+    /// As [`Self::record_empty_run`], for a finding at the pin of `slot`.
+    pub(super) fn close(&self, workflow: WorkflowId, due_slot: Slot, slot: Slot) {
+        {
+            let known = &mut *self.known();
+            let before = known.nothing.get(&workflow).copied().unwrap_or_default();
+            let old = known.undo.partition_point(|(of, ..)| of + REPLACEABLE_SLOTS < slot);
+            known.undo.drain(..old);
+            known.undo.extend((due_slot > before).then_some((slot, workflow, before)));
+        }
+        self.record_empty_run(workflow, due_slot);
+    }
+
+    /// Undoes the records of the slots from `first` on, whose pins were replaced. Returns the workflows that had some.
+    pub(super) fn forget_from(&self, first: Slot) -> Vec<WorkflowId> {
+        let known = &mut *self.known();
+        let mut undone = Vec::new();
+        for &(_, workflow, before) in known.undo.iter().rev().filter(|(slot, ..)| *slot >= first) {
+            known.nothing.insert(workflow, before);
+            known.unsaved.extend(self.writer.is_some().then_some((workflow, before)));
+            undone.push(workflow);
+        }
+        known.undo.retain(|(slot, ..)| *slot < first);
+        undone.extend(known.under_way.extract_if(|_, (approved, _)| *approved >= first).map(|(workflow, _)| workflow));
+        undone.extend(known.occurrences.split_off(&(first, 0)).into_iter().map(|(_, workflow)| workflow));
+        known.unsaved_occurrences.retain(|(slot, _)| *slot < first);
+        undone
+    }
+
     /// Whether there was nothing to do at this due time, or at a later one.
     pub(super) fn is_over(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
         self.known().nothing.get(&workflow).is_some_and(|last| *last >= due_slot)
@@ -232,6 +264,19 @@ mod tests {
         let in_flight = open();
         assert!(in_flight.is_over(7, 100) && in_flight.is_over(7, 90) && !in_flight.is_over(7, 101));
         assert!(!in_flight.is_over(8, 100), "a crash may lose the last slot");
+    }
+
+    #[test]
+    fn records_end_with_the_pins_that_they_rest_on() {
+        let in_flight = InFlight::default();
+        in_flight.close(7, 90, 90);
+        in_flight.close(7, 100, 100);
+        in_flight.close(8, 95, 100);
+        in_flight.close(9, 99, 99);
+        in_flight.approved(6, 100);
+        assert_eq!(in_flight.forget_from(100), [8, 7, 6]);
+        assert!(in_flight.is_over(7, 90) && in_flight.is_over(9, 99));
+        assert!(!in_flight.is_over(7, 100) && !in_flight.is_over(8, 95) && in_flight.last_approved(6, None).is_none());
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use alloy::primitives::{Address, B256};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::reads_chain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox::{Edition, Input};
@@ -35,11 +36,18 @@ impl SlotInput {
         let third = later.edition_3_from.max(second).filter(|_| rules.third_sdk);
         // Unlike the second SDK, the third also covers publications from before the network's first slot.
         let third = third.map(|from| (Edition::Three, if from == 0 { 0 } else { schedule.start_seconds(from) }));
+        // A script that reads a chain without a pin must fail as on any endpoint that does not answer.
+        let chains = match rules.separate_chains {
+            true => {
+                context.reads.configured_chains().filter(|chain| reads_chain(network, *chain, context.slot)).collect()
+            }
+            false => context.reads.chain_ids(),
+        };
         Self {
             slot: context.slot,
             start_seconds: context.start_seconds,
             pins_hash: context.pins_hash,
-            chains: context.reads.chain_ids(),
+            chains,
             target_chain: network.target_chain,
             registry,
             priority_fee_wei: context.terms.priority_fee_wei,
@@ -79,5 +87,11 @@ impl SlotInput {
 pub(crate) fn input_of(due: &Due, network: &NetworkConfig, registry: Address) -> Input {
     let mut input = SlotInput::new(network, registry, &due.context).of(&due.workflow, due.occurrence);
     input.additions.extend(due.events.inputs.for_script(&due.workflow));
-    Input { events: due.events.logs.to_vec(), more_events: due.events.more, ..input }
+    let owed = &due.events.owed;
+    // Earlier SDKs have no lists, and take no additions.
+    let progress = owed.progress.as_ref().filter(|_| input.edition >= Edition::Three);
+    input
+        .additions
+        .extend(progress.and_then(|progress| progress.handled_keys()).map(|(name, keys)| (name, keys.into())));
+    Input { events: owed.logs.to_vec(), more_events: owed.more, ..input }
 }

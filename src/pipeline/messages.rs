@@ -7,10 +7,12 @@ use std::time::Instant;
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
+use ditto_evaluator::internal::Owed;
 use ditto_p2p::{MessageToken, PeerId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::evidence::Observation;
+use ditto_protocol::internal::proposed_pins;
 use ditto_protocol::network::Edition;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::paymaster::Payer;
@@ -31,6 +33,7 @@ use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
 use crate::load::sponsors::Sponsors;
 use crate::observe::history::Event;
+use crate::pipeline::derived::DerivedCell;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::hints::Hints;
 
@@ -51,7 +54,7 @@ pub struct SlotContext {
     pub head: Head,
     /// The pins of all chains.
     pub pins: Vec<Pin>,
-    /// Hash of the pins.
+    /// Hash of the pins that proposals sign.
     pub pins_hash: B256,
     /// The operator set that is current at the pin.
     pub set: Arc<OperatorSet>,
@@ -84,6 +87,8 @@ pub struct SlotContext {
     pub is_pin_assumed: bool,
     /// Holds results back until the slot has begun.
     pub gate: Arc<Gate>,
+    /// What the operator has derived from the chain that ends in its pin. Set when its plan begins.
+    pub derived: DerivedCell,
     /// Findings for the scheduler.
     pub hints: Arc<Hints>,
     /// The paymasters' consent, as far as this operator knows it.
@@ -108,6 +113,11 @@ impl SlotContext {
             true => ditto_protocol::internal::checked_pins(&self.pins, self.pins_hash, target_chain),
             false => self.pins_hash,
         }
+    }
+
+    /// The pins that its proposals list.
+    pub(crate) fn proposed_pins(&self, target_chain: u64) -> Vec<Pin> {
+        proposed_pins(self.edition, &self.pins, target_chain)
     }
 
     /// Whose turns and allowances a workflow uses: its account's, until its paymaster has consented.
@@ -149,6 +159,7 @@ impl SlotContext {
             early_until: None,
             is_pin_assumed: false,
             gate: Arc::default(),
+            derived: DerivedCell::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),
             unplanned: None,
@@ -189,20 +200,8 @@ pub struct Due {
 pub struct Events {
     /// The values of its feeds.
     pub inputs: Inputs,
-    /// Ordered by chain, block and index.
-    pub logs: Arc<[ditto_sandbox::Event]>,
-    /// Whether more events wait than a run can get.
-    pub more: bool,
-    /// Whether the chain must record that these were only some of the events, because the next run begins after them.
-    pub part: bool,
-    /// Whether the occurrence only re-arms a crossing, so that no code runs.
-    pub rearms: bool,
-    /// Whether the last run left events. Then the workflow is due in every slot until a run succeeds.
-    pub follows_backlog: bool,
-    /// The encoded cursor after these logs. Empty if operations record none.
-    pub cursor: Bytes,
-    /// The same for an operation that covers all waiting events.
-    pub final_cursor: Bytes,
+    /// Its events, and the state of its run.
+    pub owed: Owed,
 }
 
 /// A finished run.

@@ -55,10 +55,10 @@
 //! operator is also a standby ([`crate::duties::standby`]): it submits the certificates that the aggregator has not, with a
 //! separate pipeline that receives the gossiped votes.
 
+pub(crate) mod at_pin;
 pub mod attest;
 pub mod build;
-pub(crate) mod calls;
-mod cursor;
+pub(crate) mod derived;
 pub(crate) mod ending;
 pub mod engines;
 pub mod gate;
@@ -69,6 +69,7 @@ pub mod input;
 pub mod messages;
 pub mod plan;
 pub mod propose;
+pub(crate) mod script;
 pub mod simulate;
 mod surcharges;
 pub mod values;
@@ -137,8 +138,8 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     pipeline.io(to_plan, planning.clone());
     pipeline.source("unplanned", |stopping| plan::evaluate_proposed(planning.clone(), proposed, stopping));
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
-    pipeline.io(to_simulate, parts.simulate(deps.sandbox, finish.clone(), build));
-    pipeline.io(to_build, parts.build(finish));
+    pipeline.io(to_simulate, parts.simulate(deps.sandbox.clone(), finish.clone(), build));
+    pipeline.io(to_build, parts.build(deps.sandbox, finish));
     pipeline.actor(to_propose, parts.propose(&judge));
     pipeline.actor(to_judge, parts.judge(deps.evidence, sign, propose, &values));
     let (key, journal, attention) = (deps.consensus, journal.clone(), attention.clone());

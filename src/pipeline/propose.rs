@@ -285,7 +285,7 @@ impl Propose {
                 proposal: proposal.clone(),
                 signature,
                 engine_id: self.engines.of(context.edition),
-                pins: context.pins.clone(),
+                pins: context.proposed_pins(self.network.target_chain),
                 batch_hashes: batch_hashes.clone(),
                 index,
                 tasks,
@@ -350,7 +350,9 @@ impl Propose {
     /// last allowed batch are carried over.
     fn cut(&self, context: &SlotContext, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
         let rules = self.network.at(context.slot);
-        let most_gas = rules.batch_gas.min(context.room.batch_gas());
+        let most_batched = rules.batch_gas.min(context.room.batch_gas());
+        let most_gas = rules.batch_gas.max(NetworkConfig::TRANSACTION_GAS).min(context.room.batch_gas());
+        let mut batched = 0u64;
         let most = rules.batch_tasks.clamp(1, MAX_TASKS);
         let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
         let count = tasks.len();
@@ -359,8 +361,10 @@ impl Propose {
         for (task, hashes) in tasks {
             let (task_gas, task_submitted) = (NetworkConfig::task_gas(&task), NetworkConfig::task_bytes(&task));
             let task_bytes = task_bytes(&task);
+            let task_batched = ditto_protocol::internal::batched_gas(&rules, &task);
             let full = batches.last().is_none_or(|batch| {
                 batch.len() >= most
+                    || batched + task_batched > most_batched
                     || gas + task_gas > most_gas
                     || submitted + task_submitted > NetworkConfig::TRANSACTION_BYTES
                     || exceeds_fee_cap(gas + task_gas, &task)
@@ -377,9 +381,11 @@ impl Propose {
                 }
                 batches.push(Vec::new());
                 gas = NetworkConfig::transaction_gas(&[]);
+                batched = gas;
                 (submitted, bytes) = (NetworkConfig::transaction_bytes(&[]), 0);
             }
             gas += task_gas;
+            batched += task_batched;
             submitted += task_submitted;
             bytes += task_bytes;
             if let Some(batch) = batches.last_mut() {

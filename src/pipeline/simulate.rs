@@ -5,63 +5,23 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, keccak256};
+use alloy::primitives::{Address, B256};
+use ditto_evaluator::internal::without_script;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
-use ditto_sandbox::{Busy, Job, Limits, Observed, ReadRequest, Reads, Report, Sandbox};
-use tokio::runtime::Handle;
-use tokio::sync::oneshot;
-use tracing::Span;
+use ditto_sandbox::Observed;
 
 use crate::load::budget::Budget;
 use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral};
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
-use crate::pipeline::calls::without_script;
 use crate::pipeline::ending::{Ending, Finish};
-use crate::pipeline::input::input_of;
+use crate::pipeline::messages::Due;
 pub use crate::pipeline::messages::Simulated;
-use crate::pipeline::messages::{Due, Trouble};
+pub use crate::pipeline::script::{Done, Runs};
+use crate::pipeline::script::{DueScript, hash_reads, time_factor};
 pub use ditto_workflow::reads::Reader;
-
-/// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
-const ATTESTER_TIME_FACTOR: u32 = 3;
-
-/// Runs scripts: the sandbox, or a simulation of a whole network, which computes the outcomes itself.
-pub trait Runs: Send + Sync {
-    /// As [`Sandbox::limits_of`].
-    fn limits_of(&self, workflow: &str) -> Limits;
-    /// As [`Sandbox::submit`].
-    ///
-    /// # Errors
-    /// When it has no room for the job.
-    fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy>;
-    /// As [`Sandbox::submit_observed`].
-    ///
-    /// # Errors
-    /// As [`Self::submit`].
-    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
-        self.submit(job, reads, Box::new(|report| done(report, Observed::Slot)))
-    }
-}
-
-/// Receives a run's report.
-pub type Done = Box<dyn FnOnce(Report, Observed) + Send>;
-
-impl Runs for Sandbox {
-    fn limits_of(&self, workflow: &str) -> Limits {
-        Sandbox::limits_of(self, workflow)
-    }
-
-    fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
-        Sandbox::submit(self, job, reads, done)
-    }
-
-    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
-        Sandbox::submit_observed(self, job, reads, done)
-    }
-}
 
 pub struct Simulate {
     /// The network's rules.
@@ -116,27 +76,22 @@ impl Handler for Simulate {
             return DEFERRED;
         }
         context.sponsors.runs(due.workflow.id);
-        if let Some(outcome) = without_script(&due) {
+        if let Some(outcome) = without_script(&due.code, &due.events.owed) {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
             self.stats.note(due.context.slot, |counts| counts.simulated += 1);
             self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), permit }).await;
             return kind;
         }
-        let time_factor = if due.context.own_rank == Some(0) { 1 } else { ATTESTER_TIME_FACTOR };
-        let limits = self.sandbox.limits_of(&due.workflow.id.to_string()).times(time_factor);
-        // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
-        let until = due.context.results_until.instant();
-        let job = Job { code: due.code.clone(), input: input_of(&due, &self.network, self.registry), limits, until };
-        let reader =
-            Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::current() });
-        let (done, ended) = oneshot::channel();
-        // The receiver is gone only when the stage was stopped.
-        let done = Box::new(move |report, observed| drop(done.send((report, observed))));
-        let ended = match self.sandbox.submit_observed(job, reader, done) {
-            Ok(()) => ended.await.map_err(|_| Trouble::Crashed),
-            Err(Busy) => Err(Trouble::Busy),
+        let script = DueScript {
+            sandbox: &*self.sandbox,
+            network: &self.network,
+            registry: self.registry,
+            due: &due,
+            time_factor: time_factor(&due),
+            costs: Some(&self.budget.costs),
         };
+        let ended = script.first().await;
         drop(costly_permit);
         let (report, observed) = match ended {
             Ok(ended) => ended,
@@ -148,7 +103,6 @@ impl Handler for Simulate {
                 return kind;
             }
         };
-        self.budget.costs.charge(due.workflow.account, due.workflow.id, report.cpu, !report.outcome.trouble());
         due.context.hints.ran(&due.workflow, &report, observed == Observed::ReadsOnly);
         let kind = report.outcome.kind();
         self.stats.record(due.occurrence, due.context.slot, || Event::Simulated {
@@ -194,19 +148,4 @@ fn detail(outcome: &ditto_sandbox::Outcome) -> String {
         ditto_sandbox::Outcome::UnsupportedChain { id } => id.to_string(),
         _ => String::new(),
     }
-}
-
-/// keccak256 over the reads in the order of the requests: chain, method, parameters (each with its length) and hash
-/// of the answer.
-fn hash_reads(reads: &[(ReadRequest, [u8; 32])]) -> B256 {
-    let mut bytes = Vec::with_capacity(reads.len() * 128);
-    for (request, answer) in reads {
-        bytes.extend_from_slice(&request.chain_id.to_be_bytes());
-        for text in [&request.method, &request.params] {
-            bytes.extend_from_slice(&(text.len() as u64).to_be_bytes());
-            bytes.extend_from_slice(text.as_bytes());
-        }
-        bytes.extend_from_slice(answer);
-    }
-    keccak256(bytes)
 }

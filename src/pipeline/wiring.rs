@@ -83,7 +83,7 @@ impl Wiring {
             chain: (target.clone(), deps.contracts.attestation_center),
             control: LoadControl::new(config.stages.simulate.workers.get(), Duration::from_secs(network.slot_seconds)),
             offers: Offers::new(transport.clone(), admitted.clone(), clock.clone()),
-            costs: Costs::new(config.sandbox.workers),
+            costs: Arc::new(Costs::new(config.sandbox.workers)),
             sponsors: Arc::default(),
             visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
         });
@@ -214,7 +214,7 @@ impl Wiring {
         Simulate { network, registry: self.contracts.registry, sandbox, budget, finish, stats, build }
     }
 
-    pub(super) fn build(&self, finish: Finish) -> Build {
+    pub(super) fn build(&self, sandbox: Arc<dyn Runs>, finish: Finish) -> Build {
         Build {
             network: self.network.clone(),
             contracts: self.contracts,
@@ -222,6 +222,8 @@ impl Wiring {
             engines: self.engines,
             dry_runs: DryRuns::start(&self.target, self.contracts, dry_run::BENEFICIARY),
             node: self.target.clone(),
+            sandbox,
+            costs: self.budget.costs.clone(),
             policies: Default::default(),
             attention: self.attention.clone(),
             abstain: self.config.abstain.clone(),

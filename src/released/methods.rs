@@ -118,7 +118,7 @@ impl Occurrences {
         workflows: impl Iterator<Item = &'a Arc<Workflow>>,
         context: &SlotContext,
     ) -> Vec<TriggerCheck> {
-        self.begin(context);
+        self.follow(context);
         workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
     }
 

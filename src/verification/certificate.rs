@@ -13,6 +13,7 @@ use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
+use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::task::{Occurrence, Share};
 use serde::Deserialize;
 
@@ -32,17 +33,18 @@ pub(super) struct Certificates {
 pub(super) struct Certified {
     pub slot: Slot,
     pub pins: B256,
+    pub set: Arc<OperatorSet>,
     pub signers: Vec<Address>,
+    /// The number of tasks that share the certificate, if it is their proposal's only one.
+    pub sharers: Option<usize>,
     pub operations: Vec<Approved>,
 }
 
 pub(super) struct Approved {
     pub occurrence: Occurrence,
-    pub share: Share,
     pub account: Address,
     pub session_key: Address,
-    pub nonce: U256,
-    pub call_data: Bytes,
+    pub op: PackedUserOperation,
 }
 
 #[derive(Deserialize)]
@@ -71,10 +73,12 @@ impl Certificates {
                 self.votes(digest, &batch).filter(|_| (digest, batch.index) == (event.proposal, event.index))?;
             let sum = SignatureSum::of([&signature(&certificate)?].into_iter(), &keys);
             sum.verified(&votes.eip712_signing_hash(&self.domain.eip712()).0, Purpose::Vote)?;
-            Some((proposal, batch.approved, votes.approved))
+            Some((proposal, batch, votes.approved))
         });
-        let (proposal, operations, consents) =
+        let (proposal, batch, consents) =
             signed.context("the transaction's data has no batch that the event's signers have signed")?;
+        let sharers = (batch.batchHashes.len() == 1).then_some(batch.verdicts.len());
+        let operations = batch.approved;
         let id = proposal.taskDefinitionId;
         let rule =
             self.rpc.call(self.domain.attestation_center, &Center::taskDefinitionCall { id }, block.parent).await?;
@@ -87,19 +91,18 @@ impl Certificates {
         );
         let operations = operations.into_iter().zip(consents).map(|(operation, consent)| {
             let [code, workflow, ..] = consent.sessionNonce.into_limbs();
-            let (slot, share) = Share::read(code);
-            let PackedUserOperation { sender: account, nonce, callData: call_data, .. } = operation;
-            Approved {
-                occurrence: Occurrence { workflow, slot },
-                share,
-                account,
-                session_key: consent.sessionKey,
-                nonce,
-                call_data,
-            }
+            let occurrence = Occurrence { workflow, slot: Share::read(code).0 };
+            Approved { occurrence, account: operation.sender, session_key: consent.sessionKey, op: operation }
         });
         let signers = signers.into_iter().map(|index| set.members[index].controller).collect();
-        Ok(Certified { slot: proposal.slot, pins: proposal.pins, signers, operations: operations.collect() })
+        Ok(Certified {
+            slot: proposal.slot,
+            pins: proposal.pins,
+            set,
+            signers,
+            sharers,
+            operations: operations.collect(),
+        })
     }
 
     /// The message that attesters sign for a batch.

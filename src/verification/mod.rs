@@ -2,6 +2,7 @@
 //! own rules.
 
 mod certificate;
+mod compare;
 mod rerun;
 
 use std::sync::Arc;
@@ -27,7 +28,7 @@ use crate::config::OperatorConfig;
 #[strum(serialize_all = "snake_case")]
 pub(crate) enum Finding {
     Same,
-    /// Its inputs are not on the chain.
+    /// Its signed values are not on the chain. Everything else is as the rules require.
     Unverifiable(String),
     /// The check failed, and may succeed with another endpoint.
     Unknown(String),
@@ -79,7 +80,7 @@ impl Verifier {
         let sets = SetReader::new(target.rpc().clone(), obls, 0);
         let domain = SigningDomain { chain_id, attestation_center, entry_point };
         let certificates = Certificates { rpc: target.rpc().clone(), sets, domain };
-        Ok(Self { target, certificates, reruns: Reruns::new(config, chains, contracts, first_block)? })
+        Ok(Self { target, certificates, reruns: Reruns::new(config, chains, contracts, domain, first_block)? })
     }
 
     /// Fails if the certificate is invalid or cannot be read.

@@ -1,5 +1,6 @@
-//! Repeats a batch's runs at their pins, with the code that operators use to find what is due and to build its calls.
+//! Repeats a batch's runs at their pins, with the code that operators use to find what is due and to build its operation.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -7,28 +8,30 @@ use alloy::primitives::B256;
 use anyhow::{Context, bail};
 use ditto_chain::internal::read_head;
 use ditto_chain::{Batcher, ContractsConfig, Head, Request};
+use ditto_evaluator::internal::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::{added_chains, reads_chain};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::{added_chains, proposed_pins, reads_chain};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{Pin, hash_pins};
-use ditto_protocol::userop::kernel_key;
 use ditto_runtime::stage::Deadline;
-use ditto_sandbox::{Edition, Job, Outcome, Sandbox};
-use ditto_workflow::reads::{ReadCache, Reader};
+use ditto_sandbox::{Call, Edition, Outcome, Sandbox};
+use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
+use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
-use tokio::runtime::Handle;
-use tokio::sync::oneshot;
-use tracing::Span;
+use parking_lot::Mutex;
 
 use super::Finding;
 use super::certificate::{Approved, Certified};
+use super::compare::difference;
 use crate::config::OperatorConfig;
-use crate::pipeline::calls;
-use crate::pipeline::input::input_of;
+use crate::pipeline::at_pin::{AtPin, Reading, terms_at};
 use crate::pipeline::messages::{Due, SlotContext};
 use crate::pipeline::plan::due::{Candidate, IndexOptions, Occurrences};
+use crate::pipeline::script::DueScript;
 
+const NO_VALUES: &str = "its feeds' signed values are not on the chain";
 /// The time for one batch's reads. An old workflow's history may take many requests.
 const PATIENCE: Duration = Duration::from_secs(300);
 /// A run gets this multiple of its usual time, so that a slow machine finds no difference.
@@ -42,6 +45,9 @@ pub(super) struct Reruns {
     registry: Registry,
     occurrences: Occurrences,
     sandbox: Sandbox,
+    domain: SigningDomain,
+    dry_runs: DryRuns,
+    policies: Mutex<HashMap<B256, Reading>>,
 }
 
 impl Reruns {
@@ -49,6 +55,7 @@ impl Reruns {
         config: &OperatorConfig,
         chains: Arc<Chains>,
         contracts: ContractsConfig,
+        domain: SigningDomain,
         first_block: u64,
     ) -> anyhow::Result<Self> {
         let (network, target) = (Arc::new(config.network.clone()), chains[&config.network.target_chain].clone());
@@ -63,12 +70,16 @@ impl Reruns {
             contracts,
             Arc::default(),
             index,
-        );
+        )
+        .assuming_values();
         let sandbox =
             Sandbox::start_with(Edition::Three, config.sandbox.clone()).context("the sandbox does not start")?;
         Ok(Self {
             network,
             contracts,
+            domain,
+            dry_runs: DryRuns::start(&target, contracts, BENEFICIARY),
+            policies: Mutex::default(),
             target,
             reads,
             registry: Registry::new(contracts.registry, first_block),
@@ -87,12 +98,12 @@ impl Reruns {
         // Only a scheduler needs them.
         drop(self.registry.take_changes());
         self.registry.forget_unused_code();
-        self.occurrences.begin(&context);
+        self.occurrences.begin(&context).await;
         let mut findings = Vec::new();
         for operation in &batch.operations {
             let compared = self.due(operation, &context).await;
             findings.push(match compared {
-                Ok(due) => self.compare(operation, &due).await,
+                Ok(due) => self.compare(operation, &due, batch.sharers).await.unwrap_or_else(|finding| finding),
                 Err(finding) => finding,
             });
         }
@@ -140,16 +151,18 @@ impl Reruns {
             });
         }
         let edition = self.network.edition(slot);
+        let terms = terms_at(&self.network, self.target.rpc(), slot, &head).await?;
         // Operators leave out a chain that has paused.
         let paused = all.iter().map(|pin| Some(pin.chain_id)).filter(|chain| *chain != Some(target));
         for paused in std::iter::once(None).chain(paused) {
             let pins: Vec<Pin> = all.iter().copied().filter(|pin| Some(pin.chain_id) != paused).collect();
             let context = SlotContext {
                 edition,
-                terms: self.network.at(slot).terms(edition),
+                terms,
+                set: batch.set.clone(),
                 start_seconds: self.network.schedule().start_seconds(slot),
                 head,
-                pins_hash: hash_pins(&pins),
+                pins_hash: hash_pins(&proposed_pins(edition, &pins, target)),
                 reads: Arc::new(self.reads.slot(slot, &pins)),
                 pins,
                 end: Deadline::after(PATIENCE),
@@ -171,8 +184,11 @@ impl Reruns {
         if (workflow.account, workflow.session_key) != (operation.account, operation.session_key) {
             return Err(different("the workflow belongs to another account or session"));
         }
-        if workflow.uses_feeds() {
-            return Err(Finding::Unverifiable("its feeds' signed values are not on the chain".into()));
+        // Otherwise the check of a run that goes on would depend on how far the index has come.
+        if context.edition.rules().parts {
+            let past = context.end.within(self.occurrences.past(&workflow, context)).await;
+            past.and_then(Result::ok)
+                .ok_or_else(|| Finding::Unknown("the endpoint does not return its past".into()))?;
         }
         let mut checks = self.occurrences.checks_of(&workflow, context.slot).into_iter();
         let check = checks.find(|check| check.occurrence == operation.occurrence);
@@ -192,41 +208,54 @@ impl Reruns {
         Ok(Due { context, occurrence, due_slot, workflow, code: code.bytes, evidence, events })
     }
 
-    async fn compare(&self, operation: &Approved, due: &Due) -> Finding {
-        let calls = match self.run(due).await.map(|outcome| calls::with_events(outcome, due)) {
-            Some(Outcome::Calls(calls)) => calls,
-            Some(outcome) if outcome.trouble() => {
-                return Finding::Unknown(format!("its run ends with {}", outcome.kind()));
+    async fn compare(&self, operation: &Approved, due: &Due, sharers: Option<usize>) -> Result<Finding, Finding> {
+        let script = DueScript {
+            sandbox: &self.sandbox,
+            network: &self.network,
+            registry: self.contracts.registry,
+            due,
+            time_factor: TIME_FACTOR,
+            costs: None,
+        };
+        let has_feeds = due.workflow.uses_feeds();
+        let outcome = match without_script(&due.code, &due.events.owed) {
+            Some(outcome) => outcome,
+            None if has_feeds => Outcome::Calls(claimed_calls(operation, due)?),
+            None => script.first().await.map_err(|_| Finding::Unknown("the sandbox did not run it".into()))?.0.outcome,
+        };
+        let at_pin = AtPin {
+            node: &self.target,
+            dry_runs: &self.dry_runs,
+            policies: &self.policies,
+            contracts: self.contracts,
+            domain: &self.domain,
+            context: &due.context,
+        };
+        let evaluation = at_pin.evaluate(&script, Ran { outcome, reads: B256::ZERO }).await;
+        Ok(match evaluation.map_err(|error| Finding::Unknown(format!("its dry run is not possible: {error}")))? {
+            Evaluation::Operation(built) => match difference(&operation.op, &built, sharers) {
+                Some(difference) => Finding::Different(difference.into()),
+                None if has_feeds => Finding::Unverifiable(NO_VALUES.into()),
+                None => Finding::Same,
+            },
+            Evaluation::Nothing => Finding::Different("its run makes no calls (nothing_to_do)".into()),
+            Evaluation::Refused(Refusal::Script(kind)) => {
+                Finding::Different(format!("its run makes no calls ({kind})"))
             }
-            Some(outcome) => return Finding::Different(format!("its run makes no calls ({})", outcome.kind())),
-            None => return Finding::Unknown("the sandbox did not run it".into()),
-        };
-        let lane = due.workflow.lane(due.occurrence, due.context.edition);
-        let is_kernel = operation.nonce >> 64 == kernel_key(self.contracts.validator_module, lane);
-        if calls::call_data(due, &calls, is_kernel) != operation.call_data {
-            return Finding::Different("its run returns other calls than were executed".into());
-        }
-        if calls::share(due, &calls, self.contracts.registry) != operation.share {
-            return Finding::Different("it records other events as handled than its run got".into());
-        }
-        Finding::Same
+            Evaluation::Refused(refusal) => Finding::Different(format!("operators must refuse its run: {refusal}")),
+            Evaluation::Trouble(kind) => Finding::Unknown(format!("its run ends with {kind}")),
+        })
     }
+}
 
-    async fn run(&self, due: &Due) -> Option<Outcome> {
-        if let Some(outcome) = calls::without_script(due) {
-            return Some(outcome);
-        }
-        let input = input_of(due, &self.network, self.contracts.registry);
-        let job = Job {
-            code: due.code.clone(),
-            limits: self.sandbox.limits_of(&input.workflow).times(TIME_FACTOR),
-            input,
-            until: None,
-        };
-        let reader =
-            Arc::new(Reader { reads: due.context.reads.clone(), runtime: Handle::current(), span: Span::none() });
-        let (done, ended) = oneshot::channel();
-        self.sandbox.submit(job, reader, Box::new(move |report| drop(done.send(report)))).ok()?;
-        Some(ended.await.ok()?.outcome)
+/// The calls of an operation whose script cannot run again, because its signed values are not on the chain.
+fn claimed_calls(operation: &Approved, due: &Due) -> Result<Vec<Call>, Finding> {
+    let malformed = || Finding::Different("its call data is not that of an operator".into());
+    let (calls, trailer) = read_call_data(&operation.op.callData).ok_or_else(malformed)?;
+    let trailer = Trailer::decode(trailer).ok_or_else(malformed)?;
+    // Only the script knows which calls belong to which item or event.
+    match trailer.part.filter(|_| due.events.owed.progress.is_some()) {
+        Some(_) => Err(Finding::Unverifiable(format!("{NO_VALUES}, so it is only known that its run was due"))),
+        None => Ok(calls),
     }
 }

@@ -126,6 +126,7 @@ enum EditionDef {
     Two,
     Three,
     Four,
+    Five,
 }
 
 #[derive(Serialize, Deserialize)]

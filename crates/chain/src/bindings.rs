@@ -92,6 +92,14 @@ pub mod call_meter {
     );
 }
 
+pub mod item_meter {
+    alloy::sol!(
+        #[derive(Debug, PartialEq, Eq)]
+        ItemMeter,
+        "../../abi/ItemMeter.json"
+    );
+}
+
 pub mod dry_run {
     alloy::sol!(
         #[derive(Debug, PartialEq, Eq)]

@@ -15,6 +15,8 @@ pub enum Edition {
     Three,
     /// Operations record a cursor in their workflow's events, and the contract checks a proposal's pin.
     Four,
+    /// A run continues in as many operations as its events or items need.
+    Five,
 }
 
 /// The rules that differ between editions.
@@ -75,18 +77,35 @@ pub struct Rules {
     pub surcharges: bool,
     /// Only announced chains are read, and a change of rules can add one.
     pub added_chains: bool,
+    /// A run that does not fit one operation continues in further ones, and can skip events and items that fail.
+    pub parts: bool,
+    /// An operation's verification gas is measured if the terms' amount may not suffice.
+    pub measured_validation: bool,
+    /// Events do not expire while they wait for their workflow's schedule, interval or conditions.
+    pub long_waits: bool,
+    /// A due time is attempted in each of its first slots, and its retries count from when it could first act.
+    pub prompt_retries: bool,
+    /// Triggers that wait for finality also try older blocks, in case finality is slower than their author expects.
+    pub slow_finality: bool,
+    /// Proposals sign only the target chain's pin, and a slot does not wait for another chain.
+    pub separate_chains: bool,
+    /// Arbitrum's data fee is its price per byte, and `preVerificationGas` does not count towards `batch_gas`.
+    pub exact_data_fees: bool,
 }
 
 impl Edition {
     /// The edition that new networks and tools without a network assume.
-    pub const NEWEST: Self = Self::Four;
+    pub const NEWEST: Self = Self::Five;
     /// All editions, in order.
-    pub const ALL: [Self; 4] = [Self::One, Self::Two, Self::Three, Self::Four];
+    pub const ALL: [Self; 5] = [Self::One, Self::Two, Self::Three, Self::Four, Self::Five];
 
     /// The rules of this edition.
     #[must_use]
     pub fn rules(self) -> Rules {
-        let (second, third, fourth) = (self >= Self::Two, self >= Self::Three, self >= Self::Four);
+        let second = self >= Self::Two;
+        let third = self >= Self::Three;
+        let fourth = self >= Self::Four;
+        let fifth = self >= Self::Five;
         Rules {
             one_in_flight: second,
             empty_run_is_final: second,
@@ -115,6 +134,13 @@ impl Edition {
             zone_rules: fourth,
             surcharges: fourth,
             added_chains: fourth,
+            parts: fifth,
+            measured_validation: fifth,
+            long_waits: fifth,
+            prompt_retries: fifth,
+            slow_finality: fifth,
+            separate_chains: fifth,
+            exact_data_fees: fifth,
         }
     }
 }

@@ -4,6 +4,7 @@
 //! into [`NetworkConfig::id`], whose beginning is part of the name under which peers meet
 //! ([`NetworkConfig::realm`]).
 
+pub(crate) mod batch_gas;
 pub(crate) mod changes;
 pub(crate) mod route;
 mod timing;
@@ -89,6 +90,9 @@ pub struct NetworkConfig {
     /// The first slot under the fourth edition; unset: none. It never begins before the third.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_4_from: Option<Slot>,
+    /// The first slot under the fifth edition; unset: none. It never begins before the fourth.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_5_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
     /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -118,6 +122,8 @@ pub struct Later {
     pub edition_3_from: Option<Slot>,
     /// [`NetworkConfig::edition_4_from`].
     pub edition_4_from: Option<Slot>,
+    /// [`NetworkConfig::edition_5_from`].
+    pub edition_5_from: Option<Slot>,
     /// [`NetworkConfig::set_settles_seconds`].
     pub set_settles_seconds: Option<u64>,
     /// [`NetworkConfig::edition_2_verification_gas`].
@@ -132,14 +138,9 @@ impl Later {
     /// The edition of the protocol for a slot.
     #[must_use]
     pub fn edition(&self, slot: Slot) -> Edition {
-        match [self.edition_2_from, self.edition_3_from, self.edition_4_from]
-            .map(|from| from.is_some_and(|from| slot >= from))
-        {
-            [false, ..] => Edition::One,
-            [true, false, _] => Edition::Two,
-            [true, true, false] => Edition::Three,
-            [true, true, true] => Edition::Four,
-        }
+        let starts = [self.edition_2_from, self.edition_3_from, self.edition_4_from, self.edition_5_from];
+        let begun = starts.into_iter().take_while(|from| from.is_some_and(|from| slot >= from));
+        Edition::ALL[begun.count()]
     }
 }
 
@@ -235,6 +236,7 @@ impl NetworkConfig {
             edition_2_from: self.edition_2_from.or(adopted.edition_2_from),
             edition_3_from: self.edition_3_from.or(adopted.edition_3_from),
             edition_4_from: self.edition_4_from.or(adopted.edition_4_from),
+            edition_5_from: self.edition_5_from.or(adopted.edition_5_from),
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
             edition_2_verification_gas: self.edition_2_verification_gas.or(adopted.edition_2_verification_gas),
             edition_2_pre_verification_gas: self
@@ -257,7 +259,9 @@ impl NetworkConfig {
         let edition_2_from = announced.edition_2_from.or(own.edition_2_from);
         let edition_3_from = announced.edition_3_from.or(own.edition_3_from);
         let edition_4_from = announced.edition_4_from.or(own.edition_4_from);
-        Later { edition_2_from, edition_3_from, edition_4_from, ..own }.edition(slot) != own.edition(slot)
+        let edition_5_from = announced.edition_5_from.or(own.edition_5_from);
+        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, ..own }.edition(slot)
+            != own.edition(slot)
     }
 
     /// The time for which operator sets settle.
@@ -281,6 +285,7 @@ impl NetworkConfig {
             edition_2_from: None,
             edition_3_from: None,
             edition_4_from: None,
+            edition_5_from: None,
             edition_2_verification_gas: None,
             edition_2_pre_verification_gas: None,
             edition_2_priority_fee_wei: None,
@@ -359,7 +364,7 @@ impl NetworkConfig {
     #[must_use]
     pub fn fits(&self, tasks: &[Task]) -> bool {
         tasks.len() <= self.batch_tasks
-            && Self::transaction_gas(tasks) <= self.batch_gas
+            && batch_gas::gas_excess(self, tasks).is_none()
             && Self::transaction_bytes(tasks) <= Self::TRANSACTION_BYTES
     }
 }
@@ -395,7 +400,8 @@ mod tests {
         assert_eq!(network().edition(Slot::MAX), Edition::One);
         let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
         let fourth = |from| NetworkConfig { edition_4_from: Some(from), ..third(12) };
-        assert_eq!([8, 11, 12, 14].map(|slot| fourth(14).edition(slot)), Edition::ALL);
+        let fifth = NetworkConfig { edition_5_from: Some(16), ..fourth(14) };
+        assert_eq!([8, 11, 12, 14, 16].map(|slot| fifth.edition(slot)), Edition::ALL);
         assert_eq!([11, 12].map(|slot| fourth(0).edition(slot)), [Edition::Two, Edition::Four]);
         assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };

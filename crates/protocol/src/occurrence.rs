@@ -84,9 +84,10 @@ pub enum Share {
     Whole,
     /// As many events as a run can get. The next run gets the following ones.
     Part,
-    /// As many events as a run can get, without anything to do: the operation makes no call.
+    /// As [`Self::Part`], but it does not count: it makes no call, or an earlier operation of its run has counted.
     Idle,
-    /// All events, without acting on them: the operation discards them, only saves state, or re-arms a crossing.
+    /// As [`Self::Whole`], but it does not count: it discards events, only saves state, re-arms a crossing, or ends a run
+    /// that has counted.
     Discarded,
 }
 
@@ -96,7 +97,8 @@ impl Share {
     /// Without [`Self::SOME`], this bit is set if the operation discarded its events.
     const DISCARDED: u64 = 1 << 62;
 
-    /// Whether the operation makes calls, besides saving state. Only those count towards a workflow's limit.
+    /// Whether the operation counts towards a workflow's limit: it is the first of its run that makes calls, besides
+    /// saving state.
     #[must_use]
     pub fn makes_calls(self) -> bool {
         matches!(self, Self::Whole | Self::Part)

@@ -23,7 +23,7 @@ sol! {
     /// The predeployed contract of chains on the OP stack.
     function getL1FeeUpperBound(uint256 unsignedTxSize) external view returns (uint256);
 
-    /// Nitro's precompile; a byte of data has 16 units.
+    /// Nitro's precompile. Its second result is the price of a byte.
     function getPricesInWei()
         external
         view
@@ -120,10 +120,17 @@ impl DataPrice {
         }
     }
 
-    /// The fee in wei per byte, from the answer. Both contracts count uncompressed bytes and charge for compressed
-    /// ones. The difference pays for the certificate's bytes.
+    /// The fee in wei per byte before the fifth edition, from the answer. For Arbitrum it is 16 times the chain's price.
     #[must_use]
     pub fn read(self, answer: &[u8]) -> Option<u128> {
+        self.read_in(Edition::Four, answer)
+    }
+
+    /// The fee in wei per byte, from the answer. Both contracts count uncompressed bytes and charge for compressed
+    /// ones. The difference pays for the certificate's bytes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn read_in(self, edition: Edition, answer: &[u8]) -> Option<u128> {
         match self {
             Self::OpStack => {
                 let fee = getL1FeeUpperBoundCall::abi_decode_returns(answer).ok()?;
@@ -131,7 +138,8 @@ impl DataPrice {
             }
             Self::Arbitrum => {
                 let prices = getPricesInWeiCall::abi_decode_returns(answer).ok()?;
-                Some(prices.l1Unit.saturating_to::<u128>().saturating_mul(16))
+                let factor = if edition.rules().exact_data_fees { 1 } else { 16 };
+                Some(prices.l1Unit.saturating_to::<u128>().saturating_mul(factor))
             }
         }
     }

@@ -29,6 +29,7 @@ pub mod registry;
 mod released;
 pub mod slot;
 pub mod state;
+mod trial;
 #[cfg(unix)]
 pub mod watching;
 
@@ -37,6 +38,8 @@ pub mod watching;
 pub mod internal {
     pub use crate::margin::with_margin;
     pub use crate::registry::published::finality;
+    pub use crate::registry::run_options::RunOptions;
     pub use crate::registry::takeover::{events_start, takeover_of_events};
     pub use crate::registry::triggers::calendar::{declared_rules, local_time, zone_correction};
+    pub use crate::trial::{Metered, Trial, decode_revert};
 }

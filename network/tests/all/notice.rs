@@ -69,8 +69,9 @@ fn a_registry_a_fee_and_an_older_edition_wait_seven_days() {
     let (chain, before) = (&network.founder.chain, network.used().unwrap());
     // Its code is genuine, but a constructor could have written its storage.
     let registry = chain.deploy(format!("{REPOSITORY}/abi/WorkflowRegistry.json"), &[]);
-    let hostile = network.with_registry(registry).replace("#: network.edition_4_from = 0\n", "")
-        + "#: changes.0.priority_fee_wei = 45000000000\n";
+    let hostile =
+        network.with_registry(registry).replace("#: network.edition_4_from = 0\n#: network.edition_5_from = 0\n", "")
+            + "#: changes.0.priority_fee_wei = 45000000000\n";
     let is_reported = |name: &str| network.founder.pending().contains(&format!("AttestationCenter.{name}"));
 
     // Neither a text that stood briefly, nor one that nodes skip, starts the notice.

@@ -1,13 +1,15 @@
 #![allow(clippy::unwrap_used)]
 use std::time::Duration;
 
+use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::{Pipeline, StageConfig};
+use ditto_sandbox::{Busy, Call, Job, Limits, Reads, Report};
 use serde_json::json;
 
 use super::*;
-use crate::pipeline::messages::Events;
+use crate::pipeline::messages::{Events, SlotContext};
 use ditto_workflow::dry_run::with_margin;
 use ditto_workflow::registry::Workflow;
 
@@ -17,12 +19,6 @@ fn the_margin_is_a_quarter_and_a_floor_rounded_up() {
     assert_eq!(with_margin(40_000), 60_000);
     assert_eq!(with_margin(40_001), 65_000);
     assert_eq!(with_margin(u64::MAX) % 5_000, 0);
-}
-
-#[test]
-fn a_failure_without_data_names_the_gas_cap() {
-    assert!(revert_reason(&Bytes::new(), 5_000).ends_with("more than 5000 gas"));
-    assert_eq!(revert_reason(&Bytes::from_static(&[1, 2]), 5_000), "0x0102");
 }
 
 /// A run that returned calls, in a slot whose time for results ends immediately.
@@ -67,6 +63,8 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         engines: crate::pipeline::engines::Engines { one: B256::ZERO, two: B256::ZERO },
         dry_runs: DryRuns::start(&node, contracts, Address::ZERO),
         node,
+        sandbox: Arc::new(NoScripts),
+        costs: Arc::default(),
         policies: Mutex::default(),
         attention: Arc::default(),
         abstain: AbstainConfig::default(),
@@ -76,4 +74,17 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
     let handled = tokio::time::timeout(patience, build.handle(simulated(), Deadline::none())).await;
     assert_eq!(handled, Ok("trouble"));
     assert_eq!(judge.depth(), 1, "the judge stage gets the finding");
+}
+
+/// The runs here have no events, so no script runs again.
+struct NoScripts;
+
+impl Runs for NoScripts {
+    fn limits_of(&self, _workflow: &str) -> Limits {
+        Limits::default()
+    }
+
+    fn submit(&self, _job: Job, _reads: Arc<dyn Reads>, _done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        Err(Busy)
+    }
 }

@@ -59,7 +59,9 @@ impl Plan {
         let run = |batch: Vec<TriggerCheck>| {
             let mut remote = Vec::with_capacity(batch.len());
             for check in batch {
-                if self.may_delegate(&check, in_flight, context) {
+                // The end of a run that has begun is recorded on the chain.
+                let has_begun = self.occurrences.last_part(&check.workflow, context.slot).is_some();
+                if !has_begun && self.may_delegate(&check, in_flight, context) {
                     remote.push((check.workflow.id, check));
                 } else {
                     done(check, None);

@@ -5,15 +5,14 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 
-use alloy::primitives::Bytes;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use ditto_chain::{ChainConfig, ContractsConfig, Head, Heads, Request, RpcError, SetError, SetReader, task_rule};
+use ditto_chain::{ChainConfig, ContractsConfig, Head, Heads, RpcError, SetError, SetReader, task_rule};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::election::performers;
-use ditto_protocol::internal::Chain;
+use ditto_protocol::internal::proposed_pins;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
@@ -26,6 +25,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::at_pin::terms_at;
 use crate::pipeline::messages::SlotContext;
 use crate::slashing_protection::Journal;
 
@@ -101,11 +101,12 @@ impl Opener {
         (head, pins): (Head, Vec<Pin>),
         end: Deadline,
     ) -> Result<Opened, NoPlan> {
+        let target = &self.chains[&self.network.target_chain];
         let reading = async {
             futures::try_join!(
                 async { self.sets.accepted(&head).await.map_err(NoPlan::from) },
                 async { self.rule(&head).await.map_err(NoPlan::from) },
-                async { self.terms(slot, &head).await.map_err(NoPlan::from) },
+                async { terms_at(&self.network, target.rpc(), slot, &head).await.map_err(NoPlan::from) },
             )
         };
         // Later, the slot's results are not used, and the next slot must not wait for an endpoint's pause.
@@ -164,20 +165,6 @@ impl Opener {
         Ok(task_rule(id, &definition))
     }
 
-    /// The terms of the slot's operations, with a rollup's data fee at the pin.
-    async fn terms(&self, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
-        let edition = self.network.edition(slot);
-        let terms = self.network.at(slot).terms(edition);
-        let Some(price) = Chain::for_terms(self.network.target_chain, edition).data_price else {
-            return Ok(terms);
-        };
-        let node = self.chains[&self.network.target_chain].rpc();
-        let (to, data) = price.question();
-        let answer: Bytes = node.ask_for(Request::call(to, &data, head.hash)).await?;
-        let malformed = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
-        Ok(Terms { data_wei: price.read(&answer).ok_or_else(malformed)?, ..terms })
-    }
-
     fn context(
         &self,
         slot: Slot,
@@ -197,7 +184,7 @@ impl Opener {
             terms: Terms::default(),
             start_seconds: self.network.schedule().start_seconds(slot),
             head,
-            pins_hash: hash_pins(&pins),
+            pins_hash: hash_pins(&proposed_pins(self.network.edition(slot), &pins, self.network.target_chain)),
             reads: Arc::new(self.reads.slot(slot, &pins)),
             own_rank: own_index.and_then(|own| ranks.iter().position(|ranked| *ranked == own)),
             own_index,
@@ -215,6 +202,7 @@ impl Opener {
             early_until: None,
             is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,
             gate: Arc::default(),
+            derived: Default::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),
             unplanned: None,

@@ -1,17 +1,18 @@
 //! Waits for a slot's pins.
 //!
-//! A slot has one plan, at the pins of all configured chains, so the slowest chain delays the slot. A pin is known
-//! when a later block has been seen. So a chain with long block times, a stopped chain or a slow endpoint delays
-//! workflows that never read it, and a chain without a pin until the slot's end leaves the slot without a plan. The
-//! reason is that a proof of task covers all pins, and must not depend on what a workflow reads. Configure only
-//! chains that are fast enough for the slot's length, or give a slow one a longer pin lag. In the protocol's second
-//! edition, a read-only chain without a block for a minute is left out, and delays only workflows that read it.
+//! A slot has one plan. A pin is known when a later block has been seen. The plan waits briefly for a chain that is only
+//! read, and then leaves it out; only the workflows that read it wait.
+//!
+//! Before the fifth edition, proposals sign the pins of all chains. So the slowest chain delays the slot, and a chain
+//! without a pin until the slot's end leaves it without a plan. From the second edition on, a read-only chain without a
+//! block for a minute is left out.
 //!
 //! Where the contract checks the target chain's pin, that pin needs no later block: if it is replaced, its batches fail.
 //! If its block does not come, the slot keeps the previous pin, so that schedules run on time. The block may only be
 //! late, so event and condition triggers wait for a later slot.
 
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::internal::unconfirmed_pin;
@@ -28,6 +29,8 @@ use super::open::{NoPlan, Opener};
 const PAUSE_SECONDS: u64 = 60;
 /// A paused chain gets this part of a slot, in thousandths, to continue.
 const PAUSE_PERMILLE: u64 = 100;
+/// From the fifth edition on, the plan waits for a read-only chain until this part of a slot, in thousandths.
+const OTHER_CHAIN_PERMILLE: u64 = 250;
 /// After this part of a slot without its pin, in thousandths, the next endpoint is asked.
 const FAIL_OVER_PERMILLE: u64 = 500;
 /// After this part, the chain is assumed to have missed its block. Ethereum's payloads may take half a slot (EIP-7732).
@@ -45,6 +48,10 @@ impl Opener {
                 *chain_id != self.network.target_chain && self.network.edition(slot).rules().skips_paused_chains;
             let is_paused =
                 || may_pause && heads.latest().is_none_or(|head| head.timestamp.saturating_add(PAUSE_SECONDS) < at);
+            if may_pause && self.network.edition(slot).rules().separate_chains {
+                let pin = if is_paused() { None } else { self.other_pin(*chain_id, heads, slot).await };
+                return Ok(pin.map(|pin| (*chain_id, pin)));
+            }
             if is_paused() {
                 let timeout = self.clock.until(slot, self.network.slot_seconds * PAUSE_PERMILLE);
                 // The first block after a pause ends it.
@@ -72,6 +79,19 @@ impl Opener {
         let head = target.ok_or_else(|| NoPlan::NoPin("the target chain is not followed".into()))?.1;
         let pin = |(chain_id, head): &(u64, Head)| Pin { chain_id: *chain_id, number: head.number, hash: head.hash };
         Ok((head, heads.iter().map(pin).collect()))
+    }
+
+    /// The pin of a chain that is only read, unless the target chain's workflows would have to wait for it.
+    async fn other_pin(&self, chain: u64, heads: &Heads, slot: Slot) -> Option<Head> {
+        let at = self.pin_time(chain, slot);
+        let until = self.clock.until(slot, self.network.slot_seconds * OTHER_CHAIN_PERMILLE);
+        // A plan that begins late still has to ask its endpoints.
+        let least = Duration::from_millis(self.network.slot_seconds * PAUSE_PERMILLE);
+        let pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.ok().flatten();
+        if pin.is_none() {
+            fail_over_if_behind(self.chains[&chain].rpc(), heads, at);
+        }
+        pin
     }
 
     fn pin_time(&self, chain: u64, slot: Slot) -> u64 {
@@ -127,7 +147,7 @@ impl Opener {
     }
 }
 
-/// Half the slot is over, and no block later than its pin is known. The endpoint that provides the heads may have
+/// The plan has waited, and no block later than its pin is known. The endpoint that provides the heads may have
 /// stopped while others continue, so the next one is used from now on. Returns whether there is one.
 pub(super) fn fail_over_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
     let switched = heads.latest().is_none_or(|head| head.timestamp <= pin) && node.ask_another_first();

@@ -145,6 +145,7 @@ impl Plan {
         self.order(&mut deferred, context);
         checks.extend(deferred.drain(..most));
         for check in &deferred {
+            self.occurrences.note_attempt(&check.workflow, None, context);
             self.finish.run(check.run(), Ending::Unchecked(Budget::shortage(context)), context).await;
         }
         deferred.iter().map(|check| check.occurrence).collect()

@@ -288,7 +288,10 @@ impl Writer<'_> {
         let http = free_port()?;
         let mut network = self.network.config.clone();
         if release == Release::First {
-            (network.edition_2_from, network.edition_3_from, network.edition_4_from) = (None, None, None);
+            network.edition_2_from = None;
+            network.edition_3_from = None;
+            network.edition_4_from = None;
+            network.edition_5_from = None;
         }
         let mut chain = self.network.chain_config()?;
         if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {

@@ -98,6 +98,9 @@ pub struct Options {
     /// The same for the fourth edition. Default: with the third one.
     #[arg(long, value_name = "SLOT")]
     pub edition_4_from: Option<Edition2From>,
+    /// The same for the fifth edition. Default: with the fourth one.
+    #[arg(long, value_name = "SLOT")]
+    pub edition_5_from: Option<Edition2From>,
     /// Start this many of the operators, the last honest ones, without the second edition in their configuration,
     /// like an earlier release.
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -257,6 +260,10 @@ impl Options {
 
     pub(crate) fn fourth_edition(&self) -> Option<Slot> {
         self.edition_4_from.map_or(self.third_edition(), |from| from.0)
+    }
+
+    pub(crate) fn fifth_edition(&self) -> Option<Slot> {
+        self.edition_5_from.map_or(self.fourth_edition(), |from| from.0)
     }
 }
 

@@ -14,13 +14,14 @@ use ditto_operator::observe::history::History;
 use ditto_operator::observe::slot_stats::SlotStats;
 use ditto_operator::pipeline::build::Build;
 use ditto_operator::pipeline::messages::{Due, Simulated, SlotContext};
+use ditto_operator::pipeline::simulate::Runs;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::{Deadline, Handler, Inbox, Pipeline, StageConfig};
-use ditto_sandbox::{Call, Outcome};
+use ditto_sandbox::{Busy, Call, Job, Limits, Outcome, Reads, Report};
 use ditto_workflow::dry_run::DryRuns;
 use ditto_workflow::policy::{Policy, Rule};
 use ditto_workflow::reads::SlotReads;
@@ -114,6 +115,7 @@ impl Fixture {
             is_pin_assumed: false,
             gate: Arc::default(),
             sponsors: Arc::default(),
+            derived: Default::default(),
             hints: Arc::default(),
             unplanned: None,
             finished: Default::default(),
@@ -143,6 +145,8 @@ impl Fixture {
             domain: SigningDomain { chain_id: CHAIN, attestation_center: HOOK, entry_point: ENTRY_POINT },
             engines: ditto_operator::pipeline::engines::Engines { one: B256::ZERO, two: B256::ZERO },
             dry_runs: DryRuns::start(&node, contracts, HOOK),
+            sandbox: Arc::new(NoScripts),
+            costs: Arc::new(ditto_operator::simulate::Costs::new(1)),
             node,
             policies: Default::default(),
             attention: Arc::default(),
@@ -209,5 +213,18 @@ impl Stage {
     /// Builds one operation, and returns its result.
     pub async fn build(&self, run: Simulated) -> &'static str {
         self.build.handle(run, Deadline::none()).await
+    }
+}
+
+/// The runs here have no events, so no script runs again.
+struct NoScripts;
+
+impl Runs for NoScripts {
+    fn limits_of(&self, _workflow: &str) -> Limits {
+        Limits::default()
+    }
+
+    fn submit(&self, _job: Job, _reads: Arc<dyn Reads>, _done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        Err(Busy)
     }
 }

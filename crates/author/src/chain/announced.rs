@@ -16,7 +16,8 @@ impl Rules {
     pub fn usual(chain: u64) -> Self {
         let network = config::rules(
             chain,
-            "#: network.edition_2_from = 0\n#: network.edition_3_from = 0\n#: network.edition_4_from = 0",
+            "#: network.edition_2_from = 0\n#: network.edition_3_from = 0\n#: network.edition_4_from = 0\n\
+             #: network.edition_5_from = 0",
         );
         network.map_or(Self::without_terms(chain), |network| Self::at(&network, None, 1))
     }

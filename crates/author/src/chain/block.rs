@@ -42,7 +42,7 @@ pub struct Rules {
     /// The target chain's id.
     pub(crate) chain: u64,
     /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
-    pub(crate) starts: [Option<(Edition, u64)>; 3],
+    pub(crate) starts: [Option<(Edition, u64)>; 4],
 }
 
 impl Default for Rules {
@@ -59,7 +59,7 @@ impl Rules {
     pub(crate) fn without_terms(chain: u64) -> Self {
         Self {
             edition: Edition::NEWEST,
-            starts: [Some((Edition::NEWEST, 0)), None, None],
+            starts: [Some((Edition::NEWEST, 0)), None, None, None],
             terms: Terms::default(),
             attempt_every: 5,
             pin_lag: 1,
@@ -77,6 +77,7 @@ impl Rules {
             (Edition::Two, later.edition_2_from),
             (Edition::Three, later.edition_3_from),
             (Edition::Four, later.edition_4_from),
+            (Edition::Five, later.edition_5_from),
         ];
         Self {
             edition,
@@ -107,7 +108,8 @@ impl Rules {
         if let Some(price) = Chain::for_terms(rpc.chain(), self.edition).data_price {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
-            self.terms.data_wei = answer.ok().and_then(|answer| price.read(&answer)).unwrap_or_default();
+            self.terms.data_wei =
+                answer.ok().and_then(|answer| price.read_in(self.edition, &answer)).unwrap_or_default();
         }
         self
     }

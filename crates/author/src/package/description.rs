@@ -77,7 +77,7 @@ impl Description {
         let (rpc, usual) = (Arc::new(hosted(self.chain_id, host)?), Chain::for_terms(self.chain_id, edition));
         let rules = Rules {
             edition,
-            starts: [Some((edition, 0)), None, None],
+            starts: [Some((edition, 0)), None, None, None],
             terms: Terms {
                 verification_gas: self.verification_gas,
                 pre_verification_gas: self.pre_verification_gas.unwrap_or(usual.pre_verification_gas),

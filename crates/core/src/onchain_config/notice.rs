@@ -34,8 +34,8 @@ pub(super) struct Notice {
     pub ends: u64,
     /// The text whose guarded values apply until then: empty if there was none, and `None` if the endpoint does not have it.
     pub settled: Option<String>,
-    /// The first slots of editions 2 to 4, if one of these texts has let them begin.
-    pub editions: [Option<Slot>; 3],
+    /// The first slots of editions 2 to 5, if one of these texts has let them begin.
+    pub editions: [Option<Slot>; 4],
 }
 
 #[derive(Clone, Copy, Deserialize)]
@@ -82,7 +82,7 @@ impl Announcement {
         // Earlier contracts do not store the time, and their last text may be years old.
         let mut first = if is_recent.is_some() { 0 } else { block_before(rpc, anchor.number, now).await? };
         let wanted = guarded::of(&current.announced);
-        let mut notice = Notice { ends: now + NOTICE_SECONDS, settled: None, editions: [None; 3] };
+        let mut notice = Notice { ends: now + NOTICE_SECONDS, settled: None, editions: [None; 4] };
         // The guarded values of the texts that were read last, when others replaced them, and when the last one began.
         let (mut values, mut replaced, mut later, mut is_current) = (wanted, now, now, true);
         for count in 0..MAX_TEXTS {
@@ -103,7 +103,7 @@ impl Announcement {
             if own != values {
                 (values, replaced, is_current) = (own, later, false);
             }
-            let starts = [rules.edition_2_from, rules.edition_3_from, rules.edition_4_from];
+            let starts = [rules.edition_2_from, rules.edition_3_from, rules.edition_4_from, rules.edition_5_from];
             for (kept, from) in notice.editions.iter_mut().zip(starts) {
                 *kept = from.filter(|from| self.schedule.start_seconds(*from) <= later).or(*kept);
             }

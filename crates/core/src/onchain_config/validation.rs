@@ -67,8 +67,10 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
         return Err(error);
     }
     Extensions::lint(text)?;
-    let Later { edition_2_from, edition_3_from, edition_4_from, .. } = announced.network.later();
-    for (number, before, from) in [(3, edition_2_from, edition_3_from), (4, edition_3_from, edition_4_from)] {
+    let Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, .. } = announced.network.later();
+    let starts =
+        [(3, edition_2_from, edition_3_from), (4, edition_3_from, edition_4_from), (5, edition_4_from, edition_5_from)];
+    for (number, before, from) in starts {
         if from.is_some_and(|from| before.is_none_or(|before| before > from)) {
             let cause = format!("it needs an `edition_{}_from` at or before it", number - 1);
             return Err(refuse(format!("network.edition_{number}_from"), &cause));
@@ -303,6 +305,7 @@ mod tests {
             ("#: changes.monday.ranks = 4", "`changes.monday`"),
             ("#: network.edition_3_from = 0", "needs an `edition_2_from`"),
             ("#: network.edition_4_from = 0", "needs an `edition_3_from`"),
+            ("#: network.edition_5_from = 0", "needs an `edition_4_from`"),
             ("#: not toml", "line 4"),
         ] {
             let error = with(line).unwrap_err().to_string();

@@ -163,7 +163,13 @@ mod tests {
     #[test]
     fn an_added_chain_is_read_from_its_slot_with_the_announced_lag() {
         let from = Some(10);
-        let rules = NetworkConfig { edition_2_from: from, edition_3_from: from, edition_4_from: from, ..network() };
+        let rules = NetworkConfig {
+            edition_2_from: from,
+            edition_3_from: from,
+            edition_4_from: from,
+            edition_5_from: from,
+            ..network()
+        };
         assert!(reads_chain(&rules, 5, 100), "there is no announcement");
         adopt_founding_chains(&rules, [6].into());
         assert_eq!([9, 10].map(|slot| reads_chain(&rules, 5, slot)), [true, false]);

@@ -82,6 +82,7 @@ static THREE: LazyLock<Sdk> = LazyLock::new(|| {
         ("ditto:second-driver", TWO.driver.1),
         module!("ditto:state", "3/state.js"),
         module!("ditto:feeds", "3/feeds.js"),
+        module!("ditto:items", "3/items.js"),
     ];
     Sdk {
         modules: [TWO.modules, &added].concat().leak(),

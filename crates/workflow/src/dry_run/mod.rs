@@ -11,7 +11,7 @@ mod prices;
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, Bytes, U256, address, hex};
+use alloy::primitives::{Address, B256, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
@@ -20,11 +20,11 @@ use ditto_evm::GasProfile;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::lane_key;
-use ditto_settlement::refusals;
 
 use self::coalesce::{Coalescer, Together, Weigh};
 use self::prices::Prices;
 pub use crate::margin::with_margin;
+pub use crate::trial::{Metered, Trial, decode_revert};
 
 /// How operations of a slot are collected into one call. Runs of one slot end some milliseconds apart, and the next
 /// request depends on a call's answer. So a short pause ends the collection, and a steady stream fills it.
@@ -37,8 +37,6 @@ const EARLY: Together = Together {
     gathering: Gathering { quiet: Duration::from_millis(60), longest: Duration::from_millis(200) },
     ..TOGETHER
 };
-/// Most bytes of revert data that are shown: a selector and four words. ERC-20's errors have three, and a cut one cannot be decoded.
-const REVERT_BYTES: usize = 4 + 4 * 32;
 /// Receives the fees in dry runs. Nobody has its key, so it never has code. With a real submitter's address, that one
 /// key could make every dry run fail, by delegating to code that refuses ether (EIP-7702).
 pub const BENEFICIARY: Address = address!("000000000000000000000000000000000000dEaD");
@@ -61,26 +59,6 @@ impl Weigh for DryRun::Certified {
     fn bytes(&self) -> usize {
         self.op.callData.len() + self.op.paymasterAndData.len()
     }
-}
-
-/// The result of a dry run.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trial {
-    /// It succeeds.
-    Works {
-        /// Gas used by the tried part.
-        gas: u64,
-    },
-    /// It fails with this revert data.
-    Fails(Bytes),
-}
-
-/// The result of metering calls.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Metered {
-    pub trial: Trial,
-    /// A gas limit that guarantees the same behaviour, if the calls ran locally and one can be derived.
-    pub enough_gas: Option<u64>,
 }
 
 /// An answer, and the gas profile of its call if it ran locally.
@@ -247,15 +225,4 @@ async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
             .for_each(|(open, output)| *open = Some((output, None)));
     }
     Ok(answers.into_iter().map_while(|answer| answer).collect())
-}
-
-/// Describes revert data: `Error(string)` by its text, errors of the EntryPoint and the validator module in words, others
-/// in hexadecimal.
-#[must_use]
-pub fn decode_revert(data: &Bytes) -> String {
-    use alloy::sol_types::{Revert, SolError};
-    if let Ok(revert) = Revert::abi_decode(data) {
-        return revert.reason;
-    }
-    refusals::in_words(data).unwrap_or_else(|| hex::encode_prefixed(&data[..data.len().min(REVERT_BYTES)]))
 }

@@ -278,6 +278,12 @@ impl SlotReads {
         self.pins.keys().copied().collect()
     }
 
+    /// The configured chains, including those without a pin.
+    #[doc(hidden)]
+    pub fn configured_chains(&self) -> impl Iterator<Item = u64> {
+        self.cache.chains.keys().copied()
+    }
+
     /// Reads at the slot's pin of that chain. `Failed` means that this operator cannot read it.
     pub async fn read(&self, chain_id: u64, read: Read) -> ReadAnswer {
         let Some(pin) = self.pins.get(&chain_id) else {

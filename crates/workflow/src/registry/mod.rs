@@ -18,6 +18,7 @@ pub mod options;
 #[cfg(unix)]
 mod probe;
 pub(crate) mod published;
+pub(crate) mod run_options;
 #[cfg(unix)]
 mod running;
 #[cfg(unix)]

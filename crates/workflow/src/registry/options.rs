@@ -14,6 +14,7 @@ use serde_json::{Map, Value};
 
 use crate::feeds::{self, Source};
 use crate::registry::crossing_option::CrossingOption;
+use crate::registry::run_options::RunOptions;
 
 /// The arguments' key for operators.
 pub const KEY: &str = "$ditto";
@@ -156,8 +157,14 @@ impl Options {
     /// # Errors
     /// When the options are invalid.
     pub fn read(args: &str) -> Result<Self, OptionsError> {
-        let Some(value) = arguments(args).and_then(|mut args| args.remove(KEY)) else { return Ok(Self::default()) };
-        let options: Self = serde_json::from_value(value).map_err(|error| OptionsError::Shape(error.to_string()))?;
+        let Some(mut value) = arguments(args).and_then(|mut args| args.remove(KEY)) else { return Ok(Self::default()) };
+        let shape = |error: serde_json::Error| OptionsError::Shape(error.to_string());
+        let of_runs = RunOptions::take(&mut value).map_err(shape)?;
+        let options: Self = serde_json::from_value(value).map_err(shape)?;
+        if options.overlap && of_runs != RunOptions::default() {
+            let problem = "`skip_failures` and `unexpired_since` cannot be combined with `overlap`";
+            return Err(OptionsError::Shape(problem.to_owned()));
+        }
         if options.replaces.len() > MAX_REPLACES {
             return Err(OptionsError::Replaces(options.replaces.len()));
         }

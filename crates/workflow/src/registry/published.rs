@@ -18,6 +18,7 @@ use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 
 use crate::registry::options::{Options, OptionsError, for_script};
+use crate::registry::run_options::RunOptions;
 use crate::registry::triggers::calendar::declared_rules;
 use crate::registry::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
 
@@ -136,7 +137,8 @@ impl Workflow {
         let rules = edition.rules();
         let knows_options = (rules.third_sdk || !self.keeps_state())
             && (rules.crossings || !self.has_crossing())
-            && (rules.feeds || !self.uses_feeds());
+            && (rules.feeds || !self.uses_feeds())
+            && (rules.parts || RunOptions::of(self) == RunOptions::default());
         let declares_zone =
             |trigger: &Trigger| matches!(trigger, Trigger::Calendar(of) if declared_rules(of).is_some());
         if (!rules.finality && finality(self) != 0)

@@ -1,20 +1,27 @@
-//! Finds the due times of a workflow's schedules, and the slots in which a missed due time is retried.
+//! Finds the due times of a workflow's schedules.
 
+use alloy::primitives::B256;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
 
 use crate::cache::Cache;
 
-/// Most workflows whose last due time is cached, in some 20 MB.
+/// Most workflows whose last due time is cached, in some 40 MB.
 const MAX_CACHED_WORKFLOWS: usize = 262_144;
-/// Retries of a due time back off, up to this many attempt periods between two: about ten minutes with two-second
-/// slots, an hour with twelve-second ones.
-pub(super) const MAX_BACKOFF_PERIODS: u64 = 64;
 
-/// For each workflow, the last slot that was searched, and the last due time up to it.
+/// For each workflow's triggers, the slots that were searched, and the last due time in them. The hash of the triggers
+/// tells workflows apart when a reorganisation changes their ids.
 #[derive(Default)]
-pub(super) struct DueSlots(Cache<WorkflowId, (Slot, Option<Slot>), MAX_CACHED_WORKFLOWS>);
+pub(super) struct DueSlots(Cache<WorkflowId, Searched, MAX_CACHED_WORKFLOWS>);
+
+#[derive(Clone, Copy)]
+struct Searched {
+    triggers: B256,
+    first: Slot,
+    last: Slot,
+    found: Option<Slot>,
+}
 
 impl DueSlots {
     /// The last slot from `earliest` to `slot` that matches all of a workflow's schedules. Without a schedule every
@@ -30,21 +37,14 @@ impl DueSlots {
             return Some(slot);
         }
         // After the clock was set back, compute it again.
-        let known = self.0.get(&workflow.id).filter(|(until, _)| *until <= slot);
-        let from = known.map_or(earliest, |(until, _)| earliest.max(until.saturating_add(1)));
-        let last = workflow.last_due_time(from, slot, schedule).or(known.and_then(|(_, last)| last));
-        self.0.insert(workflow.id, (slot, last));
-        last.filter(|last| *last >= earliest)
+        let applies =
+            |known: &Searched| known.triggers == workflow.trigger_hash && known.first <= earliest && known.last <= slot;
+        let known = self.0.get(&workflow.id).filter(applies);
+        let from = known.map_or(earliest, |known| earliest.max(known.last.saturating_add(1)));
+        let found = workflow.last_due_time(from, slot, schedule).or(known.and_then(|known| known.found));
+        self.0.insert(workflow.id, Searched { triggers: workflow.trigger_hash, first: earliest, last: slot, found });
+        found.filter(|found| *found >= earliest)
     }
-}
-
-/// Whether a due time is attempted in a slot: in its own, then once in each of the first 64 periods, then once in 64. The slot depends on the
-/// workflow, so the retries of a burst use all slots.
-pub(super) fn is_staggered_attempt(workflow: WorkflowId, due_slot: Slot, slot: Slot, every: u64) -> bool {
-    let Some(behind) = slot.checked_sub(due_slot) else { return false };
-    let longest = every.saturating_mul(MAX_BACKOFF_PERIODS);
-    let pause = if behind <= longest { every } else { longest };
-    behind == 0 || (behind >= every && behind.wrapping_add(workflow).is_multiple_of(pause))
 }
 
 #[cfg(test)]
@@ -52,27 +52,21 @@ pub(super) fn is_staggered_attempt(workflow: WorkflowId, due_slot: Slot, slot: S
 mod tests {
     use proptest::prelude::*;
 
-    use super::super::earlier::is_attempt;
     use super::*;
     use ditto_workflow::registry::triggers::Trigger;
 
     const SCHEDULE: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 2 };
 
     #[test]
-    fn attempts_back_off_and_never_end() {
-        let attempts: Vec<Slot> = (7..2_000).filter(|slot| is_attempt(7, *slot, 5)).map(|slot| slot - 7).collect();
-        assert_eq!(attempts, [0, 5, 10, 20, 40, 80, 160, 320, 640, 960, 1_280, 1_600, 1_920]);
-        assert!(!is_attempt(8, 7, 5));
-    }
-
-    #[test]
-    fn staggered_retries_spread_a_burst_evenly_and_never_overlap() {
-        let attempted = |behind: u64| (0..640).filter(|id| is_staggered_attempt(*id, 7, 7 + behind, 5)).count();
-        assert_eq!([0, 1, 4, 5, 6, 320, 321, 9_999].map(attempted), [640, 0, 0, 128, 128, 128, 2, 2]);
-        for id in 0..640 {
-            let slots: Vec<Slot> = (0..1_000).filter(|slot| is_staggered_attempt(id, 7, *slot, 5)).collect();
-            assert!(slots.windows(2).all(|pair| (5..=320).contains(&(pair[1] - pair[0]))), "{slots:?}");
-        }
+    fn a_workflow_does_not_inherit_the_due_time_of_another_with_its_id() {
+        let every = |every, hash| Workflow {
+            triggers: Ok(vec![Trigger::Interval { every, phase: 0 }]),
+            trigger_hash: B256::repeat_byte(hash),
+            ..Workflow::bare(1)
+        };
+        let due_slots = DueSlots::default();
+        assert_eq!(due_slots.last(&every(10, 1), 5, 10, &SCHEDULE), Some(10));
+        assert_eq!(due_slots.last(&every(1_000, 2), 5, 11, &SCHEDULE), None);
     }
 
     #[test]

@@ -5,42 +5,45 @@
 //! gets the same result, whenever it started and whatever it saw or missed. All remembered data could be read
 //! again.
 //!
-//! `serial` has the usual rules, and `overlap` those for several operations in flight. `earlier` has the rules that
-//! later editions replaced. If an endpoint does not answer, it is unknown whether an occurrence is due, and the
-//! operator abstains.
+//! The evaluator has the rules for serial workflows: `serial` selects their checks, and `history` answers its questions from
+//! this operator's indexes. `overlap` has the rules for several operations in flight. If an endpoint does not answer, it is
+//! unknown whether an occurrence is due, and the operator abstains.
 
 mod blocks;
 mod due_slots;
-mod earlier;
 mod events;
 mod executions;
 mod feeds;
-mod finality;
+mod following;
+mod history;
 mod logs;
 mod order;
 mod overlap;
-mod past;
 mod serial;
 mod timers;
-mod waiting;
 
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use alloy::primitives::{Address, Bytes, keccak256};
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, Bytes};
 use ditto_chain::{Batcher, ChainConfig, ContractsConfig};
+pub use ditto_evaluator::internal::Unknown;
+use ditto_evaluator::internal::{Fired, Stop, all_fired};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::evidence::{Observation, Observed};
+use ditto_protocol::evidence::Observation;
+use ditto_protocol::internal::reads_chain;
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::task::Occurrence;
-use ditto_sandbox::{Read, ReadAnswer};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_sandbox::ReadAnswer;
 use tokio::sync::Semaphore;
 
 use crate::feeds::Feeds;
 use crate::observe::failures::{Failures, Work};
+use crate::pipeline::derived::{Derived, Lineage};
 use crate::pipeline::ending::{NotDue, Run};
 pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
@@ -49,44 +52,16 @@ use blocks::Blocks;
 use ditto_workflow::reads::ReadCache;
 pub use ditto_workflow::registry::REVERTS;
 use ditto_workflow::registry::Workflow;
-use ditto_workflow::registry::triggers::{Condition, Span};
+use ditto_workflow::registry::triggers::Span;
 use due_slots::DueSlots;
 use events::EventIndex;
 use executions::Executions;
 pub(crate) use executions::{IndexOptions, open_index};
 pub use order::Position;
 pub(super) use order::sort;
-pub(super) use past::SETTLED_SECONDS;
-use past::{ByWorkflow, Outcomes};
 
-/// An endpoint did not answer in time, so it is unknown whether a workflow is due.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("a trigger could not be checked")]
-pub struct Unknown;
-
-/// Why a check ends without a due occurrence.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stop {
-    NotDue(NotDue),
-    /// An earlier operation may still execute.
-    InFlight,
-    /// The endpoint does not answer a condition's call.
-    Condition,
-    /// It does not answer another read.
-    Unknown,
-}
-
-impl From<NotDue> for Stop {
-    fn from(why: NotDue) -> Self {
-        Self::NotDue(why)
-    }
-}
-
-impl From<Unknown> for Stop {
-    fn from(_: Unknown) -> Self {
-        Self::Unknown
-    }
-}
+/// Seconds after which no reorganisation changes an execution's result.
+pub(crate) const SETTLED_SECONDS: u64 = 3_600;
 
 /// An occurrence that is due, or may be.
 #[derive(Clone, Debug)]
@@ -105,7 +80,7 @@ pub struct Candidate {
 
 impl Candidate {
     pub(super) fn run(&self) -> Run {
-        let (workflow, follows_backlog) = (self.workflow.clone(), self.events.follows_backlog);
+        let (workflow, follows_backlog) = (self.workflow.clone(), self.events.owed.follows_backlog);
         Run { workflow, occurrence: self.occurrence, due_slot: self.due_slot, follows_backlog, is_announced: false }
     }
 }
@@ -114,8 +89,13 @@ impl Candidate {
 #[doc(hidden)]
 pub type Checked = (Occurrence, Option<Candidate>);
 
-/// The result of one or more triggers for a span: `None`, or evidence that they fired.
-type Fired = Option<Vec<Observation>>;
+/// What has changed for the scheduler since the last plan.
+pub(crate) struct Changes {
+    /// Whether blocks of the target chain may have been replaced.
+    pub is_reorganised: bool,
+    /// The workflows whose records were undone, or whose run goes on.
+    pub woken: Vec<WorkflowId>,
+}
 
 /// Finds the occurrences of slots.
 pub struct Occurrences {
@@ -129,16 +109,14 @@ pub struct Occurrences {
     entry_point: Address,
     module: Address,
     due_slots: DueSlots,
-    outcomes: Outcomes,
     /// By chain.
     events: BTreeMap<u64, EventIndex>,
     /// Permits for adding a workflow with `overlap` to these indexes.
     indexing: Semaphore,
     failures: Arc<Failures>,
-    /// Serial workflows whose count is used up or whose operations revert, for good. They stay in the registry.
-    ended: ByWorkflow<()>,
-    /// Whether workflows with `overlap` were suspended at their last check.
-    suspended: ByWorkflow<bool>,
+    lineage: Lineage,
+    /// Whether a feed's value is assumed to be new, for a verifier that has none.
+    assumes_values: bool,
     feeds: Arc<Feeds>,
     pub(crate) in_flight: Arc<InFlight>,
     /// Whether the module is known to log cursors.
@@ -170,9 +148,8 @@ impl Occurrences {
             entry_point,
             module,
             due_slots: DueSlots::default(),
-            outcomes: Outcomes::default(),
-            ended: ByWorkflow::default(),
-            suspended: ByWorkflow::default(),
+            lineage: Lineage::default(),
+            assumes_values: false,
             feeds: Arc::default(),
             in_flight,
             logs_cursors: AtomicBool::new(false),
@@ -189,8 +166,17 @@ impl Occurrences {
         self.in_flight.attempts(slot, due.iter().filter(|due| !due.in_flight).map(|due| due.workflow.id));
     }
 
+    /// Drops what rests on replaced blocks, and lets the indexes follow a slot's pins.
+    pub(crate) async fn begin(&self, context: &SlotContext) -> Changes {
+        let pin = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
+        let undone = self.lineage.follow(self.node.rpc(), pin, &context.derived, &self.in_flight, context.end).await;
+        self.follow(context);
+        let is_reorganised = undone.is_some();
+        Changes { is_reorganised, woken: [undone.unwrap_or_default(), self.executions.take_with_parts()].concat() }
+    }
+
     /// Lets the indexes follow a slot's pins.
-    pub(crate) fn begin(&self, context: &SlotContext) {
+    pub(crate) fn follow(&self, context: &SlotContext) {
         if context.edition.rules().one_in_flight {
             self.executions.follow(context);
         }
@@ -199,9 +185,14 @@ impl Occurrences {
         }
     }
 
+    fn derived(&self, context: &SlotContext) -> Arc<Derived> {
+        self.lineage.derived(Some(&context.derived))
+    }
+
     /// Checks whether an occurrence is due. Without an answer by the slot's end, its evidence is unknown.
     pub(crate) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
         let deciding = async {
+            self.require_chains(&check.workflow, context)?;
             match check.workflow.is_serial(context.edition) {
                 true => self.serial(check, context).await,
                 false => self.overlapping(check, context).await,
@@ -210,10 +201,11 @@ impl Occurrences {
         // Pinned, because each move of this future would add its size to the enclosing future.
         let late = || if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown };
         let decided = context.end.within(pin!(deciding)).await.unwrap_or_else(|| Err(late()));
-        let is_known = !matches!(decided, Err(Stop::Unknown | Stop::Condition));
+        let is_known = !matches!(decided, Err(Stop::Unknown | Stop::Condition | Stop::NotFinal));
         let (succeeded, failed) = (is_known.into(), (!is_known).into());
         // An author can make a condition fail, and a sleeper's check needs few reads: neither shows whether due work can be done.
-        match matches!(decided, Err(Stop::Condition)) || context.hints.is_rechecked(check.workflow.id) {
+        match matches!(decided, Err(Stop::Condition | Stop::NotFinal)) || context.hints.is_rechecked(check.workflow.id)
+        {
             true => self.failures.count_watched(check.work(), context.slot, succeeded, failed),
             false => self.failures.count(check.work(), context.slot, succeeded, failed),
         }
@@ -221,11 +213,27 @@ impl Occurrences {
             Ok(due) => Ok(due),
             Err(Stop::NotDue(why)) => Err(why),
             Err(Stop::InFlight) => Ok(Candidate { in_flight: true, ..check.candidate(Err(Unknown)) }),
-            Err(Stop::Unknown | Stop::Condition) => {
+            Err(Stop::Unknown | Stop::Condition | Stop::NotFinal) => {
                 metrics::counter!("ditto_operator_triggers_unknown_total").increment(1);
                 Ok(check.candidate(Err(Unknown)))
             }
         }
+    }
+
+    /// Fails unless the slot has the pins that a workflow's triggers need.
+    fn require_chains(&self, workflow: &Workflow, context: &SlotContext) -> Result<(), Stop> {
+        // Before the fifth edition, a chain without a pin has no events for a workflow with `overlap`.
+        if !workflow.is_serial(context.edition) && !context.edition.rules().separate_chains {
+            return Ok(());
+        }
+        // A chain that no operator reads never triggers anything, for all operators alike.
+        let is_read = |chain| self.configs.contains_key(&chain) && reads_chain(&self.network, chain, context.slot);
+        if !workflow.chains().all(is_read) {
+            return Err(NotDue::Idle.into());
+        }
+        let Some(chain) = workflow.chains().find(|chain| pin_of(context, *chain).is_none()) else { return Ok(()) };
+        self.failures.explain("triggers wait for a chain", &format!("chain {chain} has no recent block"));
+        Err(Stop::Condition)
     }
 
     /// The occurrences to check for a workflow in a slot.
@@ -237,43 +245,6 @@ impl Occurrences {
             return self.serial_check(workflow, slot).into_iter().collect();
         }
         self.overlapping_checks(workflow, slot)
-    }
-
-    /// Whether a condition holds for an occurrence of a slot: at that slot's pin, and still at the present one's.
-    /// The first of these is `age` seconds earlier.
-    async fn holds(
-        &self,
-        condition: &Condition,
-        at: u8,
-        (slot, age): (Slot, u64),
-        context: &SlotContext,
-    ) -> Result<Fired, Unknown> {
-        // A chain that no operator reads never triggers anything, for all operators alike.
-        let Some(pin) = pin_of(context, condition.chain_id) else { return Ok(None) };
-        let read = Read::Call { to: condition.target, data: condition.data.clone() };
-        let now = returned(context.reads.read(condition.chain_id, read.clone()).await).inspect_err(|_| {
-            let call = format!("the endpoint of chain {} fails `eth_call` to {}", condition.chain_id, condition.target);
-            self.failures.explain("cannot evaluate a condition", &call);
-        })?;
-        if !condition.holds(&now) {
-            return Ok(None);
-        }
-        let (block, bytes) = if slot == context.slot && age == 0 {
-            (pin, now)
-        } else {
-            let time = self.pin_times(condition.chain_id).at(slot).saturating_sub(age);
-            let Some(block) = self.blocks.at(pin, time).await? else { return Ok(None) };
-            (block, returned(self.reads.at(block, read).await)?)
-        };
-        let seen = Observation {
-            trigger: at,
-            chain_id: condition.chain_id,
-            block_number: block.number,
-            block_hash: block.hash,
-            observed: Observed::Answer,
-            digest: keccak256(&bytes),
-        };
-        Ok(condition.holds(&bytes).then(|| vec![seen]))
     }
 
     /// A slot's pin, among the ancestors of a later block.
@@ -334,24 +305,6 @@ impl TriggerCheck {
 
 fn pin_of(context: &SlotContext, chain_id: u64) -> Option<Pin> {
     context.pins.iter().find(|pin| pin.chain_id == chain_id).copied()
-}
-
-/// Combines results: a trigger that did not fire decides first, then an unknown one.
-fn all(fired: impl Iterator<Item = Result<Fired, Unknown>>) -> Result<Fired, Unknown> {
-    let (mut evidence, mut unknown) = (Vec::new(), false);
-    for one in fired {
-        match one {
-            Ok(Some(seen)) => evidence.extend(seen),
-            Ok(None) => return Ok(None),
-            Err(Unknown) => unknown = true,
-        }
-    }
-    if unknown {
-        return Err(Unknown);
-    }
-    // Ordered by trigger, whatever their kinds, because the evidence is hashed.
-    evidence.sort_by_key(|seen| seen.trigger);
-    Ok(Some(evidence))
 }
 
 /// The result of a call; a call that reverts returns nothing.

@@ -6,6 +6,7 @@
 //! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that
 //!   none of its operations is in flight, so the module's spent occurrences are exactly the executed ones.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,10 +14,10 @@ use alloy::primitives::B256;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Region};
 use ditto_runtime::stage::Deadline;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::{Limit, Span};
+use ditto_workflow::registry::{REVERTS, Workflow};
 
-use super::{Candidate, Fired, Occurrences, Stop, TriggerCheck, Unknown, all, logs, pin_of};
+use super::{Candidate, Fired, Occurrences, Stop, TriggerCheck, Unknown, all_fired, logs, pin_of};
 use crate::observe::failures::Work;
 use crate::pipeline::ending::NotDue;
 use crate::pipeline::messages::SlotContext;
@@ -102,12 +103,11 @@ impl Occurrences {
             let seen = logs::seen(&self.reads, event, at, window).await?;
             Ok((!seen.is_empty()).then_some(seen))
         });
-        let conditions = workflow
-            .conditions()
-            .map(|(at, condition)| async move { self.holds(condition, at, (span.last, 0), context).await });
+        let rules = self.at(context);
+        let conditions = workflow.conditions().map(|(at, condition)| rules.holds(condition, at, span.last, 0));
         let (events, conditions) =
             tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));
-        all(events.into_iter().chain(conditions))
+        all_fired(events.into_iter().chain(conditions))
     }
 
     /// The blocks after the pin of the slot before a span, up to the pin of its last slot.
@@ -146,6 +146,24 @@ impl Occurrences {
         }
     }
 
+    /// Whether a workflow is suspended because its last operations reverted. Checked once per period, because each check
+    /// queries the chain; until then the last result applies.
+    async fn is_suspended(&self, workflow: &Workflow, context: &SlotContext) -> bool {
+        let derived = self.derived(context);
+        if !self.network.ends_period(workflow.id, context.slot) {
+            return derived.suspended.get(&workflow.id) == Some(true);
+        }
+        let past = pin!(self.past(workflow, context));
+        let past = match context.end.remaining() {
+            Some(left) => tokio::time::timeout(left / 4, past).await.unwrap_or(Err(Unknown)),
+            None => past.await,
+        };
+        // An unknown result suspends nothing.
+        let is_suspended = past.is_ok_and(|past| past.reverted >= REVERTS);
+        derived.suspended.insert(workflow.id, is_suspended);
+        is_suspended
+    }
+
     /// Whether a workflow can sleep until its next event.
     async fn may_sleep(&self, workflow: &Arc<Workflow>, context: &SlotContext) -> bool {
         let Some(_permit) = workflow.events().next().and_then(|_| self.indexing.try_acquire().ok()) else {
@@ -169,7 +187,7 @@ impl Occurrences {
         }
         let triggers = workflow.events().map(|(at, event)| async move {
             let (pin, index) = pin_of(context, event.chain_id).zip(self.events.get(&event.chain_id)).ok_or(Unknown)?;
-            let from = self.position_after(pin, self.pin_times(pin.chain_id).at(oldest - 1)).await?;
+            let from = self.at(context).position_after(pin, self.pin_times(pin.chain_id).at(oldest - 1)).await?;
             index.since(workflow, (at, event), (from, pin), 0).await.map_err(|_| Unknown)
         });
         Ok(futures::future::try_join_all(triggers).await?.iter().any(Vec::is_empty))

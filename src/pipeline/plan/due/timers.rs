@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use ditto_evaluator::internal::MAX_BACKOFF_PERIODS;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::{Trigger, Workflow};
 
-use super::due_slots::MAX_BACKOFF_PERIODS;
 use super::{Occurrences, SETTLED_SECONDS, TriggerCheck};
 use crate::pipeline::messages::SlotContext;
 
@@ -19,7 +19,10 @@ impl Occurrences {
         if workflow.is_serial(context.edition) {
             let is_served =
                 |due_slot| due_slot < context.slot && self.executions.served_in(workflow, due_slot, context).is_some();
-            checks.retain(|check| !is_served(check.due_slot()));
+            checks.retain(|check| {
+                !is_served(check.due_slot())
+                    || self.last_part(workflow, context.slot).is_some_and(|last| last.is_unfinished)
+            });
         }
         checks
     }
@@ -32,7 +35,7 @@ impl Occurrences {
         let is_expired = self.expiry(workflow, context).is_some_and(|expiry| expiry <= from);
         if is_expired
             || !workflow.has_triggers()
-            || (is_serial && (workflow.options.is_err() || self.ended.get(&workflow.id).is_some()))
+            || (is_serial && (workflow.options.is_err() || self.has_ended(workflow)))
             || (!is_serial && workflow.limit().is_some_and(|limit| self.executions.bitmap.are_used_up(workflow, limit)))
         {
             return None;
@@ -53,17 +56,21 @@ impl Occurrences {
         if due == Some(from) {
             return due;
         }
-        let earliest = workflow.first_due_time(&pace).max(context.slot.saturating_sub(workflow.late_slots(schedule)));
         // Until an execution is settled, a reorganisation may reopen its due time.
         let is_settled = |slot| schedule.start_seconds(slot) + SETTLED_SECONDS < context.start_seconds;
         let is_open = |due_slot: &Slot| {
             !self.in_flight.is_over(workflow.id, *due_slot)
                 && !self.executions.served_in(workflow, *due_slot, context).is_some_and(is_settled)
         };
-        let open = self.due_slots.last(workflow, earliest, context.slot, schedule).filter(is_open);
+        let open = self.open_due_time(workflow, context.slot).filter(is_open);
         let every = self.network.attempt_every_in(open.unwrap_or(from));
         let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
-        let retry = open.and_then(|due_slot| slots.find(|slot| self.is_attempted(workflow, due_slot, *slot)));
+        let last_part = self.last_part(workflow, from).filter(|last| from <= self.last_slot_after(workflow, *last));
+        let is_retry = |slot: &Slot| {
+            open.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, *slot, None))
+                || last_part.is_some_and(|last| self.goes_on(workflow, last, *slot))
+        };
+        let retry = if open.is_some() || last_part.is_some() { slots.find(is_retry) } else { None };
         let last = retry.or(due).unwrap_or(from + HORIZON_SECONDS / schedule.slot_seconds.max(1));
         Some(workflow.next_due_time(soon + 1, last, schedule).unwrap_or(last))
     }

@@ -28,9 +28,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
-use alloy::eips::BlockNumHash;
+use ditto_chain::ContractsConfig;
 use ditto_chain::mirror::Mirror;
-use ditto_chain::{ContractsConfig, Rpc};
 use ditto_core::telemetry::status::WorkflowsStatus;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
@@ -43,7 +42,7 @@ use futures::future::join_all;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
-use super::due::{Occurrences, SETTLED_SECONDS, TriggerCheck};
+use super::due::{Changes, Occurrences, SETTLED_SECONDS, TriggerCheck};
 use super::funds::least_prefund;
 use crate::config::WatchersConfig;
 use crate::load::visits::Visits;
@@ -65,7 +64,6 @@ pub struct Scheduler {
     config: WatchersConfig,
     slot: Duration,
     chains: Chains,
-    target: Arc<Rpc>,
     stats: Arc<SlotStats>,
     agenda: Mutex<Agenda>,
     /// Locked during a plan.
@@ -80,7 +78,6 @@ struct Followed {
 
 struct Planned {
     slot: Slot,
-    head: BlockNumHash,
     /// Whether its edition has serial workflows.
     has_serial: bool,
     chains: Vec<u64>,
@@ -165,7 +162,6 @@ impl Scheduler {
             config,
             slot: Duration::from_secs(network.slot_seconds),
             chains: chains.clone(),
-            target: chains[&network.target_chain].rpc().clone(),
             stats,
             agenda: Mutex::new(Agenda::new((network.target_chain, contracts))),
             followed: tokio::sync::Mutex::new(Followed { mirrors, plans: VecDeque::new() }),
@@ -216,8 +212,7 @@ impl Reserved<'_> {
         checks: mpsc::UnboundedSender<TriggerCheck>,
     ) {
         let (scheduler, slot) = (self.scheduler, InSlot { occurrences, context });
-        occurrences.begin(context);
-        self.begin(slot, visits).await;
+        self.begin(slot, visits, occurrences.begin(context).await);
         let pass = Pass { scheduler, slot, checks, awake: AtomicUsize::new(0), unanswered: AtomicUsize::new(0) };
         pass.visit().await;
         let pin = |chain: u64| context.pins.iter().find(|pin| pin.chain_id == chain).copied();
@@ -242,19 +237,12 @@ impl Reserved<'_> {
     }
 
     /// Applies the hints of the last plans, and wakes the workflows whose reasons to sleep no longer apply.
-    async fn begin(&mut self, in_slot: InSlot<'_>, visits: &Visits) {
+    fn begin(&mut self, in_slot: InSlot<'_>, visits: &Visits, changes: Changes) {
         let (Self { scheduler, followed }, InSlot { occurrences, context }, now) = (self, in_slot, in_slot.now());
         let Followed { mirrors, plans } = &mut **followed;
-        let (slot, head) = (context.slot, BlockNumHash::new(context.head.number, context.head.hash));
+        let slot = context.slot;
         let chains: Vec<u64> = context.pins.iter().map(|pin| pin.chain_id).collect();
         let has_serial = context.edition.rules().one_in_flight;
-        // Only serial workflows sleep because of their executions.
-        let is_reorganised = match plans.front().filter(|_| has_serial) {
-            Some(last) => {
-                !matches!(context.end.within(scheduler.target.is_ancestor(last.head, head)).await, Some(Ok(true)))
-            }
-            None => false,
-        };
         let mut agenda = scheduler.agenda.lock();
         let mut is_wrong = false;
         for (age, plan) in plans.iter().enumerate().rev() {
@@ -289,15 +277,16 @@ impl Reserved<'_> {
         }
         if has_other_rules {
             agenda.wake_quiet(0);
-        } else if is_reorganised {
-            // An execution may have been undone.
+        } else if changes.is_reorganised && has_serial {
+            // An execution may have been undone. Only serial workflows sleep because of those.
             agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)).max(1));
         }
+        agenda.wake(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
         step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
         plans.truncate(PLANS - 1);
-        plans.push_front(Planned { slot, head, has_serial, chains, hints: context.hints.clone() });
+        plans.push_front(Planned { slot, has_serial, chains, hints: context.hints.clone() });
     }
 }
 

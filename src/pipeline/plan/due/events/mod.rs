@@ -12,6 +12,7 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
+use ditto_evaluator::internal::Position;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};
@@ -20,7 +21,6 @@ use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::{Mutex, MutexGuard};
 
 use super::blocks::REORG_DEPTH;
-use crate::pipeline::cursor::Position;
 use watches::{Known, Watches};
 
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their

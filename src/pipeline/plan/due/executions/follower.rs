@@ -21,9 +21,9 @@ use futures::{StreamExt, TryStreamExt};
 use tokio::sync::watch;
 
 use super::bitmap::{SPENT, spent};
-use super::cursors::Cursors;
 use super::index::{Change, Index};
 use super::records::{Execution, Key, Records, Source};
+use super::trailers::Trailers;
 use crate::observe::failures::Failures;
 use crate::pipeline::plan::due::blocks::REORG_DEPTH;
 
@@ -46,7 +46,7 @@ pub(super) struct Follower {
     /// The block from which an empty index reads.
     pub first_block: u64,
     pub records: Arc<Records>,
-    pub cursors: Arc<Cursors>,
+    pub trailers: Arc<Trailers>,
     pub index: watch::Sender<Index>,
     pub failures: Arc<Failures>,
 }
@@ -159,7 +159,7 @@ impl Follower {
             let page = pager.page(self.node.rpc(), pin, &filter).await?;
             let is_cursor = |log: &&Log| log.topic0() == Some(&CursorRecorded::SIGNATURE_HASH);
             let (cursors, outcomes): (Vec<&Log>, Vec<&Log>) = page.logs.iter().partition(is_cursor);
-            cursors.into_iter().for_each(|log| drop(self.cursors.note(log.topics(), &log.data().data)));
+            cursors.into_iter().for_each(|log| drop(self.trailers.note(log.topics(), &log.data().data)));
             operations.extend(outcomes.into_iter().filter_map(|log| self.operation(log, batches)));
             filter.from = page.last.number + 1;
         }

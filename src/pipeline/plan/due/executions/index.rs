@@ -1,9 +1,10 @@
 //! The executions of serial workflows by nonce lane: settled records, and the changes of recent blocks on top of them.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
+use ditto_protocol::task::WorkflowId;
 
 use super::records::{Execution, Key, Record, Records};
 
@@ -42,11 +43,21 @@ pub(super) struct Index {
     pub anchor: Option<BlockNumHash>,
     /// A pin up to which the index is complete, or will not be soon.
     pub finished: Option<BlockNumHash>,
+    /// The workflows with a new operation that left events or items, until the scheduler takes them.
+    pub with_parts: BTreeSet<WorkflowId>,
 }
 
 impl Index {
     pub(super) fn new(records: Arc<Records>, settled: Option<BlockNumHash>) -> Self {
-        Self { records, settled, checkpoints: VecDeque::new(), recent: HashMap::new(), anchor: None, finished: None }
+        Self {
+            records,
+            settled,
+            checkpoints: VecDeque::new(),
+            recent: HashMap::new(),
+            anchor: None,
+            finished: None,
+            with_parts: BTreeSet::new(),
+        }
     }
 
     /// The last indexed block.
@@ -62,6 +73,9 @@ impl Index {
     }
 
     pub(super) fn add(&mut self, key: Key, block: u64, change: Change) {
+        if matches!(change, Change::Operation(_, execution) if execution.share.leaves_events()) {
+            self.with_parts.insert(key.0);
+        }
         self.recent.entry(key).or_default().push((block, change));
     }
 

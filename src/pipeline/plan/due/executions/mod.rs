@@ -6,11 +6,11 @@
 //! has the executions in the network that this one succeeds.
 
 mod bitmap;
-mod cursors;
 mod follower;
 mod index;
 mod records;
 mod store;
+mod trailers;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,7 +22,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCa
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::task::Region;
+use ditto_protocol::task::{Region, WorkflowId};
 use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use ditto_runtime::store::Writer;
 use ditto_workflow::registry::{Publication, Workflow};
@@ -31,14 +31,14 @@ use tokio_util::task::AbortOnDropHandle;
 
 use super::Unknown;
 use crate::observe::failures::Failures;
+use crate::pipeline::derived::LastPart;
 use crate::pipeline::messages::SlotContext;
 use bitmap::Bitmap;
-use cursors::Cursors;
 use follower::{Follower, LANES};
 use index::{Change, Index};
-pub(super) use records::{Executed, Execution};
-use records::{Record, Records, Source};
+use records::{Executed, Record, Records, Source};
 pub(crate) use store::open_index;
+use trailers::Trailers;
 
 /// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
 const WAIT_PERCENT: u64 = 50;
@@ -54,7 +54,7 @@ pub(crate) struct IndexOptions {
 
 pub(super) struct Executions {
     pub bitmap: Bitmap,
-    pub cursors: Arc<Cursors>,
+    pub trailers: Arc<Trailers>,
     network: Arc<NetworkConfig>,
     node: Batcher,
     contracts: ContractsConfig,
@@ -78,9 +78,9 @@ impl Executions {
         let index = watch::Sender::new(Index::new(records.clone(), settled));
         let (pins, followed) = watch::channel(BlockNumHash::default());
         let bitmap = Bitmap::new(node.clone(), contracts.validator_module, records.clone(), failures.clone());
-        let cursors = Arc::<Cursors>::default();
+        let trailers = Arc::<Trailers>::default();
         let follower = Follower {
-            cursors: cursors.clone(),
+            trailers: trailers.clone(),
             node: node.clone(),
             contracts,
             first_block,
@@ -91,7 +91,7 @@ impl Executions {
         let _follower = AbortOnDropHandle::new(tokio::spawn(follower.run(followed)));
         Self {
             bitmap,
-            cursors,
+            trailers,
             network,
             node,
             contracts,
@@ -112,9 +112,38 @@ impl Executions {
     pub(super) fn served_in(&self, workflow: &Workflow, due_slot: Slot, context: &SlotContext) -> Option<Slot> {
         let index = self.index.borrow();
         let is_on_chain = index.tip().and_then(|tip| self.node.rpc().descends(pin(context), tip)) == Some(true);
-        let last = index.record((workflow.id, workflow.account, Source::Lane)).executed.recent.pop()?;
-        (is_on_chain && last.slot >= due_slot && last.success == Some(true) && !last.share.leaves_events())
-            .then_some(last.slot)
+        let mut recent = index.record((workflow.id, workflow.account, Source::Lane)).executed.recent;
+        let last = recent.pop().filter(|last| last.success == Some(true) && !last.share.leaves_events())?;
+        // A run serves the due times up to its first operation.
+        let successes = recent.iter().rev().filter(|one| one.success != Some(false));
+        let first = successes.take_while(|one| one.share.leaves_events()).last().unwrap_or(&last);
+        (is_on_chain && first.slot >= due_slot).then_some(last.slot)
+    }
+
+    /// A workflow's last success, if the index shows that its run has several operations.
+    pub(super) fn last_part(&self, workflow: &Workflow) -> Option<LastPart> {
+        let index = self.index.borrow();
+        let versions = workflow.predecessors.iter().map(|version| version.id).filter(|id| *id != workflow.id);
+        let mut last: Vec<(Slot, bool)> = Vec::new();
+        for id in versions.chain([workflow.id]) {
+            let recent = index.record((id, workflow.account, Source::Lane)).executed.recent;
+            let successes = recent.iter().rev().filter(|one| one.success != Some(false));
+            last.extend(successes.take(2).map(|one| (one.slot, one.share.leaves_events())));
+        }
+        last.sort_unstable();
+        let (slot, is_unfinished) = last.pop()?;
+        (is_unfinished || last.pop()?.1).then_some(LastPart { slot, is_unfinished })
+    }
+
+    /// The workflows with an operation that left events or items, as far as the index has seen those since the last call.
+    pub(super) fn take_with_parts(&self) -> Vec<WorkflowId> {
+        let mut workflows = Vec::new();
+        self.index.send_if_modified(|index| {
+            workflows.extend(std::mem::take(&mut index.with_parts));
+            // No check waits for this.
+            false
+        });
+        workflows
     }
 
     /// The module of the network that this one succeeds. It cannot change once the network is announced.
@@ -198,8 +227,9 @@ impl Executions {
         let (schedule, later) = (self.network.schedule(), self.network.later());
         let regions = [
             (Region::Whole, Some(0)),
-            (Region::Parts, later.edition_2_from.filter(|_| publication.has_events)),
-            (Region::Discards, later.edition_3_from.filter(|_| publication.has_discards)),
+            // From the fifth edition on, any script can return a list.
+            (Region::Parts, later.edition_2_from.filter(|_| publication.has_events).or(later.edition_5_from)),
+            (Region::Discards, later.edition_3_from.filter(|_| publication.has_discards).or(later.edition_5_from)),
         ];
         let reads = regions.map(|(region, from)| async move {
             let Some(from) = from else { return Ok(Executed::default()) };

@@ -6,16 +6,13 @@ use std::collections::{HashMap, HashSet};
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
-use ditto_protocol::clock::Slot;
+pub(super) use ditto_evaluator::internal::{Executed, Execution};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_runtime::store::{ReadTransaction, ReadableTable, TableDefinition, Writer, redb};
 use parking_lot::Mutex;
 
 use ditto_runtime::eviction::keep_most;
 
-/// Executions of each region of the bitmap whose slots are kept: more than workflows with a count usually have. Older
-/// ones count as successes, so all operators must keep the same number.
-const RECENT: usize = 256;
 /// Most records. One takes 100 bytes, and 16 for each recent execution.
 const MAX_RECORDS: usize = 1 << 20;
 
@@ -29,39 +26,6 @@ const RECORDS: TableDefinition<'static, StoredKey, StoredRecord> = TableDefiniti
 const BLOCK: TableDefinition<'static, (), (u64, [u8; 32])> = TableDefinition::new("executions_block");
 const SOURCES: [Source; 4] =
     [Source::Lane, Source::Bitmap(Region::Whole), Source::Bitmap(Region::Parts), Source::Bitmap(Region::Discards)];
-
-/// An executed operation of a workflow.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Execution {
-    /// The slot of its occurrence.
-    pub slot: Slot,
-    pub share: Share,
-    /// Whether its calls succeeded. The bitmap does not show that.
-    pub success: Option<bool>,
-}
-
-/// A publication's executions, with any result.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Executed {
-    /// Their number, without those that made no call.
-    pub count: u64,
-    /// The latest ones. Those of one region are in order.
-    pub recent: Vec<Execution>,
-}
-
-impl Executed {
-    pub(super) fn push(&mut self, execution: Execution) {
-        self.count += u64::from(execution.share.makes_calls());
-        self.recent.push(execution);
-        if self.recent.len() > RECENT {
-            let region = execution.share.region();
-            let same = (0..self.recent.len()).filter(|index| self.recent[*index].share.region() == region);
-            if let Some(oldest) = same.rev().nth(RECENT) {
-                self.recent.remove(oldest);
-            }
-        }
-    }
-}
 
 /// Where a record's executions were read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

@@ -27,7 +27,7 @@ async fn a_serial_workflow_gets_each_event_once() {
             // The EntryPoint refuses an operation whose pin did not show the last one.
             if bench.chain().executed.iter().all(|(_, block, _)| *block <= pin) {
                 bench.chain().executed.push((slot, slot * SLOT_SECONDS / BLOCK_SECONDS + 1, true));
-                seen.extend(due.events.logs.iter().map(|log| log.block_number));
+                seen.extend(due.events.owed.logs.iter().map(|log| log.block_number));
             }
         }
     }

@@ -22,7 +22,7 @@ async fn operations(workflow: &Arc<Workflow>, values: &[u64], mut reverts: u64, 
     let running = bench.operator_of(third_edition(), 1);
     let mut made = vec![String::new(); values.len()];
     for slot in STEP..STEP * (1 + values.len() as u64) {
-        let decision = |mut due: Vec<Candidate>| due.pop().map(|due| (due.events.rearms, due.evidence.unwrap()));
+        let decision = |mut due: Vec<Candidate>| due.pop().map(|due| (due.events.owed.rearms, due.evidence.unwrap()));
         let due = decision(running.candidates(slot, workflow).await);
         assert_eq!(
             decision(bench.operator_of(third_edition(), 1).candidates(slot, workflow).await),
@@ -100,7 +100,7 @@ async fn an_idle_crossing_sleeps_until_a_late_execution_wakes_it() {
         let context = operator.context(slot);
         let checks = operator.awake(&workflows, &context).await;
         if !checks.is_empty() {
-            seen.push((slot, operator.evaluate(checks, &context).await.pop().map(|due| due.events.rearms)));
+            seen.push((slot, operator.evaluate(checks, &context).await.pop().map(|due| due.events.owed.rearms)));
         }
     }
     assert_eq!(seen, [(7, None), (10, Some(false)), (11, None), (14, Some(true))]);

@@ -68,7 +68,7 @@ async fn a_correction_gets_the_events_that_were_waiting() {
         bench.chain().executed = executed;
         let due = first_due(&bench.operator_of(third_edition(), 1), &new).await.unwrap();
         assert_eq!(
-            (due.occurrence.slot, due.events.logs.iter().map(|log| log.block_number).collect()),
+            (due.occurrence.slot, due.events.owed.logs.iter().map(|log| log.block_number).collect()),
             (405, expected)
         );
     }
@@ -98,7 +98,7 @@ async fn discarded_events_do_not_return_and_use_up_no_limit() {
         *bench.chain() = Chain { logs, executed, shares, hidden, ..Chain::default() };
         let workflow = Arc::new(workflow(vec![event(None), limit(1, 3_600)]));
         let due = first_due(&bench.operator_of(third_edition(), 1), &workflow).await.unwrap();
-        assert!(due.events.logs.iter().map(|log| log.block_number).eq([799]));
+        assert!(due.events.owed.logs.iter().map(|log| log.block_number).eq([799]));
         // A discard does not hide the success before it from `interval`.
         bench.chain().executed.insert(0, (200, 401, true));
         let hourly = Arc::new(super::workflow(vec![event(None), limit(0, 3_600)]));

@@ -126,14 +126,14 @@ async fn unknown_triggers_fail_readiness_with_their_cause_and_lose_no_event() {
     let line = operator.occurrences.failures.line(307);
     assert!(line.starts_with("not ready (triggers: event triggers") && line.contains("not now"), "{line}");
     bench.chain().fails.clear();
-    assert_eq!(operator.all_candidates(307, &workflows).await[0].events.logs[0].block_number, 603);
+    assert_eq!(operator.all_candidates(307, &workflows).await[0].events.owed.logs[0].block_number, 603);
     assert!(operator.occurrences.failures.line(307).starts_with("ready"));
 }
 
 #[tokio::test]
 async fn a_running_operator_finds_what_a_new_one_finds() {
     let summary = |due: Vec<Candidate>| -> Vec<_> {
-        due.into_iter().map(|due| (due.occurrence, due.evidence.unwrap(), due.events.logs.len())).collect()
+        due.into_iter().map(|due| (due.occurrence, due.evidence.unwrap(), due.events.owed.logs.len())).collect()
     };
     for seed in 0..3 {
         let (bench, mut random, mut workflows) = (Bench::new(), StdRng::seed_from_u64(seed), watchers(2));
@@ -173,6 +173,6 @@ async fn a_late_log_that_no_header_reveals_is_found() {
             }
             due.extend(operator.all_candidates(slot, &workflows).await);
         }
-        assert!(!due.is_empty() && due.iter().all(|due| due.events.logs.len() == 1), "{slots_late}: {due:?}");
+        assert!(!due.is_empty() && due.iter().all(|due| due.events.owed.logs.len() == 1), "{slots_late}: {due:?}");
     }
 }

@@ -87,7 +87,7 @@ impl<'a> Simulation<'a> {
             if chain.executed.len() != nonce {
                 continue;
             }
-            let share = match events.part {
+            let share = match events.owed.part {
                 false => Share::Whole,
                 true if self.random.random_ratio(1, 4) => Share::Idle,
                 true => Share::Part,
@@ -96,7 +96,7 @@ impl<'a> Simulation<'a> {
             let success = fate(&mut chain, block);
             chain.executed.push((slot, block, success));
             if success {
-                self.acted_on.extend(events.logs.iter().map(|log| (log.block_number, log.log_index)));
+                self.acted_on.extend(events.owed.logs.iter().map(|log| (log.block_number, log.log_index)));
             }
         }
     }
@@ -274,17 +274,17 @@ async fn an_old_backlog_is_dropped_and_no_event_is_handled_twice() {
     let workflow = Arc::new(workflow(vec![event(None)]));
     let operator = Simulation::new(&bench, 1, false, 0).operator();
     let first = operator.candidates(303, &workflow).await;
-    assert_eq!((first[0].events.logs.len(), first[0].events.part), (500, true));
+    assert_eq!((first[0].events.owed.logs.len(), first[0].events.owed.part), (500, true));
     bench.chain().shares.insert(303, Share::Part);
     bench.chain().executed.push((303, 607, true));
     let second = operator.candidates(310, &workflow).await;
-    assert_eq!(second[0].events.logs[0].log_index, 500);
+    assert_eq!(second[0].events.owed.logs[0].log_index, 500);
     // A day and an hour later.
     let later = 303 + 25 * 3_600 / SLOT_SECONDS;
     assert!(operator.candidates(later, &workflow).await.is_empty(), "the remaining events are too old");
     bench.chain().logs.extend([(later * 2, 1); 2]);
     let fresh = operator.candidates(later + 1, &workflow).await;
-    assert_eq!((fresh[0].events.logs.len(), fresh[0].events.part), (2, false));
+    assert_eq!((fresh[0].events.owed.logs.len(), fresh[0].events.owed.part), (2, false));
 }
 
 #[tokio::test]

@@ -1,5 +1,4 @@
-//! The rules that the fourth edition or the third has replaced. Those of the first edition are the rules for
-//! [`super::overlap`].
+//! The rules for events that the fourth edition has replaced.
 //!
 //! Without cursors, operators reconstruct a backlog's position by counting its parts with the present triggers:
 //!
@@ -15,16 +14,16 @@ use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
-use ditto_sandbox::{Event, next_run};
+use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::internal::events_start;
 use ditto_workflow::registry::Workflow;
 
-use super::due_slots::MAX_BACKOFF_PERIODS;
+use super::AtSlot;
+use super::expiry::HOUR;
+use super::history::{History, Unknown};
 use super::past::Past;
-use super::waiting::HOUR;
-use super::{Occurrences, Unknown};
-use crate::pipeline::cursor::Cursor;
-use crate::pipeline::messages::{Events, SlotContext};
+use crate::cursor::Cursor;
+use crate::owed::Owed;
 
 /// The most runs in a row that leave events to the next one: 32,000 events. This limits what operators read and store
 /// for a workflow. The run after them gets the events after the last pin, and ends the backlog.
@@ -39,64 +38,48 @@ struct Unhandled {
     gives_up: bool,
 }
 
-impl Occurrences {
+impl<H: History> AtSlot<'_, H> {
     /// The next run's events, without a cursor.
-    pub(super) async fn next_part(
-        &self,
-        workflow: &Arc<Workflow>,
-        past: &Past,
-        context: &SlotContext,
-    ) -> Result<Events, Unknown> {
-        let Unhandled { in_range, later, gives_up } = self.unhandled(workflow, past, context).await?;
+    pub(super) async fn next_part(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Owed, Unknown> {
+        let Unhandled { in_range, later, gives_up } = self.unhandled(workflow, past).await?;
         let (run, _) = next_run(if in_range.is_empty() { &later } else { &in_range });
         let more = run.len() < in_range.len() + later.len();
-        if more && gives_up {
-            tracing::warn!(
-                slot = context.slot,
-                "too many events wait for a workflow: the events after this run are dropped"
-            );
-        }
-        let (part, follows_backlog) = (!in_range.is_empty() || (more && !gives_up), !past.parts.is_empty());
-        Ok(Events { logs: run.into(), more, part, follows_backlog, ..Events::default() })
+        let part = !in_range.is_empty() || (more && !gives_up);
+        let follows_backlog = !past.parts.is_empty();
+        Ok(Owed { logs: run.into(), more, part, follows_backlog, ..Owed::default() })
     }
 
     /// The cursor of a backlog whose last part recorded none.
-    pub(super) async fn cursor_after_parts(
-        &self,
-        workflow: &Arc<Workflow>,
-        past: &Past,
-        context: &SlotContext,
-    ) -> Result<Cursor, Unknown> {
-        let Unhandled { in_range, later, .. } = self.unhandled(workflow, past, context).await?;
-        Ok(Cursor::before(in_range.iter().chain(&later), workflow, &context.pins))
+    pub(super) async fn cursor_after_parts(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Cursor, Unknown> {
+        let Unhandled { in_range, later, .. } = self.unhandled(workflow, past).await?;
+        Ok(Cursor::after(workflow, self.pins).before(in_range.iter().chain(&later)))
     }
 
-    async fn unhandled(
-        &self,
-        workflow: &Arc<Workflow>,
-        past: &Past,
-        context: &SlotContext,
-    ) -> Result<Unhandled, Unknown> {
-        let oldest = self.oldest(workflow, self.network.target_chain, context.slot);
+    async fn unhandled(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Unhandled, Unknown> {
+        let oldest = self.oldest(workflow, self.network.target_chain, self.slot);
         let is_too_old = |last: &Slot| self.network.schedule().start_seconds(*last) < oldest;
         let given_up = past.parts.last().filter(|last| past.parts.len() >= PARTS || is_too_old(last));
         let (served, parts) = given_up.map_or((past.whole, &past.parts[..]), |last| (Some(*last), &[]));
         // Every part must count from the same event, so the first one's edition applies.
-        let first = parts.first().copied().unwrap_or(context.slot);
+        let first = parts.first().copied().unwrap_or(self.slot);
         let from = |pin: Pin| {
-            let (pins, start) = (self.pin_times(pin.chain_id), events_start(workflow));
+            let pins = self.history.pin_times(pin.chain_id);
+            let start = events_start(workflow);
             let is_new = |slot| self.network.edition(slot).rules().cursors;
-            let has_start = is_new(first) || (is_new(context.slot) && parts.iter().all(|part| pins.at(*part) <= start));
+            let has_start = is_new(first) || (is_new(self.slot) && parts.iter().all(|part| pins.at(*part) <= start));
             let seen = served.map_or(workflow.events_since(), |slot| pins.at(slot));
             self.position_after(
                 pin,
                 self.oldest(workflow, pin.chain_id, first).max(seen).max(if has_start { start } else { 0 }),
             )
         };
-        let (mut later, mut part) = (self.logs(workflow, from, parts.len() + 1, false, context).await?, 0);
+        let start = self.starts(workflow, from).await?;
+        let end = Cursor::after(workflow, self.pins);
+        let mut later = self.logs(workflow, &start, &end, parts.len() + 1, false).await?;
+        let mut part = 0;
         let mut in_range = Vec::new();
         while let Some(opener) = parts.get(part).filter(|_| !later.is_empty()) {
-            (in_range, later) = self.up_to(later, *opener, context).await?;
+            (in_range, later) = self.up_to(later, *opener).await?;
             // A reorganisation removed its events.
             part += usize::from(in_range.is_empty());
             while part < parts.len() && !in_range.is_empty() {
@@ -110,36 +93,22 @@ impl Occurrences {
     /// The time up to which events are too old in a slot. Before the fourth edition, it is in whole hours.
     fn oldest(&self, workflow: &Workflow, chain: u64, slot: Slot) -> u64 {
         if self.network.edition(slot).rules().cursors {
-            return self.expired(workflow, chain, slot);
+            return self.expired_by_lateness(workflow, chain, slot);
         }
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
         self.network.schedule().start_seconds(slot).saturating_sub(late) / HOUR * HOUR
     }
 
     /// Splits events at the pins of a slot.
-    async fn up_to(
-        &self,
-        logs: Vec<Event>,
-        slot: Slot,
-        context: &SlotContext,
-    ) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
+    async fn up_to(&self, logs: Vec<Event>, slot: Slot) -> Result<(Vec<Event>, Vec<Event>), Unknown> {
         let mut ends = BTreeMap::new();
-        for pin in &context.pins {
+        for pin in self.pins {
             if logs.iter().any(|log| log.chain_id == pin.chain_id) {
-                let end = self.blocks.at(*pin, self.pin_times(pin.chain_id).at(slot)).await?;
+                let end = self.history.block_at(*pin, self.history.pin_times(pin.chain_id).at(slot)).await?;
                 ends.insert(pin.chain_id, end.map(|end| end.number));
             }
         }
         let end = |log: &Event| ends.get(&log.chain_id).copied().flatten();
         Ok(logs.into_iter().partition(|log| end(log).is_some_and(|end| log.block_number <= end)))
     }
-}
-
-/// Whether the second edition attempts a due time in a slot: first in its own slot, then after 1, 2, 4, … periods of `every` slots.
-/// All operators attempt it in the same slots, and hopeless attempts cost less and less.
-pub(super) fn is_attempt(due_slot: Slot, slot: Slot, every: u64) -> bool {
-    let Some(behind) = slot.checked_sub(due_slot) else { return false };
-    let periods = behind / every;
-    behind == 0
-        || (behind.is_multiple_of(every) && (periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS)))
 }

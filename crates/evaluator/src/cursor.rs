@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::Bytes;
 use ditto_protocol::proposal::Pin;
-use ditto_sandbox::Event;
+use ditto_sandbox_api::Event;
 use ditto_workflow::registry::Workflow;
 
 /// The bytes for one chain: its id and the block in 64 bits each, and the log's index in 32.
@@ -18,49 +18,93 @@ pub(crate) const VALIDATION_GAS: u64 = 4_096;
 
 /// A place among a chain's logs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Position {
+pub struct Position {
     pub block: u64,
     pub index: u32,
 }
 
 impl Position {
-    pub(crate) fn of(log: &Event) -> Self {
+    #[must_use]
+    pub fn of(log: &Event) -> Self {
         Self { block: log.block_number, index: u32::try_from(log.log_index).unwrap_or(u32::MAX) }
     }
 
     /// The first one after a block.
-    pub(crate) fn after(block: u64) -> Self {
+    #[must_use]
+    pub fn after(block: u64) -> Self {
         Self { block: block.saturating_add(1), index: 0 }
     }
 }
 
 /// The positions by chain id.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Cursor(Box<[(u64, Position)]>);
+pub struct Cursor(Box<[(u64, Position)]>);
+
+impl FromIterator<(u64, Position)> for Cursor {
+    fn from_iter<I: IntoIterator<Item = (u64, Position)>>(positions: I) -> Self {
+        Self(positions.into_iter().collect::<BTreeMap<_, _>>().into_iter().collect())
+    }
+}
 
 impl Cursor {
-    /// The cursor of a run that leaves these events, and handles all others up to the pins.
-    pub(crate) fn before<'a>(left: impl IntoIterator<Item = &'a Event>, workflow: &Workflow, pins: &[Pin]) -> Self {
-        let is_watched = |pin: &&Pin| workflow.events().any(|(_, event)| event.chain_id == pin.chain_id);
-        let mut positions: BTreeMap<_, _> =
-            pins.iter().filter(is_watched).map(|pin| (pin.chain_id, Position::after(pin.number))).collect();
+    /// The cursor after these blocks, on the chains whose events a workflow watches.
+    #[must_use]
+    pub fn after(workflow: &Workflow, blocks: &[Pin]) -> Self {
+        let is_watched = |block: &&Pin| workflow.events().any(|(_, event)| event.chain_id == block.chain_id);
+        blocks.iter().filter(is_watched).map(|block| (block.chain_id, Position::after(block.number))).collect()
+    }
+
+    /// This cursor, moved back so that it leaves these events.
+    #[must_use]
+    pub fn before<'a>(mut self, left: impl IntoIterator<Item = &'a Event>) -> Self {
         for log in left {
-            positions.entry(log.chain_id).and_modify(|first| *first = Position::of(log).min(*first));
+            if let Some((_, first)) = self.0.iter_mut().find(|(chain, _)| *chain == log.chain_id) {
+                *first = Position::of(log).min(*first);
+            }
         }
-        Self(positions.into_iter().collect())
+        self
+    }
+
+    /// This cursor, but nowhere beyond another. On a chain that the other lacks, it stays at `start`.
+    #[must_use]
+    pub(crate) fn not_after(mut self, other: &Self, start: &Self) -> Self {
+        for (chain, position) in &mut self.0 {
+            *position = other.on(*chain).or(start.on(*chain)).unwrap_or_default().min(*position);
+        }
+        self
+    }
+
+    /// Whether an event lies before it.
+    #[must_use]
+    pub fn has_passed(&self, log: &Event) -> bool {
+        self.on(log.chain_id).is_some_and(|position| Position::of(log) < position)
+    }
+
+    /// Whether it is nowhere behind another, on its own chains.
+    #[must_use]
+    pub(crate) fn has_reached(&self, other: &Self) -> bool {
+        self.0.iter().all(|(chain, position)| other.on(*chain).is_none_or(|other| other <= *position))
+    }
+
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
     }
 
     /// This cursor, but nowhere behind another.
-    pub(crate) fn not_before(mut self, other: &Self) -> Self {
+    #[must_use]
+    pub fn not_before(mut self, other: &Self) -> Self {
         self.0.iter_mut().for_each(|(chain, position)| *position = other.on(*chain).unwrap_or_default().max(*position));
         self
     }
 
-    pub(crate) fn on(&self, chain_id: u64) -> Option<Position> {
+    #[must_use]
+    pub fn on(&self, chain_id: u64) -> Option<Position> {
         self.0.iter().find(|(chain, _)| *chain == chain_id).map(|(_, position)| *position)
     }
 
-    pub(crate) fn encode(&self) -> Bytes {
+    #[must_use]
+    pub fn encode(&self) -> Bytes {
         let entry = |(chain, Position { block, index }): &(u64, Position)| {
             [&chain.to_be_bytes()[..], &block.to_be_bytes(), &index.to_be_bytes()].concat()
         };
@@ -68,7 +112,8 @@ impl Cursor {
     }
 
     /// Ignores an incomplete entry, and those beyond the eight triggers that a workflow can have.
-    pub(crate) fn decode(bytes: &[u8]) -> Self {
+    #[must_use]
+    pub fn decode(bytes: &[u8]) -> Self {
         let number = |bytes: &[u8]| bytes.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
         let entry = |entry: &[u8]| {
             (number(&entry[..8]), Position { block: number(&entry[8..16]), index: number(&entry[16..]) as u32 })

@@ -1,0 +1,167 @@
+//! Walks a sequence of items or calls: finds how many fit one operation, which of them fail, and whose fault that is.
+//!
+//! A failure may be skipped only if it is the item's own. Missing funds, a spent budget and a paused token would fail any
+//! item, so the run waits for them. For tokens and ether, `ItemMeter` tells these cases apart. For other contracts, the
+//! proof is another item that works.
+
+use alloy::primitives::{Address, Bytes, U256};
+use ditto_chain::RpcError;
+use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
+use ditto_sandbox_api::Call;
+use ditto_workflow::internal::{RunOptions, Trial, with_margin};
+use ditto_workflow::policy::{Breach, account};
+use ditto_workflow::registry::REVERTS;
+
+use super::Evaluator;
+use super::operation::Session;
+use super::simulator::{Script, Simulator, item_meter_call, redeems_grant};
+use crate::limits::amounts;
+use crate::list::Key;
+use crate::refusal::Refusal;
+use crate::trailer::{Failure, Skipped, Spent};
+
+/// `ItemMeter`'s causes.
+const ITEM: u8 = 1;
+const FUNDS: u8 = 2;
+const TOKEN: u8 = 3;
+/// What an account's `execute` adds to a call: it decodes, copies and checks it.
+const CALL_OVERHEAD_GAS: u64 = 2_000;
+/// Most revert data that is recorded for a skipped item: a selector and a text of 32 bytes, or three numbers.
+const RECORDED_DATA: usize = 4 + 3 * 32;
+/// Most call data that is recorded for a skipped item. The account pays 40 gas for a byte.
+const RECORDED_CALL_BYTES: usize = 2_048;
+/// The most items or events of an operation, by the number of operations that have reverted in a row. After one, the dry
+/// run usually shows the bad item. After more, smaller operations isolate it.
+const AFTER_REVERTS: [usize; 4] = [usize::MAX, usize::MAX, 8, 1];
+
+/// Why calls cannot execute.
+#[derive(Clone, Debug)]
+pub(super) struct Fault {
+    pub refusal: Refusal,
+    pub blame: Blame,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Blame {
+    /// The item's own, for certain.
+    Item(Failure),
+    /// The item's own, if another one works.
+    Unproven(Failure),
+    /// Any item would fail.
+    Run,
+}
+
+impl Fault {
+    pub(super) fn of_run(refusal: Refusal) -> Self {
+        Self { refusal, blame: Blame::Run }
+    }
+
+    /// The record of skipping these calls, given whether another item works; `None` if they may not be skipped.
+    pub(super) fn skipped(&self, key: Key, calls: &[Call], another_works: bool) -> Option<Skipped> {
+        let failure = match self.blame {
+            Blame::Item(failure) => failure,
+            Blame::Unproven(failure) if another_works => failure,
+            Blame::Unproven(_) | Blame::Run => return None,
+        };
+        let data = match &self.refusal {
+            Refusal::Reverts { data, .. } => Bytes::copy_from_slice(&data[..data.len().min(RECORDED_DATA)]),
+            _ => Bytes::new(),
+        };
+        let bytes: usize = calls.iter().map(|call| 52 + call.data.len()).sum();
+        let calls = if bytes <= RECORDED_CALL_BYTES { calls.to_vec() } else { Vec::new() };
+        Some(Skipped { key, failure, data, calls })
+    }
+
+    /// The fault of the first item or event once operations with it alone have reverted, although their dry runs succeeded.
+    pub(super) fn reverted_on_chain() -> Self {
+        Self { refusal: Refusal::Reverts { data: Bytes::new(), gas: 0 }, blame: Blame::Item(Failure::RevertedOnChain) }
+    }
+
+    /// The fault in a failed trial of these calls.
+    pub(super) fn of_outcome(outcome: &Outcome, calls: &[Call], gas: u64) -> Self {
+        let call = calls.get(outcome.call.saturating_to::<usize>());
+        let token = call.map(|call| Address::from(call.to)).unwrap_or_default();
+        let sends_ether = call.is_some_and(|call| call.value != [0; 32]);
+        let (refusal, failure) = match outcome.returnedFalse {
+            true => (Refusal::ReturnsFalse { token }, Failure::ReturnedFalse),
+            false => (Refusal::Reverts { data: outcome.reason.clone(), gas }, Failure::Reverted),
+        };
+        match outcome.cause {
+            FUNDS => Self::of_run(Refusal::LacksFunds { token: (!sends_ether).then_some(token) }),
+            TOKEN => Self::of_run(Refusal::TokenStopped { token }),
+            ITEM => Self { refusal, blame: Blame::Item(failure) },
+            _ => Self { refusal, blame: Blame::Unproven(failure) },
+        }
+    }
+
+    /// The fault of calls that need more gas than an operation has.
+    pub(super) fn too_large(gas: u64, cap: u64) -> Self {
+        let refusal = Refusal::Policy(Breach::Gas { gas, cap: cap.into() });
+        Self { refusal, blame: Blame::Unproven(Failure::TooLarge) }
+    }
+}
+
+/// The gas limit for an operation whose calls used this much in `ItemMeter`.
+pub(super) fn estimated_limit(gas: u64, calls: usize) -> u64 {
+    with_margin(gas.saturating_add(CALL_OVERHEAD_GAS * calls as u64))
+}
+
+impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
+    pub(super) fn skips_failures(&self) -> bool {
+        RunOptions::of(self.run.workflow).skip_failures
+    }
+
+    /// The most items or events of this operation.
+    pub(super) fn most_after_reverts(&self) -> usize {
+        AFTER_REVERTS[self.progress().map_or(0, |progress| progress.reverts).min(AFTER_REVERTS.len() - 1)]
+    }
+
+    /// Whether the first item or event is skipped, because one more revert would suspend the workflow. If that has just
+    /// happened, the cause is no single item, and the suspension protects the account's funds.
+    pub(super) fn skips_first(&self) -> bool {
+        let is_last_chance = self.progress().is_some_and(|of| of.reverts + 1 >= REVERTS && !of.gave_up_last);
+        is_last_chance && self.skips_failures()
+    }
+
+    /// What the run has spent after these calls.
+    pub(super) fn spend(&self, session: &Session, spent: &Spent, calls: &[Call]) -> Result<Spent, Fault> {
+        let not_allowed = |refusal| Fault { refusal, blame: Blame::Unproven(Failure::NotAllowed) };
+        self.permit(session, calls).map_err(not_allowed)?;
+        let amounts = amounts(&session.limits, calls).map_err(|index| not_allowed(Refusal::OutOfLimits { index }))?;
+        let value = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
+        let add = |budget, before: U256, own: U256, most: U256| {
+            let amount = before.saturating_add(own);
+            if amount <= most {
+                return Ok(amount);
+            }
+            let refusal = Refusal::RunLimit { budget, amount, most };
+            Err(if own > most { not_allowed(refusal) } else { Fault::of_run(refusal) })
+        };
+        let mut budgets = Vec::new();
+        for (index, (budget, own)) in session.limits.budgets.iter().zip(amounts).enumerate() {
+            let before = spent.budgets.get(index).copied().unwrap_or_default();
+            budgets.push(add(Some(index + 1), before, own, budget.maxPerOperation)?);
+        }
+        Ok(Spent {
+            value: add(None, spent.value, value, session.policy.maxValuePerOp)?,
+            budgets,
+            has_redeemed: spent.has_redeemed || calls.iter().any(redeems_grant),
+        })
+    }
+
+    /// Tries items in order. The outcomes end where an operation's gas does.
+    pub(super) async fn try_items(&self, session: &Session, items: &[&[Call]]) -> Result<Vec<Outcome>, RpcError> {
+        if items.is_empty() {
+            return Ok(Vec::new());
+        }
+        self.chain.try_items(self.account(), &item_meter_call(self.account(), items, session.gas)).await
+    }
+
+    /// The gas of calls if the real account makes them alone; `None` if they revert.
+    pub(super) async fn gas_alone(&self, session: &Session, calls: &[Call]) -> Result<Option<u64>, RpcError> {
+        Ok(match self.meter(&account::execute(calls), session.gas).await?.trial {
+            Trial::Works { gas } => Some(gas),
+            Trial::Fails(_) => None,
+        })
+    }
+}

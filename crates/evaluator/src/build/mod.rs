@@ -1,0 +1,260 @@
+//! Turns a script's outcome into the operation that every operator computes.
+//!
+//! Every field follows from the pin: the nonce lane from the occurrence, the gas from dry runs plus a margin, and the fee
+//! from the pin's base fee, all limited by the session's policy. So performer and attesters compute the same operation,
+//! and nobody can make it more expensive.
+//!
+//! | The script returned | The operation has |
+//! |---|---|
+//! | calls, without events | all of them: `operation` |
+//! | calls, for events | the calls for as many events as fit: `events` |
+//! | a list | as many items as fit: `items` |
+//!
+//! `failures` finds the calls that fail for both, and `part` records what the operation leaves.
+
+mod events;
+mod failures;
+mod items;
+mod operation;
+mod part;
+pub(crate) mod simulator;
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::{ContractsConfig, RpcError};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::Surcharge;
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::task::{Occurrence, Task};
+use ditto_protocol::terms::Terms;
+use ditto_sandbox_api::Call;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_workflow::registry::{Workflow, declared_calls};
+use ditto_workflow::state::Store;
+
+use self::part::Work;
+use self::simulator::{Script, Simulator};
+use crate::list::List;
+use crate::owed::{Owed, Progress};
+use crate::refusal::Refusal;
+
+/// The values of a slot that price its operations.
+#[derive(Clone, Copy, Debug)]
+pub struct Pricing {
+    pub slot: Slot,
+    pub edition: Edition,
+    pub terms: Terms,
+    /// The timestamp of the target chain's pin.
+    pub timestamp: u64,
+    /// Its base fee, in wei.
+    pub base_fee: u128,
+    /// The size of the operator set.
+    pub members: usize,
+}
+
+/// A due occurrence.
+#[derive(Clone, Copy, Debug)]
+pub struct Run<'a> {
+    pub workflow: &'a Workflow,
+    pub occurrence: Occurrence,
+    /// Whether its code declares its calls. They do not depend on single events, so one operation covers all.
+    pub is_declared: bool,
+    pub owed: &'a Owed,
+}
+
+/// A finished run of a script.
+#[derive(Clone, Debug)]
+pub struct Ran {
+    pub outcome: Outcome,
+    /// The hash of its reads and their answers.
+    pub reads: B256,
+}
+
+/// An operation whose dry runs have passed.
+#[derive(Clone, Debug)]
+pub struct Built {
+    /// Without evidence, signed values and proof.
+    pub task: Task,
+    /// What it pays in addition in a small batch.
+    pub surcharge: Surcharge,
+    /// The gas that the EntryPoint used for it.
+    pub gas_used: u64,
+    /// The gas that its calls used.
+    pub call_gas_used: u64,
+    /// [`Ran::reads`] of the run that returned its calls.
+    pub reads: B256,
+    /// Its calls, and what it records.
+    pub calls: Vec<Call>,
+    pub trailer: crate::trailer::Trailer,
+}
+
+#[derive(Clone, Debug)]
+pub enum Evaluation {
+    Operation(Box<Built>),
+    /// The workflow has nothing to do.
+    Nothing,
+    Refused(Refusal),
+    /// The script's run ended for a reason that depends on the machine. Holds the outcome's name.
+    Trouble(&'static str),
+}
+
+/// Builds the operation of one occurrence.
+pub struct Evaluator<'a, C, S> {
+    pub chain: &'a C,
+    pub script: &'a S,
+    pub network: &'a NetworkConfig,
+    pub contracts: ContractsConfig,
+    pub pricing: Pricing,
+    pub run: Run<'a>,
+}
+
+/// Why a step has no operation.
+enum Failed {
+    Refused(Refusal),
+    Nothing,
+    Trouble(&'static str),
+    Rpc(RpcError),
+}
+
+impl From<Refusal> for Failed {
+    fn from(refusal: Refusal) -> Self {
+        Self::Refused(refusal)
+    }
+}
+
+impl From<RpcError> for Failed {
+    fn from(error: RpcError) -> Self {
+        Self::Rpc(error)
+    }
+}
+
+/// The outcome of a run that needs no script: it re-arms a crossing, or has declared calls.
+#[must_use]
+pub fn without_script(code: &[u8], owed: &Owed) -> Option<Outcome> {
+    if owed.rearms {
+        return Some(Outcome::Calls(Vec::new()));
+    }
+    let declared = declared_calls(code)?;
+    Some(declared.map_or_else(|error| Outcome::BadOutput { message: error.to_string() }, Outcome::Calls))
+}
+
+impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
+    /// The operation for the outcome of the script's run with all of the occurrence's events.
+    ///
+    /// # Errors
+    /// When the endpoint fails.
+    pub async fn evaluate(&self, ran: Ran) -> Result<Evaluation, RpcError> {
+        let reads = ran.reads;
+        let mut built = self.operation(ran).await;
+        if self.must_end(&built) {
+            match Box::pin(self.ending(reads)).await {
+                // The first reason says more.
+                Err(Failed::Refused(_)) => {}
+                ending => built = ending,
+            }
+        }
+        Ok(match built {
+            Ok(built) => Evaluation::Operation(Box::new(built)),
+            Err(Failed::Nothing) => Evaluation::Nothing,
+            Err(Failed::Refused(refusal)) => Evaluation::Refused(refusal),
+            Err(Failed::Trouble(kind)) => Evaluation::Trouble(kind),
+            Err(Failed::Rpc(error)) => return Err(error),
+        })
+    }
+
+    /// The number of these calls that would fit one operation, if they have to be atomic.
+    ///
+    /// # Errors
+    /// When the endpoint fails.
+    pub async fn fitting(&self, calls: &[Call]) -> Result<usize, RpcError> {
+        let mut fits = 0;
+        let mut fails = calls.len() + 1;
+        while fits + 1 < fails {
+            let count = fits.midpoint(fails);
+            match self.atomic(calls[..count].to_vec(), B256::ZERO).await {
+                Ok(_) => fits = count,
+                Err(Failed::Rpc(error)) => return Err(error),
+                Err(_) => fails = count,
+            }
+        }
+        Ok(fits)
+    }
+
+    async fn operation(&self, ran: Ran) -> Result<Built, Failed> {
+        let Run { owed, is_declared, .. } = self.run;
+        // Boxed, so that plain runs stay small.
+        if owed.progress.is_some() && !owed.logs.is_empty() && !is_declared {
+            return Box::pin(self.of_events(ran)).await;
+        }
+        let calls = match ran.outcome {
+            Outcome::Calls(calls) if List::is_list(&calls) => return Box::pin(self.of_list(calls, 0, ran.reads)).await,
+            Outcome::Calls(calls) if calls.is_empty() && !self.pricing.edition.rules().discards => {
+                return Err(Refusal::DiscardUnknown.into());
+            }
+            Outcome::Calls(calls) if calls.is_empty() && owed.logs.is_empty() && !owed.rearms => {
+                return Err(Failed::Nothing);
+            }
+            Outcome::Calls(calls) => calls,
+            // Otherwise these events would hide the later ones.
+            Outcome::NothingToDo if owed.part => Vec::new(),
+            other => return Err(failure_of(&other)),
+        };
+        self.require_no_items(&calls)?;
+        self.atomic(calls, ran.reads).await
+    }
+
+    /// The operation with all of these calls, for all events.
+    async fn atomic(&self, calls: Vec<Call>, reads: B256) -> Result<Built, Failed> {
+        let session = self.session(false).await?;
+        let work = Work { calls, events: self.run.owed.logs.len(), reads, ..self.no_work() };
+        self.build(&session, work).await
+    }
+
+    /// Fails if plain calls would follow items of the same list.
+    fn require_no_items(&self, calls: &[Call]) -> Result<(), Refusal> {
+        let has_items = self.progress().is_some_and(|progress| !progress.handled.is_empty());
+        if has_items && !self.own_calls(calls).is_empty() { Err(Refusal::ItemsExpected) } else { Ok(()) }
+    }
+
+    /// Whether a run that has begun has to end without the rest of its work: its list is gone, or it holds up the next run.
+    fn must_end(&self, built: &Result<Built, Failed>) -> bool {
+        let Some(progress) = self.progress().filter(|progress| progress.first.is_some()) else { return false };
+        match built {
+            Err(Failed::Nothing) => progress.has_successor || self.run.owed.logs.is_empty(),
+            Err(Failed::Refused(_)) => progress.has_successor,
+            _ => false,
+        }
+    }
+
+    /// The empty operation that ends a run. Its events keep waiting.
+    async fn ending(&self, reads: B256) -> Result<Built, Failed> {
+        let session = self.session(false).await?;
+        self.build(&session, Work { gives_up: true, reads, ..self.no_work() }).await
+    }
+
+    fn progress(&self) -> Option<&Progress> {
+        self.run.owed.progress.as_deref()
+    }
+
+    fn account(&self) -> Address {
+        self.run.workflow.account
+    }
+
+    fn store(&self) -> Store {
+        Store { registry: self.contracts.registry, session_key: self.run.workflow.session_key }
+    }
+
+    /// The calls without the last one, if that saves the workflow's state.
+    fn own_calls<'c>(&self, calls: &'c [Call]) -> &'c [Call] {
+        let keeps_state = self.pricing.edition.rules().third_sdk && self.run.workflow.keeps_state();
+        if keeps_state { self.store().split(calls).0 } else { calls }
+    }
+}
+
+/// Why an outcome without calls has no operation.
+fn failure_of(outcome: &Outcome) -> Failed {
+    match outcome {
+        Outcome::NothingToDo => Failed::Nothing,
+        outcome if outcome.trouble() => Failed::Trouble(outcome.kind()),
+        outcome => Refusal::Script(outcome.kind()).into(),
+    }
+}

@@ -1,0 +1,245 @@
+//! Builds one operation from its calls, and tries it.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Bytes, U256};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::{RpcError, StoragePrice};
+use ditto_protocol::internal::{Surcharge, gas_excess};
+use ditto_protocol::proposal::MAX_CALL_DATA;
+use ditto_protocol::task::{ConsentTerms, Task};
+use ditto_protocol::terms::Terms;
+use ditto_protocol::userop::{UserOperation, kernel_key};
+use ditto_sandbox_api::Call;
+use ditto_workflow::internal::{Metered, Trial, with_margin};
+use ditto_workflow::operation::{Draft, Prices};
+use ditto_workflow::policy::{Breach, Policy};
+
+use super::part::Work;
+use super::simulator::{Script, Simulator};
+use super::{Built, Evaluator, Failed};
+use crate::call_data::call_data;
+use crate::cursor::VALIDATION_GAS;
+use crate::refusal::Refusal;
+
+/// The terms' verification gas usually covers this many calls. The validation of more is measured at once, which saves a
+/// dry run that would fail.
+const USUAL_CALLS: usize = 4;
+/// The verification gas with which validation is measured: half of a transaction.
+const MAX_VALIDATION_GAS: u64 = 8_000_000;
+/// The measuring operation pays nothing. A real one also pays its prefund, and stores what it took from a daily fee limit.
+const PAYMENT_GAS: u64 = 40_000;
+
+/// An open session at the pin, with its policy.
+pub(super) struct Session {
+    pub policy: Arc<Policy>,
+    /// Without rules if it has none, or if they were not asked for.
+    pub limits: Limits,
+    /// The most gas of an operation's calls.
+    pub gas: u64,
+    nonce: U256,
+    is_kernel: bool,
+    storage: StoragePrice,
+}
+
+impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
+    /// The workflow's session, if it allows an operation now.
+    pub(super) async fn session(&self, with_limits: bool) -> Result<Session, Failed> {
+        let workflow = self.run.workflow;
+        let pricing = self.pricing;
+        let lane = workflow.lane(self.run.occurrence, pricing.edition);
+        let limits = async {
+            match with_limits {
+                true => self.chain.limits(workflow.account, workflow.session_key).await,
+                false => Ok(Limits { rules: Vec::new(), budgets: Vec::new() }),
+            }
+        };
+        let standing = self.chain.standing(workflow.account, workflow.session_key, lane);
+        let (standing, limits) = futures::try_join!(standing, limits)?;
+        if !standing.known {
+            return Err(Refusal::NoSession.into());
+        }
+        let is_kernel = standing.nonce >> 64 == kernel_key(self.contracts.validator_module, lane);
+        if is_kernel && !pricing.edition.rules().kernel_accounts {
+            return Err(Refusal::KernelUnknown.into());
+        }
+        let session = standing.session;
+        let ends = session.validUntil.to::<u64>();
+        let is_open = session.sessionKey == workflow.session_key
+            && session.validAfter.to::<u64>() <= pricing.timestamp
+            && (ends == 0 || self.network.valid_until(pricing.slot) <= ends);
+        if !is_open {
+            return Err(Refusal::SessionClosed.into());
+        }
+        let policy = self.chain.policy(session.policyHash).await?.map_err(Refusal::Policy)?;
+        if let Some(paymaster) = workflow.paymaster(pricing.edition) {
+            policy.check_paymaster(paymaster.address).map_err(Refusal::Policy)?;
+        }
+        let needed = pricing.terms.least_fee(pricing.base_fee);
+        if policy.maxFeePerGas < needed {
+            return Err(Refusal::FeeCap { cap: policy.maxFeePerGas, needed }.into());
+        }
+        let storage = self.chain.storage_price().await?;
+        let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
+        let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
+        Ok(Session { policy, limits, gas, nonce: standing.nonce, is_kernel, storage })
+    }
+
+    /// Checks calls against the policy.
+    pub(super) fn permit(&self, session: &Session, calls: &[Call]) -> Result<(), Refusal> {
+        if self.pricing.edition.rules().third_sdk {
+            self.store().check(calls).map_err(Refusal::SavesState)?;
+        }
+        let contracts = self.contracts;
+        let privileged = [self.account(), contracts.entry_point, contracts.validator_module, contracts.hook];
+        session.policy.check(calls, &privileged).map_err(Refusal::Policy)
+    }
+
+    /// The operation for some work, if the policy allows it and its dry runs succeed.
+    pub(super) async fn build(&self, session: &Session, work: Work) -> Result<Built, Failed> {
+        self.permit(session, &work.calls)?;
+        let (share, trailer) = self.record(&work);
+        let encoded = trailer.encode();
+        let call_data = call_data(&work.calls, &encoded, session.is_kernel);
+        if call_data.len() > MAX_CALL_DATA {
+            return Err(Refusal::CallData { bytes: call_data.len() }.into());
+        }
+        let terms = ConsentTerms {
+            session_key: self.run.workflow.session_key,
+            valid_after: self.pricing.timestamp,
+            valid_until: self.network.valid_until(self.pricing.slot),
+            share,
+        };
+        let logging = if encoded.is_empty() { 0 } else { VALIDATION_GAS };
+        let task = |call_gas, validation| self.task(session, &call_data, terms, call_gas, validation, logging);
+        let may_measure = self.pricing.edition.rules().measured_validation;
+        let measures_first = may_measure && work.calls.len() + work.skipped.len() > USUAL_CALLS;
+        let measuring =
+            async { if measures_first { self.validation_gas(task(0, 0)).await.map(Some) } else { Ok(None) } };
+        // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
+        let (metered, measured) = futures::try_join!(self.meter(&call_data, session.gas), measuring)?;
+        let call_gas_used = match metered.trial {
+            Trial::Works { gas } => gas,
+            Trial::Fails(data) => return Err(Refusal::Reverts { data, gas: session.gas }.into()),
+        };
+        let call_gas = with_margin(call_gas_used);
+        if call_gas > session.gas {
+            return Err(Refusal::Policy(Breach::Gas { gas: call_gas, cap: session.gas.into() }).into());
+        }
+        let limited = async {
+            if metered.enough_gas.is_some_and(|enough| enough <= call_gas) {
+                return Ok(());
+            }
+            match self.meter(&call_data, call_gas).await?.trial {
+                Trial::Works { .. } => Ok(()),
+                Trial::Fails(data) => Err(Failed::from(Refusal::Reverts { data, gas: call_gas })),
+            }
+        };
+        let whole = async {
+            let usual = self.pricing.terms.verification_gas;
+            let tried = self.try_whole(session, task(call_gas, measured.transpose()?.unwrap_or(usual))).await;
+            if !may_measure || measures_first || !matches!(tried, Err(Failed::Refused(Refusal::Validation { .. }))) {
+                return tried;
+            }
+            match self.validation_gas(task(0, 0)).await?? {
+                gas if gas > usual => self.try_whole(session, task(call_gas, gas)).await,
+                _ => tried,
+            }
+        };
+        // Both run to their end, so that the result does not depend on which one fails first.
+        let (limited, whole) = futures::join!(limited, whole);
+        let (task, surcharge, gas_used) = match (limited, whole) {
+            (_, Err(failed @ (Failed::Rpc(_) | Failed::Refused(Refusal::Transaction { .. })))) | (Err(failed), _) => {
+                return Err(failed);
+            }
+            (Ok(()), whole) => whole?,
+        };
+        Ok(Built { task, surcharge, gas_used, call_gas_used, reads: work.reads, calls: work.calls, trailer })
+    }
+
+    /// The task with these gas limits. `logging` is the gas for recording a trailer.
+    fn task(
+        &self,
+        session: &Session,
+        call_data: &Bytes,
+        terms: ConsentTerms,
+        call_gas: u64,
+        verification_gas: u64,
+        logging: u64,
+    ) -> Task {
+        let workflow = self.run.workflow;
+        let occurrence = self.run.occurrence;
+        let pricing = self.pricing;
+        let prices = Prices {
+            terms: Terms { verification_gas, ..pricing.terms },
+            base_fee: pricing.base_fee,
+            storage: session.storage,
+        };
+        let mut op = prices.operation(Draft {
+            sender: workflow.account,
+            nonce: session.nonce,
+            call_data: call_data.clone(),
+            call_gas,
+            fee_cap: session.policy.maxFeePerGas,
+            paymaster: workflow.paymaster(pricing.edition),
+        });
+        if workflow.is_serial(pricing.edition) {
+            op.verification_gas = occurrence.marked_gas(op.verification_gas.saturating_add(logging));
+        }
+        Task { occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: Default::default() }
+    }
+
+    /// The verification gas for a task whose calls get no gas. It is tried without a price, so that it needs no funds.
+    async fn validation_gas(&self, mut task: Task) -> Result<Result<u64, Refusal>, RpcError> {
+        task.op = UserOperation {
+            verification_gas: MAX_VALIDATION_GAS,
+            max_fee: 0,
+            max_priority_fee: 0,
+            paymaster: None,
+            ..task.op
+        };
+        Ok(match self.chain.dry_run(&task).await? {
+            Trial::Works { gas } => Ok((with_margin(gas) + PAYMENT_GAS).max(self.pricing.terms.verification_gas)),
+            Trial::Fails(data) => Err(Refusal::Validation { data }),
+        })
+    }
+
+    /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, it runs
+    /// without a surcharge. Returns it with its surcharge and the gas that it used.
+    async fn try_whole(&self, session: &Session, task: Task) -> Result<(Task, Surcharge, u64), Failed> {
+        let rules = self.network.at(self.pricing.slot);
+        if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&task)) {
+            return Err(Refusal::Transaction { gas, most }.into());
+        }
+        let surcharge = self.surcharge(session);
+        let mut alone = task.clone();
+        alone.op.pre_verification_gas = alone.op.pre_verification_gas.saturating_add(surcharge.of(1));
+        if surcharge.of(1) > 0
+            && rules.fits(std::slice::from_ref(&alone))
+            && let Trial::Works { gas } = self.chain.dry_run(&alone).await?
+        {
+            return Ok((task, surcharge, gas));
+        }
+        match self.chain.dry_run(&task).await? {
+            Trial::Works { gas } => Ok((task, Surcharge::default(), gas)),
+            Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
+        }
+    }
+
+    fn surcharge(&self, session: &Session) -> Surcharge {
+        let pricing = self.pricing;
+        // A workflow keeps the price that its author saw, because an edition needs no notice.
+        let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
+        let edition = self.network.edition(published.unwrap_or_default()).min(pricing.edition);
+        let storage = session.storage.validation_gas(0, false);
+        Surcharge::new(self.network.target_chain, edition, &pricing.terms, pricing.base_fee, pricing.members, storage)
+    }
+
+    /// The gas of the calls; none for an operation without calls.
+    pub(super) async fn meter(&self, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
+        if call_data.is_empty() {
+            return Ok(Metered { trial: Trial::Works { gas: 0 }, enough_gas: Some(0) });
+        }
+        self.chain.meter(self.account(), call_data, gas).await
+    }
+}

@@ -1,0 +1,92 @@
+//! What building an operation needs from the target chain and from the sandbox.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::sol;
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::dry_run::DryRun::Standing;
+use ditto_chain::bindings::item_meter::ItemMeter;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::{RpcError, StoragePrice};
+use ditto_protocol::task::Task;
+use ditto_sandbox_api::{Call, Event};
+use ditto_workflow::internal::{Metered, Trial};
+use ditto_workflow::policy::{Breach, Policy};
+
+use super::Ran;
+
+sol! {
+    function transfer(address to, uint256 amount);
+    function transferFrom(address from, address to, uint256 amount);
+    function approve(address spender, uint256 amount);
+    /// ERC-7710: takes funds from a wallet's grant.
+    function redeemDelegations(bytes[] contexts, bytes32[] modes, bytes[] executions);
+}
+
+/// The target chain at the pin. An error means that the endpoint failed, so nothing is known.
+pub trait Simulator {
+    /// The account's session with this key, and the next nonce of a lane.
+    async fn standing(&self, account: Address, session_key: Address, lane: u32) -> Result<Standing, RpcError>;
+
+    /// The policy that a session's hash stands for.
+    async fn policy(&self, hash: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError>;
+
+    /// The limits that the module enforces for a session.
+    async fn limits(&self, account: Address, session_key: Address) -> Result<Limits, RpcError>;
+
+    async fn storage_price(&self) -> Result<StoragePrice, RpcError>;
+
+    /// Has the account execute call data with at most `gas`.
+    async fn meter(&self, account: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError>;
+
+    /// Makes this call with the code of `ItemMeter` in place of the account's.
+    async fn try_items(
+        &self,
+        account: Address,
+        call: &ItemMeter::tryItemsCall,
+    ) -> Result<Vec<ItemMeter::Outcome>, RpcError>;
+
+    /// Passes the operation to the EntryPoint as if it had its certificate.
+    async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError>;
+}
+
+/// A workflow's script, with the input of one occurrence.
+pub trait Script {
+    /// Runs it with some of the occurrence's events. `more` is `ctx.moreEvents`.
+    async fn run(&self, events: &[Event], more: bool) -> Ran;
+}
+
+/// The call that tries items in order, with `gas` for all of them.
+#[must_use]
+pub fn item_meter_call(account: Address, items: &[&[Call]], gas: u64) -> ItemMeter::tryItemsCall {
+    let call = |call: &Call| ItemMeter::Call {
+        target: call.to.into(),
+        value: U256::from_be_bytes(call.value),
+        data: call.data.clone().into(),
+    };
+    ItemMeter::tryItemsCall {
+        items: items.iter().map(|calls| calls.iter().map(call).collect()).collect(),
+        gasCap: U256::from(gas),
+        payer: common_payer(account, items).unwrap_or_default(),
+    }
+}
+
+/// The address from which every `transferFrom` pays somebody else, such as a treasury. If it lacks funds, that is no
+/// item's fault.
+fn common_payer(account: Address, items: &[&[Call]]) -> Option<Address> {
+    let mut transfers =
+        items.iter().copied().flatten().filter_map(|call| transferFromCall::abi_decode(&call.data).ok());
+    let first = transfers.next().filter(|first| first.to != account)?;
+    transfers.all(|other| other.from == first.from).then_some(first.from)
+}
+
+/// Whether a call is of a function that ERC-20 allows to fail by returning `false`.
+pub(super) fn may_return_false(call: &Call) -> bool {
+    let selectors = [transferCall::SELECTOR, transferFromCall::SELECTOR, approveCall::SELECTOR];
+    selectors.iter().any(|selector| call.data.starts_with(selector))
+}
+
+pub(super) fn redeems_grant(call: &Call) -> bool {
+    call.data.starts_with(&redeemDelegationsCall::SELECTOR)
+}

@@ -1,0 +1,100 @@
+//! The slots in which operators attempt a run that has not executed. All of them compute the same ones.
+
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
+
+use super::expiry::GRACE_SECONDS;
+
+/// A due time is retried in each of this many periods. Before the fifth edition, later retries are as many periods apart.
+pub const MAX_BACKOFF_PERIODS: u64 = 64;
+/// From the fifth edition on they are this many periods apart, so that a run soon follows a refill or a fee spike's end.
+const LATE_PAUSE_PERIODS: u64 = 4;
+/// A run continues in every slot of this many periods after its last operation's slot. The operation executes in the first.
+const CONTINUING_PERIODS: u64 = 2;
+
+/// Whether a run that could first act in slot `first` is attempted in `slot`. A period has `every` slots.
+#[must_use]
+pub fn is_attempt(edition: Edition, workflow: WorkflowId, first: Slot, slot: Slot, every: u64) -> bool {
+    let Some(behind) = slot.checked_sub(first) else { return false };
+    let rules = edition.rules();
+    if !rules.staggered_retries {
+        let periods = behind / every;
+        let is_retry = periods.is_power_of_two() || periods.is_multiple_of(MAX_BACKOFF_PERIODS);
+        return behind.is_multiple_of(every) && is_retry;
+    }
+    let late_periods = if rules.prompt_retries { LATE_PAUSE_PERIODS } else { MAX_BACKOFF_PERIODS };
+    let is_late = behind > every.saturating_mul(MAX_BACKOFF_PERIODS);
+    let pause = if is_late { every.saturating_mul(late_periods) } else { every };
+    // The slot depends on the workflow, so the retries of a burst use all slots.
+    behind == 0 || (behind >= every && behind.wrapping_add(workflow).is_multiple_of(pause))
+}
+
+/// Whether `slot` is one of the further attempts for operators that missed slot `first`, for example because its block
+/// was late.
+#[must_use]
+pub fn is_prompt_retry(edition: Edition, first: Slot, slot: Slot, every: u64) -> bool {
+    edition.rules().prompt_retries && first < slot && slot < first.saturating_add(every)
+}
+
+/// The last slot up to which every slot attempts a run after an operation of slot `last`.
+#[must_use]
+pub fn last_prompt_slot(network: &NetworkConfig, last: Slot) -> Slot {
+    last + CONTINUING_PERIODS * network.attempt_every_in(last)
+}
+
+/// The last slot in which a run continues after an operation of slot `last`.
+#[must_use]
+pub fn last_chance(network: &NetworkConfig, workflow: &Workflow, last: Slot) -> Slot {
+    let without_retries = last_prompt_slot(network, last).max(last + GRACE_SECONDS / network.slot_seconds);
+    without_retries + workflow.late_slots(&network.schedule())
+}
+
+/// Whether a run whose last operation has slot `last` is attempted in `slot`.
+#[must_use]
+pub fn is_continued(network: &NetworkConfig, workflow: WorkflowId, last: Slot, slot: Slot) -> bool {
+    let is_retry = is_attempt(network.edition(slot), workflow, last, slot, network.attempt_every_in(last));
+    last < slot && (slot <= last_prompt_slot(network, last) || is_retry)
+}
+
+/// The number of slots after a due time in which it is still open.
+#[must_use]
+pub fn open_slots(edition: Edition, workflow: &Workflow, schedule: &SlotSchedule, every: u64) -> u64 {
+    let prompt = if edition.rules().prompt_retries { every.saturating_sub(1) } else { 0 };
+    workflow.late_slots(schedule).max(prompt)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_second_editions_attempts_back_off_and_never_end() {
+        let attempts = (7..2_000).filter(|slot| is_attempt(Edition::Two, 1, 7, *slot, 5));
+        let behind: Vec<Slot> = attempts.map(|slot| slot - 7).collect();
+        assert_eq!(behind, [0, 5, 10, 20, 40, 80, 160, 320, 640, 960, 1_280, 1_600, 1_920]);
+        assert!(!is_attempt(Edition::Two, 1, 8, 7, 5));
+    }
+
+    #[test]
+    fn staggered_retries_spread_a_burst_evenly_and_never_overlap() {
+        for (edition, longest) in [(Edition::Four, 320), (Edition::Five, 20)] {
+            let attempted =
+                |behind: u64| (0..640).filter(|id| is_attempt(edition, *id, 7, 7 + behind, 5)).count() as u64;
+            let late = 640 / longest;
+            assert_eq!([0, 1, 4, 5, 6, 320, 321, 9_999].map(attempted), [640, 0, 0, 128, 128, 128, late, late]);
+            for id in 0..640 {
+                let slots: Vec<Slot> = (0..1_000).filter(|slot| is_attempt(edition, id, 7, *slot, 5)).collect();
+                assert!(slots.windows(2).all(|pair| (5..=longest).contains(&(pair[1] - pair[0]))), "{slots:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn only_the_fifth_edition_retries_within_the_first_period() {
+        let slots = |edition| (0..20).filter(|slot| is_prompt_retry(edition, 7, *slot, 5)).collect::<Vec<_>>();
+        assert_eq!(slots(Edition::Five), [8, 9, 10, 11]);
+        assert!(slots(Edition::Four).is_empty());
+    }
+}

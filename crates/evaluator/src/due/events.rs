@@ -1,0 +1,202 @@
+//! Selects the events for a workflow's next operation: the oldest that follow its start and its [`Cursor`], and have not
+//! expired.
+//!
+//! An operation that leaves events spends another kind of number, so that the next one follows. It is made even with
+//! nothing to do, or a few hundred worthless events would hide the ones after them.
+
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox_api::event::{Event, next_run};
+use ditto_workflow::internal::{events_start, finality};
+use ditto_workflow::registry::Workflow;
+
+use super::AtSlot;
+use super::history::{History, Unknown};
+use super::past::{Past, version};
+use crate::cursor::{Cursor, Position};
+use crate::owed::Owed;
+
+/// The events that wait for a workflow.
+pub(super) struct Waiting {
+    /// By chain, block and index: all of them, or more than were asked for.
+    pub logs: Vec<Event>,
+    /// No earlier event waits.
+    pub start: Cursor,
+    /// The end of the blocks that its triggers see.
+    pub end: Cursor,
+    pub follows_backlog: bool,
+}
+
+impl Waiting {
+    /// Drops the events from `end` on, and returns whether there were any.
+    pub(super) fn cut_at(&mut self, end: &Cursor) -> bool {
+        let before = self.logs.len();
+        self.end = std::mem::take(&mut self.end).not_after(end, &self.start).not_before(&self.start);
+        self.logs.retain(|log| self.end.has_passed(log));
+        self.logs.len() < before
+    }
+
+    /// Whether an event lies before the end of an unfinished list.
+    pub(super) fn is_listed(&self, listed_until: &Cursor) -> bool {
+        self.logs.iter().any(|log| listed_until.has_passed(log))
+    }
+
+    /// The next operation's events. While a list is unfinished, the script gets only the events that it was made from.
+    pub(super) fn next(self, listed_until: &Cursor) -> Owed {
+        let is_listed = self.is_listed(listed_until);
+        let (offered, later): (Vec<Event>, Vec<Event>) =
+            self.logs.into_iter().partition(|log| !is_listed || listed_until.has_passed(log));
+        let (run, rest) = next_run(&offered);
+        let more = !rest.is_empty() || !later.is_empty();
+        Owed {
+            logs: run.into(),
+            more,
+            part: more,
+            follows_backlog: self.follows_backlog,
+            cursor: self.end.clone().before(rest.iter().chain(&later)),
+            end: self.end,
+            ..Owed::default()
+        }
+    }
+}
+
+impl<H: History> AtSlot<'_, H> {
+    /// Whether this slot's operations record trailers. That needs the edition, and a module that logs them.
+    pub(super) async fn has_cursors(&self) -> Result<bool, Unknown> {
+        Ok(self.edition.rules().cursors && self.history.logs_trailers().await?)
+    }
+
+    /// The waiting events of this age: none unless the event triggers fire. It finds at least those of `runs` runs.
+    pub(super) async fn waiting(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        age: u64,
+        runs: usize,
+        is_continuing: bool,
+    ) -> Result<Waiting, Unknown> {
+        let oldest = |chain| events_start(workflow).max(self.expired(workflow, past, chain));
+        let seen = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
+        let is_recent = workflow.events().any(|(_, event)| seen(event.chain_id) > oldest(event.chain_id));
+        let last = past.handled.filter(|_| is_recent);
+        let follows_backlog = last.is_some() && past.has_backlog();
+        let cursor = match last {
+            Some((last, share))
+                if self.network.edition(last.slot).rules().cursors
+                    && version(workflow, last.workflow)
+                        .is_some_and(|version| version.has_events && !version.overlap)
+                    && !self.history.is_inherited(workflow.account, last, share).await? =>
+            {
+                self.history.trailer(workflow.account, last).await?.cursor.clone()
+            }
+            Some(_) if follows_backlog => self.cursor_after_parts(workflow, past).await?,
+            _ => Cursor::default(),
+        };
+        let is_behind = follows_backlog || past.part().is_some();
+        let start_on = |pin: Pin| {
+            let position = cursor.on(pin.chain_id);
+            let handled = seen(pin.chain_id);
+            async move {
+                let Some(position) = position else {
+                    return self.position_after(pin, oldest(pin.chain_id).max(handled)).await;
+                };
+                // A backlog expires with its last success. Only a later `valid_after` can have passed the cursor, which
+                // lies behind the pin if that version waited for finality.
+                let before = position.block.saturating_sub(1).min(pin.number);
+                let handled = if is_behind { self.history.block_time(pin, before).await? } else { handled };
+                let began = events_start(workflow);
+                let is_far = handled > began + u64::from(u16::MAX) && !super::finality::needs_finalized(workflow);
+                Ok(if is_far { position } else { position.max(self.position_after(pin, began).await?) })
+            }
+        };
+        let start = self.starts(workflow, start_on).await?;
+        // This version's triggers have all fired for its own backlog. An edit may have added one.
+        let is_own_backlog = follows_backlog && last.is_some_and(|(last, _)| last.workflow == workflow.id);
+        let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
+        let end = Cursor::after(workflow, &self.horizons(workflow, age).await?);
+        let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
+        let end = match (self.edition.rules().parts, finality(workflow)) {
+            (true, _) => end.not_before(&start),
+            (false, 0) => end,
+            (false, _) => end.not_before(&cursor),
+        };
+        Ok(Waiting { logs, start, end, follows_backlog })
+    }
+
+    /// A position on each chain whose events a workflow watches.
+    pub(super) async fn starts<F: Future<Output = Result<Position, Unknown>>>(
+        &self,
+        workflow: &Workflow,
+        on: impl Fn(Pin) -> F,
+    ) -> Result<Cursor, Unknown> {
+        let is_watched = |pin: &&Pin| workflow.events().any(|(_, event)| event.chain_id == pin.chain_id);
+        let pins: Vec<Pin> = self.pins.iter().filter(is_watched).copied().collect();
+        let positions = futures::future::try_join_all(pins.iter().copied().map(on)).await?;
+        Ok(pins.iter().map(|pin| pin.chain_id).zip(positions).collect())
+    }
+
+    /// The first position in a block that is later than a time.
+    ///
+    /// # Errors
+    /// When an endpoint does not answer.
+    pub async fn position_after(&self, pin: Pin, time: u64) -> Result<Position, Unknown> {
+        Ok(Position::after(self.history.block_at(pin, time).await?.map_or(0, |block| block.number)))
+    }
+
+    /// The matching logs between two cursors, by chain, block and index: all of them, or more than `runs` can get. None if
+    /// a trigger has none, unless one trigger suffices.
+    pub(super) async fn logs(
+        &self,
+        workflow: &Arc<Workflow>,
+        start: &Cursor,
+        end: &Cursor,
+        runs: usize,
+        one_suffices: bool,
+    ) -> Result<Vec<Event>, Unknown> {
+        let triggers = workflow.events().map(|(trigger, event)| async move {
+            let range = start.on(event.chain_id).zip(self.pin(event.chain_id)).ok_or(Unknown)?;
+            let mut logs = self.history.logs(workflow, (trigger, event), range, runs).await?;
+            logs.retain(|log| end.has_passed(log));
+            Ok(logs)
+        });
+        let waiting = futures::future::try_join_all(triggers).await?;
+        let one_suffices = one_suffices || workflow.options.as_ref().is_ok_and(|options| options.any_event);
+        let mut logs = if one_suffices || !waiting.iter().any(Vec::is_empty) { waiting.concat() } else { Vec::new() };
+        logs.sort_by_key(|log| (log.chain_id, Position::of(log)));
+        // Two triggers may match the same log.
+        logs.dedup_by_key(|log| (log.chain_id, Position::of(log)));
+        Ok(logs)
+    }
+
+    /// The slot whose window contains the last of these events; without any, the present slot. They count `age` seconds
+    /// late.
+    pub(super) async fn emitted(&self, logs: &[Event], age: u64) -> Result<Slot, Unknown> {
+        let mut last = None;
+        for pin in self.pins {
+            let Some(log) = logs.iter().rev().find(|log| log.chain_id == pin.chain_id) else { continue };
+            let time = self.history.block_time(*pin, log.block_number).await?;
+            last = last.max(Some(self.history.pin_times(pin.chain_id).first_showing(time + age)));
+        }
+        Ok(last.unwrap_or(self.slot).min(self.slot))
+    }
+}
+
+/// The first logs of each event trigger.
+pub(super) fn evidence(workflow: &Workflow, logs: &[Event]) -> Vec<Observation> {
+    let mut evidence = Vec::new();
+    for (trigger, event) in workflow.events() {
+        let matches = |log: &&Event| log.chain_id == event.chain_id && event.matches(log.address, &log.topics);
+        evidence.extend(logs.iter().filter(matches).take(PER_TRIGGER).map(|log| Observation {
+            trigger,
+            chain_id: log.chain_id,
+            block_number: log.block_number,
+            block_hash: log.block_hash,
+            observed: Observed::Log(log.log_index),
+            digest: log_digest(&log.topics, &log.data),
+        }));
+    }
+    evidence
+}

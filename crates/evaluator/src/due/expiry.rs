@@ -1,0 +1,92 @@
+//! When waiting events expire.
+
+use ditto_workflow::internal::{RunOptions, finality};
+use ditto_workflow::registry::Workflow;
+
+use super::AtSlot;
+use super::history::History;
+use super::past::Past;
+
+pub(super) const HOUR: u64 = 3_600;
+const DAY: u64 = 24 * HOUR;
+/// The longest that an event waits for its workflow's other triggers: a quarter, and the longest `late_hours`.
+pub const LONGEST_WAIT_DAYS: u64 = 100;
+/// Events wait this long beyond `late_hours`. An operation in flight or a backlog delays them on a healthy network too.
+pub(super) const GRACE_SECONDS: u64 = 300;
+/// The same with a schedule: an hourly one must see its hour, and a daily one a day of 25 hours.
+const SCHEDULED_GRACE_SECONDS: u64 = HOUR;
+/// Events expire in steps of this length, because each step's block must be searched for.
+const EXPIRY_STEP_SECONDS: u64 = 60;
+
+/// Whether a workflow's events wait for something besides the network, from the fifth edition on.
+#[must_use]
+pub fn waits_long(workflow: &Workflow) -> bool {
+    workflow.is_scheduled() || interval(workflow) != 0 || waits_for_unknown_time(workflow)
+}
+
+/// Whether the chain's present state does not show when the workflow could first have acted.
+fn waits_for_unknown_time(workflow: &Workflow) -> bool {
+    let needs_all = workflow.options.as_ref().is_ok_and(|options| !options.any_event);
+    workflow.conditions().next().is_some()
+        || workflow.feed_triggers().next().is_some()
+        || (needs_all && workflow.events().nth(1).is_some())
+        || (workflow.is_scheduled() && interval(workflow) != 0)
+}
+
+fn interval(workflow: &Workflow) -> u64 {
+    workflow.limit().map_or(0, |limit| limit.interval_seconds)
+}
+
+/// The seconds for which an event may wait once a run could take it.
+fn lateness(workflow: &Workflow) -> u64 {
+    let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
+    let grace = if workflow.is_scheduled() { SCHEDULED_GRACE_SECONDS } else { GRACE_SECONDS };
+    late + grace + finality(workflow)
+}
+
+impl<H: History> AtSlot<'_, H> {
+    /// The Unix time up to which a chain's events have expired, unless the last success is later.
+    #[must_use]
+    pub fn expired(&self, workflow: &Workflow, past: &Past, chain: u64) -> u64 {
+        let pins = self.history.pin_times(chain);
+        let late = self.expired_by_lateness(workflow, chain, self.slot);
+        if !self.edition.rules().long_waits || !waits_long(workflow) {
+            return late;
+        }
+        let longest = pins.at(self.slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + finality(workflow)) / DAY * DAY;
+        let schedule = self.network.schedule();
+        let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.last);
+        let last_run = past.success.map_or(0, |success| schedule.start_seconds(success)).max(earlier);
+        let missed = if waits_for_unknown_time(workflow) {
+            0
+        } else if workflow.is_scheduled() {
+            // The events that the last missed due time could have taken.
+            let last = pins.first_showing(late + finality(workflow)).saturating_sub(1);
+            let due = workflow.last_due_time(pins.first_showing(longest), last, &schedule);
+            due.map_or(0, |due| pins.at(due).saturating_sub(finality(workflow)))
+        } else if last_run != 0 && last_run.saturating_add(interval(workflow)) > late {
+            0
+        } else {
+            late
+        };
+        missed.max(longest).max(self.expired_earlier(workflow, chain)).min(late)
+    }
+
+    /// The same if waiting counts from the event itself, as before the fifth edition.
+    pub(super) fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
+        let time = self.history.pin_times(chain).at(slot).saturating_sub(lateness(workflow));
+        time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
+    }
+
+    /// What had expired before the fifth edition or before this version stays expired, because its owner may have paid it
+    /// by hand.
+    fn expired_earlier(&self, workflow: &Workflow, chain: u64) -> u64 {
+        let later = self.network.later();
+        let starts = [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from];
+        let fifth = starts.into_iter().flatten().max().unwrap_or_default();
+        let before_edition = if fifth == 0 { 0 } else { self.expired_by_lateness(workflow, chain, fifth) };
+        let before_version = workflow.published_at.saturating_sub(lateness(workflow));
+        let stated = RunOptions::of(workflow).unexpired_since.unwrap_or(u64::MAX);
+        before_edition.max(before_version.min(stated))
+    }
+}

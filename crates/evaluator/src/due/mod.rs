@@ -1,0 +1,276 @@
+//! Decides whether a serial workflow (one operation in flight at a time) is due.
+//!
+//! A schedule defines *due times*; without one, every slot is a due time. At a due time the workflow begins a *run* if its
+//! events and conditions hold and its limit allows it. Missed due times are caught up on: the latest one stays open until
+//! the workflow succeeds or has nothing to do, or until it is too old. A run that one operation cannot finish goes before
+//! any new one.
+//!
+//! Everything here is a function of the published triggers and of the chains at the slot's pins. All operations of a
+//! workflow have an EntryPoint nonce that is read at the pin. So of the operations decided on the same state the chain
+//! accepts only one, whatever the operators remember: after a restart, with dishonest operators, and in a reorganisation.
+
+pub(crate) mod attempts;
+mod conditions;
+mod continuing;
+mod earlier;
+mod events;
+pub(crate) mod expiry;
+mod finality;
+pub(crate) mod history;
+pub(crate) mod past;
+
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::Observation;
+use ditto_protocol::network::{Edition, NetworkConfig, PinTimes};
+use ditto_protocol::proposal::Pin;
+use ditto_workflow::internal::finality;
+use ditto_workflow::registry::due_slots::Pace;
+use ditto_workflow::registry::{REVERTS, Workflow};
+
+pub use self::conditions::{Fired, all_fired};
+use self::history::{History, Unknown};
+use self::past::Past;
+use crate::cursor::Cursor;
+use crate::owed::{Owed, Progress};
+use crate::trailer::Failure;
+
+/// The rules in one slot.
+pub struct AtSlot<'a, H> {
+    pub history: H,
+    pub network: &'a NetworkConfig,
+    pub slot: Slot,
+    pub edition: Edition,
+    /// Those of all chains that the workflow's triggers read.
+    pub pins: &'a [Pin],
+}
+
+/// Why a workflow is not due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NotDue {
+    /// A trigger did not fire.
+    Idle,
+    /// No event waits, and only a new log can change that.
+    NoEvents,
+    /// Its crossing can neither fire nor be re-armed.
+    NoCrossing,
+    /// A success has served the due time, or the feeds' values.
+    Served,
+    /// Its other triggers did not fire, and its feeds' values stay new.
+    ValuesWait,
+    /// Its count is used up, or its reverts have suspended it.
+    Ended,
+    /// Its limit allows no run, at least before this slot.
+    Limited(Option<Slot>),
+    /// The due time is retried in other slots.
+    BetweenAttempts,
+    /// The script had nothing to do about the waiting events.
+    EventsIgnored,
+}
+
+/// Why a check ends without a due run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stop {
+    NotDue(NotDue),
+    /// An earlier operation may still execute.
+    InFlight,
+    /// The blocks behind the run are not finalized yet.
+    NotFinal,
+    /// The endpoint does not answer a condition's call.
+    Condition,
+    /// It does not answer another read.
+    Unknown,
+}
+
+impl From<NotDue> for Stop {
+    fn from(why: NotDue) -> Self {
+        Self::NotDue(why)
+    }
+}
+
+impl From<Unknown> for Stop {
+    fn from(_: Unknown) -> Self {
+        Self::Unknown
+    }
+}
+
+/// A run that is due.
+#[derive(Clone, Debug)]
+pub struct Decided {
+    /// Its due time. Without a schedule, that is the slot of its last event.
+    pub due_slot: Slot,
+    /// The observations that triggered it.
+    pub evidence: Vec<Observation>,
+    pub owed: Owed,
+}
+
+/// The times at a workflow's publication, so that a later change does not move its first slots. `pins` are the target
+/// chain's.
+#[must_use]
+pub fn pace(network: &NetworkConfig, pins: &PinTimes<'_>, workflow: &Workflow) -> Pace {
+    let attempt_every = network.attempt_every_in(pins.first_showing(workflow.published_at));
+    Pace { schedule: network.schedule(), attempt_every, pin_lag: pins.lag_of(workflow.published_at) }
+}
+
+fn require(holds: bool, otherwise: NotDue) -> Result<(), Stop> {
+    if holds { Ok(()) } else { Err(otherwise.into()) }
+}
+
+impl<H: History> AtSlot<'_, H> {
+    /// Decides whether a workflow with this past is due. `due_time` is its latest one, if that is open.
+    ///
+    /// # Errors
+    /// Why it is not.
+    pub async fn decide(&self, workflow: &Arc<Workflow>, past: &Past, due_time: Option<Slot>) -> Result<Decided, Stop> {
+        require(past.reverted < REVERTS, NotDue::Ended)?;
+        // Boxed, so that the checks of other workflows stay small.
+        match self.unfinished(workflow, past) {
+            Some(part) => Box::pin(self.continuation(workflow, past, part, due_time)).await,
+            None => self.new_run(workflow, past, due_time).await,
+        }
+    }
+
+    async fn new_run(&self, workflow: &Arc<Workflow>, past: &Past, due_time: Option<Slot>) -> Result<Decided, Stop> {
+        require(!past.is_used_up(workflow), NotDue::Ended)?;
+        require(self.history.has_new_values(workflow, past.whole), NotDue::Served)?;
+        if self.history.is_in_flight(workflow.id, past.last) {
+            return Err(Stop::InFlight);
+        }
+        let delayed = self.delayed_due_time(workflow, past);
+        let due_slot = due_time.max(delayed).ok_or(NotDue::Served)?;
+        // This closes nothing, because a reorganisation may reopen a served due time.
+        require(past.whole < Some(due_slot), NotDue::Served)?;
+        let age = self.age(workflow, due_slot);
+        match self.triggered(workflow, past, due_slot, delayed.is_some(), age).await {
+            // An older block says nothing about the due time.
+            Err(Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)) if age != finality(workflow) => {
+                Err(NotDue::BetweenAttempts.into())
+            }
+            decided => decided,
+        }
+    }
+
+    /// Checks the limit and the triggers at an open due time.
+    async fn triggered(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        due_slot: Slot,
+        is_delayed: bool,
+        age: u64,
+    ) -> Result<Decided, Stop> {
+        // `interval` does not delay re-arming.
+        if workflow.has_crossing() {
+            match (workflow.is_armed(past.success, past.whole), self.returned(workflow, age).await?) {
+                (true, None) => {}
+                (false, Some(evidence)) => {
+                    self.require_final(workflow, &evidence, &[]).await?;
+                    let owed = Owed { rearms: true, ..Owed::default() };
+                    let owed = self.with_progress(workflow, past, owed, self.beginning(past, due_slot)).await?;
+                    return Ok(Decided { due_slot, evidence, owed });
+                }
+                (true, Some(_)) | (false, None) => return Err(NotDue::NoCrossing.into()),
+            }
+        }
+        if !workflow.allows_in(self.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
+            // The interval may count from a due time shortly before the success.
+            let every = self.network.attempt_every_in(self.slot);
+            return Err(NotDue::Limited(self.interval_ends(workflow, past).map(|end| end.saturating_sub(every))).into());
+        }
+        let has_events = workflow.events().next().is_some();
+        let (owed, listed_until) = match has_events {
+            true => Box::pin(self.first_events(workflow, past, age)).await?,
+            false => Default::default(),
+        };
+        require(!has_events || !owed.logs.is_empty(), NotDue::NoEvents)?;
+        // Leftover events are old and need not wait.
+        let is_of_events = !(workflow.is_scheduled() || owed.part || owed.follows_backlog);
+        let due_slot = if is_of_events { self.emitted(&owed.logs, finality(workflow)).await? } else { due_slot };
+        let could_act = if is_delayed { self.slot } else { self.could_act(workflow, past, due_slot) };
+        if !self.history.is_attempted(workflow, due_slot, could_act, past.last) {
+            let is_over = is_of_events && self.history.had_nothing_to_do(workflow.id, due_slot);
+            return Err(if is_over { NotDue::EventsIgnored } else { NotDue::BetweenAttempts }.into());
+        }
+        let evidence = self.confirmed(workflow, &owed, age).await?.ok_or(NotDue::Idle)?;
+        let progress = Progress { listed_until, ..self.beginning(past, due_slot) };
+        Ok(Decided { due_slot, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })
+    }
+
+    /// The events of a new run, and the end of an unfinished list that they belong to.
+    async fn first_events(&self, workflow: &Arc<Workflow>, past: &Past, age: u64) -> Result<(Owed, Cursor), Unknown> {
+        if !self.has_cursors().await? {
+            // Without a cursor, a run would count the younger events as handled.
+            let owed = if age == 0 { self.next_part(workflow, past).await? } else { Owed::default() };
+            return Ok((owed, Cursor::default()));
+        }
+        let waiting = self.waiting(workflow, past, age, 1, false).await?;
+        let listed_until = past.part().map(|part| &part.listed_until).filter(|until| waiting.is_listed(until));
+        let listed_until = listed_until.cloned().unwrap_or_default();
+        Ok((waiting.next(&listed_until), listed_until))
+    }
+
+    /// The evidence for a run with these events, if its conditions hold.
+    async fn confirmed(&self, workflow: &Workflow, owed: &Owed, age: u64) -> Result<Fired, Stop> {
+        let held = self.conditions(workflow, age).await?;
+        let Some(evidence) = all_fired([Ok(Some(events::evidence(workflow, &owed.logs))), Ok(held)])? else {
+            return Ok(None);
+        };
+        self.require_final(workflow, &evidence, &owed.logs).await?;
+        Ok(Some(evidence))
+    }
+
+    /// The state of a run before its first operation.
+    fn beginning(&self, past: &Past, due_slot: Slot) -> Progress {
+        let is_reverter = |part: &crate::trailer::Part| {
+            part.executed.is_empty() && part.skipped.iter().any(|skipped| skipped.failure == Failure::RevertedOnChain)
+        };
+        let gave_up_last = past.part().is_some_and(is_reverter);
+        Progress { due: due_slot.min(self.slot), reverts: past.reverted, gave_up_last, ..Progress::default() }
+    }
+
+    /// Adds a run's state, with the items that are handled, if runs can have parts.
+    async fn with_progress(
+        &self,
+        workflow: &Workflow,
+        past: &Past,
+        owed: Owed,
+        mut progress: Progress,
+    ) -> Result<Owed, Unknown> {
+        if !self.edition.rules().parts || !self.history.logs_trailers().await? {
+            return Ok(owed);
+        }
+        let continues_list = progress.first.is_some() && owed.logs.is_empty();
+        if continues_list || !progress.listed_until.is_empty() {
+            Box::pin(self.add_handled(workflow, past, &mut progress)).await?;
+        }
+        Ok(Owed { follows_backlog: past.has_backlog(), progress: Some(Arc::new(progress)), ..owed })
+    }
+
+    /// The slot from which a due time's retries count.
+    fn could_act(&self, workflow: &Workflow, past: &Past, due_slot: Slot) -> Slot {
+        if !self.edition.rules().prompt_retries || workflow.is_scheduled() {
+            return due_slot;
+        }
+        // Any slot may be the first in which a condition holds, or a block is final.
+        if workflow.conditions().next().is_some() || finality::needs_finalized(workflow) {
+            return self.slot;
+        }
+        let after_last = past.handled.map(|(last, _)| last.slot + 1);
+        after_last.max(self.interval_ends(workflow, past)).unwrap_or_default().clamp(due_slot, self.slot)
+    }
+
+    /// The slot in which `interval` has passed since the last success.
+    fn interval_ends(&self, workflow: &Workflow, past: &Past) -> Option<Slot> {
+        let slots = workflow.limit().unwrap_or_default().interval_seconds / self.network.slot_seconds;
+        past.success.map(|success| success.saturating_add(slots))
+    }
+
+    fn pace(&self, workflow: &Workflow) -> Pace {
+        pace(self.network, &self.history.pin_times(self.network.target_chain), workflow)
+    }
+
+    fn pin(&self, chain: u64) -> Option<Pin> {
+        self.pins.iter().find(|pin| pin.chain_id == chain).copied()
+    }
+}

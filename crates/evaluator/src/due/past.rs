@@ -1,0 +1,190 @@
+//! What a workflow's executions have settled.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
+use ditto_workflow::registry::{Publication, REVERTS, Workflow};
+
+use super::AtSlot;
+use super::history::{Execution, History, Unknown};
+use crate::list::MAX_ITEMS;
+use crate::owed::Progress;
+use crate::trailer::{Part, Trailer};
+
+/// The results of a workflow's executions, including those of earlier publications that it continues.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Past {
+    /// Slot of the last execution, with any result.
+    pub last: Option<Slot>,
+    /// Slot of the last success that counts towards the limit.
+    pub success: Option<Slot>,
+    /// The due times up to this slot are served. It is that of the last success that left nothing or, if the last run has
+    /// parts, that of its first operation.
+    pub whole: Option<Slot>,
+    /// The last success, which has the cursor.
+    pub handled: Option<(Occurrence, Share)>,
+    /// Its trailer, if it left something or follows a success that did.
+    pub trailer: Option<Arc<Trailer>>,
+    /// The last successes that left something, in order.
+    pub parts: Vec<Slot>,
+    /// Number of later executions of this publication that reverted.
+    pub reverted: usize,
+    /// Number of successes that count: exact up to the limit's count, and at least that many above it.
+    pub successes: u64,
+}
+
+impl Past {
+    /// The last success's place in its run, if the run has several operations.
+    #[must_use]
+    pub fn part(&self) -> Option<&Part> {
+        self.trailer.as_ref()?.part.as_ref()
+    }
+
+    /// Whether the last success left events or items.
+    #[must_use]
+    pub fn has_backlog(&self) -> bool {
+        self.handled.is_some_and(|(_, share)| share.leaves_events())
+    }
+
+    /// Whether a workflow has executed as often as its `count` allows.
+    #[must_use]
+    pub fn is_used_up(&self, workflow: &Workflow) -> bool {
+        workflow.limit().is_some_and(|limit| limit.count != 0 && self.successes >= limit.count)
+    }
+}
+
+impl<H: History> AtSlot<'_, H> {
+    /// The results of a workflow's executions, at the slot's pin.
+    ///
+    /// # Errors
+    /// When an endpoint does not answer.
+    pub async fn past(&self, workflow: &Workflow) -> Result<Past, Unknown> {
+        let (executed, total) = self.executions(workflow).await?;
+        let count = workflow.limit().map_or(0, |limit| limit.count);
+        let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.count);
+        let last = executed.last().map(|(occurrence, _)| occurrence.slot);
+        let mut past = Past { last, successes: total.saturating_add(earlier), ..Past::default() };
+        let has_parts = self.edition.rules().parts && executed.iter().any(|(_, one)| one.share.leaves_events());
+        // Whether the success before the last one left something.
+        let mut follows_part = (!has_parts).then_some(false);
+        for (occurrence, Execution { share, success, .. }) in executed.into_iter().rev() {
+            let knows_last_run = past.whole.is_some() && follows_part.is_some();
+            if knows_last_run && past.success.is_some() && (count == 0 || past.successes < count) {
+                break;
+            }
+            if knows_last_run && !share.makes_calls() {
+                continue;
+            }
+            let success = match success {
+                Some(success) => success,
+                None => self.history.succeeded(workflow.account, occurrence).await?,
+            };
+            if success {
+                follows_part = follows_part.or(past.handled.map(|_| share.leaves_events()));
+                past.add_earlier_success(occurrence, share);
+                continue;
+            }
+            past.successes -= u64::from(share.makes_calls());
+            if past.handled.is_none() && occurrence.workflow == workflow.id {
+                past.reverted += 1;
+                if past.reverted >= REVERTS {
+                    break;
+                }
+            }
+        }
+        past.parts.reverse();
+        if past.has_backlog() || follows_part == Some(true) {
+            past.trailer = Box::pin(self.trailer_of_part(workflow, &past)).await?;
+            past.whole = past.part().map(|part| part.first).or(past.whole);
+        }
+        Ok(past)
+    }
+
+    /// The recent executions of all versions in order, and the number of those that count.
+    async fn executions(&self, workflow: &Workflow) -> Result<(Vec<(Occurrence, Execution)>, u64), Unknown> {
+        let predecessor = |id: &WorkflowId| {
+            // Without facts about it, the whole bitmap is read.
+            let unknown = Publication { id: *id, published_at: 0, overlap: true, ..workflow.publication() };
+            match workflow.predecessors.iter().find(|known| known.id == *id) {
+                // In the second edition, runs that left events count only for a version with event triggers.
+                Some(known) if known.has_events && !unknown.has_events && !self.edition.rules().takeovers => {
+                    Publication { published_at: known.published_at, ..unknown }
+                }
+                known => known.copied().unwrap_or(unknown),
+            }
+        };
+        let versions = workflow.replaces().iter().map(predecessor).chain([workflow.publication()]);
+        let reads =
+            versions.map(|of| async move { self.history.executions(of).await.map(|executed| (of.id, executed)) });
+        let mut all = Vec::new();
+        let mut total = 0;
+        // A failed read does not cancel the others, which keep their progress.
+        for read in futures::future::join_all(reads).await {
+            let (id, executed) = read?;
+            total += executed.count;
+            all.extend(executed.recent.into_iter().map(|one| (Occurrence { workflow: id, slot: one.slot }, one)));
+        }
+        all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
+        Ok((all, total))
+    }
+
+    /// The trailer of the last success, if that was made under rules that record parts.
+    async fn trailer_of_part(&self, workflow: &Workflow, past: &Past) -> Result<Option<Arc<Trailer>>, Unknown> {
+        let Some((last, share)) = past.handled else { return Ok(None) };
+        let is_serial = version(workflow, last.workflow).is_some_and(|version| !version.overlap);
+        if !is_serial
+            || !self.network.edition(last.slot).rules().parts
+            || !self.history.logs_trailers().await?
+            || self.history.is_inherited(workflow.account, last, share).await?
+        {
+            return Ok(None);
+        }
+        self.history.trailer(workflow.account, last).await.map(Some)
+    }
+
+    /// Adds the items that the last success and the operations before it have handled. Each names its predecessor, so a
+    /// missing log is noticed.
+    pub(super) async fn add_handled(
+        &self,
+        workflow: &Workflow,
+        past: &Past,
+        progress: &mut Progress,
+    ) -> Result<(), Unknown> {
+        let mut handled = BTreeSet::new();
+        let mut next = past.handled.map(|(last, _)| last);
+        progress.previous = next;
+        while let Some(operation) = next.filter(|_| handled.len() <= MAX_ITEMS) {
+            let trailer = self.history.trailer(workflow.account, operation).await?;
+            let part = trailer.part.as_ref().ok_or(Unknown)?;
+            if handled.is_empty() {
+                progress.open_before = part.open_before();
+            }
+            handled.extend(part.keys().cloned());
+            next = part.previous.filter(|previous| previous.slot < operation.slot);
+        }
+        progress.handled = handled;
+        Ok(())
+    }
+}
+
+impl Past {
+    fn add_earlier_success(&mut self, occurrence: Occurrence, share: Share) {
+        self.handled = self.handled.or(Some((occurrence, share)));
+        if self.whole.is_none() {
+            match share.leaves_events() {
+                false => self.whole = Some(occurrence.slot),
+                true => self.parts.push(occurrence.slot),
+            }
+        }
+        if share.makes_calls() {
+            self.success = self.success.or(Some(occurrence.slot));
+        }
+    }
+}
+
+/// A workflow's own publication, or that of a predecessor.
+pub(super) fn version(workflow: &Workflow, id: WorkflowId) -> Option<Publication> {
+    workflow.predecessors.iter().copied().chain([workflow.publication()]).find(|version| version.id == id)
+}

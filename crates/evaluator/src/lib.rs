@@ -1,0 +1,50 @@
+//! Decides a workflow's run. Operators, verifiers and the authors' tools all call these steps, so they agree.
+//!
+//! ```text
+//!   History ─► past ─► due ─► Owed ─► script ─► evaluate ─► operation, or a Refusal
+//!                                       ▲          │ ▲
+//!                              fewer events ───────┘ └─ Simulator
+//! ```
+//!
+//! 1. `due` decides whether a serial workflow is due at a pin, and with which events. It reads the chains through
+//!    `History`.
+//! 2. `build` turns the script's outcome into the operation. It tries calls through `Simulator`, and runs the script
+//!    again through `Script` if a run's events do not fit one operation.
+//!
+//! A run that needs several operations keeps its progress on the chain, in each operation's `Trailer`. The crate has no
+//! state, clock or I/O of its own, and compiles to WebAssembly. `docs/protocol.md` specifies its rules.
+
+#![warn(unreachable_pub)]
+// Callers name concrete types, whose futures show whether they are `Send`.
+#![allow(async_fn_in_trait)]
+
+mod build;
+mod call_data;
+mod cursor;
+mod due;
+mod limits;
+mod list;
+mod owed;
+mod refusal;
+mod trailer;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::build::simulator::{Script, Simulator, item_meter_call};
+    pub use crate::build::{Built, Evaluation, Evaluator, Pricing, Ran, Run, without_script};
+    pub use crate::call_data::read_call_data;
+    pub use crate::cursor::{Cursor, Position};
+    pub use crate::due::attempts::{
+        MAX_BACKOFF_PERIODS, is_attempt, is_continued, is_prompt_retry, last_chance, last_prompt_slot, open_slots,
+    };
+    pub use crate::due::expiry::{LONGEST_WAIT_DAYS, waits_long};
+    pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};
+    pub use crate::due::past::Past;
+    pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
+    pub use crate::limits::amounts;
+    pub use crate::list::{Item, Key, List, MAX_ITEMS};
+    pub use crate::owed::{Owed, Progress};
+    pub use crate::refusal::Refusal;
+    pub use crate::trailer::{Failure, Part, Skipped, Spent, Trailer};
+}

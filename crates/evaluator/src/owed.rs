@@ -1,0 +1,68 @@
+//! What a due workflow has to do in a slot. `due` finds it, and `build` acts on it.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
+use ditto_sandbox_api::Event;
+
+use crate::cursor::Cursor;
+use crate::list::Key;
+use crate::trailer::Spent;
+
+#[derive(Clone, Debug, Default)]
+pub struct Owed {
+    /// The events that the script receives, ordered by chain, block and index.
+    pub logs: Arc<[Event]>,
+    /// Whether more events wait than it receives.
+    pub more: bool,
+    /// Whether the chain must record that these were only some of the events, because the next operation begins after
+    /// them.
+    pub part: bool,
+    /// Whether the occurrence only re-arms a crossing, so that no code runs.
+    pub rearms: bool,
+    /// Whether the last success left events or items.
+    pub follows_backlog: bool,
+    /// The cursor after these logs. Empty if operations record none.
+    pub cursor: Cursor,
+    /// The cursor after all events of the run.
+    pub end: Cursor,
+    /// `None` where a run cannot have parts: before the fifth edition, with `overlap`, or with a module that logs nothing.
+    pub progress: Option<Arc<Progress>>,
+}
+
+/// The state of a run before an operation.
+#[derive(Clone, Debug, Default)]
+pub struct Progress {
+    /// The run's due time.
+    pub due: Slot,
+    /// The slot of its first operation, unless this is the first.
+    pub first: Option<Slot>,
+    /// Whether an operation has counted towards the workflow's limit.
+    pub is_counted: bool,
+    pub spent: Spent,
+    /// The items that earlier operations executed or skipped.
+    pub handled: BTreeSet<Key>,
+    /// The last of those operations.
+    pub previous: Option<Occurrence>,
+    /// The number of items that were open before it.
+    pub open_before: u64,
+    /// The end of the events that those items stand for.
+    pub listed_until: Cursor,
+    /// Whether another run is due once this one ends. Then this one ends as soon as it cannot continue.
+    pub has_successor: bool,
+    /// The number of operations that reverted since the last success.
+    pub reverts: usize,
+    /// Whether the last success only skipped something whose operations had reverted.
+    pub gave_up_last: bool,
+}
+
+impl Progress {
+    /// The entry of a run's `additions` that tells the SDK which items to leave out.
+    #[must_use]
+    pub fn handled_keys(&self) -> Option<(String, Vec<String>)> {
+        let keys: Vec<String> = self.handled.iter().map(Key::to_string).collect();
+        (!keys.is_empty()).then(|| ("handled".to_owned(), keys))
+    }
+}

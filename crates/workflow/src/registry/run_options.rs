@@ -1,0 +1,99 @@
+//! The options that the fifth edition adds under [`KEY`]. They have their own type, because the fields of
+//! [`Options`](super::options::Options) are released.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::Workflow;
+use super::options::KEY;
+
+/// The keys of [`RunOptions`].
+const KEYS: [&str; 2] = ["skip_failures", "unexpired_since"];
+
+/// How a workflow's runs treat failures and old events.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RunOptions {
+    /// Whether an event or item whose calls fail is skipped. Otherwise the run waits for it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub skip_failures: bool,
+    /// The Unix time up to which the replaced version's events had expired. Later ones keep waiting after an edit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unexpired_since: Option<u64>,
+}
+
+impl RunOptions {
+    /// A workflow's options; the defaults if they are invalid, in which case it is never due.
+    #[must_use]
+    pub fn of(workflow: &Workflow) -> Self {
+        // Most workflows have none, and their arguments need no parsing.
+        if !KEYS.iter().any(|key| workflow.args.contains(key)) {
+            return Self::default();
+        }
+        let arguments: Option<Value> = serde_json::from_str(&workflow.args).ok();
+        let options = arguments.as_ref().and_then(|arguments| arguments.get(KEY));
+        options.and_then(|options| Self::deserialize(options).ok()).unwrap_or_default()
+    }
+
+    /// Removes these options from the value of [`KEY`], and checks them.
+    pub(super) fn take(options: &mut Value) -> Result<Self, serde_json::Error> {
+        let Some(options) = options.as_object_mut() else { return Ok(Self::default()) };
+        let taken: Map<String, Value> = KEYS.iter().filter_map(|key| options.remove_entry(*key)).collect();
+        let taken = Value::Object(taken);
+        let read = Self::deserialize(&taken)?;
+        // Earlier releases refuse these keys with any value, so a default must not read as their absence.
+        if serde_json::to_value(read)? != taken {
+            return Err(serde::de::Error::custom("leave out an option that is empty or false"));
+        }
+        Ok(read)
+    }
+
+    /// Adds the options to published arguments. `None` when the arguments are not an object.
+    #[must_use]
+    pub fn write(&self, args: &str) -> Option<String> {
+        if *self == Self::default() {
+            return Some(args.to_owned());
+        }
+        let mut args: Map<String, Value> =
+            if args.is_empty() { Map::new() } else { serde_json::from_str(args).ok()? };
+        let Ok(Value::Object(own)) = serde_json::to_value(self) else { return None };
+        args.entry(KEY).or_insert_with(|| Map::new().into()).as_object_mut()?.extend(own);
+        Some(Value::Object(args).to_string())
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use ditto_protocol::network::Edition;
+
+    use super::*;
+    use crate::registry::options::{Options, for_script};
+
+    #[test]
+    fn they_travel_beside_the_other_options_and_need_the_fifth_edition() {
+        let options = Options { late_hours: 3, ..Options::default() };
+        let own = RunOptions { skip_failures: true, unexpired_since: Some(7) };
+        let args = own.write(&options.write(r#"{"amount":"5"}"#).unwrap()).unwrap();
+        assert_eq!(Options::read(&args).unwrap(), options);
+        assert_eq!(for_script(&args), r#"{"amount":"5"}"#);
+        let workflow = Workflow { args, ..Workflow::bare(1) };
+        assert_eq!(RunOptions::of(&workflow), own);
+        assert!(workflow.is_known_in(Edition::Five) && !workflow.is_known_in(Edition::Four));
+    }
+
+    #[test]
+    fn a_scripts_own_argument_is_no_option() {
+        let workflow = Workflow { args: r#"{"skip_failures":true}"#.into(), ..Workflow::bare(1) };
+        assert_eq!(RunOptions::of(&workflow), RunOptions::default());
+    }
+
+    #[test]
+    fn invalid_values_invalidate_all_options() {
+        let invalid =
+            [r#""skip_failures":false"#, r#""unexpired_since":null"#, r#""skip_failures":true,"overlap":true"#];
+        for options in invalid {
+            assert!(Options::read(&format!(r#"{{"$ditto":{{{options}}}}}"#)).is_err(), "{options}");
+        }
+    }
+}

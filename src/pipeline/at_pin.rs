@@ -1,0 +1,203 @@
+//! The target chain at a slot's pin, as the evaluator sees it. The build stage and verifiers share it.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, keccak256};
+use ditto_chain::bindings::dry_run::DryRun::Standing;
+use ditto_chain::bindings::item_meter::ItemMeter;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
+use ditto_chain::{Batcher, ContractsConfig, Head, Request, Rpc, RpcError, StoragePrice};
+use ditto_evaluator::internal::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::Chain;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::Task;
+use ditto_protocol::terms::Terms;
+use ditto_runtime::eviction::keep_most;
+use ditto_workflow::curated::{self, Follow};
+use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
+use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::registry::declared_calls;
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared};
+use parking_lot::Mutex;
+
+use crate::pipeline::messages::SlotContext;
+use crate::pipeline::script::DueScript;
+
+/// Most policies kept in memory.
+const POLICIES: usize = 4_096;
+
+/// The content behind the hash in a session.
+#[derive(Clone, Debug)]
+pub enum Signed {
+    Policy(Arc<Policy>),
+    /// The policies of a curator.
+    Follow(Arc<Follow>),
+}
+
+/// Signed content that is read once for all occurrences that need it, and the block at which it is read.
+pub type Reading = (B256, Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>);
+
+/// Why there is no policy.
+#[derive(Clone, Debug)]
+pub enum NoPolicy {
+    /// The published policy is invalid.
+    Breach(Breach),
+    /// The endpoint failed.
+    Rpc(RpcError),
+}
+
+pub(crate) struct AtPin<'a> {
+    pub node: &'a Batcher,
+    pub dry_runs: &'a DryRuns,
+    /// Policies by hash, read or being read.
+    pub policies: &'a Mutex<HashMap<B256, Reading>>,
+    pub contracts: ContractsConfig,
+    pub domain: &'a SigningDomain,
+    pub context: &'a SlotContext,
+}
+
+/// The terms of a slot's operations, with a rollup's data fee at the pin.
+pub(crate) async fn terms_at(network: &NetworkConfig, node: &Rpc, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
+    let edition = network.edition(slot);
+    let terms = network.at(slot).terms(edition);
+    let Some(price) = Chain::for_terms(network.target_chain, edition).data_price else { return Ok(terms) };
+    let (to, data) = price.question();
+    let answer: Bytes = node.ask_for(Request::call(to, &data, head.hash)).await?;
+    let malformed = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
+    Ok(Terms { data_wei: price.read_in(edition, &answer).ok_or_else(malformed)?, ..terms })
+}
+
+impl Simulator for AtPin<'_> {
+    async fn standing(&self, account: Address, session_key: Address, lane: u32) -> Result<Standing, RpcError> {
+        self.dry_runs.session_state(account, session_key, lane, self.block(), self.context.is_early()).await
+    }
+
+    async fn policy(&self, hash: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError> {
+        self.policy_in_force(hash).await
+    }
+
+    async fn limits(&self, account: Address, session_key: Address) -> Result<Limits, RpcError> {
+        let call = limitsOfCall { account, sessionKey: session_key };
+        self.node.call(self.contracts.validator_module, &call, self.block(), None).await
+    }
+
+    async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
+        self.dry_runs.storage_price(self.block()).await
+    }
+
+    async fn meter(&self, account: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
+        self.dry_runs.measure(account, call_data, gas, self.block()).await
+    }
+
+    async fn try_items(
+        &self,
+        account: Address,
+        call: &ItemMeter::tryItemsCall,
+    ) -> Result<Vec<ItemMeter::Outcome>, RpcError> {
+        let gas = format!("{:#x}", self.storage_price().await?.trial_gas());
+        self.node.call_with(account, call, self.block(), Some(&ItemMeter::DEPLOYED_BYTECODE), &gas).await
+    }
+
+    async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
+        self.dry_runs.dry_run(self.domain, task, self.block()).await
+    }
+}
+
+impl AtPin<'_> {
+    /// The operation for the outcome of a script's first run.
+    pub(crate) async fn evaluate(&self, script: &DueScript<'_>, ran: Ran) -> Result<Evaluation, RpcError> {
+        let context = self.context;
+        let due = script.due;
+        let pricing = Pricing {
+            slot: context.slot,
+            edition: context.edition,
+            terms: context.terms,
+            timestamp: context.head.timestamp,
+            base_fee: context.head.base_fee,
+            members: context.set.members.len(),
+        };
+        let run = Run {
+            workflow: &due.workflow,
+            occurrence: due.occurrence,
+            is_declared: declared_calls(&due.code).is_some(),
+            owed: &due.events.owed,
+        };
+        let evaluator =
+            Evaluator { chain: self, script, network: script.network, contracts: self.contracts, pricing, run };
+        evaluator.evaluate(ran).await
+    }
+
+    fn block(&self) -> B256 {
+        self.context.head.hash
+    }
+
+    /// The policy that a session's hash stands for: its own, or the one of its curator that is in force at the pin.
+    async fn policy_in_force(&self, hash: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError> {
+        let context = self.context;
+        let follow = match self.signed(hash, context.head.hash).await? {
+            Ok(Signed::Policy(policy)) => return Ok(Ok(policy)),
+            // In the first edition, no operator can read it.
+            Ok(Signed::Follow(follow)) if context.edition.rules().curators => follow,
+            Ok(Signed::Follow(_)) => return Ok(Err(Breach::Unreadable)),
+            Err(breach) => return Ok(Err(breach)),
+        };
+        let version = curated::at_pin(self.node, self.contracts.registry, &follow, &context.head).await?;
+        let Some(version) = version else { return Ok(Err(Breach::Unreadable)) };
+        Ok(match self.signed(version.policy, context.head.hash).await? {
+            Ok(Signed::Policy(policy)) => Ok(Arc::new(policy.within(&follow.within))),
+            Ok(Signed::Follow(_)) => Err(Breach::Unreadable),
+            Err(breach) => Err(breach),
+        })
+    }
+
+    async fn signed(&self, hash: B256, block: B256) -> Result<Result<Signed, Breach>, RpcError> {
+        let fresh = || read_policy(self.node.clone(), self.contracts.registry, hash, block);
+        let (at, reading) = {
+            let mut policies = self.policies.lock();
+            if policies.len() >= POLICIES && !policies.contains_key(&hash) {
+                let mut keep = keep_most();
+                policies.retain(|_, _| keep());
+            }
+            policies.entry(hash).or_insert_with(|| (block, fresh().boxed().shared())).clone()
+        };
+        let mut read = reading.clone().await;
+        if read.is_err() {
+            // The next one reads the policy again.
+            self.forget(hash, &reading);
+            // It may be missing at another block and exist at this one.
+            if at != block {
+                read = fresh().await;
+            }
+        }
+        match read {
+            Ok(policy) => Ok(Ok(policy)),
+            Err(NoPolicy::Breach(breach)) => Ok(Err(breach)),
+            Err(NoPolicy::Rpc(error)) => Err(error),
+        }
+    }
+
+    fn forget(&self, hash: B256, reading: &Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>) {
+        let mut policies = self.policies.lock();
+        if policies.get(&hash).is_some_and(|(_, kept)| kept.ptr_eq(reading)) {
+            policies.remove(&hash);
+        }
+    }
+}
+
+async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {
+    let call = WorkflowRegistry::policyOfCall { policyHash: hash };
+    let bytes = match node.call(registry, &call, block, None).await {
+        Ok(bytes) if keccak256(&bytes) == hash => bytes,
+        Ok(_) | Err(RpcError::Reverted(_)) => return Err(NoPolicy::Breach(Breach::Unreadable)),
+        Err(error) => return Err(NoPolicy::Rpc(error)),
+    };
+    if let Some(follow) = Follow::read(&bytes) {
+        return Ok(Signed::Follow(Arc::new(follow)));
+    }
+    ditto_workflow::policy::read(&bytes).map(|policy| Signed::Policy(Arc::new(policy))).map_err(NoPolicy::Breach)
+}

@@ -1,0 +1,51 @@
+//! Lets the scheduler follow the events of workflows, so that those without any can sleep.
+
+use std::sync::Arc;
+
+use ditto_chain::RpcError;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
+
+use super::{Occurrences, Unknown};
+use crate::observe::failures::Work;
+use crate::pipeline::messages::SlotContext;
+
+impl Occurrences {
+    /// Matches a chain's new blocks against the event triggers, and returns the workflows whose events have changed.
+    pub(crate) async fn new_events(&self, pin: Pin, context: &SlotContext) -> Result<Vec<WorkflowId>, Unknown> {
+        let index = self.events.get(&pin.chain_id).ok_or(Unknown)?;
+        let triggers = index.triggers() as u64;
+        if triggers == 0 {
+            return Ok(index.take_changed());
+        }
+        let advanced = context.end.within(index.advance(pin, true)).await;
+        if advanced.and_then(|advanced| advanced.map_err(|error| self.without_logs(&error)).ok()).is_none() {
+            self.failures.count_watched(Work::Events, context.slot, 0, triggers);
+            metrics::counter!("ditto_operator_triggers_unknown_total").increment(triggers);
+            return Err(Unknown);
+        }
+        self.failures.count_watched(Work::Events, context.slot, index.live_triggers() as u64, 0);
+        Ok(index.take_changed())
+    }
+
+    /// Whether a workflow has event triggers, and [`Self::new_events`] reports every change of their events.
+    pub(crate) fn follows_events(&self, workflow: &Arc<Workflow>) -> bool {
+        let is_live = |at, chain| self.events.get(&chain).is_some_and(|index| index.is_live(workflow, at));
+        workflow.events().map(|(at, event)| is_live(at, event.chain_id)).min() == Some(true)
+    }
+
+    /// Stops following the events of a workflow that cannot run.
+    pub(crate) fn forget_events(&self, workflow: &Arc<Workflow>) {
+        for (at, event) in workflow.events() {
+            if let Some(index) = self.events.get(&event.chain_id) {
+                index.forget(workflow, at);
+            }
+        }
+    }
+
+    pub(super) fn without_logs(&self, error: &RpcError) -> Unknown {
+        self.failures.explain("cannot read the logs of event triggers", error);
+        Unknown
+    }
+}

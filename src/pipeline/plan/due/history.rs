@@ -1,0 +1,235 @@
+//! Answers the evaluator's questions about a slot, from this operator's indexes and records.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::sol_types::{SolCall, SolEvent};
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
+use ditto_chain::{LogEntry, LogFilter, Request};
+use ditto_evaluator::internal::{AtSlot, Executed, History, Position, Trailer, is_continued, outcome_in};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::PinTimes;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
+use ditto_sandbox::{Event, Read};
+use ditto_workflow::registry::triggers::{Condition, EventFilter};
+use ditto_workflow::registry::{Publication, Workflow};
+
+use super::{Occurrences, Unknown, pin_of, returned};
+use crate::pipeline::in_flight::InFlight;
+use crate::pipeline::messages::SlotContext;
+
+/// The search for a trailer also covers this many earlier slots, because a list's other operations are needed next.
+const EARLIER_TRAILERS: Slot = 128;
+
+/// This operator's view of one slot.
+#[derive(Clone, Copy)]
+pub(super) struct Indexed<'a> {
+    of: &'a Occurrences,
+    context: &'a SlotContext,
+}
+
+#[derive(serde::Deserialize)]
+struct Block {
+    number: U64,
+}
+
+impl Occurrences {
+    /// The evaluator's rules in a slot.
+    pub(super) fn at<'a>(&'a self, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
+        let history = Indexed { of: self, context };
+        AtSlot { history, network: &self.network, slot: context.slot, edition: context.edition, pins: &context.pins }
+    }
+}
+
+impl History for Indexed<'_> {
+    fn pin_times(&self, chain: u64) -> PinTimes<'_> {
+        self.of.pin_times(chain)
+    }
+
+    async fn logs_trailers(&self) -> Result<bool, Unknown> {
+        let Self { of, context } = *self;
+        if !of.logs_cursors.load(Ordering::Relaxed) {
+            let read = Read::Call { to: of.module, data: recordsCursorsCall::SELECTOR.into() };
+            let answer = returned(context.reads.read(of.network.target_chain, read).await)?;
+            of.logs_cursors.fetch_or(!answer.is_empty(), Ordering::Relaxed);
+        }
+        Ok(of.logs_cursors.load(Ordering::Relaxed))
+    }
+
+    async fn executions(&self, of: Publication) -> Result<Executed, Unknown> {
+        self.of.executions.of(of, self.context).await
+    }
+
+    /// An operation executes after its slot's pin and within its last attempt's validity, so its event is searched in these
+    /// few blocks, once.
+    async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
+        let Self { of, context } = *self;
+        let derived = of.derived(context);
+        if let Some(success) = derived.outcomes.get(&execution) {
+            return Ok(success);
+        }
+        let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
+        let modules = [Some(of.module), of.executions.predecessor(context).await?];
+        let read = |logs: &[LogEntry]| {
+            let of_log = |log: &LogEntry| {
+                modules.iter().flatten().find_map(|module| outcome_in(*module, &log.topics, &log.data, execution))
+            };
+            logs.iter().find_map(of_log)
+        };
+        let success = self.find(execution.slot..=execution.slot, of.entry_point, topics, read).await?;
+        derived.outcomes.insert(execution, success);
+        Ok(success)
+    }
+
+    async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
+        let Self { of, context } = *self;
+        let Some(module) = of.executions.predecessor(context).await? else { return Ok(false) };
+        let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
+        let call = isSpentCall { account, sessionNonce: number };
+        of.node.call(module, &call, context.head.hash, None).await.map_err(|_| Unknown)
+    }
+
+    async fn trailer(&self, account: Address, execution: Occurrence) -> Result<Arc<Trailer>, Unknown> {
+        let trailers = &self.of.executions.trailers;
+        if let Some(trailer) = trailers.get(account, execution) {
+            return Ok(trailer);
+        }
+        let topics = vec![vec![CursorRecorded::SIGNATURE_HASH], vec![account.into_word()]];
+        let read = |logs: &[LogEntry]| {
+            let noted = logs.iter().filter_map(|log| trailers.note(&log.topics, &log.data));
+            noted.filter(|(of, _)| *of == execution).last().map(|(_, trailer)| trailer)
+        };
+        let earlier = if self.context.edition.rules().parts { EARLIER_TRAILERS } else { 0 };
+        self.find(execution.slot.saturating_sub(earlier)..=execution.slot, self.of.module, topics, read).await
+    }
+
+    async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
+        self.of.blocks.at(pin, seconds).await
+    }
+
+    async fn block_time(&self, pin: Pin, number: u64) -> Result<u64, Unknown> {
+        self.of.blocks.time(pin, number).await
+    }
+
+    async fn logs(
+        &self,
+        workflow: &Arc<Workflow>,
+        trigger: (u8, &EventFilter),
+        range: (Position, Pin),
+        runs: usize,
+    ) -> Result<Vec<Event>, Unknown> {
+        let index = self.of.events.get(&trigger.1.chain_id).ok_or(Unknown)?;
+        index.since(workflow, trigger, range, runs).await.map_err(|error| self.of.without_logs(&error))
+    }
+
+    async fn answer(&self, condition: &Condition, block: Pin) -> Result<Bytes, Unknown> {
+        let Self { of, context } = *self;
+        let read = Read::Call { to: condition.target, data: condition.data.clone() };
+        if pin_of(context, block.chain_id) != Some(block) {
+            return returned(of.reads.at(block, read).await);
+        }
+        returned(context.reads.read(block.chain_id, read).await).inspect_err(|_| {
+            let call = format!("the endpoint of chain {} fails `eth_call` to {}", block.chain_id, condition.target);
+            of.failures.explain("cannot evaluate a condition", &call);
+        })
+    }
+
+    async fn is_final(&self, chain: u64, number: u64) -> bool {
+        let Some(node) = self.of.reads.chains().get(&chain) else { return false };
+        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["finalized", false]));
+        let is_final = node.rpc().ask_for::<Block>(request).await.is_ok_and(|block| block.number >= U64::from(number));
+        if !is_final {
+            self.of.failures.explain("triggers wait for finality", &format!("chain {chain} is late"));
+        }
+        is_final
+    }
+
+    fn has_new_values(&self, workflow: &Workflow, served: Option<Slot>) -> bool {
+        self.of.has_new_values(workflow, self.context.slot, |first| served >= Some(first))
+    }
+
+    fn is_in_flight(&self, workflow: WorkflowId, executed: Option<Slot>) -> bool {
+        let Self { of, context } = *self;
+        let every = of.network.attempt_every_in(context.slot);
+        is_in_flight(&of.in_flight, workflow, context.slot, executed, every, context.room.is_scarce())
+    }
+
+    fn had_nothing_to_do(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
+        self.of.in_flight.is_over(workflow, due_slot)
+    }
+
+    fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, could_act: Slot, executed: Option<Slot>) -> bool {
+        self.of.is_attempted(workflow, due_slot, could_act, self.context.slot, Some(executed))
+    }
+
+    fn is_continued(&self, workflow: WorkflowId, last: Slot) -> bool {
+        is_continued(&self.of.network, workflow, last, self.context.slot)
+    }
+}
+
+impl Indexed<'_> {
+    /// Reads from a contract's logs in the blocks in which the occurrences of these slots can have executed.
+    async fn find<T>(
+        &self,
+        slots: std::ops::RangeInclusive<Slot>,
+        contract: Address,
+        topics: Vec<Vec<B256>>,
+        read: impl Fn(&[LogEntry]) -> Option<T>,
+    ) -> Result<T, Unknown> {
+        let Self { of, context } = *self;
+        let chain_id = of.network.target_chain;
+        let pin = pin_of(context, chain_id).ok_or(Unknown)?;
+        // An overlapping workflow's occurrence may have been carried over.
+        let last_attempt = of.network.last_attempt(*slots.end());
+        let (before, last) = tokio::try_join!(
+            of.blocks.at(pin, of.pin_times(chain_id).at(*slots.start())),
+            of.blocks.at(pin, of.network.valid_until(last_attempt)),
+        )?;
+        let from = before.map_or(0, |block| block.number) + 1;
+        let filter = LogFilter { address: vec![contract], topics, from, to: last.ok_or(Unknown)?.number };
+        let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
+        let logs = of.node.logs(anchor, &filter).await.map_err(|error| {
+            of.failures.explain("cannot read the result of an execution", &error);
+            Unknown
+        })?;
+        // The module shows the execution, so there was a log. Without one, the endpoint's answer is incomplete.
+        read(&logs).ok_or_else(|| {
+            let cause =
+                format!("the endpoint has no log for it in blocks {} to {}; is it pruned?", filter.from, filter.to);
+            of.failures.explain("cannot read the result of an execution", &cause);
+            Unknown
+        })
+    }
+}
+
+/// Whether this operator waits for its last operation of a workflow. `executed` is the last one that the chain shows.
+fn is_in_flight(records: &InFlight, id: u64, slot: Slot, executed: Option<Slot>, every: u64, is_scarce: bool) -> bool {
+    let is_overloaded = records.was_overloaded(slot.saturating_sub(every));
+    let last = records.last_approved(id, executed);
+    let age = records.first_approved(id).map_or(0, |first| slot.saturating_sub(first));
+    // An operation that did not execute may mean that operators are out of step. All act when a second period begins.
+    if age >= every && slot % (2 * every) == every {
+        return false;
+    }
+    // On a full chain, a second operation for the same nonce would take another workflow's room.
+    let takes_room = is_scarce && (1..every).contains(&age);
+    takes_room
+        || last.is_some_and(|sent| waits(sent, slot, every, is_overloaded))
+        || records.was_just_attempted(id, slot, executed)
+}
+
+/// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
+///
+/// Operators may have approved in different slots, because some were late once. If all of them always waited, the
+/// rest would never be a quorum. So in every second period none of them waits, which also retries a failed attempt
+/// soon. An overloaded operator still waits for an operation of the same period, to save work.
+fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
+    let period = slot / every;
+    sent < slot
+        && slot < sent.saturating_add(every)
+        && (period.is_multiple_of(2) || (is_overloaded && sent / every == period))
+}

@@ -1,0 +1,122 @@
+//! Runs an occurrence's script in the sandbox, for the simulate and build stages and for verifiers.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, keccak256};
+use ditto_evaluator::internal::{Ran, Script};
+use ditto_protocol::network::NetworkConfig;
+use ditto_sandbox::{Busy, Event, Input, Job, Limits, Observed, Outcome, ReadRequest, Reads, Report, Sandbox};
+use ditto_workflow::reads::Reader;
+use tokio::runtime::Handle;
+use tokio::sync::oneshot;
+use tracing::Span;
+
+use crate::load::costs::Costs;
+use crate::pipeline::input::input_of;
+use crate::pipeline::messages::{Due, Trouble};
+
+/// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
+const ATTESTER_TIME_FACTOR: u32 = 3;
+
+/// Runs scripts: the sandbox, or a simulation of a whole network, which computes the outcomes itself.
+pub trait Runs: Send + Sync {
+    /// As [`Sandbox::limits_of`].
+    fn limits_of(&self, workflow: &str) -> Limits;
+    /// As [`Sandbox::submit`].
+    ///
+    /// # Errors
+    /// When it has no room for the job.
+    fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy>;
+    /// As [`Sandbox::submit_observed`].
+    ///
+    /// # Errors
+    /// As [`Self::submit`].
+    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
+        self.submit(job, reads, Box::new(|report| done(report, Observed::Slot)))
+    }
+}
+
+/// Receives a run's report.
+pub type Done = Box<dyn FnOnce(Report, Observed) + Send>;
+
+impl Runs for Sandbox {
+    fn limits_of(&self, workflow: &str) -> Limits {
+        Sandbox::limits_of(self, workflow)
+    }
+
+    fn submit(&self, job: Job, reads: Arc<dyn Reads>, done: Box<dyn FnOnce(Report) + Send>) -> Result<(), Busy> {
+        Sandbox::submit(self, job, reads, done)
+    }
+
+    fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
+        Sandbox::submit_observed(self, job, reads, done)
+    }
+}
+
+/// The script of a due occurrence.
+pub(crate) struct DueScript<'a> {
+    pub sandbox: &'a dyn Runs,
+    pub network: &'a NetworkConfig,
+    /// The registry, which stores workflows' state.
+    pub registry: Address,
+    pub due: &'a Due,
+    /// The multiple of the usual time that a run gets.
+    pub time_factor: u32,
+    /// Charged with the processor time of each run.
+    pub costs: Option<&'a Costs>,
+}
+
+/// A performer's runs get the usual time, and an attester's more.
+pub(crate) fn time_factor(due: &Due) -> u32 {
+    if due.context.own_rank == Some(0) { 1 } else { ATTESTER_TIME_FACTOR }
+}
+
+impl DueScript<'_> {
+    /// Runs it with all of the occurrence's events.
+    pub(crate) async fn first(&self) -> Result<(Report, Observed), Trouble> {
+        self.with(input_of(self.due, self.network, self.registry)).await
+    }
+
+    async fn with(&self, input: Input) -> Result<(Report, Observed), Trouble> {
+        let Due { workflow, context, code, .. } = self.due;
+        let limits = self.sandbox.limits_of(&input.workflow).times(self.time_factor);
+        // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
+        let job = Job { code: code.clone(), input, limits, until: context.results_until.instant() };
+        let reader = Reader { reads: context.reads.clone(), runtime: Handle::current(), span: Span::current() };
+        let (done, ended) = oneshot::channel();
+        // The receiver is gone only when the stage was stopped.
+        let done = Box::new(move |report, observed| drop(done.send((report, observed))));
+        self.sandbox.submit_observed(job, Arc::new(reader), done).map_err(|Busy| Trouble::Busy)?;
+        let (report, observed) = ended.await.map_err(|_| Trouble::Crashed)?;
+        if let Some(costs) = self.costs {
+            costs.charge(workflow.account, workflow.id, report.cpu, !report.outcome.trouble());
+        }
+        Ok((report, observed))
+    }
+}
+
+impl Script for DueScript<'_> {
+    async fn run(&self, events: &[Event], more: bool) -> Ran {
+        let input =
+            Input { events: events.to_vec(), more_events: more, ..input_of(self.due, self.network, self.registry) };
+        match self.with(input).await {
+            Ok((report, _)) => Ran { reads: hash_reads(&report.reads), outcome: report.outcome },
+            Err(_) => Ran { outcome: Outcome::Crashed, reads: B256::ZERO },
+        }
+    }
+}
+
+/// keccak256 over the reads in the order of the requests: chain, method, parameters (each with its length) and hash
+/// of the answer.
+pub(crate) fn hash_reads(reads: &[(ReadRequest, [u8; 32])]) -> B256 {
+    let mut bytes = Vec::with_capacity(reads.len() * 128);
+    for (request, answer) in reads {
+        bytes.extend_from_slice(&request.chain_id.to_be_bytes());
+        for text in [&request.method, &request.params] {
+            bytes.extend_from_slice(&(text.len() as u64).to_be_bytes());
+            bytes.extend_from_slice(text.as_bytes());
+        }
+        bytes.extend_from_slice(answer);
+    }
+    keccak256(bytes)
+}

@@ -1,0 +1,35 @@
+//! Compares an executed operation with the one that the evaluator builds.
+
+use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
+use ditto_evaluator::internal::Built;
+
+/// The first part in which an operation differs; `None` if it is the same. `sharers` is the size of its batch, if that may
+/// have a surcharge.
+pub(super) fn difference(
+    executed: &PackedUserOperation,
+    built: &Built,
+    sharers: Option<usize>,
+) -> Option<&'static str> {
+    let own: PackedUserOperation = built.task.packed().into();
+    let surcharge = sharers.map_or(0, |sharers| built.surcharge.of(sharers));
+    let added = executed.preVerificationGas.checked_sub(own.preVerificationGas);
+    // A signature has the session's key and the spent number, and then the validity.
+    let parts = [
+        (executed.callData == own.callData, "its run returns other calls than were executed"),
+        (
+            executed.signature.get(..52) == own.signature.get(..52),
+            "it records other events as handled than its run got",
+        ),
+        (executed.signature == own.signature, "its validity is not that of its slot"),
+        (executed.nonce == own.nonce, "its nonce is not the one at its pin"),
+        (executed.accountGasLimits == own.accountGasLimits, "its gas limits are not those of its dry run"),
+        (
+            added.is_some_and(|added| added.is_zero() || added == surcharge),
+            "it pays the submitter another amount than the terms",
+        ),
+        (executed.gasFees == own.gasFees, "its fees are not those at its pin"),
+        (executed.paymasterAndData == own.paymasterAndData, "it names another paymaster than its workflow"),
+        (executed.initCode == own.initCode, "it deploys an account"),
+    ];
+    parts.into_iter().find(|(is_same, _)| !is_same).map(|(_, difference)| difference)
+}
