@@ -13,6 +13,7 @@ use crate::chain::published::Found;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::limits::ETHER;
+use crate::model::limits::inner_call::InnerCall;
 use crate::model::limits::onchain;
 use crate::model::tokens::{Units, counts_token};
 
@@ -117,7 +118,8 @@ impl Permissions {
             let recipients: Vec<String> = rule.recipients.iter().map(Address::to_string).collect();
             all.push(format!("{} is {}", self.name(rule, rule.recipientArgument), recipients.join(" or ")));
         }
-        for &ArgumentRule { number, least, most } in &rule.arguments {
+        let (inner, arguments) = InnerCall::split(&rule.arguments);
+        for ArgumentRule { number, least, most } in arguments {
             let (name, from, to) =
                 (self.name(rule, number), self.value(rule, number, least), self.value(rule, number, most));
             all.push(match (least.is_zero(), most == U256::MAX) {
@@ -126,6 +128,10 @@ impl Permissions {
                 (_, true) => format!("{name} is at least {from}"),
                 _ => format!("{name} is from {from} to {to}"),
             });
+        }
+        if let Some(InnerCall { offset_word, selector, .. }) = inner {
+            let function = self.known.signature(selector.0).unwrap_or_else(|| format!("function {selector}"));
+            all.push(format!("{} is a call of {function}", self.name(rule, offset_word)));
         }
         if all.is_empty() && !rule.selector.is_zero() {
             all.push("with any arguments".to_owned());
@@ -194,6 +200,20 @@ mod tests {
     use alloy::primitives::keccak256;
 
     use super::*;
+
+    #[test]
+    fn the_function_that_bytes_must_call_is_named() {
+        use crate::model::manifest::tests::{GOOD, load};
+        let entry = "\"run(bytes data, uint256 value)\"\nwhere = { data.call = 'increase(uint256)', value = 0 }";
+        let manifest = load(&GOOD.replace("\"transfer(address to, uint256 amount)\"", entry)).unwrap();
+        let conditions = |code| {
+            let limits = crate::model::limits::of_all(&manifest).unwrap().encoded;
+            let permissions = Permissions { limits, today: Vec::new(), known: Decoder::gather(&manifest, code) };
+            permissions.in_words().remove(1).1
+        };
+        assert_eq!(conditions(""), ["`value` is 0", "`data` is a call of function 0x30f3f0db"]);
+        assert_eq!(conditions("\"function increase(uint256)\"")[1], "`data` is a call of increase(uint256)");
+    }
 
     #[test]
     fn a_swap_counts_in_a_token_only_if_the_rule_fixes_it() {

@@ -21,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use crate::model::amount::Amount;
 use crate::model::document::signature::{self, Structs};
 use crate::model::grant::{Grant, GrantTable};
+use crate::model::payments::PaymentsTable;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
@@ -37,6 +38,9 @@ pub struct Manifest {
     /// as in Ditto's workflow documents.
     #[serde(default)]
     pub steps: Vec<serde_json::Value>,
+    /// Instead of TypeScript: a CSV file with the payments to make whenever the workflow is due.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) payments: Option<PaymentsTable>,
     /// Whether to publish the TypeScript as written, or the compiled code.
     #[serde(default)]
     pub publish: Form,
@@ -84,6 +88,9 @@ pub struct Manifest {
     /// For how many hours a missed run is still made. Default: 24.
     #[serde(default)]
     pub late_hours: Option<u64>,
+    /// Whether an item or event whose calls fail is skipped, or makes the run wait. Default: `wait`.
+    #[serde(default, skip_serializing_if = "OnFailure::is_default")]
+    pub(crate) on_failure: OnFailure,
     /// Successes in an earlier deployment of the contracts, which count for `count` and `interval`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier: Option<EarlierTable>,
@@ -114,6 +121,23 @@ pub struct Manifest {
     /// The endpoints of the chains that it reads or acts on, by chain id. They are not published.
     #[serde(default)]
     pub chains: BTreeMap<u64, ChainConfig>,
+}
+
+/// Whether an item or event whose calls fail is skipped, or makes the run wait.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum OnFailure {
+    /// The run waits until the calls succeed.
+    #[default]
+    Wait,
+    /// The run continues without it.
+    Skip,
+}
+
+impl OnFailure {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 /// The `earlier` table: successes that the registry does not know.
@@ -451,7 +475,11 @@ impl ManifestError {
 
 /// The selector of an allowed call; zero for a plain transfer.
 pub(crate) fn selector(allow: &AllowTable) -> Result<FixedBytes<4>, String> {
-    let Some(call) = &allow.call else { return Ok(FixedBytes::ZERO) };
+    allow.call.as_deref().map_or(Ok(FixedBytes::ZERO), selector_of)
+}
+
+/// The selector of a function that is written as a signature, or as a selector in hexadecimal.
+pub(crate) fn selector_of(call: &str) -> Result<FixedBytes<4>, String> {
     if let Some(digits) = call.strip_prefix("0x") {
         let mut selector = [0; 4];
         alloy::hex::decode_to_slice(digits, &mut selector)
@@ -523,6 +551,15 @@ pub(crate) mod tests {
             "each workflow has its own session key"
         );
         assert_ne!(manifest.session_key(account), manifest.session_key(Address::ZERO));
+    }
+
+    #[test]
+    fn failures_wait_unless_the_author_chooses_skipping() {
+        let written = |top: &str| serde_json::to_value(load(&format!("{top}\n{GOOD}")).unwrap()).unwrap();
+        assert_eq!(load(GOOD).unwrap().on_failure, OnFailure::Wait);
+        assert_eq!(written("on_failure = 'wait'").get("on_failure"), None);
+        assert_eq!(written("on_failure = 'skip'")["on_failure"], "skip");
+        assert!(load(&format!("on_failure = 'ignore'\n{GOOD}")).unwrap_err().contains("on_failure"));
     }
 
     #[test]

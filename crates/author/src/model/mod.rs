@@ -17,6 +17,7 @@ pub(crate) mod grant;
 pub(crate) mod limits;
 pub(crate) mod manifest;
 pub(crate) mod outcome;
+pub(crate) mod payments;
 pub(crate) mod project;
 pub(crate) mod publication;
 pub(crate) mod restored;

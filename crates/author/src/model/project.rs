@@ -11,6 +11,8 @@ use ditto_sandbox_api::{Call, Edition};
 use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
+#[cfg(unix)]
+use crate::model::payments::expansion;
 use crate::model::{document, funding, schedule, system};
 
 /// File name of the manifest in a workflow's directory.
@@ -77,15 +79,27 @@ impl Project {
             manifest.code = Some(script.into());
         }
         let dir = manifest_path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        let generated = expansion::expand(&mut manifest, dir)?;
         let declared = complete(&mut manifest).with_context(|| manifest_path.display().to_string())?;
         let dir = dir.to_owned();
         if manifest.follow.is_some() && (declared.is_some() || manifest.code.is_some()) {
             bail!("`follow`: the code is the curator's, so remove `code` and [[steps]], or this table");
         }
-        if declared.is_some() || manifest.follow.is_some() {
-            let (code_path, code) = (manifest_path.clone(), String::new());
-            let (as_written, pieces, unjoined) = (None, Vec::new(), None);
-            return Ok(Self { dir, manifest_path, manifest, code_path, code, as_written, pieces, unjoined, declared });
+        if generated.is_some() || declared.is_some() || manifest.follow.is_some() {
+            let code_path = if generated.is_some() { dir.join(expansion::SCRIPT) } else { manifest_path.clone() };
+            let code = generated.unwrap_or_default();
+            let pieces = Vec::new();
+            return Ok(Self {
+                dir,
+                manifest_path,
+                manifest,
+                code_path,
+                code,
+                as_written: None,
+                pieces,
+                unjoined: None,
+                declared,
+            });
         }
         let code_path = dir.join(manifest.code());
         let written = read(&code_path)?;
@@ -192,7 +206,7 @@ pub(crate) fn plain(text: &str) -> String {
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &str) -> String {
     /// Top-level keys, which must precede the first table in TOML.
-    const TOP: [&str; 14] = [
+    const TOP: [&str; 15] = [
         "state",
         "count",
         "interval",
@@ -203,6 +217,7 @@ fn advised(error: &str) -> String {
         "finality_seconds",
         "confirmation_seconds",
         "late_hours",
+        "on_failure",
         "earlier",
         "account",
         "publish",

@@ -84,6 +84,7 @@ fn manifest(network: &Network, mut written: Value) -> Result<Manifest, ManifestE
         ("target_chain", manifest.target_chain != chain, "the network executes on another chain"),
         ("paymaster.address", manifest.paymaster.as_ref().is_some_and(|it| it.address.is_zero()), "it is zero"),
         ("follow", manifest.follow.is_some(), "only the command line can follow a curator"),
+        ("payments", manifest.payments.is_some(), "only the command line can read a list from a file"),
     ] {
         if is_wrong {
             return Err(ManifestError::new(key, problem));

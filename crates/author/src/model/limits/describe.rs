@@ -46,12 +46,15 @@ impl SessionLimits {
         let mut spent = vec![U256::ZERO; self.entries.len()];
         for (index, call) in calls.iter().enumerate() {
             let entries = self.entries.iter().zip(&mut spent).filter(|(entry, _)| entry.is_for(call));
-            let fits = |bound: &&Bound| bound.argument.of(call).is_some_and(|word| bound.allowed.fits(word));
-            let entry = entries.min_by_key(|(entry, _)| entry.bounds.iter().filter(|bound| !fits(bound)).count());
+            let entry = entries.min_by_key(|(entry, _)| entry.bounds.iter().filter(|bound| !bound.fits(call)).count());
             let Some((entry, spent)) = entry else { continue };
-            for Bound { argument, allowed: of } in &entry.bounds {
+            for Bound { argument, allowed: of } in entry.bounds.iter().filter(|bound| !bound.fits(call)) {
                 match argument.of(call) {
-                    Some(word) if of.fits(word) => {}
+                    Some(_) if matches!(of, Allowed::Call { .. }) => found.push(format!(
+                        "call {index}: by the session's limits `{}` {}, in the standard encoding, and this one is not",
+                        argument.name,
+                        entry.in_words(&argument.kind, of)
+                    )),
                     Some(word) => found.push(format!(
                         "call {index}: `{}` is {}, and by the session's limits it {}",
                         argument.name,
@@ -109,6 +112,7 @@ impl Entry {
                 let words: Vec<String> = words.iter().map(|word| self.shown(kind, *word)).collect();
                 format!("is {}", words.join(" or "))
             }
+            Allowed::Call { signature, .. } => format!("is a call of {signature}"),
         }
     }
 
@@ -144,9 +148,26 @@ impl Entry {
     }
 }
 
+impl Bound {
+    fn fits(&self, call: &Call) -> bool {
+        match &self.allowed {
+            Allowed::Call { call: inner, .. } => inner
+                .rules()
+                .iter()
+                .all(|rule| word(call, rule.number).is_some_and(|word| (rule.least..=rule.most).contains(&word))),
+            allowed => self.argument.of(call).is_some_and(|word| allowed.fits(word)),
+        }
+    }
+}
+
 impl Argument {
     fn of(&self, call: &Call) -> Option<U256> {
-        let at = 4 + 32 * usize::from(self.word);
-        call.data.get(at..at + 32).map(U256::from_be_slice)
+        word(call, self.word)
     }
+}
+
+/// The word with this index after the selector.
+fn word(call: &Call, number: u16) -> Option<U256> {
+    let at = 4 + 32 * usize::from(number);
+    call.data.get(at..at + 32).map(U256::from_be_slice)
 }

@@ -35,9 +35,7 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
             if alternatives.len().saturating_mul(ranges.len()) > MAX_RULES {
                 return Err(too_many());
             }
-            let with = |before: &Vec<ArgumentRule>, range: &ArgumentRule| {
-                before.iter().chain([range]).cloned().collect::<Vec<_>>()
-            };
+            let with = |before: &Vec<ArgumentRule>, range: &Vec<ArgumentRule>| [&before[..], &range[..]].concat();
             alternatives =
                 alternatives.iter().flat_map(|before| ranges.iter().map(move |range| with(before, range))).collect();
         }
@@ -80,7 +78,9 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
     let limits = Limits { rules, budgets };
     let size = limits.abi_encode().len();
     if size > MAX_BYTES {
-        let problem = format!("the limits have {size} bytes, the contract keeps {MAX_BYTES}: list fewer addresses");
+        let problem = format!(
+            "the limits have {size} bytes, the contract keeps {MAX_BYTES}: list fewer addresses, or remove the list and keep only a `budget`"
+        );
         return Err(ManifestError::new("policy.allow", problem));
     }
     Ok(limits)
@@ -110,11 +110,15 @@ fn addresses(bound: &Bound) -> Vec<Address> {
     words.iter().map(|word| Address::from_word((*word).into())).collect()
 }
 
-fn ranges(bound: &Bound) -> Vec<ArgumentRule> {
+/// The alternatives that a bound allows, each with the ranges that must all hold.
+fn ranges(bound: &Bound) -> Vec<Vec<ArgumentRule>> {
     let number = bound.argument.word;
     match &bound.allowed {
-        Allowed::Range(least, most) => vec![ArgumentRule { number, least: *least, most: *most }],
-        Allowed::OneOf(words) => words.iter().map(|word| ArgumentRule { number, least: *word, most: *word }).collect(),
+        Allowed::Range(least, most) => vec![vec![ArgumentRule { number, least: *least, most: *most }]],
+        Allowed::OneOf(words) => {
+            words.iter().map(|word| vec![ArgumentRule { number, least: *word, most: *word }]).collect()
+        }
+        Allowed::Call { call, .. } => vec![call.rules().to_vec()],
     }
 }
 

@@ -2,11 +2,13 @@
 //!
 //! Operators check calls against the policy, which knows only targets and functions. The account's module also
 //! checks arguments and refuses whatever exceeds the limits, even when all operators approved it. It compares
-//! single words of a call's data, so it cannot bound an argument without a fixed position.
+//! single words of a call's data, so it cannot bound an argument without a fixed position. The exception is the
+//! function that a `bytes` argument calls.
 
 mod describe;
 pub(crate) mod encoded;
 pub(crate) mod enforced;
+pub(crate) mod inner_call;
 pub(crate) mod onchain;
 pub(crate) mod permitted;
 pub(crate) mod steps;
@@ -20,6 +22,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use serde_json::Value;
 
 use crate::model::document;
+use crate::model::limits::inner_call::InnerCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, ManifestError};
 use crate::model::tokens::{Unit, counts_token};
 
@@ -71,6 +74,11 @@ enum Allowed {
     OneOf(Vec<U256>),
     /// The least and the greatest value.
     Range(U256, U256),
+    /// Bytes that call one function.
+    Call {
+        call: InnerCall,
+        signature: String,
+    },
 }
 
 /// The total that the calls may spend.
@@ -106,11 +114,15 @@ impl Allowed {
         match self {
             Self::OneOf(words) => words.contains(&word),
             Self::Range(least, most) => (*least..=*most).contains(&word),
+            // No single word decides that.
+            Self::Call { .. } => false,
         }
     }
 
     fn overlaps(&self, other: &Self) -> bool {
         match (self, other) {
+            (Self::Call { call, .. }, Self::Call { call: other, .. }) => call == other,
+            (Self::Call { .. }, _) | (_, Self::Call { .. }) => true,
             (Self::OneOf(words), other) | (other, Self::OneOf(words)) => words.iter().any(|word| other.fits(*word)),
             (Self::Range(least, _), Self::Range(other_least, _)) => other.fits(*least) || self.fits(*other_least),
         }
@@ -207,6 +219,10 @@ fn no_names(allow: &AllowTable) -> String {
 /// Reads the bound of one argument, or of a struct's fields. An error comes with its path.
 fn bound(inputs: &[Param], path: &str, value: &Value, found: &mut Vec<Bound>) -> Result<(), (String, String)> {
     let wrong = |problem: String| (path.to_owned(), problem);
+    if let Some(at) = index_of(inputs, path).ok().filter(|at| inputs[*at].ty == "bytes") {
+        found.push(inner_call::bound(inputs, at, path, value).map_err(wrong)?);
+        return Ok(());
+    }
     let argument = argument(inputs, path).map_err(wrong)?;
     let word = |json: &Value| match document::word(&argument.kind, json) {
         Ok(Some(word)) => Ok(U256::from_be_bytes(word.0)),
@@ -267,9 +283,7 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
             .map(|input| DynSolType::parse(&input.selector_type()).map_err(|error| error.to_string()))
             .collect::<Result<_, _>>()?;
         let Some((kind, earlier)) = kinds.split_last() else { break };
-        // A value of dynamic length is stored after all others; one word in its position holds the offset.
-        let words = |kind: &DynSolType| if kind.is_dynamic() { 1 } else { kind.minimum_words() };
-        before = earlier.iter().map(words).fold(before, usize::saturating_add);
+        before = earlier.iter().map(head_words).fold(before, usize::saturating_add);
         if kind.is_dynamic() {
             let kind = kind.sol_type_name();
             return Err(format!("`{name}` is a {kind}, which has no fixed length: the contract cannot look into it"));
@@ -285,6 +299,12 @@ fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
         inputs = inputs.get(at).map_or(&[][..], |input| input.components.as_slice());
     }
     Err("name an argument".into())
+}
+
+/// The words that a value takes in its position. One of dynamic length is stored after all others, and has only its
+/// offset there.
+fn head_words(kind: &DynSolType) -> usize {
+    if kind.is_dynamic() { 1 } else { kind.minimum_words() }
 }
 
 fn index_of(inputs: &[Param], name: &str) -> Result<usize, String> {

@@ -93,7 +93,7 @@ fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
     let most = match bound(beneficiary.map(|word| word + 1)) {
         Some(Allowed::OneOf(amounts)) => amounts.iter().max().copied(),
         Some(Allowed::Range(_, most)) => Some(most).filter(|most| *most != U256::MAX),
-        None => None,
+        Some(Allowed::Call { .. }) | None => None,
     };
     let at_a_time = (!entry.max_value.is_zero()).then(|| Amount(entry.max_value).to_string()).into_iter();
     let mut limits: Vec<String> = at_a_time.chain(most.map(tokens)).map(|most| format!("{most} at a time")).collect();

@@ -1,6 +1,6 @@
 #![allow(clippy::unwrap_used)]
 
-use alloy::primitives::{B256, b256, keccak256};
+use alloy::primitives::{B256, Bytes, b256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::ArgumentRule;
 use ditto_sandbox_api::Call;
@@ -175,4 +175,60 @@ fn a_range_includes_its_bounds() {
             assert_eq!(limits.breaches(&[call]).is_empty(), is_allowed, "{keys}: {amount}");
         }
     }
+}
+
+const FORWARD: &str = "executeCall(address target, bytes data, uint256 value)";
+
+#[test]
+fn bytes_can_be_limited_to_one_function() {
+    let limits = calling(FORWARD, "where.data = { call = \"increase(uint256 by)\" }").unwrap();
+    assert!(limits.in_words()[0].ends_with("`data` is a call of increase(uint256)"), "{:?}", limits.in_words());
+    let allows = |arguments: &[u8]| {
+        let data = [limits.encoded.rules[1].selector.as_slice(), arguments].concat();
+        let call = Call { to: Address::with_last_byte(2).into(), value: [0; 32], data };
+        let refusal =
+            onchain::refused(&limits.encoded, &[], std::iter::once((call.to.into(), U256::ZERO, &call.data[..])));
+        assert_eq!(limits.breaches(&[call]).is_empty(), refusal.is_none());
+        refusal.is_none()
+    };
+    let encoded = |inner: &[&[u8]]| (Address::ZERO, Bytes::from(inner.concat()), U256::ZERO).abi_encode_params();
+    let with_word = |mut arguments: Vec<u8>, word: usize, value: u8| {
+        arguments[32 * word + 31] = value;
+        arguments
+    };
+    let increase = [0x30, 0xf3, 0xf0, 0xdb];
+    assert!(allows(&encoded(&[&increase])) && allows(&encoded(&[&increase, &[0xff; 32]])));
+    assert!(!allows(&encoded(&[&[0x30, 0xf3, 0xf0, 0xda], &[0xff; 32]])));
+    assert!(!allows(&encoded(&[&[0x30, 0xf3, 0xf0, 0xdc], &[0; 32]])));
+    assert!(!allows(&encoded(&[])));
+    assert!(!allows(&with_word(encoded(&[&increase]), 3, 3)), "the selector ends in the padding");
+    assert!(!allows(&with_word(encoded(&[&increase, &[0; 96]]), 1, 0xa0)), "the offset points elsewhere");
+}
+
+#[test]
+fn the_position_of_bytes_must_be_known() {
+    let limits = calling("run(uint8[2] a, bytes data, string b)", "where.1.call = \"0x11223344\"").unwrap();
+    let rules = &limits.encoded.rules[1].arguments;
+    assert!(rules.iter().map(|rule| rule.number).eq([2, 4, 5]) && rules[0].least == U256::from(128), "{rules:?}");
+    for (function, keys, why) in [
+        ("run(string a, bytes data)", "where.data.call = \"f()\"", "where its data begins"),
+        (FORWARD, "where.data = \"0x11223344\"", "{ call = "),
+        (FORWARD, "where.data = { call = \"f()\", max = 1 }", "{ call = "),
+        (FORWARD, "where.data.call = \"f(\"", "not a function"),
+    ] {
+        let error = calling(function, keys).unwrap_err();
+        assert!(error.key == "policy.allow[1].where.data" && error.problem.contains(why), "{error}");
+    }
+}
+
+#[test]
+fn entries_may_differ_in_the_inner_function_only() {
+    let entry = |inner: &str| {
+        format!(
+            "[[policy.allow]]\ntarget = '{}'\ncall = '{FORWARD}'\nwhere.data.call = '{inner}'\n",
+            Address::repeat_byte(3)
+        )
+    };
+    assert!(check_distinct(&with(&(entry("a()") + &entry("b()")))).is_ok());
+    assert!(check_distinct(&with(&(entry("a()") + &entry("a()")))).is_err());
 }

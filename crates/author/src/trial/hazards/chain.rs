@@ -13,7 +13,7 @@ use crate::model::amount::Amount;
 use crate::model::manifest::{Manifest, PolicyTable};
 use crate::model::project::Project;
 use crate::model::{due, limits, publication};
-use crate::trial::hazards::written;
+use crate::trial::hazards::{payments, written};
 
 /// A fee cap above this multiple of the current fee is a mistake.
 const TOO_HIGH: u128 = 100;
@@ -46,6 +46,7 @@ pub(crate) async fn of_network(
     messages.extend(daily_fees(manifest, block));
     messages.extend(crate::trial::hazards::interval::warning(manifest, Some(block.rules.edition), block.timestamp));
     messages.extend(budget_units(manifest, written, rpc, block).await);
+    messages.extend(payments::wrong_decimals(manifest, rpc, block).await);
     if manifest.contracts().is_none() {
         return messages;
     }

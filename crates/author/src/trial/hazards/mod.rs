@@ -12,6 +12,7 @@ pub(crate) mod echo;
 pub(crate) mod events;
 mod first_event;
 pub(crate) mod interval;
+mod payments;
 mod repeats;
 pub(crate) mod swaps;
 mod unawaited;
@@ -69,6 +70,7 @@ pub(crate) fn of(project: &Project) -> Vec<Hazard> {
 pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
     let mut found = written::of(&project.manifest, written);
     found.extend(repeats::of(&project.manifest));
+    found.extend(payments::publicity(&project.manifest));
     if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
         let problem =
             "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";

@@ -1,0 +1,237 @@
+#![allow(clippy::unwrap_used)]
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, U256, keccak256};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use proptest::prelude::*;
+
+use super::expansion::{MAX_LISTED, budget_entry};
+use super::list::List;
+use crate::model::limits::enforced::Enforced;
+use crate::model::project::{MANIFEST, Project};
+use crate::model::{limits, publication};
+
+const TOKEN: Address = Address::repeat_byte(0x77);
+const ANN: &str = "0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96045";
+const BOB: &str = "0x00000000000000000000000000000000000000b0";
+
+/// `@A` and `@B` stand for two addresses.
+fn file(text: &str) -> String {
+    text.replace("@A", ANN).replace("@B", BOB)
+}
+
+/// The amounts in hundredths, or the line and cause of the refusal.
+fn read(bytes: &[u8]) -> Result<BTreeMap<Address, U256>, String> {
+    let list = List::parse(bytes, TOKEN, 2);
+    list.map(|list| list.amounts).map_err(|mistake| format!("{}: {}", mistake.line.unwrap_or(0), mistake.cause))
+}
+
+fn paid(ann: u64, bob: u64) -> Result<BTreeMap<Address, U256>, String> {
+    Ok([(ANN.parse().unwrap(), U256::from(ann)), (BOB.parse().unwrap(), U256::from(bob))].into())
+}
+
+#[test]
+fn layouts_are_recognised() {
+    for text in [
+        "name,address,amount\nAnn,@A,4200.50\nBob,@B,7",
+        "\u{feff}AMOUNT;Wallet Address\r\n4200,50;@A\r\n7;@B\r\n\r\n;\r\n",
+        "to\tsalary\r@A\t4\u{a0}200,50\r@B\t7\r",
+        "sep=;\nName;Recipient;Net pay (USDC)\nDoe, Ann;@A;4.200,50\nBob;@B;7",
+        "Payroll, December,,\n,,\nname,wallet,pay\n\"Doe,\nAnn\",@A,\"$4,200.50\"\n\nBob,@B,$7",
+        "name, walletAddress, amount\nAnn, \u{a0}@A , \"4,200.50\"\nBob, @B, 7",
+        "Recipient,Email address,Wallet,Pay date,Amount\nAnn,a@b.c,@A,31.12.2026,4200.5\nBob,,@B,2026-12-31,7.000",
+        "Ann,@A,4200.50\nBob,@B,7",
+        "4200.50\t\"Doe,\n,\"\t@A\n7\t\"Doe,\n,\"\t@B",
+        "address,amount,id\n@A,4200.50,1\n@B,7,200\n@A,0,3\n,0.00,\n",
+    ] {
+        assert_eq!(read(file(text).as_bytes()), paid(420_050, 700), "{text:?}");
+    }
+}
+
+#[test]
+fn encodings_are_recognised() {
+    let text = file("name;address;amount\r\nZoë;@A;4\u{a0}200,50 €\r\nJürgen;@B;7 €\r\n");
+    let marked = format!("\u{feff}{text}");
+    let windows = text.chars().map(|c| if c == '€' { 0x80 } else { c as u8 });
+    let files: [Vec<u8>; 4] = [
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        windows.collect(),
+    ];
+    for bytes in files {
+        assert_eq!(read(&bytes), paid(420_050, 700));
+    }
+}
+
+#[test]
+fn one_amount_settles_the_others() {
+    for (ann, bob, expected) in [
+        ("4,200", "7.50", paid(420_000, 750)),
+        ("4,200", "7,50", paid(420, 750)),
+        ("4.200", "1.000.000", paid(420_000, 100_000_000)),
+        ("4.200", "0.500", paid(420, 50)),
+        ("4 200", "CHF 1'000", paid(420_000, 100_000)),
+    ] {
+        assert_eq!(read(file(&format!("address;amount\n@A;{ann}\n@B;{bob}")).as_bytes()), expected, "{ann} {bob}");
+    }
+}
+
+#[test]
+fn a_wrong_row_is_named_by_its_line() {
+    for (row, cause) in [
+        ("Bob,@B,\"4,200\"", "could mean 4200 or 4.2"),
+        ("Bob,@B,4.200", "could mean 4.2 or 4200"),
+        ("Bob,@B,4,200.50", "its comma has split"),
+        ("Doe, Bob,@B,5", "more cells"),
+        ("Bob,@B,-5", "negative"),
+        ("Bob,@B,($5.00)", "negative"),
+        ("Bob,@B,0.001", "more decimals"),
+        ("Bob,@B,4.2E+03", "exponent"),
+        ("Bob,@B,4.2k", "not an amount"),
+        ("Bob,@B,\"42,00.5\"", "not an amount"),
+        ("Bob,@B,", "amount is missing"),
+        ("Bob,@B,€5", "differs from that in line 3"),
+        (&format!("Bob,@B,{}", "9".repeat(70)), "too large"),
+        ("Bob,bob.eth,5", "\"bob.eth\" is not an address"),
+        (&format!("Bob,{},5", ANN.replace("045", "046")), "checksum"),
+        (&format!("Bob,{},5", Address::ZERO), "zero address"),
+        (&format!("Bob,{TOKEN},5"), "token's own"),
+        (&format!("Bob,{},5", ANN.to_lowercase()), "in line 3 too"),
+        ("Total,,5", "\"Total\", \"5\" has no address"),
+        ("\"Bob,@B,5\nCy,@B,5", "not closed"),
+    ] {
+        for end in ["\n", "\r\n", "\r"] {
+            let text = file(&format!("sep=,\nname,address,amount\nAnn,@A,$1\n\n{row}\n")).replace('\n', end);
+            let refusal = read(text.as_bytes()).unwrap_err();
+            assert!(refusal.starts_with("5: ") && refusal.contains(cause), "{row}: {refusal}");
+        }
+    }
+}
+
+#[test]
+fn a_doubtful_file_is_refused() {
+    for (text, cause) in [
+        ("", "no payments"),
+        ("address,amount\n@A,0", "no payments"),
+        ("PK\u{3}\u{4}", "save it as CSV"),
+        (
+            "name,address,bonus\nAnn,@A,5",
+            "1: no column is named for the amount: call one \"amount\". The columns are \"name\"",
+        ),
+        ("address,pay grade\n@A,5", "no column is named for the amount"),
+        ("address,amount (cents)\n@A,5", "no column is named for the amount"),
+        ("address,gross pay,net pay\n@A,5,4", "\"gross pay\", \"net pay\""),
+        ("old wallet,new wallet,amount\n@A,@B,4", "\"old wallet\", \"new wallet\""),
+        ("1,@A,5", "no header"),
+        ("@A,500\n@B,4,200", "no header"),
+        ("address,amount,note\n@A,4,200.50", "2: \"4,200.50\" may be one amount"),
+        ("address,amount\nann.eth,5\n@B,5", "2: \"ann.eth\""),
+        ("ann.eth,5\n@B,5", "1: \"ann.eth\""),
+        ("address;amount\n@A;4.20\n@B;4,20", "3: \"4,20\" and the amount in line 2"),
+        ("address,amount,currency\n@A,5,USDC\n@B,5,WETH", "3: its currency"),
+        (&"@A,1\n".repeat(10_001), "more than 10,000 rows"),
+        (&"\n".repeat(5 << 20), "larger than 4 MiB"),
+    ] {
+        let refusal = read(file(text).as_bytes()).unwrap_err();
+        assert!(refusal.contains(cause), "{cause}: {refusal}");
+    }
+}
+
+fn recipient(number: usize) -> Address {
+    Address::from_word(keccak256(number.to_be_bytes()))
+}
+
+/// Formats hundredths with a separator of thousands and a decimal mark.
+fn written(hundredths: u64, thousands: &str, mark: char) -> String {
+    let whole = crate::model::units::grouped(hundredths / 100).replace(',', thousands);
+    format!("{whole}{mark}{:02}", hundredths % 100)
+}
+
+proptest! {
+    #[test]
+    fn a_list_is_read_however_it_is_saved(
+        amounts in prop::collection::vec(1..10_000_000_000_u64, 1..12),
+        style in prop::sample::select(vec![("", '.'), (",", '.'), ("'", '.'), ("", ','), (".", ','), ("\u{202f}", ',')]),
+        separator in prop::sample::select(vec![",", ";", "\t"]),
+        end in prop::sample::select(vec!["\n", "\r\n", "\r", "\n\n"]),
+        order in Just(vec![0_usize, 1, 2]).prop_shuffle(),
+        name in "[a-zé][a-zé,;\"\t\n ]{0,12}",
+        has_header: bool,
+    ) {
+        let line = |cells: [&str; 3]| {
+            let needs_quotes = |cell: &str| cell.contains(separator) || cell.contains(['"', '\n']);
+            let quote = |cell: &str| if needs_quotes(cell) { format!("\"{}\"", cell.replace('"', "\"\"")) } else { cell.into() };
+            Vec::from_iter(order.iter().map(|at| quote(cells[*at]))).join(separator) + end
+        };
+        let mut text = if has_header { line(["Name", "Wallet", "Salary"]) } else { String::new() };
+        let mut expected = BTreeMap::new();
+        for (number, amount) in amounts.into_iter().enumerate() {
+            text += &line([&name, &recipient(number).to_string(), &written(amount, style.0, style.1)]);
+            expected.insert(recipient(number), U256::from(amount));
+        }
+        prop_assert_eq!(read(text.as_bytes()), Ok(expected), "{:?}", text);
+    }
+
+    #[test]
+    fn one_separator_before_three_digits_is_never_guessed(amount in "[1-9][0-9]{0,2}[.,][0-9]{3}", other in 1..100_000) {
+        let refusal = read(file(&format!("address;amount\n@A;{amount}\n@B;{other}")).as_bytes()).unwrap_err();
+        prop_assert!(refusal.contains("could mean"), "{}", refusal);
+    }
+
+    #[test]
+    fn no_file_causes_a_panic(text in "(@A|@B|address|amount|sep=|[0-9]{1,3}|[,;\t\n\r\". $€e()-]){0,30}", bytes: Vec<u8>) {
+        for content in [file(&text).into_bytes(), bytes] {
+            prop_assert!(read(&content).iter().flatten().all(|(_, amount)| !amount.is_zero()));
+        }
+    }
+}
+
+/// Opens a workflow that pays this amount to so many recipients, with further text before and after its tables.
+fn open(recipients: usize, amount: &str, top: &str, end: &str) -> Result<Project, String> {
+    let directory = tempfile::tempdir().unwrap();
+    let rows = Vec::from_iter((0..recipients).map(|number| format!("Secret,{},{amount}\n", recipient(number))));
+    std::fs::write(directory.path().join("list.csv"), format!("name,address,amount\n{}", rows.concat())).unwrap();
+    let manifest = format!(
+        "name = 'pay'\ntarget_chain = 1\n{top}\n[payments]\nfile = 'list.csv'\ntoken = '{TOKEN}'\ndecimals = 18\n\
+         [policy]\nmax_fee_per_gas = '1 gwei'\n{end}"
+    );
+    std::fs::write(directory.path().join(MANIFEST), manifest).unwrap();
+    Project::open(directory.path(), &[]).map_err(|error| format!("{error:#}"))
+}
+
+#[test]
+fn the_chain_limits_the_recipients_and_the_total() {
+    let project = open(MAX_LISTED, "2.50", "", "").unwrap();
+    assert!(!project.code.contains("Secret"));
+    publication::policy(&project.manifest).unwrap();
+    let none = Limits { rules: Vec::new(), budgets: Vec::new() };
+    let enforced = Enforced::of(&project.manifest, Some(&none), 0).unwrap();
+    let limits = enforced.limits().unwrap();
+    let total = U256::from(MAX_LISTED) * U256::from(2_500_000_000_000_000_000_u64);
+    assert_eq!(limits.rules[0].recipients.len(), MAX_LISTED);
+    assert_eq!([limits.budgets[0].maxPerOperation, limits.budgets[0].maxPerDay], [total; 2]);
+    assert!(limits.rules[1].target.is_zero(), "the limit on fees still has room");
+}
+
+#[test]
+fn a_longer_list_needs_an_entry_of_its_own() {
+    let refusal = open(MAX_LISTED + 1, "1", "", "").unwrap_err();
+    let entry = &refusal[refusal.find("[[policy.allow]]").unwrap()..];
+    let manifest = open(MAX_LISTED + 1, "1", "", entry).unwrap().manifest;
+    assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap()));
+    let limits = limits::of(&manifest).unwrap().unwrap().encoded;
+    assert!(limits.rules.len() == 1 && limits.rules[0].recipients.is_empty() && limits.budgets.len() == 1);
+    open(2_000, "9999.123456789012345678", "", entry).unwrap();
+    assert!(open(4_000, "1", "", entry).unwrap_err().contains("split the list"));
+}
+
+#[test]
+fn other_code_is_refused() {
+    let follow = format!("follow = {{ curator = '{TOKEN}', name = 'a', notice = 1 }}");
+    for top in ["code = 'a.ts'", "steps = [{}]", &follow] {
+        assert!(open(1, "1", top, "").unwrap_err().contains("its script is generated"), "{top}");
+    }
+    assert!(open(1, "-1", "", "").unwrap_err().contains("list.csv, line 2: "));
+}
