@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
-use ditto_author::workflow::{self, WorkflowCommand};
+use ditto_author::internal::AuthorCommand;
 use ditto_core::config::show;
 use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
@@ -217,7 +217,7 @@ enum ConfigCommand {
 #[derive(Subcommand)]
 enum WorkflowTool {
     #[command(flatten)]
-    Author(Box<WorkflowCommand>),
+    Author(AuthorCommand),
     /// Check an execution: verify its certificate, and compare its calls with a run of the published code at the pin
     Verify(VerifyOptions),
 }
@@ -249,7 +249,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
                 None => doctor::run(&options, source.loaded()),
             };
         }
-        Command::Workflow { what: WorkflowTool::Author(what) } => return workflow::act(*what),
+        Command::Workflow { what: WorkflowTool::Author(what) } => return what.act(),
         Command::Workflow { what: WorkflowTool::Verify(options) } => return verify(&options),
         Command::Run { source, options } => match source.entry_point()? {
             Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,

@@ -23,6 +23,7 @@ mod trial;
 #[doc(hidden)]
 #[cfg(unix)]
 pub mod internal {
+    pub use crate::commands::command_line::AuthorCommand;
     pub use crate::commands::export::simulate;
 }
 

@@ -10,6 +10,7 @@ pub(crate) mod account;
 pub(crate) mod addresses;
 pub(crate) mod build;
 pub(crate) mod check;
+pub(crate) mod command_line;
 pub(crate) mod curate;
 pub(crate) mod curated;
 mod dapp;
@@ -18,6 +19,7 @@ pub(crate) mod feed;
 pub(crate) mod import;
 pub(crate) mod list;
 pub(crate) mod pause;
+mod placeholders;
 pub(crate) mod publish;
 pub(crate) mod replay;
 pub(crate) mod run;
@@ -37,8 +39,8 @@ pub enum WorkflowCommand {
     Account(account::AccountCommand),
     /// Create a directory with a workflow to start from
     New(scaffold::NewOptions),
-    /// Create workflows from Ditto workflow documents, or from an Automation-compatible contract (`import upkeep
-    /// ADDRESS`)
+    /// Create workflows from Ditto workflow documents, a payroll's CSV file, a Gelato resolver, or an
+    /// Automation-compatible contract (`import upkeep ADDRESS`)
     Import(import::ImportOptions),
     /// Compile the code, and check triggers, policy and types. Needs no chain
     Check(check::CheckOptions),

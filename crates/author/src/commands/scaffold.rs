@@ -9,6 +9,7 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, GOOD};
 
+use crate::commands::placeholders::fill;
 use crate::model::project::MANIFEST;
 use crate::trial::hazards::written::STAND_IN;
 
@@ -62,7 +63,7 @@ pub fn new(options: &NewOptions) -> anyhow::Result<()> {
     let table = options.recipient.map_or(TABLE.into(), |recipient| {
         TABLE.replace(STAND_IN_NOTE, "").replace(&STAND_IN.to_string(), &recipient.to_string())
     });
-    make(path, &network, options.account, WORKFLOW, &table)?;
+    make(path, &network, options.account, WORKFLOW, &table, &[])?;
     write(&path.join("workflow.test.ts"), TEST)?;
     println!("{GOOD}made{GOOD:#} {}", path.display());
     println!("  workflow.ts       what it does: the template keeps an account's balance above a floor");
@@ -86,6 +87,26 @@ pub(crate) fn make(
     account: Option<Address>,
     script: &str,
     table: &str,
+    values: &[(&str, String)],
+) -> anyhow::Result<()> {
+    make_manifest(path, network, account, table, values)?;
+    let files = [("workflow.ts", script), ("tsconfig.json", TSCONFIG), ("README.md", README)];
+    // This copy of the package has no WebAssembly module, and runs the program instead.
+    let program = std::env::current_exe().unwrap_or_default();
+    write(&path.join("sdk/engine/.program"), &program.to_string_lossy())?;
+    files.iter().chain(&NPM).chain(PACKAGE).try_for_each(|(file, content)| write(&path.join(file), content))
+}
+
+/// Writes a directory with only a manifest and its schema. `values` fill the table's own placeholders.
+///
+/// # Errors
+/// As [`make`].
+pub(crate) fn make_manifest(
+    path: &Path,
+    network: &Network,
+    account: Option<Address>,
+    table: &str,
+    values: &[(&str, String)],
 ) -> anyhow::Result<()> {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     if name.is_empty() || name.contains(['"', '\\']) || name.chars().any(char::is_control) {
@@ -99,18 +120,16 @@ pub(crate) fn make(
         Some(account) => format!("account = \"{account}\""),
         None => "# account = \"0x…\"                 # the smart account it acts for; publishing needs it".into(),
     };
-    let table = format!("#:schema ./{}\n{table}", SCHEMA.0)
-        .replace("@NAME@", name)
-        .replace("@ACCOUNT@", &account)
-        .replace("@TARGET@", &network.target.to_string())
-        .replace("@FIRST@", &first)
-        .replace("@CHAINS@\n", &network.tables);
-    let files =
-        [("workflow.ts", script), (MANIFEST, &table), ("tsconfig.json", TSCONFIG), ("README.md", README), SCHEMA];
-    // This copy of the package has no WebAssembly module, and runs the program instead.
-    let program = std::env::current_exe().unwrap_or_default();
-    write(&path.join("sdk/engine/.program"), &program.to_string_lossy())?;
-    files.iter().chain(&NPM).chain(PACKAGE).try_for_each(|(file, content)| write(&path.join(file), content))
+    let common = [
+        ("NAME", name.to_owned()),
+        ("ACCOUNT", account),
+        ("TARGET", network.target.to_string()),
+        ("FIRST", first),
+        ("CHAINS", network.tables.trim_end().to_owned()),
+    ];
+    let table = fill(table, &[&common[..], values].concat());
+    write(&path.join(MANIFEST), &format!("#:schema ./{}\n{table}", SCHEMA.0))?;
+    write(&path.join(SCHEMA.0), SCHEMA.1)
 }
 
 fn write(file: &Path, content: &str) -> anyhow::Result<()> {

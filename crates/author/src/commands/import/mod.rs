@@ -3,6 +3,11 @@
 //! Each job becomes a directory with a `workflow.toml` that declares its calls, so that it can be read, changed,
 //! checked, run and published. The written workflow is opened again and must give the same bytes as the document.
 
+mod destination;
+mod endpoint;
+pub(crate) mod importers;
+mod payroll;
+mod resolver;
 mod table;
 mod upkeep;
 

@@ -7,12 +7,13 @@ use alloy::primitives::{Address, Bytes, hex};
 use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_chain::{ChainConfig, Request, Rpc};
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::json;
 
-use crate::chain::nodes::{self, RpcFlag};
+use crate::chain::nodes::RpcFlag;
 use crate::commands::import::ImportOptions;
+use crate::commands::import::endpoint::Endpoint;
+use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
 use crate::model::publication;
@@ -88,9 +89,10 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     }
     let trigger = match event {
         Some(event) => format!(
-            "# When the event comes; `filter = {{ name = \"0x…\" }}` picks some by their indexed parameters.\n[[triggers]]\nevent.signature = {}\n\
+            "on_failure = \"skip\"                 # a log whose `performUpkeep` fails does not hold up the others\n\n\
+             # When the event comes; `filter = {{ name = \"0x…\" }}` picks some by their indexed parameters.\n[[triggers]]\nevent.signature = {}\n\
              event.contractAddress = \"{}\"\nevent.chainId = {}",
-            json!(event),
+            quoted(event),
             log_of.unwrap_or(contract),
             network.target
         ),
@@ -101,11 +103,13 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     };
     let name = format!("upkeep-{}", hex::encode(&contract[..4]));
     let directory = if options.out.as_os_str() == "." { name.into() } else { options.out.join(name) };
-    let table = TABLE
-        .replace("@TRIGGER@", &trigger)
-        .replace("@UPKEEP@", &contract.to_string())
-        .replace("@CHECKDATA@", &check_data.clone().unwrap_or_default().to_string());
-    scaffold::make(&directory, &network, options.account, if event.is_some() { LOGS } else { CONDITIONAL }, &table)?;
+    let values = [
+        ("TRIGGER", trigger),
+        ("UPKEEP", contract.to_string()),
+        ("CHECKDATA", check_data.clone().unwrap_or_default().to_string()),
+    ];
+    let script = if event.is_some() { LOGS } else { CONDITIONAL };
+    scaffold::make(&directory, &network, options.account, script, TABLE, &values)?;
     // Refuses an invalid signature now, instead of at publication.
     let project = Project::open(&directory, &[])?;
     if let Err(error) = publication::triggers(&project.manifest) {
@@ -133,18 +137,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
 }
 
 async fn look(network: &Network, flags: &[RpcFlag], contract: Address) -> anyhow::Result<Found> {
-    let tables: toml::Table = network.tables.parse()?;
-    let chains = tables.get("chains").and_then(|chains| chains.get(network.target.to_string()));
-    let chain = match nodes::url_for(flags, network.target) {
-        Some(url) => json!({ "rpc": [url] }),
-        None => serde_json::to_value(chains)?,
-    };
-    let chain: Option<ChainConfig> = serde_json::from_value(chain)?;
-    let chain = chain.filter(|chain| !chain.rpc.is_empty());
-    let chain = chain
-        .with_context(|| format!("no endpoint of chain {} is known; name one with `--rpc URL`", network.target))?;
-    let rpc = Rpc::new(network.target, &chain)?;
-    let code: Bytes = rpc.ask_for(Request::new("eth_getCode", &json!([contract, "latest"]))).await?;
+    let code = Endpoint::of(network, flags)?.code(contract).await?;
     Ok(if code.is_empty() { Found::Nothing } else { what_is(&code) })
 }
 

@@ -1,5 +1,5 @@
 // Keeps a contract with log triggers (ILogAutomation) going as it is: shows each log to its `checkLog`, and calls `performUpkeep`
-// for those that need it.
+// for those that need it. Each log is an item of its own, as Chainlink performs each separately.
 //
 // args (in workflow.toml): chainId, upkeep, checkData (hex)
 import { type Event, defineWorkflow } from "@ditto/workflow";
@@ -49,14 +49,19 @@ export default defineWorkflow<Args>({
         ] as const,
       })),
     });
-    return answers.flatMap((answer) => {
+    const items = answers.flatMap((answer, index) => {
       // A log that the contract cannot read keeps the others from nothing.
       if (answer.status === "failure") {
         ctx.log(`checkLog: ${answer.error.message}`);
         return [];
       }
       const [upkeepNeeded, performData] = answer.result;
-      return upkeepNeeded ? [{ to: upkeep, data: encodeFunctionData({ abi, functionName: "performUpkeep", args: [performData] }) }] : [];
+      if (!upkeepNeeded) return [];
+      const { blockNumber, logIndex } = ctx.events[index]!;
+      const data = encodeFunctionData({ abi, functionName: "performUpkeep", args: [performData] });
+      return [{ key: `${blockNumber}-${logIndex}`, calls: [{ to: upkeep, data }] }];
     });
+    // Without "discard", logs that need nothing would be checked again in every later run.
+    return items.length === 0 ? "discard" : { items };
   },
 });

@@ -1,0 +1,83 @@
+//! Where an importer writes its workflow, and how it checks and reports the result.
+
+use std::path::{Path, PathBuf};
+
+use alloy::primitives::Address;
+use anstream::println;
+use anyhow::Context;
+use clap::Args;
+use ditto_core::terminal::{BOLD, GOOD, WARNING, hanging};
+use serde_json::{Value, json};
+
+use crate::chain::nodes::RpcFlag;
+use crate::commands::scaffold::{self, Network};
+use crate::model::project::Project;
+use crate::model::publication;
+
+#[derive(Args)]
+pub(crate) struct Destination {
+    /// Directory in which the workflow's own directory is created
+    #[arg(long, value_name = "DIR", default_value = ".")]
+    pub out: PathBuf,
+    /// Copy the network's slots and chains from this file: an operator's or aggregator's configuration, or a devnet's
+    /// `network.toml`
+    #[arg(long, value_name = "FILE")]
+    pub network: Option<PathBuf>,
+    /// Smart account that the workflow acts for
+    #[arg(long, value_name = "ADDRESS")]
+    pub account: Option<Address>,
+    /// Node of the target chain, to read the contracts. Default: the network's
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Print the result as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+impl Destination {
+    pub(super) fn network(&self) -> anyhow::Result<Network> {
+        self.network.as_deref().map_or_else(|| Ok(Network::local()), scaffold::network)
+    }
+
+    pub(super) fn directory(&self, name: &str) -> PathBuf {
+        if self.out.as_os_str() == "." { name.into() } else { self.out.join(name) }
+    }
+
+    /// Prints what the workflow `does`, or with `--json` these `fields`.
+    pub(super) fn report(&self, directory: &Path, does: &str, mut fields: Value, warnings: &[String]) {
+        let shown = directory.display();
+        if self.json {
+            fields["directory"] = json!(shown.to_string());
+            fields["doubts"] = json!(warnings);
+            println!("{fields:#}");
+            return;
+        }
+        println!("{GOOD}made{GOOD:#} {shown}: {does}");
+        for warning in warnings {
+            println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
+        }
+        println!("\nNext:");
+        println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   tries it as your account; nothing is sent");
+    }
+}
+
+/// Removes a workflow that was just written if it could not be published, so that the command can be repeated.
+pub(super) fn keep_if_valid(directory: &Path) -> anyhow::Result<()> {
+    let checked = Project::open(directory, &[]).and_then(|project| {
+        publication::triggers(&project.manifest)?;
+        publication::policy(&project.manifest)?;
+        Ok(())
+    });
+    if checked.is_err() {
+        std::fs::remove_dir_all(directory).with_context(|| format!("cannot remove {}", directory.display()))?;
+    }
+    checked
+}
+
+/// Parses an address for a flag. The manifest gets it with a valid checksum, so a wrong one must be noticed here.
+pub(super) fn checked_address(text: &str) -> Result<Address, String> {
+    match crate::trial::hazards::mistyped(text) {
+        Some(problem) => Err(problem),
+        None => text.parse().map_err(|_| "write 0x and 40 hexadecimal digits".to_owned()),
+    }
+}

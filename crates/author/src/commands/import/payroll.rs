@@ -1,0 +1,93 @@
+//! `workflow import payroll FILE`: creates a workflow that pays the list in a CSV file on a schedule.
+
+use std::path::PathBuf;
+
+use alloy::primitives::Address;
+use anyhow::Context;
+use clap::Args;
+use serde_json::json;
+
+use crate::commands::import::destination::{Destination, checked_address, keep_if_valid};
+use crate::commands::import::endpoint::Endpoint;
+use crate::commands::placeholders::quoted;
+use crate::commands::scaffold::{self, Network};
+use crate::model::erc20::decimalsCall;
+use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
+use crate::model::payments::list::List;
+
+const TABLE: &str = include_str!("../template/payroll.toml");
+/// The name of the file's copy.
+const COPY: &str = "payroll.csv";
+
+// No argument is required by itself, because `import payroll` alone imports a directory of that name.
+#[derive(Args)]
+pub(crate) struct PayrollFlags {
+    /// CSV file with a column of addresses, and one of amounts in whole tokens
+    #[arg(required = false, requires_all = ["token", "cron"])]
+    file: PathBuf,
+    /// The ERC-20 token that is paid
+    #[arg(long, value_name = "ADDRESS", required = false, requires = "file", value_parser = checked_address)]
+    token: Address,
+    /// When to pay, such as "0 9 L * *" for nine o'clock on a month's last day
+    #[arg(long, value_name = "SCHEDULE", required = false, requires = "file")]
+    cron: String,
+    /// The schedule's time zone, such as Europe/Berlin. Default: UTC
+    #[arg(long, value_name = "ZONE", requires = "file")]
+    time_zone: Option<String>,
+    /// The token's decimals. Default: read from the token
+    #[arg(long, value_name = "N", requires = "file")]
+    decimals: Option<u8>,
+}
+
+pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyhow::Result<()> {
+    let network = destination.network()?;
+    let decimals = match flags.decimals {
+        Some(decimals) => decimals,
+        None => read_decimals(flags.token, &network, destination)
+            .await
+            .context("cannot read the token's decimals (check `--token`, or pass `--decimals`)")?,
+    };
+    let summary = List::read(&flags.file, flags.token, decimals)?.summary();
+    let directory = destination.directory("payroll");
+    let copy = directory.join(COPY);
+    let mut warnings = vec![
+        format!("the workflow reads {}: change that copy, and publish again", copy.display()),
+        "publishing makes the addresses and amounts public, but not the file's other columns".to_owned(),
+    ];
+    let mut entry =
+        "# The chain allows only transfers to the file's addresses, and only its total in a run and in a day.\n\
+                     # An entry [[policy.allow]] for the token's `transfer` would replace these limits."
+            .to_owned();
+    if summary.recipients > MAX_LISTED {
+        let reason =
+            format!("the chain can store only {MAX_LISTED} recipients, so it limits the total but not who gets it");
+        entry = format!("# Change the budget with the list: {reason}.\n{}", budget_entry(&summary));
+        warnings.push(format!("{reason}. To limit both, split the list between several workflows"));
+    }
+    let zone = match &flags.time_zone {
+        Some(zone) => format!("time_zone = {}", quoted(zone)),
+        None => "# time_zone = \"Europe/Berlin\"       # default: UTC".to_owned(),
+    };
+    let values = [
+        ("CRON", quoted(&flags.cron)),
+        ("ZONE", zone),
+        ("FILE", quoted(COPY)),
+        ("TOKEN", flags.token.to_string()),
+        ("DECIMALS", decimals.to_string()),
+        ("ENTRY", entry),
+    ];
+    scaffold::make_manifest(&directory, &network, destination.account, TABLE, &values)?;
+    // The copy must be writable even if the original is not.
+    let content = std::fs::read(&flags.file).with_context(|| format!("cannot read {}", flags.file.display()))?;
+    std::fs::write(&copy, content).with_context(|| format!("cannot write {}", copy.display()))?;
+    keep_if_valid(&directory)?;
+    let fields = json!({
+        "token": flags.token, "decimals": decimals, "recipients": summary.recipients, "total": summary.total.to_string(),
+    });
+    destination.report(&directory, &summary.to_string(), fields, &warnings);
+    Ok(())
+}
+
+async fn read_decimals(token: Address, network: &Network, destination: &Destination) -> anyhow::Result<u8> {
+    Endpoint::of(network, &destination.rpc)?.call(token, &decimalsCall {}).await
+}
