@@ -57,6 +57,63 @@ test("state and feeds reach the run", async () => {
   expect([state, calls]).toEqual([{ sum: 2n ** 200n + 3n, text: "5n" }, []]);
 });
 
+/** Defines `item(key, ...values)`, which has one call for each value. */
+const withItems = "const item = (key, ...values) => ({ key, calls: values.map((value) => ({ to: address, value })) });";
+const pay = (value: bigint) => ({ to: token, value, data: "0x" });
+
+test("a list is reported by item, with each key in one spelling", async () => {
+  const report = await run(`${withItems} return { calls: [{ to: address }], items: [item(address, 1n, 2n), item(7, 3n), item(8n, 4n), item("\\uFEFFMüller", 5n), item("0xABC", 6n)] }`);
+  expect(report.items.map(({ key }) => key)).toEqual([token.toLowerCase(), "7", "8", "\uFEFFMüller", "0xABC"]);
+  expect(report.items[0].calls).toEqual([pay(1n), pay(2n)]);
+  expect(report.calls).toEqual([0n, 1n, 2n, 3n, 4n, 5n, 6n].map(pay));
+  expect(report.itemsLeft).toBe(0);
+});
+
+test("handled items are left out, wherever they are in the list", async () => {
+  const body = `${withItems} return { calls: [{ to: address }], items: [item("new", 1n), item(address.toLowerCase(), 2n), item("7", 3n)] }`;
+  expect((await run(body, { handled: [token, 7n] })).calls).toEqual([pay(0n), pay(1n)]);
+  expect((await run(body, { handled: ["", 7] })).calls).toEqual([pay(1n), pay(2n)]);
+  expect(await run(body, { handled: ["", "new", token, 7] })).toMatchObject({ calls: [], items: [], itemsLeft: 0, discarded: false });
+});
+
+test("a long list continues, and saves its state at the end", async () => {
+  const body = `${withItems} return { items: Array.from({ length: 600 }, (_, key) => item(key, 1n)), state: ctx.state + 1 }`;
+  const first = await run(body, { state: 1 });
+  expect([first.items.length, first.itemsLeft, first.state]).toEqual([512, 88, 1]);
+  const last = await run(body, { state: first.state, handled: first.items.map(({ key }) => key) });
+  expect([last.items[0].key, last.calls.length, last.itemsLeft, last.state]).toEqual(["512", 88, 0, 2]);
+});
+
+test("items that exceed the output are left for later", async () => {
+  const { items, itemsLeft } = await run('return { items: [1, 2, 3].map((key) => ({ key, calls: [{ to: address, data: "0x" + "ab".repeat(50_000) }] })) }');
+  expect([items.length, itemsLeft]).toEqual([2, 1]);
+});
+
+test("an empty list and plain calls have no items", async () => {
+  expect(await run("return { items: [] }")).toMatchObject({ calls: [], items: [], itemsLeft: 0, discarded: false });
+  expect(await run("return [{ to: address }]")).toMatchObject({ calls: [pay(0n)], items: [], itemsLeft: 0 });
+});
+
+test.each([
+  ["{ items: undefined }", "items: undefined is not an array"],
+  ["{ items: [], item: 1 }", "item: a result with items has only"],
+  ["{ items: [], state: 1 }", "the manifest needs `state = true`"],
+  ["{ items: [null] }", "items[0]: expected { key, calls }"],
+  ["{ items: [item(1.5, 1n)] }", "items[0].key"],
+  ['{ items: [item("", 1n)] }', "items[0].key"],
+  ['{ items: [item("\\uD800", 1n)] }', "items[0].key"],
+  ['{ items: [item("é".repeat(34), 1n)] }', "68 bytes, and may have 66"],
+  ['{ items: [item(1, 1n), item("1", 1n)] }', "items[1].key: items[0] has the key"],
+  ["{ items: [item(address, 1n), item(address.toLowerCase(), 1n)] }", "items[1].key: items[0] has the key"],
+  ["{ items: [item(1)] }", "an item needs a call"],
+  ["{ items: [item(1, 1)] }", "items[0].calls[0].value"],
+  ['{ items: [{ ...item(1, 1n), name: "Ann" }] }', "an item has only key and calls"],
+  ['{ items: [{ key: 1, calls: [{ to: "0x" + "0".repeat(40) }] }] }', "the zero address"],
+  ["{ items: Array.from({ length: 10_001 }, (_, key) => item(key, 1n)) }", "a run may have 10000"],
+])("the list %s is refused", async (result, message) => {
+  await expect(run(`${withItems} return ${result}`)).rejects.toMatchObject({ outcome: "bad_output", message: expect.stringContaining(message) });
+});
+
 test("the log is cut", async () => {
   const { logs } = await run('for (let i = 0; i < 70; i++) console.log("é".repeat(600))');
   expect(logs).toEqual(Array(64).fill(`${"é".repeat(510)}...`));
@@ -102,6 +159,8 @@ test.each([
   [{ events: [{ ...transfer(1n), args: { to: token } }] }, "`events[0].args.from`"],
   [{ state: "x".repeat(300) }, "256 bytes"],
   [{ feeds: { nav: 5 } }, "`feeds.nav`"],
+  [{ handled: "a" }, "`handled`"],
+  [{ handled: [{ key: "a" }] }, "`handled[0]`"],
 ])("a mistake in a scenario is named, and the script cannot catch it: %#", async (scenario, message) => {
   await expect(run('await ctx.chain(1).readContract({ address, abi, functionName: "decimals" }).catch(() => {})', scenario as Scenario)).rejects.toThrow(message);
 });
