@@ -141,6 +141,16 @@ impl Refusal {
             && matches!(self.reason(), Reason::Policy | Reason::Reverts)
     }
 
+    /// Whether the cause may be that the calls are too many for one operation. Running out of gas leaves no revert data.
+    #[must_use]
+    pub fn may_be_of_size(&self) -> bool {
+        match self {
+            Self::Reverts { data, .. } => data.is_empty(),
+            Self::Validation { .. } => true,
+            other => other.excess().is_some(),
+        }
+    }
+
     /// The limit and the amount that exceeds it, if the amount grows with the calls.
     pub(crate) fn excess(&self) -> Option<(u64, u64)> {
         match *self {

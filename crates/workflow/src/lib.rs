@@ -39,7 +39,7 @@ pub mod internal {
     pub use crate::margin::with_margin;
     pub use crate::registry::published::finality;
     pub use crate::registry::run_options::RunOptions;
-    pub use crate::registry::takeover::{events_start, takeover_of_events};
+    pub use crate::registry::takeover::{events_start, takeover_of_events, takeover_with_parts};
     pub use crate::registry::triggers::calendar::{declared_rules, local_time, zone_correction};
     pub use crate::trial::{Metered, Trial, decode_revert};
 }

@@ -1,12 +1,16 @@
 //! A block at which a run reads, with the rules by which operators price operations there.
 
-use alloy::primitives::{B256, Bytes};
+use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
-use ditto_protocol::clock::Slot;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::internal::Chain;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The default of `network.batch_gas`.
+const USUAL_BATCH_GAS: u64 = 16_000_000;
 
 /// The parts of a block that a run needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
@@ -41,6 +45,8 @@ pub struct Rules {
     pub storage: StoragePrice,
     /// The target chain's id.
     pub(crate) chain: u64,
+    /// The most gas of a batch.
+    pub(crate) batch_gas: u64,
     /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
     pub(crate) starts: [Option<(Edition, u64)>; 4],
 }
@@ -63,6 +69,7 @@ impl Rules {
             terms: Terms::default(),
             attempt_every: 5,
             pin_lag: 1,
+            batch_gas: USUAL_BATCH_GAS,
             chain,
             storage: StoragePrice::CHEAP,
         }
@@ -82,12 +89,41 @@ impl Rules {
         Self {
             edition,
             chain: network.target_chain,
+            batch_gas: network.at(slot.unwrap_or(Slot::MAX)).batch_gas,
             starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
             terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
             attempt_every: network.at(slot.unwrap_or(Slot::MAX)).attempt_every(),
             pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
             storage: StoragePrice::CHEAP,
         }
+    }
+
+    /// A network with these rules, for the evaluator. It lacks the announced changes, so earlier slots get today's times.
+    pub(crate) fn network(&self, schedule: SlotSchedule) -> Option<NetworkConfig> {
+        let from = |edition: Edition| {
+            let start = self.starts.into_iter().flatten().find(|(of, _)| *of == edition).map_or(0, |(_, start)| start);
+            (edition <= self.edition).then(|| schedule.slot_at_ms(start.saturating_mul(1_000)).unwrap_or_default())
+        };
+        let network = json!({
+            "name": "",
+            "target_chain": self.chain,
+            "aggregator": Address::ZERO,
+            "genesis_seconds": schedule.genesis_seconds,
+            "slot_seconds": schedule.slot_seconds,
+            "batch_gas": self.batch_gas,
+            "edition_2_from": from(Edition::Two),
+            "edition_3_from": from(Edition::Three),
+            "edition_4_from": from(Edition::Four),
+            "edition_5_from": from(Edition::Five),
+        });
+        let usual: NetworkConfig = serde_json::from_value(network).ok()?;
+        let pause = usual.attempt_every() - usual.validity_slots;
+        Some(NetworkConfig { validity_slots: self.attempt_every.saturating_sub(pause).max(1), ..usual })
+    }
+
+    /// The gas that an operation has for its validation. From the fifth edition on, it gets what it needs.
+    pub(crate) fn validation_room(&self) -> u64 {
+        if self.edition.rules().measured_validation { u64::MAX } else { self.terms.verification_gas }
     }
 
     /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.

@@ -19,7 +19,7 @@ const AROUND: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
 /// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
-const OPERATORS: usize = 16;
+pub(crate) const OPERATORS: usize = 16;
 
 /// Gas of the smallest useful call: a plain transfer.
 pub(crate) const LEAST_CALL_GAS: u64 = 30_000;

@@ -74,17 +74,18 @@ pub async fn occurrences(
     workflow: WorkflowId,
     slots: (Slot, Slot),
 ) -> Result<Vec<Occurrence>, RpcError> {
-    occurrences_in(&[Region::Whole, Region::Parts], network, account, workflow, slots).await
+    let all = executed(&[Region::Whole, Region::Parts], network, account, workflow, slots).await?;
+    Ok(all.into_iter().filter(|(_, share)| share.makes_calls()).map(|(occurrence, _)| occurrence).collect())
 }
 
-/// As [`occurrences`], from these parts of the bitmap.
-pub(crate) async fn occurrences_in(
+/// The operations in these parts of the bitmap, oldest first.
+pub(crate) async fn executed(
     regions: &[Region],
     network: &Network,
     account: Address,
     workflow: WorkflowId,
     (first, last): (Slot, Slot),
-) -> Result<Vec<Occurrence>, RpcError> {
+) -> Result<Vec<(Occurrence, Share)>, RpcError> {
     let starts = regions.iter().copied().flat_map(|region| {
         let starts = (first / region.slots()..=last / region.slots()).step_by(WORDS as usize);
         starts.map(move |start| (region, start))
@@ -102,12 +103,10 @@ pub(crate) async fn occurrences_in(
         let returned: Bytes = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
         let words = DittoValidatorModule::spentWordsCall::abi_decode_returns(&returned);
         for (word, bits) in (start..).zip(words.map_err(|error| shape(error.to_string()))?) {
-            // An operation without calls only records events that needed no action.
-            let acted = region.executed(word, bits).filter(|(_, share)| *share != Share::Idle);
-            found.extend(acted.map(|(slot, _)| Occurrence { workflow, slot }));
+            found.extend(region.executed(word, bits).map(|(slot, share)| (Occurrence { workflow, slot }, share)));
         }
     }
-    found.sort_unstable();
+    found.sort_unstable_by_key(|(occurrence, _)| *occurrence);
     Ok(found)
 }
 
@@ -188,8 +187,8 @@ impl Operations {
 }
 
 /// The possible beginnings of the signature of an occurrence's operation.
-fn marks(occurrence: Occurrence, session_key: Address) -> [Vec<u8>; 2] {
-    [Share::Whole, Share::Part].map(|share| {
+fn marks(occurrence: Occurrence, session_key: Address) -> [Vec<u8>; 4] {
+    [Share::Whole, Share::Part, Share::Idle, Share::Discarded].map(|share| {
         let terms = ConsentTerms { session_key, valid_after: 0, valid_until: 0, share };
         terms.encode(occurrence)[..52].to_vec()
     })

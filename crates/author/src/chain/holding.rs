@@ -115,27 +115,37 @@ pub(crate) async fn events(
         let Some((rpc, block)) = chains.get(&filter.chain_id).zip(blocks.get(&filter.chain_id)) else { continue };
         let logs = last(rpc, block, &filter).await.unwrap_or_default();
         let latest = logs.last().and_then(|log| log.block_number);
-        found.extend(logs.into_iter().filter(|log| log.block_number == latest).map(|log| Event {
-            chain_id: filter.chain_id,
-            address: log.address(),
-            topics: log.topics().to_vec(),
-            data: log.data().data.clone(),
-            block_number: log.block_number.unwrap_or_default(),
-            block_hash: log.block_hash.unwrap_or_default(),
-            log_index: log.log_index.unwrap_or_default(),
-            transaction_hash: log.transaction_hash.unwrap_or_default(),
-        }));
+        let of_block = logs.iter().filter(|log| log.block_number == latest);
+        found.extend(of_block.map(|log| as_event(filter.chain_id, log)));
     }
     first_events(found)
 }
 
-/// The logs of the last blocks, as many as one request returns.
-pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Vec<Log>, RpcError> {
+/// A log as a script receives it.
+pub(crate) fn as_event(chain_id: u64, log: &Log) -> Event {
+    Event {
+        chain_id,
+        address: log.address(),
+        topics: log.topics().to_vec(),
+        data: log.data().data.clone(),
+        block_number: log.block_number.unwrap_or_default(),
+        block_hash: log.block_hash.unwrap_or_default(),
+        log_index: log.log_index.unwrap_or_default(),
+        transaction_hash: log.transaction_hash.unwrap_or_default(),
+    }
+}
+
+/// An event trigger in the form of `eth_getLogs`.
+pub(crate) fn filter(event: &EventFilter) -> serde_json::Value {
     let mut topics = vec![json!([event.signature])];
     topics.extend(event.topics.iter().map(|values| if values.is_empty() { json!(null) } else { json!(values) }));
-    let filter = json!({ "address": event.emitter, "topics": topics });
+    json!({ "address": event.emitter, "topics": topics })
+}
+
+/// The logs of the last blocks, as many as one request returns.
+pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Vec<Log>, RpcError> {
     let from = (block.number + 1).saturating_sub(rpc.limits().log_blocks);
-    logs(rpc, &filter, (from, block.number), 1).await.map(|found| found.logs)
+    logs(rpc, &filter(event), (from, block.number), 1).await.map(|found| found.logs)
 }
 
 /// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `declared`

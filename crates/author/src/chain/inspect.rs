@@ -3,15 +3,17 @@
 
 use alloy::primitives::{Address, U256};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, Region, WorkflowId};
+use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 
-use crate::chain::executions::{Ended, Execution, Operations, occurrences, occurrences_in};
+use crate::chain::executions::{Ended, Execution, Operations, executed};
 use crate::chain::grant::GrantStatus;
+use crate::chain::history::Chains;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
+use crate::chain::owed::Unfinished;
 use crate::chain::published::{self, Found, Past};
 use crate::chain::{cost, recent, wallet};
 use crate::model::decoder::Decoder;
@@ -68,6 +70,8 @@ pub struct WorkflowStatus {
     done: Done,
     /// The operations of all versions that count towards no limit.
     pub(crate) uncounted: Uncounted,
+    /// Its last run, if that needs further operations.
+    pub(crate) unfinished: Option<Unfinished>,
     /// The wallet's permission that funds it.
     pub(crate) grant: Option<GrantStatus>,
     /// The cost of a run, estimated from the latest ones.
@@ -227,6 +231,9 @@ struct ExecutionHistory {
     /// The executions in an earlier deployment of the contracts.
     elsewhere: u64,
     uncounted: Uncounted,
+    unfinished: Option<Unfinished>,
+    /// Whether reverts have suspended it, if its latest operations are parts of runs.
+    rests: Option<bool>,
 }
 
 impl ExecutionHistory {
@@ -237,22 +244,37 @@ impl ExecutionHistory {
         let options = found.options();
         // In the first edition, versions do not continue each other.
         let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
-        let has_discards =
-            network.block.rules.edition.rules().discards && found.for_operators().publication().has_discards;
+        let rules = network.block.rules.edition.rules();
+        let has_discards = rules.parts || (rules.discards && found.for_operators().publication().has_discards);
+        let regions = &[Region::Whole, Region::Parts, Region::Discards][..if has_discards { 3 } else { 2 }];
         let mut versions: Vec<_> = replaces.into_iter().map(|earlier| (earlier, 0)).collect();
         versions.push((found.id, slot_at(found.window().0)));
-        let (mut acted, mut uncounted) = (Vec::new(), Uncounted::default());
+        let mut all = Vec::new();
         for (id, first) in versions {
-            acted.extend(occurrences(network, account, id, (first, now)).await?);
-            if has_discards {
-                let discards = occurrences_in(&[Region::Discards], network, account, id, (first, now)).await?;
-                uncounted.count += discards.len() as u64;
-                uncounted.last = uncounted.last.max(discards.last().map(|last| last.slot));
-            }
+            all.extend(executed(regions, network, account, id, (first, now)).await?);
         }
-        acted.sort_unstable_by_key(|occurrence| occurrence.slot);
+        all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
         let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
-        Ok(Self { occurrences: acted, elsewhere, uncounted })
+        let mut history = Self { elsewhere, ..Self::default() };
+        let mut continues_run = false;
+        for (occurrence, share) in &all {
+            if share.makes_calls() {
+                history.occurrences.push(*occurrence);
+            } else if *share == Share::Discarded {
+                history.uncounted.count += u64::from(!continues_run);
+                history.uncounted.last = Some(occurrence.slot);
+            }
+            continues_run = rules.parts && share.leaves_events();
+        }
+        let has_parts = rules.parts && all.iter().rev().take(MAX_REVERTS + 1).any(|(_, share)| share.leaves_events());
+        if has_parts
+            && let Some(chains) = Chains::open(network, found).await?
+            && let Ok(past) = chains.past().await
+        {
+            history.unfinished = chains.unfinished(&past);
+            history.rests = Some(past.reverted >= MAX_REVERTS);
+        }
+        Ok(history)
     }
 
     /// The latest executions, whose results are read.
@@ -299,8 +321,11 @@ fn evaluate(
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
     executions.truncate(shown);
     earlier.truncate(shown);
-    let state = found.state(past, network.block.timestamp);
-    let blockers = found.hindrances(network, past);
+    past.rests = acted.rests.unwrap_or(past.rests);
+    // `count` and `interval` do not apply to the rest of a run.
+    let limited = if acted.unfinished.is_some() { Past { counted: 0, last: None, ..past } } else { past };
+    let state = found.state(limited, network.block.timestamp);
+    let blockers = found.hindrances(network, limited);
     let done = Done { successes: past.counted, last: past.last };
     let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
     WorkflowStatus {
@@ -313,6 +338,7 @@ fn evaluate(
         hindrances: blockers,
         done,
         uncounted: acted.uncounted,
+        unfinished: acted.unfinished,
         grant: None,
         run_wei,
         prefund,

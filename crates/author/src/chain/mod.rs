@@ -15,9 +15,11 @@ pub(crate) mod following;
 #[cfg(unix)]
 pub(crate) mod governance;
 pub(crate) mod grant;
+pub(crate) mod history;
 pub(crate) mod holding;
 pub(crate) mod index;
 pub(crate) mod inspect;
+pub(crate) mod items;
 #[cfg(unix)]
 pub(crate) mod locate;
 pub(crate) mod logs;
@@ -29,6 +31,7 @@ pub(crate) mod numbering;
 #[cfg(unix)]
 pub(crate) mod operator;
 pub(crate) mod outdated;
+pub(crate) mod owed;
 pub(crate) mod owners;
 pub(crate) mod permissions;
 pub(crate) mod published;
@@ -40,6 +43,7 @@ pub(crate) mod revision;
 pub(crate) mod saved_state;
 #[cfg(unix)]
 pub(crate) mod sdk;
+pub(crate) mod simulator;
 pub(crate) mod sponsor;
 pub(crate) mod wallet;
 #[cfg(unix)]

@@ -22,6 +22,28 @@ pub struct RpcFlag {
     url: String,
 }
 
+/// The endpoint of a chain besides the target, from a flag or from the network's file.
+#[cfg(unix)]
+pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], chain: u64) -> Option<Arc<Rpc>> {
+    let config = match flags.iter().rfind(|flag| flag.chain == Some(chain)) {
+        Some(flag) => serde_json::from_value(json!({ "rpc": [flag.url] })).ok()?,
+        None => chains.get(&chain).filter(|config| !config.rpc.is_empty())?.clone(),
+    };
+    Rpc::new(chain, &config).ok().map(Arc::new)
+}
+
+/// A dapp's wallet reaches only the target chain.
+#[cfg(not(unix))]
+pub(crate) fn of_chain(_: &BTreeMap<u64, ChainConfig>, _: &[RpcFlag], _: u64) -> Option<Arc<Rpc>> {
+    None
+}
+
+/// The number of a chain's last finalized block.
+pub(crate) async fn finalized(rpc: &Rpc) -> anyhow::Result<u64> {
+    let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["finalized", false]))).await?;
+    Ok(block.number)
+}
+
 impl RpcFlag {
     /// The URL, if it is for this chain. `target`: the chain that is meant where none is named.
     #[must_use]

@@ -10,9 +10,9 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::policy::{self, Policy};
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
+use ditto_workflow::registry::{Publication, Workflow};
 
 use crate::chain::following::{Following, content};
 use crate::chain::network::Network;
@@ -90,6 +90,13 @@ pub(crate) async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Fo
     };
     let cancelled = rpc.call(contracts.registry, &WorkflowRegistry::isCancelledCall { id }, block.hash).await?;
     surrounded(network, id, workflow, cancelled, None).await
+}
+
+/// What operators keep of a replaced version, without its time of publication.
+pub(crate) async fn as_publication(network: &Network, id: WorkflowId) -> Result<Publication, RpcError> {
+    let request = WorkflowRegistry::workflowOfCall { id };
+    let workflow = network.rpc.call(network.contracts.registry, &request, network.block.hash).await?;
+    Ok(Workflow::new(id, workflow, 0).publication())
 }
 
 /// Reads the session, policy and funds of a loaded workflow.

@@ -59,6 +59,27 @@ pub(crate) async fn once(network: &Network, account: Address, payment: &Bytes) -
     Ok(vec![unchanged(network, &[nonce(network, account, key)]).await?, supersede(network, key)])
 }
 
+/// The first calls of a batch with these payments, with which each of them executes once. The caller has checked that
+/// none [`is_used`] at the network's block.
+#[cfg(unix)]
+pub(crate) async fn each_once(
+    network: &Network,
+    account: Address,
+    payments: &[Address],
+) -> Result<Vec<Call>, RpcError> {
+    let reads: Vec<Call> = payments.iter().map(|key| nonce(network, account, *key)).collect();
+    let raises = payments.iter().map(|key| supersede(network, *key));
+    Ok([unchanged(network, &reads).await?].into_iter().chain(raises).collect())
+}
+
+/// Whether a payment of [`each_once`] has executed.
+pub(crate) async fn is_used(network: &Network, account: Address, payment: Address) -> Result<bool, RpcError> {
+    let request = getNonceCall { sender: account, key: lane(payment) };
+    let [sequence, ..] =
+        network.rpc.call(network.contracts.entry_point, &request, network.block.hash).await?.into_limbs();
+    Ok(sequence != 0)
+}
+
 /// On an earlier module, makes the prepared batches for a session revert. The zero key stands for all sessions.
 pub(crate) fn supersede(network: &Network, key: Address) -> Call {
     call(network.contracts.entry_point, &incrementNonceCall { key: lane(key) })

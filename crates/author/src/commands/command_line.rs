@@ -3,9 +3,12 @@
 //! Released types cannot gain variants or fields (docs/promises.md). So additions have private types, which are attached
 //! to the released commands here.
 
-use clap::{ArgMatches, Command, FromArgMatches, Subcommand};
+use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
 use crate::commands::import::importers::Importer;
+use crate::commands::items_csv::CsvFlag;
+use crate::commands::retry::{self, RetryCommand};
+use crate::commands::status::{self, StatusOptions};
 use crate::commands::{WorkflowCommand, act, runtime};
 
 /// A parsed command.
@@ -14,6 +17,8 @@ pub struct AuthorCommand(Parsed);
 enum Parsed {
     Released(Box<WorkflowCommand>),
     Import(Box<Importer>),
+    Status(Box<StatusOptions>, CsvFlag),
+    Retry(Box<RetryCommand>),
 }
 
 impl AuthorCommand {
@@ -25,14 +30,21 @@ impl AuthorCommand {
         match self.0 {
             Parsed::Released(command) => act(*command),
             Parsed::Import(importer) => runtime()?.block_on(importer.run()),
+            Parsed::Status(options, later) => runtime()?.block_on(status::run_with(&options, &later)),
+            Parsed::Retry(command) => {
+                let RetryCommand::Retry(options) = *command;
+                runtime()?.block_on(retry::run(&options)).map(|()| true)
+            }
         }
     }
 }
 
 impl Subcommand for AuthorCommand {
     fn augment_subcommands(command: Command) -> Command {
-        WorkflowCommand::augment_subcommands(command).mut_subcommands(|released| match released.get_name() {
+        let command = RetryCommand::augment_subcommands(WorkflowCommand::augment_subcommands(command));
+        command.mut_subcommands(|released| match released.get_name() {
             "import" => Importer::attach(released),
+            "status" => CsvFlag::augment_args(released),
             _ => released,
         })
     }
@@ -42,7 +54,7 @@ impl Subcommand for AuthorCommand {
     }
 
     fn has_subcommand(name: &str) -> bool {
-        WorkflowCommand::has_subcommand(name)
+        WorkflowCommand::has_subcommand(name) || RetryCommand::has_subcommand(name)
     }
 }
 
@@ -52,6 +64,10 @@ impl FromArgMatches for AuthorCommand {
             Some(("import", import)) if import.subcommand().is_some() => {
                 Parsed::Import(Box::new(Importer::from_arg_matches(import)?))
             }
+            Some(("status", status)) => {
+                Parsed::Status(Box::new(StatusOptions::from_arg_matches(status)?), CsvFlag::from_arg_matches(status)?)
+            }
+            Some(("retry", _)) => Parsed::Retry(Box::new(RetryCommand::from_arg_matches(matches)?)),
             _ => Parsed::Released(Box::new(WorkflowCommand::from_arg_matches(matches)?)),
         }))
     }

@@ -1,5 +1,5 @@
 //! Tools for workflow authors: `ditto-operator workflow new|import|check|run|build|publish`, and afterwards
-//! `list|status|watch|pause|resume|cancel|revoke|withdraw`. Curators and their followers use `curate|curated`.
+//! `list|status|watch|pause|resume|retry|cancel|revoke|withdraw`. Curators and their followers use `curate|curated`.
 //!
 //! A workflow is a directory with `workflow.ts` and `workflow.toml` ([`manifest`]), or only the latter if it
 //! declares its calls. [`check`] needs no chain, [`run`] makes one run in the real sandbox with any endpoint,
@@ -17,11 +17,13 @@ mod dapp;
 pub(crate) mod export;
 pub(crate) mod feed;
 pub(crate) mod import;
+mod items_csv;
 pub(crate) mod list;
 pub(crate) mod pause;
 mod placeholders;
 pub(crate) mod publish;
 pub(crate) mod replay;
+mod retry;
 pub(crate) mod run;
 pub(crate) mod scaffold;
 pub(crate) mod sending;

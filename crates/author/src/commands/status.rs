@@ -15,9 +15,10 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published::{only_waits, times};
+use crate::chain::published::{self, only_waits, times};
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, index, operator};
+use crate::commands::items_csv::{self, CsvFlag};
 use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
 use crate::model::outcome::Attempt;
@@ -25,10 +26,13 @@ use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::trial::examination::{Details, Status, with_details};
+use crate::trial::losses::Losses;
 use crate::trial::notes::Notes;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
+/// Most skipped items that are shown.
+const SKIPPED: usize = 10;
 
 #[derive(Args)]
 pub struct StatusOptions {
@@ -59,6 +63,8 @@ struct Report<'a> {
     status: &'a Status,
     #[serde(skip_serializing_if = "Option::is_none")]
     grant: Option<GrantStatus>,
+    #[serde(flatten)]
+    losses: &'a Losses,
 }
 
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
@@ -66,6 +72,10 @@ struct Report<'a> {
 /// # Errors
 /// When there is no such workflow, or the endpoint does not respond.
 pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
+    run_with(options, &CsvFlag::default()).await
+}
+
+pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow::Result<bool> {
     // The run's own report contains its details.
     tracing_subscriber::registry().with(Notes::default()).try_init().ok();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
@@ -79,7 +89,11 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
         }
     };
     let (status, runs) = tokio::join!(with_details(&network, id, options.last.into(), &nearby, nodes), runs);
-    let (mut status, Details { known, grant, dates }) = status?;
+    let (mut status, Details { known, grant, dates, losses }) = status?;
+    if let Some(path) = &later.csv {
+        let found = published::read(&network, id).await?;
+        status.warnings.extend(items_csv::write(path, &network, &found, &known).await?);
+    }
     if let Some(mut report) = runs? {
         report.explain(&network, id, (status.account, status.session_key), &known).await;
         status.add_report(report);
@@ -99,14 +113,14 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
     // A workflow that has finished is in a good state.
     let good = (only_waits(&status.hindrances) && status.missed.is_none()) || status.state == State::Done;
     if options.json {
-        println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant })?);
+        println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant, losses: &losses })?);
     } else {
-        show(&network, &status, grant.as_ref(), &dates);
+        show(&network, &status, grant.as_ref(), &dates, &losses);
     }
     Ok(good)
 }
 
-fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: &DueDates) {
+fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: &DueDates, losses: &Losses) {
     let style = if status.is_failing() {
         BAD
     } else if status.state == State::Active {
@@ -158,6 +172,7 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: 
     if status.uncounted > 0 {
         entry("uncounted", &format!("{}, only to save state, re-arm or discard events", times(status.uncounted)));
     }
+    show_losses(network, status, losses);
     if let Some(saved) = &status.saved_state {
         entry("state", saved);
     }
@@ -193,6 +208,31 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: 
     entry("session", &session);
     show_curator(network, status);
     show_findings(network, status);
+}
+
+fn show_losses(network: &Network, status: &Status, losses: &Losses) {
+    if let Some(progress) = &losses.progress {
+        entry("progress", &progress.in_words());
+    }
+    for (index, item) in losses.skipped.iter().rev().take(SKIPPED).enumerate() {
+        let text = format!("{:?}, due at {}: {}", item.key, date(item.due), item.reason).replace(char::is_control, " ");
+        entry(if index == 0 { "skipped" } else { "" }, &format!("{WARNING}{text}{WARNING:#}"));
+    }
+    if losses.skipped.len() > SKIPPED {
+        entry("", &format!("and {} more; `--csv FILE` lists all", losses.skipped.len() - SKIPPED));
+    }
+    if !losses.skipped.is_empty() {
+        entry(
+            "",
+            &format!("to pay them: ditto-operator workflow retry {}{} --key FILE", status.workflow, network.flags),
+        );
+    }
+    for loss in &losses.given_up {
+        entry("given up", &format!("{BAD}{}{BAD:#}", loss.text));
+    }
+    if losses.is_incomplete {
+        entry("given up", "not fully known: an endpoint is missing, or does not return the logs");
+    }
 }
 
 fn show_curator(network: &Network, status: &Status) {

@@ -36,6 +36,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
+use crate::trial::losses::Losses;
 use crate::trial::missed::Memory;
 use crate::trial::next_run;
 use crate::trial::notes::Notes;
@@ -51,6 +52,8 @@ const WAITING: usize = 200;
 const BLIND: u32 = 3;
 /// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
 const VAULT_GRACE_SECONDS: u64 = 600;
+/// Without a new operation, the search for expired events and due times is repeated after this many seconds.
+const LOSSES_SECONDS: u64 = 600;
 
 /// Messages about the watcher itself.
 const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
@@ -160,6 +163,8 @@ struct Watcher<'a> {
     memory: Memory,
     /// The times of publication, by workflow id.
     published: BTreeMap<WorkflowId, u64>,
+    /// The last operation and the period of each workflow's last search for losses.
+    searched: BTreeMap<WorkflowId, (Option<u64>, u64)>,
     looked: bool,
     well: bool,
     /// Updates of curators and of governance that do not apply yet.
@@ -172,7 +177,17 @@ impl<'a> Watcher<'a> {
     fn new(options: &'a WatchOptions) -> Self {
         let nearby = Nearby::of(&options.network);
         let (memory, published, updates) = (Memory::default(), BTreeMap::new(), Vec::new());
-        Self { options, nearby, memory, published, looked: false, well: true, updates, whose: None }
+        Self {
+            options,
+            nearby,
+            memory,
+            published,
+            searched: BTreeMap::new(),
+            looked: false,
+            well: true,
+            updates,
+            whose: None,
+        }
     }
 
     async fn look(&mut self, open: &mut Open, reported: &mut governance::Reported) -> anyhow::Result<Vec<Message>> {
@@ -298,6 +313,7 @@ impl<'a> Watcher<'a> {
                 _ => "is well again",
             };
             messages.extend(open.update(Some(id), (&format!("workflow {id}{name}"), well), now));
+            messages.extend(self.losses(network, status, &format!("workflow {id}{name}"), open).await);
             let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
             let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
@@ -312,6 +328,46 @@ impl<'a> Watcher<'a> {
             }
         }
         Ok(messages)
+    }
+
+    /// Reports once what a workflow has skipped or given up.
+    async fn losses(
+        &mut self,
+        network: &Network,
+        status: &WorkflowStatus,
+        name: &str,
+        open: &mut Open,
+    ) -> Vec<Message> {
+        let id = status.found.id;
+        let last = status.latest().map(|last| last.slot).max(status.uncounted.last);
+        let period = if status.state.is_over() { 0 } else { network.block.timestamp / LOSSES_SECONDS };
+        let seen = (last.max(status.unfinished.map(|unfinished| unfinished.last)), period);
+        if status.state == State::Cancelled || self.searched.get(&id) == Some(&seen) {
+            return Vec::new();
+        }
+        let losses = Losses::of(network, status, Some(&self.options.rpc), &self.nearby.known).await;
+        if !losses.is_incomplete {
+            self.searched.insert(id, seen);
+        }
+        let mut messages = Vec::new();
+        for of_run in losses.skipped.chunk_by(|one, other| one.due == other.due) {
+            let first = &of_run[0];
+            let text = format!(
+                "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
+                 all, and `workflow retry {id}` pays them",
+                counted(of_run.len(), "item"),
+                date(first.due),
+                first.key,
+                first.reason.replace(char::is_control, " "),
+            );
+            messages.extend(open.once(id, &format!("skipped {}", first.due), Kind::Failed, text));
+        }
+        for loss in &losses.given_up {
+            let what = format!("{} {}", loss.code, loss.from);
+            messages.extend(open.once(id, &what, Kind::Missed, format!("{name}: {}", loss.text)));
+        }
+        self.well &= messages.is_empty();
+        messages
     }
 
     /// Without its values, no dry run can show whether a workflow with feeds has missed a run.

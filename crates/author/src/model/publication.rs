@@ -7,6 +7,7 @@ use alloy::sol_types::SolValue;
 use ditto_protocol::network::Edition;
 use ditto_protocol::paymaster::{MAX_PAYMASTER_DATA, Paymaster};
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::{Policy, Rule, rule_of_paymaster};
 use ditto_workflow::registry::crossing::CrossingOption;
 use ditto_workflow::registry::options;
@@ -15,7 +16,7 @@ use ditto_workflow::registry::triggers::{
 };
 
 use crate::model::document::{self, Options, TriggerKind};
-use crate::model::manifest::{AllowTable, Manifest, ManifestError, TriggerTable, selector};
+use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
 use crate::model::{calendar, crossing, limits, schedule};
 
 /// See [`MAX_CODE`].
@@ -262,6 +263,13 @@ pub(crate) fn check_edition(manifest: &Manifest, edition: Edition) -> Result<(),
             return Err(ManifestError::new(key, problem));
         }
     }
+    for (key, is_used) in
+        [("payments", manifest.payments.is_some()), ("on_failure", manifest.on_failure == OnFailure::Skip)]
+    {
+        if is_used && !rules.parts {
+            return Err(ManifestError::new(key, "it needs the fifth edition, which this network does not follow yet"));
+        }
+    }
     if !manifest.feeds.is_empty() && !rules.feeds {
         let problem = "they need the protocol's third edition, which this network does not follow yet";
         return Err(ManifestError::new("feeds", problem));
@@ -345,11 +353,20 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         ..options_wanted
     };
     let with_name = options::Options { name: manifest.name.clone(), ..options_wanted.clone() };
+    let skip_failures = manifest.on_failure == OnFailure::Skip;
+    if overlap && (skip_failures || manifest.payments.is_some()) {
+        return Err(ManifestError::new(
+            "overlap",
+            "it cannot be combined with `on_failure` or `[payments]`: remove it",
+        ));
+    }
+    let write =
+        |options: &options::Options| RunOptions { skip_failures, unexpired_since: None }.write(&options.write(&args)?);
     // Leaves the name out if there is no room for it.
-    if let Some(written) = with_name.write(&args).filter(|written| named && written.len() <= MAX_ARGS) {
+    if let Some(written) = write(&with_name).filter(|written| named && written.len() <= MAX_ARGS) {
         return Ok(written);
     }
-    let written = options_wanted.write(&args);
+    let written = write(&options_wanted);
     within(written.ok_or_else(|| ManifestError::new("args", "they are not a JSON object, so no options can be added"))?)
 }
 

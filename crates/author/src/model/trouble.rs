@@ -85,8 +85,13 @@ impl Open {
     /// Reports a curator's action, such as `version 3`, once. Each has its own message, because a harmless update may
     /// precede another.
     pub fn curated(&mut self, workflow: WorkflowId, what: &str, text: String) -> Option<Message> {
-        let before = self.0.insert(format!("{workflow} {what}"), vec![Kind::Update]);
-        let trouble = Some(Kind::Update);
+        self.once(workflow, what, Kind::Update, text)
+    }
+
+    /// Reports something that has happened, and has no recovery, once.
+    pub(crate) fn once(&mut self, workflow: WorkflowId, what: &str, kind: Kind, text: String) -> Option<Message> {
+        let before = self.0.insert(format!("{workflow} {what}"), vec![kind]);
+        let trouble = Some(kind);
         before.is_none().then_some(Message { workflow: Some(workflow), vault: None, trouble, text })
     }
 

@@ -2,6 +2,7 @@
 
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::policy;
 use ditto_workflow::registry::Workflow;
 use serde::Deserialize;
@@ -23,6 +24,7 @@ use crate::model::tokens::Units;
 use crate::model::{bundle, publication, sentence};
 use crate::send::checks::{self, Existing};
 use crate::send::plan::{self, Choices, Inputs, Plan};
+use crate::trial::evaluation::{self, Declared, Subject};
 use crate::trial::hazards;
 use crate::trial::judgement::{self, RunContext};
 
@@ -138,7 +140,15 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
     warnings.extend(triggers.iter().filter(|held| held.is_broken()).map(Holding::as_warning));
     let Some(declared) = &project.declared else { return Ok(warnings) };
     let context = RunContext { rpc, block, seconds: block.timestamp.saturating_add(block.rules.pin_lag) };
-    let judged = judgement::of(manifest, &declared.calls, &publication::policy(manifest)?, known, &context).await;
+    let policy = publication::policy(manifest)?;
+    let evaluated = match Subject::unpublished(manifest, 1, block) {
+        Some(subject) => {
+            let run = (&Declared(&declared.calls), Outcome::Calls(declared.calls.clone()));
+            evaluation::evaluate(manifest, &subject, &policy, &context, run, true).await
+        }
+        None => None,
+    };
+    let judged = evaluation::judge(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
     let own = hazards::echo::own(manifest, &declared.calls, &judged.events, known);
     warnings.extend(hazards::echo::in_words(manifest, &own, known));
     warnings.extend(judgement::refusal(manifest, None, Some((&judged.policy, &judged.trial))));

@@ -3,11 +3,13 @@
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
+use ditto_evaluator::internal::waits_long;
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::internal::takeover_of_events;
+use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{Successes, Takeover};
 
+use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
 use crate::model::decoder::Decoder;
@@ -50,7 +52,13 @@ pub(crate) async fn takeover(
     let published = crate::chain::published::publication_time(network, &status.found).await;
     old.published_at = published.unwrap_or(unknown);
     let new = Workflow::new(0, new.clone(), now);
-    let takeover = new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers);
+    let takeover = match rules.parts {
+        true => takeover_with_parts(&new, &old, &pace, now),
+        false => new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers),
+    };
+    if let Some(unfinished) = status.unfinished.filter(|_| !has_events) {
+        return continuing(id, pace.schedule.start_seconds(unfinished.due), takeover);
+    }
     let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
     if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
         let warning = format!(
@@ -96,6 +104,32 @@ pub(crate) async fn takeover(
     });
     let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
     Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
+}
+
+/// The takeover of a list that is in progress. A version that began it again would pay its first items twice.
+fn continuing(
+    id: WorkflowId,
+    due: u64,
+    takeover: Option<Takeover>,
+) -> anyhow::Result<(Option<Takeover>, Option<String>)> {
+    let run = format!("workflow {id} has not finished the run that was due at {}", date(due));
+    anyhow::ensure!(
+        takeover.and_then(|takeover| takeover.due_since).is_some_and(|since| since <= due),
+        "{run}, and a version with these triggers cannot continue it. Publish this when the run has ended, or end it with \
+         `workflow cancel {id}`; `workflow status {id} --csv FILE` lists what it has paid"
+    );
+    Ok((takeover, Some(format!("{run}. The new version continues it, and leaves out the keys that are handled"))))
+}
+
+/// The time up to which the old version's events have expired, if they wait for more than the network.
+pub(crate) async fn unexpired_since(network: &Network, old: &Earlier) -> anyhow::Result<Option<u64>> {
+    if !network.block.rules.edition.rules().long_waits || !waits_long(&Workflow::new(old.id, old.workflow.clone(), 0)) {
+        return Ok(None);
+    }
+    let found = published::surrounded(network, old.id, old.workflow.clone(), false, None).await?;
+    let Some(chains) = Chains::open(network, &found).await? else { return Ok(None) };
+    let past = chains.past().await.with_context(|| format!("cannot read which events wait for workflow {}", old.id))?;
+    Ok(Some(chains.now().expired(&chains.workflow, &past, network.rpc.chain())))
 }
 
 pub(crate) async fn logs_cursors(network: &Network) -> bool {

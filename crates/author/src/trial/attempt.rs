@@ -8,17 +8,23 @@ use std::path::PathBuf;
 use alloy::primitives::keccak256;
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
+use ditto_evaluator::internal::Owed;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::curated::Follow;
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use serde_json::json;
 
 use crate::chain::feeds::FeedFlags;
 use crate::chain::following;
+use crate::chain::history::Chains;
 use crate::chain::holding::Holding;
+use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
+use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::Found;
 use crate::chain::{curators, sdk};
@@ -27,9 +33,10 @@ use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
+use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
 use crate::trial::report::RunReport;
-use crate::trial::simulation::RunOptions;
+use crate::trial::simulation::{Published, RunOptions, simulate_with};
 
 /// Runs the workflow as of now, or as of a slot of the last minutes.
 ///
@@ -42,16 +49,17 @@ pub async fn attempt(
     nodes: &[RpcFlag],
     slot: Option<Slot>,
 ) -> anyhow::Result<Attempt> {
-    Ok(with_renewal(network, found, code, nodes, slot).await?.0)
+    Ok(of_owed(network, found, code, nodes, slot, None).await?.0)
 }
 
-/// As [`attempt`], and whether only today's spending prevents the run.
-pub(super) async fn with_renewal(
+/// As [`attempt`], with the events and items of a due run. Also returns whether only today's spending prevents the run.
+pub(super) async fn of_owed(
     network: &Network,
     found: &Found,
     code: &[u8],
     nodes: &[RpcFlag],
     slot: Option<Slot>,
+    owed: Option<Owed>,
 ) -> anyhow::Result<(Attempt, bool)> {
     let mut project = project(network, found, code)?;
     if keccak256(code) != found.workflow.codeHash {
@@ -64,7 +72,15 @@ pub(super) async fn with_renewal(
     // Programs read the calls of `status --json`.
     let options = RunOptions { id: found.id, slot, feeds, json: true, ..RunOptions::default() };
     let sdk = if project.declared.is_none() { sdk::of_workflow(network, found.id).await } else { None };
-    let mut report = crate::trial::simulation::simulate_with(&project, &options, &Notes::default(), sdk).await?;
+    let limits = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
+    // The module of the first deployment has none.
+    let limits = optional(network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await)?;
+    let limits = limits.unwrap_or(Limits { rules: Vec::new(), budgets: Vec::new() });
+    let is_owed = owed.is_some();
+    let workflow = Workflow { published_at: network.block.timestamp, ..found.for_operators() };
+    let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
+    let published = Some(Published { sdk, subject, is_owed });
+    let mut report = simulate_with(&project, &options, &Notes::default(), published).await?;
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
@@ -85,11 +101,20 @@ pub(super) async fn with_renewal(
     let refused = of_session(network, found, &project.code, &report).await.unwrap_or_default();
     let mut attempt = summarize(report, conclusive, network.rpc.chain());
     // The current value may be handled already.
-    attempt.tells &= found.options().feed_triggers.is_empty();
+    attempt.tells = (attempt.tells || is_owed) && found.options().feed_triggers.is_empty();
     let renews = attempt.works && refused.today.is_some() && refused.on_any_day.is_none();
     attempt.works &= refused.today.is_none();
     attempt.problems.extend(refused.today);
     Ok((attempt, renews))
+}
+
+/// What operators would attempt now, if that depends on waiting events or on an unfinished run.
+pub(super) async fn owed(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Option<Owed> {
+    if status.unfinished.is_none() && status.found.for_operators().events().next().is_none() {
+        return None;
+    }
+    let chains = Chains::open(network, &status.found).await.ok()??.with_sources(nodes).await?;
+    chains.owed().await.ok()?.filter(|owed| !owed.rearms)
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.

@@ -15,14 +15,21 @@ use crate::trial::missed::Memory;
 use crate::trial::overdue::{OverdueCheck, is_due, patience};
 use crate::trial::{attempt, next_run};
 
-/// Dry-runs the workflow now. A run receives the last event, so its result counts only if that event still waits.
+/// Dry-runs the workflow now. If no run is due, the script receives the last event as an example.
 pub(crate) async fn current_attempt(
     network: &Network,
     status: &WorkflowStatus,
     code: &[u8],
     nodes: &[RpcFlag],
 ) -> anyhow::Result<Attempt> {
-    let (mut attempt, renews) = attempt::with_renewal(network, &status.found, code, nodes, None).await?;
+    let owed = attempt::owed(network, status, nodes).await;
+    let is_owed = owed.is_some();
+    let (mut attempt, renews) = attempt::of_owed(network, &status.found, code, nodes, None, owed).await?;
+    if is_owed {
+        // The grant's state gives the reason.
+        attempt.tells &= attempt.works || status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active);
+        return Ok(attempt);
+    }
     attempt.tells &= !(renews && status.waits_for_another_day(network));
     attempt.tells &= status.is_armed() != Some(false);
     let steps = declared_calls(code).and_then(Result::ok);

@@ -28,6 +28,7 @@ use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
+use crate::trial::losses::Losses;
 use crate::trial::outlook::Outlook;
 use crate::trial::{attempt, diagnosis};
 
@@ -157,6 +158,7 @@ pub(crate) struct Details {
     pub known: Decoder,
     pub grant: Option<GrantStatus>,
     pub dates: DueDates,
+    pub losses: Losses,
 }
 
 /// Like [`look`], with the details.
@@ -195,6 +197,7 @@ pub(crate) async fn with_details(
         Some(nodes) => diagnosis::missed(network, &status, nodes).await,
         None => None,
     };
+    let losses = Losses::of(network, &status, nodes.map(Vec::as_slice), &known).await;
     let feeds = match status.state.is_over() {
         true => Vec::new(),
         false => FeedStatus::of(&status.found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await,
@@ -214,7 +217,7 @@ pub(crate) async fn with_details(
     let status = assemble(network, status, &known, nearby, attempt);
     Ok((
         Status { saved_state, feeds, follows, missed, congestion, warnings, ..status },
-        Details { known, grant, dates },
+        Details { known, grant, dates, losses },
     ))
 }
 

@@ -41,6 +41,21 @@ pub(crate) struct Judgement {
     pub warnings: Vec<String>,
 }
 
+impl Judgement {
+    /// For an operation that only records its run's progress.
+    pub(crate) fn without_calls() -> Self {
+        let explanation = "the first operation makes no calls".to_owned();
+        Self {
+            policy: Verdict { allowed: true, breach: None, fix: None },
+            trial: Trial { works: Some(true), gas: None, explanation, failure: Vec::new() },
+            events: Vec::new(),
+            changes: Vec::new(),
+            cost: None,
+            warnings: Vec::new(),
+        }
+    }
+}
+
 pub(crate) async fn of(
     manifest: &Manifest,
     calls: &[Call],
@@ -128,15 +143,32 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
         // A new permission begins at the wallet's time, which is after the latest block's.
         trial.works = (*state != GrantState::Waiting).then_some(false);
         trial.explanation = state.problem().map_or_else(|| format!("its grant allows {in_words}"), str::to_owned);
-    } else if let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some)) {
-        // People read this sentence, also where the calls are reported in raw units.
-        let mut units = Units::on(rpc.chain());
-        units.learn(rpc, block, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
-        let lack = outlook::shortfall((rpc, block), (account, U256::ZERO), grant.as_ref(), &payments, &units).await;
-        let Some(lack) = lack else { return };
+    } else if let Some(lack) = lack(context, account, calls, grant.as_ref()).await {
         let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
         (trial.works, trial.explanation) = (Some(false), format!("its next payment needs {lack}{revert}"));
     }
+}
+
+/// What the account lacks for these calls, if they are plain payments from its own funds.
+pub(crate) async fn shortfall(context: &RunContext<'_>, account: Address, calls: &[Call]) -> Option<String> {
+    if calls.iter().any(|call| Grant::redeemed_by(call).is_some()) {
+        return None;
+    }
+    lack(context, account, calls, None).await
+}
+
+async fn lack(
+    context: &RunContext<'_>,
+    account: Address,
+    calls: &[Call],
+    grant: Option<&GrantStatus>,
+) -> Option<String> {
+    let (rpc, block) = (context.rpc, context.block.hash);
+    let payments = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))?;
+    // People read this sentence, also where the calls are reported in raw units.
+    let mut units = Units::on(rpc.chain());
+    units.learn(rpc, block, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
+    outlook::shortfall((rpc, block), (account, U256::ZERO), grant, &payments, &units).await
 }
 
 /// The cost of a run, and how many runs the account or its paymaster can pay for.
@@ -149,7 +181,7 @@ async fn costs(
 ) -> Option<Cost> {
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
-    let for_limits = limits::enforced::gas(manifest, context.block.rules.terms.verification_gas);
+    let for_limits = limits::enforced::gas(manifest, context.block.rules.validation_room());
     let run_wei = cost::of_run(context.block, gas.saturating_add(for_limits), &data, named);
     let policy = &manifest.policy;
     let fee = policy.max_fee_per_gas.0.saturating_to();

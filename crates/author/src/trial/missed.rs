@@ -51,6 +51,10 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
     if !options.feed_triggers.is_empty() || (!options.feeds.is_empty() && declared_calls(&code).is_none()) {
         return None;
     }
+    if let Some(owed) = attempt::owed(network, status, nodes).await {
+        let (tried, _) = attempt::of_owed(network, found, &code, nodes, None, Some(owed)).await.ok()?;
+        return describe_missed(&tried, &status.hindrances, second);
+    }
     let pace = network.pace()?;
     let slot = match found.for_operators().events().next() {
         // The first slot whose pin contains the event.

@@ -6,6 +6,7 @@ pub(crate) mod attempt;
 pub(crate) mod compile;
 #[cfg(unix)]
 pub(crate) mod diagnosis;
+pub(crate) mod evaluation;
 #[cfg(unix)]
 pub(crate) mod examination;
 #[cfg(unix)]
@@ -18,6 +19,8 @@ pub(crate) mod hazards;
 pub(crate) mod judgement;
 pub(crate) mod listing;
 pub(crate) mod location;
+#[cfg(unix)]
+pub(crate) mod losses;
 #[cfg(unix)]
 pub(crate) mod missed;
 pub(crate) mod next_run;

@@ -3,8 +3,10 @@
 use std::sync::Arc;
 
 use ditto_chain::Rpc;
+use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
 
+use crate::chain::history::Chains;
 use crate::chain::holding;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
@@ -44,6 +46,12 @@ pub(super) async fn due_at(
     let (network, found) = (look.network, &status.found);
     let (schedule, now) = (network.schedule?, network.block.timestamp);
     let triggers = found.triggers().ok()?;
+    if let Some(unfinished) = status.unfinished {
+        let last = schedule.start_seconds(unfinished.last).max(look.published);
+        let chains = Chains::open(network, found).await.ok()??.with_sources(look.nodes).await?;
+        // A run waits while its conditions do not hold.
+        return (last.saturating_add(look.patience) <= now && !matches!(chains.owed().await, Ok(None))).then_some(last);
+    }
     if status.is_armed() == Some(false) {
         *holds_since = None;
         return None;
@@ -73,9 +81,14 @@ pub(super) async fn due_at(
         }
         dates.push(time.timestamp().unsigned_abs());
     }
+    let waiting = last_waiting(look, status, latest).await;
+    if let Some(waiting) = waiting {
+        dates.push(waiting?.max(rested));
+    }
     let mut holds = true;
     for trigger in &triggers {
         match trigger {
+            Trigger::Event(_) if waiting.is_some() => {}
             Trigger::Event(event) => dates.push(emitted(look, event, latest).await.filter(|at| *at > since)?),
             // Only the target chain's endpoint is always known. Events of other chains are found by the
             // workflow's own runs.
@@ -97,6 +110,32 @@ pub(super) async fn due_at(
 pub(crate) async fn is_due(network: &Network, status: &WorkflowStatus, published: u64) -> bool {
     let check = OverdueCheck { network, nodes: &[], patience: 0, published };
     due_at(&check, status, &mut None).await.is_some()
+}
+
+/// The time of the last event up to `latest` that waits, by the evaluator's rules. The outer `None` means that they do not
+/// apply, or that an endpoint failed.
+async fn last_waiting(look: &OverdueCheck<'_>, status: &WorkflowStatus, latest: u64) -> Option<Option<u64>> {
+    status.found.for_operators().events().next()?;
+    let chains = Chains::open(look.network, &status.found).await.ok()??.with_sources(look.nodes).await?;
+    let waiting = chains.waiting().await.ok()?;
+    let delay = finality(&chains.workflow);
+    let mut last = None;
+    for of_chain in waiting.chunk_by(|one, other| one.chain_id == other.chain_id) {
+        // A chain's events are in order, so the last one that is old enough is found by bisection.
+        let mut old = 0;
+        let mut young = of_chain.len();
+        while old < young {
+            let middle = old.midpoint(young);
+            let time = chains.time_of(&of_chain[middle]).await? + delay;
+            if time <= latest {
+                last = last.max(Some(time));
+                old = middle + 1;
+            } else {
+                young = middle;
+            }
+        }
+    }
+    Some(last)
 }
 
 /// The time of the last matching event up to `latest`, in Unix seconds. Newer events must not hide an overdue one.

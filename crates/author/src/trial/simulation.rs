@@ -8,6 +8,7 @@ use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::{Batcher, Rpc};
+use ditto_evaluator::internal::{LONGEST_WAIT_DAYS, List, Ran, Script, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
@@ -31,9 +32,10 @@ use crate::model::manifest::Manifest;
 use crate::model::project::{EDITION, Project};
 use crate::model::tokens::Units;
 use crate::model::{limits, publication};
+use crate::trial::evaluation::{self, Subject};
 use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards::{self, Severity};
-use crate::trial::judgement::{self, RunContext};
+use crate::trial::judgement::RunContext;
 use crate::trial::notes::Notes;
 use crate::trial::recorder::Recorder;
 use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
@@ -82,12 +84,20 @@ pub(crate) async fn simulate(project: &Project, options: &RunOptions, notes: &No
     simulate_with(project, options, notes, None).await
 }
 
-/// As [`simulate`], with a published workflow's SDK instead of the one for new publications.
+/// What a published workflow has in place of a new publication's defaults.
+pub(crate) struct Published {
+    pub sdk: Option<Sdk>,
+    pub subject: Subject,
+    /// Whether the subject has the events and items of a due run. Otherwise the last events serve as an example.
+    pub is_owed: bool,
+}
+
+/// As [`simulate`], also for a published workflow.
 pub(crate) async fn simulate_with(
     project: &Project,
     options: &RunOptions,
     notes: &Notes,
-    published_sdk: Option<Sdk>,
+    published: Option<Published>,
 ) -> anyhow::Result<RunReport> {
     let manifest = &project.manifest;
     let mut known = Decoder::gather(manifest, &project.code);
@@ -115,23 +125,55 @@ pub(crate) async fn simulate_with(
     publication::check_edition(manifest, edition)?;
     let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
     let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
-    let sdk = published_sdk.unwrap_or_else(|| sdk::of(edition));
+    let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::of(edition));
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
     let batchers =
         chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
     let batchers: Arc<slot::Chains> = Arc::new(batchers);
     let reads = Arc::new(SlotReads::new(batchers.clone(), &pins));
-    let mut made = match &project.declared {
-        Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
-        None => {
-            let events = holding::events(manifest, &chains, &blocks).await;
-            sandboxed(project, options, (&pinned, &pins), events, reads.clone(), config.clone()).await?
+    let (subject, events) = match published {
+        Some(Published { subject, is_owed: true, .. }) => {
+            let events = (subject.owed.logs.to_vec(), subject.owed.more);
+            (Some(subject), events)
+        }
+        other => {
+            let events = match project.declared {
+                Some(_) => Default::default(),
+                None => holding::events(manifest, &chains, &blocks).await,
+            };
+            let subject = other.map(|published| published.subject);
+            let subject = subject.or_else(|| Subject::unpublished(manifest, options.id, block));
+            (subject.map(|subject| subject.with_events(events.clone(), &pins, block)), events)
         }
     };
+    let handled = subject.as_ref().and_then(|subject| subject.owed.progress.as_ref()?.handled_keys());
+    let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, reads, config, handled };
+    let mut made = match &project.declared {
+        Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
+        None => script.record(events).await?,
+    };
+    let context = RunContext { rpc, block, seconds: pinned.seconds };
+    let evaluated = match &subject {
+        Some(subject) if made.report.outcome != Outcome::NothingToDo => {
+            let run = (&script, made.report.outcome.clone());
+            evaluation::evaluate(manifest, subject, &policy, &context, run, project.declared.is_some()).await
+        }
+        _ => None,
+    };
+    let is_list = matches!(&made.report.outcome, Outcome::Calls(calls) if List::is_list(calls));
+    if let Some(calls) = evaluated.as_ref().and_then(evaluation::Evaluated::calls_for_events).filter(|_| !is_list) {
+        made.report.outcome = Outcome::Calls(calls.to_vec());
+    }
+    let mut returned = None;
+    if let Outcome::Calls(calls) = &mut made.report.outcome {
+        let only_skips = evaluated.as_ref().is_some_and(evaluation::Evaluated::skips);
+        returned = (is_list || (calls.is_empty() && only_skips)).then(|| calls.clone());
+        *calls = evaluation::plain_calls(calls);
+    }
     let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
-    let discards = matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
+    let discards = returned.is_none() && matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
     if discards {
         made.report.outcome = Outcome::NothingToDo;
     }
@@ -143,6 +185,13 @@ pub(crate) async fn simulate_with(
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
     described.watching =
         crate::trial::sleep::in_words(manifest, (&made.report, made.observed), &batchers, &blocks).await;
+    let waits = |subject: &Subject| subject.workflow.events().next().is_some() && waits_long(&subject.workflow);
+    if edition.rules().long_waits && subject.as_ref().is_some_and(waits) && !manifest.overlap {
+        let days = LONGEST_WAIT_DAYS;
+        described
+            .watching
+            .push(format!("its events wait for its other triggers and its `interval`, for at most {days} days"));
+    }
     (described.discards, described.state) = (discards, state);
     if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
         let problem =
@@ -162,8 +211,8 @@ pub(crate) async fn simulate_with(
         described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
     }
     if let Outcome::Calls(calls) = &made.report.outcome {
-        let context = RunContext { rpc, block, seconds: pinned.seconds };
-        let judged = judgement::of(manifest, calls, &policy, &mut known, &context).await;
+        let returned = returned.as_ref().unwrap_or(calls);
+        let judged = evaluation::judge(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
         let own = hazards::echo::own(manifest, calls, &judged.events, &known);
         let goes_on = match &project.declared {
             _ if own.is_empty() => false,
@@ -173,7 +222,7 @@ pub(crate) async fn simulate_with(
                 let events =
                     own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
                 let events = ditto_sandbox::first_events(events);
-                let next = sandboxed(project, options, (&pinned, &pins), events, reads, config).await?;
+                let next = script.record(events).await?;
                 matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
             }
         };
@@ -232,58 +281,82 @@ async fn learn_units(
     }
 }
 
-/// Runs the script once.
-async fn sandboxed(
-    project: &Project,
-    options: &RunOptions,
-    (pinned, pins): (&Pinned, &[Pin]),
-    events: (Vec<Event>, bool),
+/// A project's script, with the input of one run.
+struct Sandboxed<'a> {
+    project: &'a Project,
+    options: &'a RunOptions,
+    pinned: &'a Pinned,
+    pins: &'a [Pin],
     reads: Arc<SlotReads>,
     config: SandboxConfig,
-) -> anyhow::Result<RecordedRun> {
-    let manifest = &project.manifest;
-    let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
-    let (sdk, rules) =
-        (pinned.sdk.unwrap_or(EDITION), target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules));
-    // The first edition passes the published arguments unchanged, and no events.
-    let (args_json, events) = match rules.edition.rules().second_sdk {
-        true => (publication::args(manifest)?, events),
-        false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
-    };
-    let mut job = Job {
-        code: project.code.as_bytes().into(),
-        input: Input {
-            workflow: options.id.to_string(),
-            occurrence: Occurrence { workflow: options.id, slot: pinned.slot }.number().to_string(),
-            account: manifest.account.unwrap_or_default().to_string(),
-            slot: pinned.slot,
-            timestamp_ms: pinned.seconds.saturating_mul(1_000),
-            seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
-            args_json,
-            chains: reads.chain_ids(),
-            edition: sdk,
-            events: events.0,
-            more_events: events.1,
-            priority_fee_wei: rules.terms.priority_fee_wei,
-            additions: saved_state::additions(manifest, options.state.as_deref().map(saved_state::parse).transpose()?),
-        },
-        limits: config.limits.clone(),
-        until: None,
-    };
-    job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
-    let recorder = Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
-    let answers = recorder.clone();
-    let (report, observed) = tokio::task::spawn_blocking(move || -> anyhow::Result<_> {
-        let sandbox =
-            Sandbox::start_with(sdk, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
-        let report = sandbox.run_observed(job, answers);
-        sandbox.shutdown();
-        Ok(report)
-    })
-    .await
-    .context("the sandbox was interrupted")??;
+    /// The addition that names the items of a list that are handled.
+    handled: Option<(String, Vec<String>)>,
+}
 
-    Ok(RecordedRun { report, observed, reads: recorder.noted() })
+impl Script for Sandboxed<'_> {
+    async fn run(&self, events: &[Event], more: bool) -> Ran {
+        let made = self.record((events.to_vec(), more)).await;
+        Ran { outcome: made.map_or(Outcome::Crashed, |made| made.report.outcome), reads: B256::ZERO }
+    }
+}
+
+impl Sandboxed<'_> {
+    /// Runs the script once.
+    async fn record(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
+        let Self { project, options, pinned, pins, .. } = *self;
+        let reads = self.reads.clone();
+        let config = self.config.clone();
+        let manifest = &project.manifest;
+        let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
+        let (sdk, rules) = (
+            pinned.sdk.unwrap_or(EDITION),
+            target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules),
+        );
+        // The first edition passes the published arguments unchanged, and no events.
+        let (args_json, events) = match rules.edition.rules().second_sdk {
+            true => (publication::args(manifest)?, events),
+            false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
+        };
+        let mut job = Job {
+            code: project.code.as_bytes().into(),
+            input: Input {
+                workflow: options.id.to_string(),
+                occurrence: Occurrence { workflow: options.id, slot: pinned.slot }.number().to_string(),
+                account: manifest.account.unwrap_or_default().to_string(),
+                slot: pinned.slot,
+                timestamp_ms: pinned.seconds.saturating_mul(1_000),
+                seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
+                args_json,
+                chains: reads.chain_ids(),
+                edition: sdk,
+                events: events.0,
+                more_events: events.1,
+                priority_fee_wei: rules.terms.priority_fee_wei,
+                additions: saved_state::additions(
+                    manifest,
+                    options.state.as_deref().map(saved_state::parse).transpose()?,
+                ),
+            },
+            limits: config.limits.clone(),
+            until: None,
+        };
+        job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
+        job.input.additions.extend(self.handled.clone().map(|(name, keys)| (name, keys.into())));
+        let recorder =
+            Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
+        let answers = recorder.clone();
+        let (report, observed) = tokio::task::spawn_blocking(move || -> anyhow::Result<_> {
+            let sandbox =
+                Sandbox::start_with(sdk, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
+            let report = sandbox.run_observed(job, answers);
+            sandbox.shutdown();
+            Ok(report)
+        })
+        .await
+        .context("the sandbox was interrupted")??;
+
+        Ok(RecordedRun { report, observed, reads: recorder.noted() })
+    }
 }
 
 /// The target chain's block if no flag names one.

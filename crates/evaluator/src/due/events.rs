@@ -30,6 +30,14 @@ pub(super) struct Waiting {
     pub follows_backlog: bool,
 }
 
+struct Start {
+    /// No earlier event waits.
+    first: Cursor,
+    /// The cursor of the last success, unless that is too old to matter.
+    cursor: Cursor,
+    follows_backlog: bool,
+}
+
 impl Waiting {
     /// Drops the events from `end` on, and returns whether there were any.
     pub(super) fn cut_at(&mut self, end: &Cursor) -> bool {
@@ -78,7 +86,53 @@ impl<H: History> AtSlot<'_, H> {
         runs: usize,
         is_continuing: bool,
     ) -> Result<Waiting, Unknown> {
-        let oldest = |chain| events_start(workflow).max(self.expired(workflow, past, chain));
+        let Start { first: start, cursor, follows_backlog } =
+            self.start(workflow, past, |chain| self.expired(workflow, past, chain)).await?;
+        // This version's triggers have all fired for its own backlog. An edit may have added one.
+        let is_own_backlog = follows_backlog && past.handled.is_some_and(|(last, _)| last.workflow == workflow.id);
+        let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
+        let end = Cursor::after(workflow, &self.horizons(workflow, age).await?);
+        let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
+        let end = match (self.edition.rules().parts, finality(workflow)) {
+            (true, _) => end.not_before(&start),
+            (false, 0) => end,
+            (false, _) => end.not_before(&cursor),
+        };
+        Ok(Waiting { logs, start, end, follows_backlog })
+    }
+
+    /// The first of the events that wait for a workflow's other triggers, or for an operation.
+    ///
+    /// # Errors
+    /// When an endpoint does not answer.
+    pub async fn waiting_events(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Vec<Event>, Unknown> {
+        Ok(self.waiting(workflow, past, finality(workflow), 1, false).await?.logs)
+    }
+
+    /// The first of the events since the last success that have expired.
+    ///
+    /// # Errors
+    /// When an endpoint does not answer.
+    pub async fn expired_events(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Vec<Event>, Unknown> {
+        let expired = |chain| self.expired(workflow, past, chain);
+        let seen = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
+        let has_gap = |chain| expired(chain) >= seen(chain).max(events_start(workflow));
+        if !workflow.events().any(|(_, event)| has_gap(event.chain_id)) {
+            return Ok(Vec::new());
+        }
+        let unhandled = self.start(workflow, past, |_| 0).await?.first;
+        let waiting = self.start(workflow, past, expired).await?.first;
+        self.logs(workflow, &unhandled, &waiting, 1, true).await
+    }
+
+    /// Where the waiting events begin, if those up to the time `expired` on each chain have expired.
+    async fn start(
+        &self,
+        workflow: &Arc<Workflow>,
+        past: &Past,
+        expired: impl Fn(u64) -> u64,
+    ) -> Result<Start, Unknown> {
+        let oldest = |chain| events_start(workflow).max(expired(chain));
         let seen = |chain| past.handled.map_or(0, |(last, _)| self.history.pin_times(chain).at(last.slot));
         let is_recent = workflow.events().any(|(_, event)| seen(event.chain_id) > oldest(event.chain_id));
         let last = past.handled.filter(|_| is_recent);
@@ -112,18 +166,8 @@ impl<H: History> AtSlot<'_, H> {
                 Ok(if is_far { position } else { position.max(self.position_after(pin, began).await?) })
             }
         };
-        let start = self.starts(workflow, start_on).await?;
-        // This version's triggers have all fired for its own backlog. An edit may have added one.
-        let is_own_backlog = follows_backlog && last.is_some_and(|(last, _)| last.workflow == workflow.id);
-        let has_fired = is_continuing || (is_own_backlog && past.part().is_none());
-        let end = Cursor::after(workflow, &self.horizons(workflow, age).await?);
-        let logs = self.logs(workflow, &start, &end, runs, has_fired).await?;
-        let end = match (self.edition.rules().parts, finality(workflow)) {
-            (true, _) => end.not_before(&start),
-            (false, 0) => end,
-            (false, _) => end.not_before(&cursor),
-        };
-        Ok(Waiting { logs, start, end, follows_backlog })
+        let first = self.starts(workflow, start_on).await?;
+        Ok(Start { first, cursor, follows_backlog })
     }
 
     /// A position on each chain whose events a workflow watches.

@@ -34,7 +34,11 @@ impl<H: History> AtSlot<'_, H> {
     pub(super) fn age(&self, workflow: &Workflow, due_slot: Slot) -> u64 {
         let is_first = workflow.is_scheduled() && self.slot < due_slot + self.network.attempt_every_in(due_slot);
         let is_drawn = self.edition.rules().slow_finality && needs_finalized(workflow) && !is_first;
-        if is_drawn { drawn_age(finality(workflow), self.slot) } else { finality(workflow) }
+        if is_drawn && self.history.draws_ages() {
+            drawn_age(finality(workflow), self.slot)
+        } else {
+            finality(workflow)
+        }
     }
 
     /// The last block of this age on each chain that a workflow's triggers read. A younger chain has none.

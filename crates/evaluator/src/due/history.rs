@@ -111,6 +111,11 @@ pub trait History {
     /// Whether the endpoint has finalized a chain's block.
     async fn is_final(&self, chain: u64, number: u64) -> bool;
 
+    /// Whether some slots use a greater age than `finality_seconds`. A caller that looks at a single slot does not want that.
+    fn draws_ages(&self) -> bool {
+        true
+    }
+
     /// Whether each feed trigger has a value that is newer than the run of the slot `served`.
     fn has_new_values(&self, _workflow: &Workflow, _served: Option<Slot>) -> bool {
         true

@@ -26,11 +26,17 @@ impl RunOptions {
     /// A workflow's options; the defaults if they are invalid, in which case it is never due.
     #[must_use]
     pub fn of(workflow: &Workflow) -> Self {
+        Self::read(&workflow.args)
+    }
+
+    /// The same for published arguments.
+    #[must_use]
+    pub fn read(args: &str) -> Self {
         // Most workflows have none, and their arguments need no parsing.
-        if !KEYS.iter().any(|key| workflow.args.contains(key)) {
+        if !KEYS.iter().any(|key| args.contains(key)) {
             return Self::default();
         }
-        let arguments: Option<Value> = serde_json::from_str(&workflow.args).ok();
+        let arguments: Option<Value> = serde_json::from_str(args).ok();
         let options = arguments.as_ref().and_then(|arguments| arguments.get(KEY));
         options.and_then(|options| Self::deserialize(options).ok()).unwrap_or_default()
     }

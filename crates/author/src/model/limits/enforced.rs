@@ -86,10 +86,16 @@ impl Enforced {
 
 /// Gas that a new session's limits add to each operation.
 pub(crate) fn gas(manifest: &Manifest, verification_gas: u64) -> u64 {
-    let enforced = Enforced::of(manifest, Some(&Limits { rules: Vec::new(), budgets: Vec::new() }), verification_gas);
-    match enforced.map(|enforced| enforced.with_steps(manifest, verification_gas)) {
-        Ok(Enforced::Limited(limits)) => validation_gas(&limits).saturating_sub(WITHOUT),
-        _ => 0,
+    let limits = of_new_session(manifest, verification_gas);
+    if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(WITHOUT) }
+}
+
+/// The limits of a new session; without rules if it gets none.
+pub(crate) fn of_new_session(manifest: &Manifest, verification_gas: u64) -> Limits {
+    let none = Limits { rules: Vec::new(), budgets: Vec::new() };
+    match Enforced::of(manifest, Some(&none), verification_gas).map(|of| of.with_steps(manifest, verification_gas)) {
+        Ok(Enforced::Limited(limits)) => limits,
+        _ => none,
     }
 }
 

@@ -8,6 +8,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
 
 use crate::chain::network::Network;
@@ -165,6 +166,7 @@ impl Plan {
         let args =
             publication::published_args(manifest, Beside { replaces, counted, named: network.is_in_second_edition() })?;
         let mut options = options(args.as_bytes());
+        let mut of_runs = RunOptions::read(&args);
         if let Some(id) = unlisted {
             let Successes { count, last } = succession::successes_until(network, id, known).await?;
             options.earlier = Successes {
@@ -195,8 +197,12 @@ impl Plan {
             let (takeover, warning) = succession::takeover(network, old, &self.wanted.workflow, known).await?;
             options.takes_over = takeover.map(Box::new);
             self.warnings.extend(warning);
+            if takeover.is_some_and(|takeover| takeover.events_since.is_some()) {
+                of_runs.unexpired_since = succession::unexpired_since(network, old).await?;
+            }
         }
-        let args = options.write(&args).filter(|args| args.len() <= publication::MAX_ARGS);
+        let args = options.write(&for_script(&args)).and_then(|args| of_runs.write(&args));
+        let args = args.filter(|args| args.len() <= publication::MAX_ARGS);
         let args = args.ok_or_else(|| {
             ManifestError::new("args", "they leave no room for the references to earlier versions: shorten them")
         })?;
@@ -234,7 +240,8 @@ pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
     let earlier = if is_inherited { stated } else { there.earlier };
     let alone =
         Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, armed_from: None, ..there };
-    let args = alone.write(&for_script(args)).unwrap_or_else(|| args.to_owned());
+    let of_runs = RunOptions { unexpired_since: None, ..RunOptions::read(args) };
+    let args = alone.write(&for_script(args)).and_then(|args| of_runs.write(&args)).unwrap_or_else(|| args.to_owned());
     let published = WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..published.clone() };
     published == *wanted
 }
@@ -285,6 +292,12 @@ mod tests {
             "a count in the manifest matters"
         );
         assert!(!is_same(&of(r#"{"$ditto":{"late_hours":24,"overlap":true}}"#), &wanted("{}")));
+        let skipping = r#"{"$ditto":{"skip_failures":true}}"#;
+        assert!(is_same(
+            &of(r#"{"$ditto":{"replaces":[4],"skip_failures":true,"unexpired_since":9}}"#),
+            &wanted(skipping)
+        ));
+        assert!(!is_same(&of(skipping), &wanted("{}")) && !is_same(&of("{}"), &wanted(skipping)));
         assert!(!is_same(&of(r#"{"a":2}"#), &wanted(r#"{"a":1}"#)));
     }
 }

@@ -90,7 +90,7 @@ impl Plan {
             Maker::Kernel => KERNEL_VALIDATION_GAS,
         };
         let reserve = reserve + if manifest.overlap { OVERLAP_GAS } else { 0 };
-        let verification_gas = network.block.rules.terms.verification_gas.saturating_sub(reserve);
+        let verification_gas = network.block.rules.validation_room().saturating_sub(reserve);
         let enforced = Enforced::of(manifest, found.limits.as_ref(), verification_gas)?;
         let mut plan = Self {
             // Versions that stay share the session, and have other steps.

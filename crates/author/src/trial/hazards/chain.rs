@@ -51,7 +51,7 @@ pub(crate) async fn of_network(
         return messages;
     }
     let limits = limits::of(manifest).ok().flatten();
-    messages.extend(limits.and_then(|limits| limits.doubt(block.rules.terms.verification_gas)));
+    messages.extend(limits.and_then(|limits| limits.doubt(block.rules.validation_room())));
     let Some(announced) = announced else { return messages };
     if manifest.any_event && !block.rules.edition.rules().one_in_flight {
         messages.push(

@@ -1,0 +1,82 @@
+//! `workflow status --csv`: writes the outcome of every item and skipped event.
+
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use chrono::{DateTime, SecondsFormat};
+use clap::Args;
+
+use crate::chain::items::Runs;
+use crate::chain::network::Network;
+use crate::chain::published::Found;
+use crate::model::decoder::Decoder;
+
+/// Spreadsheets read a file as UTF-8 only if it begins with this.
+const BYTE_ORDER_MARK: &str = "\u{feff}";
+const COLUMNS: [&str; 5] = ["due", "key", "outcome", "reason", "transaction"];
+
+// Later flags of `status`.
+#[derive(Args, Default)]
+pub(crate) struct CsvFlag {
+    /// Write the outcome of every item and skipped event to this CSV file
+    #[arg(long, value_name = "FILE")]
+    pub csv: Option<PathBuf>,
+}
+
+/// Writes the file, and returns a warning if it lacks older runs.
+pub(crate) async fn write(
+    path: &Path,
+    network: &Network,
+    found: &Found,
+    known: &Decoder,
+) -> anyhow::Result<Option<String>> {
+    let schedule = network
+        .schedule
+        .context("--csv: the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
+    let runs = Runs::since(network, found, 0).await?;
+    let mut file = csv::Writer::from_writer(BYTE_ORDER_MARK.as_bytes().to_vec());
+    file.write_record(COLUMNS)?;
+    for run in &runs.runs {
+        let due = timestamp(schedule.start_seconds(run.due));
+        for item in &run.items {
+            let key = as_text(item.key.to_string());
+            file.write_record([
+                &due,
+                &key,
+                item.outcome(),
+                &as_text(item.reason(known)),
+                &item.transaction.to_string(),
+            ])?;
+        }
+    }
+    std::fs::write(path, file.into_inner()?).with_context(|| format!("--csv: cannot write {}", path.display()))?;
+    let warning = |block| {
+        format!("{} lacks the runs before block {block}: the endpoint returns too few logs at once", path.display())
+    };
+    Ok(runs.searched_from.map(warning))
+}
+
+/// A Unix time in the form of RFC 3339.
+pub(crate) fn timestamp(seconds: u64) -> String {
+    let time = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
+    time.unwrap_or_default().to_rfc3339_opts(SecondsFormat::Secs, true)
+}
+
+/// Keeps a spreadsheet from evaluating a key as a formula.
+fn as_text(cell: String) -> String {
+    let is_formula = cell.trim_start().starts_with(['=', '+', '-', '@']) || cell.starts_with(['\t', '\r']);
+    if is_formula { format!("'{cell}") } else { cell }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_is_never_a_formula() {
+        for key in ["=1+1", "+1", "-1", "@A1", " =1", "\t1"] {
+            assert_eq!(as_text(key.to_owned()), format!("'{key}"));
+        }
+        assert_eq!(as_text("invoice-7".to_owned()), "invoice-7");
+    }
+}

@@ -1,0 +1,252 @@
+//! Finds what a workflow has skipped or given up lately: items, events and due times.
+
+use ditto_evaluator::internal::{History, Owed, Progress, pace};
+use ditto_protocol::clock::Slot;
+use ditto_sandbox_api::event::{Event, next_run};
+use ditto_workflow::registry::declared_calls;
+use serde::Serialize;
+
+use crate::chain::history::Chains;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::items::{Run, Runs};
+use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
+use crate::chain::published;
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::units::{counted, date};
+use crate::trial::attempt;
+use crate::trial::overdue::patience;
+
+/// The report covers the time since this many runs ago.
+const RUNS: usize = 3;
+/// Most due times that are counted between two runs.
+const MAX_DUE_TIMES: usize = 1_000;
+
+/// What the latest runs did with their items and events.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Losses {
+    /// The latest run that has items, or needs several operations.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub progress: Option<RunSummary>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub skipped: Vec<SkippedItem>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub given_up: Vec<Loss>,
+    /// Whether an endpoint failed, so that the lists may lack entries.
+    #[serde(rename = "losses_unknown", skip_serializing_if = "std::ops::Not::not")]
+    pub is_incomplete: bool,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct RunSummary {
+    /// In Unix seconds.
+    pub due: u64,
+    pub finished: bool,
+    pub operations: usize,
+    pub executed: usize,
+    pub skipped: usize,
+    pub paid_later: usize,
+    pub open: u64,
+}
+
+/// An item or event that was skipped, and has not been paid since.
+#[derive(Debug, Serialize)]
+pub(crate) struct SkippedItem {
+    /// Its run's due time, in Unix seconds.
+    pub due: u64,
+    pub key: String,
+    pub code: &'static str,
+    pub reason: String,
+}
+
+#[derive(Debug, Serialize)]
+pub(crate) struct Loss {
+    /// `items`, `events` or `due_times`.
+    pub code: &'static str,
+    pub count: u64,
+    /// The time of the first one, in Unix seconds.
+    pub from: u64,
+    pub text: String,
+}
+
+impl Losses {
+    /// With `nodes`, expired events are reported only if the script acts on them.
+    pub(crate) async fn of(
+        network: &Network,
+        status: &WorkflowStatus,
+        nodes: Option<&[RpcFlag]>,
+        known: &Decoder,
+    ) -> Self {
+        let mut losses = Self::default();
+        let chains = match Chains::open(network, &status.found).await {
+            Ok(Some(chains)) => chains,
+            Ok(None) => return losses,
+            Err(_) => return Self { is_incomplete: true, ..losses },
+        };
+        let beginnings = beginnings(&chains);
+        let latest = &beginnings[beginnings.len().saturating_sub(RUNS)..];
+        if let Some(first) = latest.first().filter(|_| network.block.rules.edition.rules().parts) {
+            let since = chains.now().history.pin_times(network.rpc.chain()).at(*first);
+            match Runs::since(network, &status.found, since).await {
+                Ok(runs) => losses.add_runs(&chains, status, &runs, known),
+                Err(_) => losses.is_incomplete = true,
+            }
+        }
+        // Nothing is owed while a workflow is paused or has ended.
+        let is_running = matches!(status.state, State::Active | State::Resting);
+        let ends: Vec<Slot> = latest.iter().copied().chain(is_running.then_some(chains.slot)).collect();
+        let Ok(code) = published::code(network, &status.found).await else { return losses };
+        if chains.workflow.events().next().is_none() {
+            // Any other script may have had nothing to do.
+            if declared_calls(&code).is_some() || losses.progress.is_some() {
+                losses.given_up.extend(ends.iter().filter_map(|end| due_times(network, &chains, *end)));
+            }
+            return losses;
+        }
+        let Some(chains) = chains.with_sources(nodes.unwrap_or_default()).await else {
+            return Self { is_incomplete: true, ..losses };
+        };
+        for end in ends {
+            let Some(expired) = expired_before(&chains, end).await else {
+                losses.is_incomplete = true;
+                continue;
+            };
+            let Some((first, last)) = expired.first().zip(expired.last()) else { continue };
+            if let Some(nodes) = nodes
+                && is_ignored(network, status, &code, nodes, &expired).await
+            {
+                continue;
+            }
+            let from = chains.time_of(first).await.unwrap_or_default();
+            let text = format!(
+                "{} expired without a run, from {} (block {} of chain {}) to block {} of chain {}",
+                counted(expired.len(), "event"),
+                date(from),
+                first.block_number,
+                first.chain_id,
+                last.block_number,
+                last.chain_id,
+            );
+            losses.given_up.push(Loss { code: "events", count: expired.len() as u64, from, text });
+        }
+        losses
+    }
+
+    fn add_runs(&mut self, chains: &Chains<'_>, status: &WorkflowStatus, runs: &Runs, known: &Decoder) {
+        self.is_incomplete |= runs.searched_from.is_some();
+        let is_finished = |run: &Run| status.unfinished.is_none_or(|unfinished| unfinished.first != run.first);
+        for run in &runs.runs {
+            let due = chains.rules.schedule().start_seconds(run.due);
+            for item in run.items.iter().filter(|item| !item.is_paid_later) {
+                let Some(skipped) = &item.skipped else { continue };
+                let code = skipped.failure.code();
+                self.skipped.push(SkippedItem { due, key: item.key.to_string(), code, reason: item.reason(known) });
+            }
+            // The items of events wait for the next run.
+            if run.open > 0 && is_finished(run) && chains.workflow.events().next().is_none() {
+                let open = counted(run.open as usize, "item");
+                let text = format!("the run that was due at {} ended with {open} that it had not handled", date(due));
+                self.given_up.push(Loss { code: "items", count: run.open, from: due, text });
+            }
+            self.progress = Some(RunSummary {
+                due,
+                finished: is_finished(run),
+                operations: run.operations,
+                executed: run.count("executed"),
+                skipped: run.count("skipped"),
+                paid_later: run.count("paid_later"),
+                open: run.open,
+            });
+        }
+    }
+}
+
+impl RunSummary {
+    pub(crate) fn in_words(&self) -> String {
+        let state = if self.finished { "took" } else { "is in progress, after" };
+        let counts = [
+            (self.executed as u64, "executed"),
+            (self.skipped as u64, "skipped"),
+            (self.paid_later as u64, "paid later"),
+            (self.open, "open"),
+        ];
+        let counts =
+            counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, outcome)| format!("{count} {outcome}"));
+        let counts = counts.reduce(|all, next| format!("{all}, {next}")).map(|counts| format!(": {counts}"));
+        let operations = counted(self.operations, "operation");
+        format!("the run that was due at {} {state} {operations}{}", date(self.due), counts.unwrap_or_default())
+    }
+}
+
+/// The slots of the operations that do not continue an earlier one.
+fn beginnings(chains: &Chains<'_>) -> Vec<Slot> {
+    let mut beginnings = Vec::new();
+    let mut continues = None;
+    for (occurrence, share) in &chains.operations {
+        // Only the first operation of a run counts towards its limit.
+        if continues.is_none() || (share.makes_calls() && continues == Some(true)) {
+            beginnings.push(occurrence.slot);
+            continues = None;
+        }
+        continues = share.leaves_events().then(|| continues == Some(true) || share.makes_calls());
+    }
+    beginnings
+}
+
+/// The events that had expired unhandled when this slot began.
+async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Option<Vec<Event>> {
+    let at = if slot == chains.slot { chains.now() } else { chains.before(slot) };
+    if !at.edition.rules().cursors {
+        return Some(Vec::new());
+    }
+    let past = at.past(&chains.workflow).await.ok()?;
+    at.expired_events(&chains.workflow, &past).await.ok()
+}
+
+/// Whether the script has nothing to do for these events.
+async fn is_ignored(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+    nodes: &[RpcFlag],
+    events: &[Event],
+) -> bool {
+    let (first, rest) = next_run(events);
+    let progress = network.block.rules.edition.rules().parts.then(|| Progress::default().into());
+    let owed = Owed { logs: first.into(), progress, ..Owed::default() };
+    let tried = attempt::of_owed(network, &status.found, code, nodes, None, Some(owed)).await;
+    rest.is_empty() && tried.is_ok_and(|(attempt, _)| attempt.outcome == "nothing_to_do")
+}
+
+/// The due times without a run, between the operation before a slot and that slot.
+fn due_times(network: &Network, chains: &Chains<'_>, end: Slot) -> Option<Loss> {
+    let workflow = &chains.workflow;
+    let has_interval = workflow.limit().is_some_and(|limit| limit.interval_seconds != 0);
+    let by_clock = workflow.chains().next().is_none() && workflow.feed_triggers().next().is_none();
+    if !workflow.is_scheduled() || !by_clock || has_interval {
+        return None;
+    }
+    let pace = pace(&chains.rules, &chains.now().history.pin_times(network.rpc.chain()), workflow);
+    let previous = chains.operations.iter().map(|(occurrence, _)| occurrence.slot).rfind(|slot| *slot < end);
+    let first = workflow.first_due_time(&pace).max(previous.map_or(0, |previous| previous + 1));
+    let mut next = workflow.last_due_time(first, end, &pace.schedule)?;
+    // The latest due time is the one that a run in `end` serves, unless it is too old by now.
+    let is_over = end == chains.slot && next + workflow.late_slots(&pace.schedule) < end;
+    let least = patience(network) / pace.schedule.slot_seconds;
+    let mut missed = Vec::from_iter((is_over && next + least < end).then_some(next));
+    for _ in 0..MAX_DUE_TIMES {
+        let Some(due) = next.checked_sub(1).and_then(|last| workflow.last_due_time(first, last, &pace.schedule)) else {
+            break;
+        };
+        // A schedule that is faster than an operation passes due times on a healthy network too.
+        if next - due <= least {
+            break;
+        }
+        missed.push(due);
+        next = due;
+    }
+    let from = pace.schedule.start_seconds(*missed.last()?);
+    let text = format!("{} passed without a run, the first at {}", counted(missed.len(), "due time"), date(from));
+    Some(Loss { code: "due_times", count: missed.len() as u64, from, text })
+}
