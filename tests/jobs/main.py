@@ -25,6 +25,7 @@ from job import Job, Size
 from orders import Orders
 from orders_at_a_price import OrdersAtAPrice
 from payroll import Payroll
+from predictions import Predictions
 from resolver import Resolver
 from stop_loss import StopLoss
 from system import ROOT
@@ -43,6 +44,7 @@ KINDS: tuple[type[Job], ...] = (
     Upkeep,
     Resolver,
     BridgePayouts,
+    Predictions,
 )
 # Time to publish the schedules and start the nodes. If that takes longer, the nodes catch up on the due time.
 LEAD_SECONDS = 20

@@ -54,8 +54,8 @@ pub struct Progress {
     pub has_successor: bool,
     /// The number of operations that reverted since the last success.
     pub reverts: usize,
-    /// Whether the last success only skipped something whose operations had reverted.
-    pub gave_up_last: bool,
+    /// [`Past::follows_reverts`](crate::due::past::Past::follows_reverts).
+    pub follows_reverts: bool,
 }
 
 impl Progress {

@@ -59,6 +59,8 @@ pub struct Spent {
     pub budgets: Vec<U256>,
     /// Whether it has taken its funds from a wallet's grant.
     pub has_redeemed: bool,
+    /// Whether its calls take tokens from several addresses, so that none of them funds the run.
+    pub has_several_payers: bool,
 }
 
 /// An item or event that was not executed.
@@ -269,7 +271,7 @@ mod tests {
             skipped in prop::collection::vec(skips(), 0..3),
         ) -> Part {
             let [due, first, slot, left, amount] = numbers;
-            let spent = Spent { value: U256::from(amount), budgets: vec![U256::MAX, U256::ZERO], has_redeemed: flags[0] };
+            let spent = Spent { value: U256::from(amount), budgets: vec![U256::MAX, U256::ZERO], has_redeemed: flags[0], has_several_payers: flags[1] };
             let previous = flags[1].then_some(Occurrence { workflow: 7, slot });
             let executed = keys.iter().map(|key| Key::new(key)).chain([Key::default()]).collect();
             Part { due, first, is_counted: flags[2], end, listed_until, previous, spent, left, executed, skipped }

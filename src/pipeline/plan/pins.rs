@@ -31,6 +31,9 @@ const PAUSE_SECONDS: u64 = 60;
 const PAUSE_PERMILLE: u64 = 100;
 /// From the fifth edition on, the plan waits for a read-only chain until this part of a slot, in thousandths.
 const OTHER_CHAIN_PERMILLE: u64 = 250;
+/// It waits until this part if the previous slot's pin is known. Otherwise a chain whose blocks are always a little late
+/// would never have a pin. An outage thus delays one slot.
+const SLOW_CHAIN_PERMILLE: u64 = 750;
 /// After this part of a slot without its pin, in thousandths, the next endpoint is asked.
 const FAIL_OVER_PERMILLE: u64 = 500;
 /// After this part, the chain is assumed to have missed its block. Ethereum's payloads may take half a slot (EIP-7732).
@@ -87,7 +90,12 @@ impl Opener {
         let until = self.clock.until(slot, self.network.slot_seconds * OTHER_CHAIN_PERMILLE);
         // A plan that begins late still has to ask its endpoints.
         let least = Duration::from_millis(self.network.slot_seconds * PAUSE_PERMILLE);
-        let pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.ok().flatten();
+        let mut pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.ok().flatten();
+        let previous = self.pin_time(chain, slot.saturating_sub(1));
+        if pin.is_none() && heads.latest().is_some_and(|head| head.timestamp > previous) {
+            let longer = self.clock.until(slot, self.network.slot_seconds * SLOW_CHAIN_PERMILLE);
+            pin = tokio::time::timeout(longer, heads.pin(at)).await.ok().flatten();
+        }
         if pin.is_none() {
             fail_over_if_behind(self.chains[&chain].rpc(), heads, at);
         }

@@ -198,7 +198,10 @@ mod tests {
     #[test]
     fn kernel_needs_version_3_1_and_the_third_edition() {
         let works = |id, edition| wallet(id).check(Address::ZERO, edition).is_ok();
-        assert_eq!(Edition::ALL.map(|edition| works("kernel.advanced.v0.3.3", edition)), [false, false, true, true]);
+        assert_eq!(
+            Edition::ALL.map(|edition| works("kernel.advanced.v0.3.3", edition)),
+            [false, false, true, true, true]
+        );
         assert!(!works("kernel.advanced.v0.3.0-beta", Edition::Three) && !works("kernel.v0.4", Edition::Three));
     }
 }

@@ -182,7 +182,7 @@ async fn choose<'a>(
     while tried < allowed.len() && choice.paid.is_empty() {
         let next = &allowed[tried..allowed.len().min(tried + MAX_ITEMS)];
         let calls: Vec<&[Call]> = next.iter().map(|(.., calls)| *calls).collect();
-        let outcomes = chain.try_items(account, &item_meter_call(account, &calls, GAS)).await?;
+        let outcomes = chain.try_items(account, &item_meter_call(&calls, GAS, None)).await?;
         ensure!(!outcomes.is_empty(), "the endpoint gives a call too little gas to try an item");
         tried += outcomes.len();
         for ((run, item, calls), outcome) in next.iter().zip(outcomes) {

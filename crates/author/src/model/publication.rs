@@ -482,7 +482,7 @@ mod tests {
         for manifest in [with("state = true", "every = 1"), with("", &crossing), with("", "cron = \"0 9 L * *\"")] {
             assert_eq!(
                 Edition::ALL.map(|edition| check_edition(&manifest, edition).is_ok()),
-                [false, false, true, true]
+                [false, false, true, true, true]
             );
         }
         assert_eq!(check_edition(&load(GOOD).unwrap(), Edition::One), Ok(()));

@@ -6,13 +6,14 @@ use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::internal::{
-    Built, Cursor, Evaluation, Evaluator, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
+    Built, Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, Event};
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::Policy;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::PublishedTrigger;
@@ -26,6 +27,7 @@ use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
 use crate::model::units::counted;
 use crate::trial::judgement::{self, Judgement, RunContext};
+use crate::trial::later_items::{self, Failing};
 use crate::trial::verdict;
 
 /// Stands in for a network's slots if the manifest has none. They only number the operation and end its validity.
@@ -91,6 +93,9 @@ pub(crate) struct Evaluated {
     /// How many of its calls would fit one operation, if they are atomic and too many.
     fitting: Option<usize>,
     is_validated: bool,
+    /// The items that its later operations will find failing.
+    later: Vec<Failing>,
+    skips_failures: bool,
 }
 
 /// Builds the operation for a script's outcome. `None` without the network's contracts, or if the endpoint cannot try it.
@@ -132,12 +137,29 @@ pub(crate) async fn evaluate(
         }
         _ => None,
     };
+    let mut later = Vec::new();
+    if let Evaluation::Operation(built) = &evaluation
+        && let Some(part) = built.trailer.part.as_ref().filter(|_| built.task.terms.share.leaves_events())
+    {
+        let of_call =
+            |(index, call): (usize, &Call)| Item { key: Key::new(&format!("call {index}")), calls: vec![call.clone()] };
+        let items =
+            List::read(&calls).map_or_else(|| calls.iter().enumerate().map(of_call).collect(), |list| list.items);
+        later = later_items::failing(&chain, workflow.account, &items).await.unwrap_or_default();
+        // A plain call has no key, so one that the first operation skips would be reported twice.
+        let is_reported = |failing: &Failing| {
+            part.skipped.iter().any(|skipped| !List::is_list(&calls) || skipped.key.to_string() == failing.key)
+        };
+        later.retain(|failing| !is_reported(failing));
+    }
     Some(Evaluated {
         evaluation,
         is_divisible,
         events: owed.logs.len(),
         fitting,
         is_validated: chain.session.is_some(),
+        later,
+        skips_failures: RunOptions::of(workflow).skip_failures,
     })
 }
 
@@ -247,6 +269,13 @@ fn add_operation(judged: &mut Judgement, evaluated: &Evaluated, built: &Built, k
         }
     } else if part.end != built.trailer.cursor || built.task.terms.share.leaves_events() {
         judged.trial.explanation += ". The other events follow in further operations";
+    }
+    if let Some(first) = evaluated.later.first().filter(|_| !evaluated.skips_failures) {
+        let remedy = "`on_failure = \"skip\"` lets the others continue";
+        judged.warnings.push(format!("the run would stop and wait at {}; {remedy}", first.in_words(known)));
+    }
+    for failing in evaluated.later.iter().filter(|_| evaluated.skips_failures).take(NAMED) {
+        judged.warnings.push(format!("a later operation would skip {}", failing.in_words(known)));
     }
     for skipped in part.skipped.iter().take(NAMED) {
         judged.warnings.push(format!("it would skip {:?}: {}", skipped.key.to_string(), items::reason(skipped, known)));

@@ -67,7 +67,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             _ => {}
         }
         let is_whole = all == 1 && !owed.part && !owed.follows_backlog && !self.skips_failures();
-        let session = self.session(!is_whole).await?;
+        let calls = match &first.outcome {
+            Outcome::Calls(calls) => &calls[..],
+            _ => &[],
+        };
+        let session = self.session_for(calls, !is_whole).await?;
         let reads = first.reads;
         let mut passed = Passed::default();
         let failed = match self.search(&session, first, &mut passed).await {

@@ -116,10 +116,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         AFTER_REVERTS[self.progress().map_or(0, |progress| progress.reverts).min(AFTER_REVERTS.len() - 1)]
     }
 
-    /// Whether the first item or event is skipped, because one more revert would suspend the workflow. If that has just
-    /// happened, the cause is no single item, and the suspension protects the account's funds.
+    /// Whether the first item or event is skipped, because one more revert would suspend the workflow. If the last success
+    /// followed as many reverts, the cause is no single item, and the suspension protects the account's funds.
     pub(super) fn skips_first(&self) -> bool {
-        let is_last_chance = self.progress().is_some_and(|of| of.reverts + 1 >= REVERTS && !of.gave_up_last);
+        let is_last_chance = self.progress().is_some_and(|of| of.reverts + 1 >= REVERTS && !of.follows_reverts);
         is_last_chance && self.skips_failures()
     }
 
@@ -146,6 +146,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             value: add(None, spent.value, value, session.policy.maxValuePerOp)?,
             budgets,
             has_redeemed: spent.has_redeemed || calls.iter().any(redeems_grant),
+            has_several_payers: spent.has_several_payers,
         })
     }
 
@@ -154,7 +155,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if items.is_empty() {
             return Ok(Vec::new());
         }
-        self.chain.try_items(self.account(), &item_meter_call(self.account(), items, session.gas)).await
+        self.chain.try_items(self.account(), &item_meter_call(items, session.gas, session.payers.common())).await
     }
 
     /// The gas of calls if the real account makes them alone; `None` if they revert.

@@ -9,7 +9,7 @@ use ditto_sandbox_api::Call;
 use super::failures::{Blame, Fault, estimated_limit};
 use super::operation::Session;
 use super::part::{Listed, Work};
-use super::simulator::{Script, Simulator};
+use super::simulator::{Script, Simulator, redeems_grant};
 use super::{Built, Evaluator, Failed};
 use crate::list::{Item, List, MAX_ITEMS};
 use crate::refusal::Refusal;
@@ -48,6 +48,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let mut list = List::read(own).ok_or(Refusal::Script("bad_output"))?;
         // The SDK has left them out already, but a script can write its own markers.
         list.items.retain(|item| !progress.handled.contains(&item.key));
+        // A run with many events has several lists, and its grant's amount is for all of them.
+        if progress.spent.has_redeemed
+            && let Some(opening) = list.items.first_mut().filter(|first| first.key.is_opening())
+        {
+            opening.calls.retain(|call| !redeems_grant(call));
+            list.items.retain(|item| !item.calls.is_empty());
+        }
         if !list.items.is_empty() && !progress.handled.is_empty() {
             if progress.handled.len() > MAX_ITEMS {
                 return Err(Refusal::TooManyItems.into());
@@ -57,7 +64,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 return Err(Refusal::KeysChanged.into());
             }
         }
-        let session = self.session(true).await?;
+        let session = self.session_for(own, true).await?;
         let steps = self.steps(&session, &list).await?;
         let mut count = steps.len();
         let mut sizes = 0;
@@ -163,6 +170,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let allowed: Vec<&[Call]> = allowed.map(|(item, _)| &item.calls[..]).collect();
         let mut outcomes = self.try_items(session, &allowed).await?.into_iter();
         let mut reverted = 0;
+        let mut gas_left = session.gas;
         let mut trials = Vec::new();
         for (item, fault) in items.iter().zip(faults) {
             let outcome = match fault {
@@ -172,6 +180,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     None => break,
                 },
             };
+            if let Ok(Outcome { ok, gasUsed, .. }) = &outcome {
+                let gas: u64 = gasUsed.saturating_to();
+                // It may only have run out of the gas that the items before it left. The next operation shows that.
+                if !ok && gas_left < session.gas && gas >= gas_left / 2 {
+                    break;
+                }
+                gas_left = gas_left.saturating_sub(if *ok { gas } else { 0 });
+            }
             reverted += usize::from(outcome.as_ref().is_ok_and(|outcome| !outcome.ok));
             if reverted > MAX_REVERTED {
                 break;

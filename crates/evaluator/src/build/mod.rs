@@ -220,8 +220,21 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Some(progress) = self.progress().filter(|progress| progress.first.is_some()) else { return false };
         match built {
             Err(Failed::Nothing) => progress.has_successor || self.run.owed.logs.is_empty(),
-            Err(Failed::Refused(_)) => progress.has_successor,
+            Err(Failed::Refused(refusal)) => progress.has_successor && !self.holds_back_next_run(refusal),
             _ => false,
+        }
+    }
+
+    /// Whether a list waits for this refusal although the next run is due. That run would begin with the first item again,
+    /// and stop at the same place. A run with events keeps its place when it ends.
+    fn holds_back_next_run(&self, refusal: &Refusal) -> bool {
+        match refusal.cause() {
+            _ if !self.run.owed.logs.is_empty() => false,
+            // Only another run has room.
+            Refusal::RunLimit { .. } | Refusal::TooManyItems => false,
+            Refusal::LacksFunds { .. } | Refusal::TokenStopped { .. } | Refusal::Validation { .. } => true,
+            // The open items all fail, and their author does not want to wait for them.
+            _ => !(self.skips_failures() && matches!(refusal, Refusal::At { .. })),
         }
     }
 

@@ -16,7 +16,7 @@ use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::{Breach, Policy};
 
 use super::part::Work;
-use super::simulator::{Script, Simulator};
+use super::simulator::{Payers, Script, Simulator};
 use super::{Built, Evaluator, Failed};
 use crate::call_data::call_data;
 use crate::cursor::VALIDATION_GAS;
@@ -37,6 +37,8 @@ pub(super) struct Session {
     pub limits: Limits,
     /// The most gas of an operation's calls.
     pub gas: u64,
+    /// Those of the run, as far as its calls are known.
+    pub payers: Payers,
     nonce: U256,
     is_kernel: bool,
     storage: StoragePrice,
@@ -82,7 +84,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let storage = self.chain.storage_price().await?;
         let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
         let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
-        Ok(Session { policy, limits, gas, nonce: standing.nonce, is_kernel, storage })
+        Ok(Session { policy, limits, gas, payers: Payers::Unknown, nonce: standing.nonce, is_kernel, storage })
+    }
+
+    /// The session for a run that may be divided, whose script has returned these calls.
+    pub(super) async fn session_for(&self, calls: &[Call], with_limits: bool) -> Result<Session, Failed> {
+        let has_several = self.progress().is_some_and(|progress| progress.spent.has_several_payers);
+        let payers = if has_several { Payers::Several } else { Payers::of(self.account(), calls) };
+        Ok(Session { payers, ..self.session(with_limits).await? })
     }
 
     /// Checks calls against the policy.
@@ -96,7 +105,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 
     /// The operation for some work, if the policy allows it and its dry runs succeed.
-    pub(super) async fn build(&self, session: &Session, work: Work) -> Result<Built, Failed> {
+    pub(super) async fn build(&self, session: &Session, mut work: Work) -> Result<Built, Failed> {
+        work.spent.has_several_payers |= session.payers == Payers::Several;
         self.permit(session, &work.calls)?;
         let (share, trailer) = self.record(&work);
         let encoded = trailer.encode();

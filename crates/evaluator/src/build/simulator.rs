@@ -57,9 +57,9 @@ pub trait Script {
     async fn run(&self, events: &[Event], more: bool) -> Ran;
 }
 
-/// The call that tries items in order, with `gas` for all of them.
+/// The call that tries items in order, with `gas` for all of them. If `payer` lacks funds, that is no item's fault.
 #[must_use]
-pub fn item_meter_call(account: Address, items: &[&[Call]], gas: u64) -> ItemMeter::tryItemsCall {
+pub fn item_meter_call(items: &[&[Call]], gas: u64, payer: Option<Address>) -> ItemMeter::tryItemsCall {
     let call = |call: &Call| ItemMeter::Call {
         target: call.to.into(),
         value: U256::from_be_bytes(call.value),
@@ -68,17 +68,38 @@ pub fn item_meter_call(account: Address, items: &[&[Call]], gas: u64) -> ItemMet
     ItemMeter::tryItemsCall {
         items: items.iter().map(|calls| calls.iter().map(call).collect()).collect(),
         gasCap: U256::from(gas),
-        payer: common_payer(account, items).unwrap_or_default(),
+        payer: payer.unwrap_or_default(),
     }
 }
 
-/// The address from which every `transferFrom` pays somebody else, such as a treasury. If it lacks funds, that is no
-/// item's fault.
-fn common_payer(account: Address, items: &[&[Call]]) -> Option<Address> {
-    let mut transfers =
-        items.iter().copied().flatten().filter_map(|call| transferFromCall::abi_decode(&call.data).ok());
-    let first = transfers.next().filter(|first| first.to != account)?;
-    transfers.all(|other| other.from == first.from).then_some(first.from)
+/// The addresses from which a run's calls take tokens.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Payers {
+    /// None, or the tokens go to the account.
+    #[default]
+    Unknown,
+    /// This one pays for everything, as a treasury does.
+    One(Address),
+    /// Each pays for its own item, as customers do.
+    Several,
+}
+
+impl Payers {
+    pub(super) fn of(account: Address, calls: &[Call]) -> Self {
+        let mut transfers = calls.iter().filter_map(|call| transferFromCall::abi_decode(&call.data).ok());
+        let Some(first) = transfers.next() else { return Self::Unknown };
+        if transfers.any(|other| other.from != first.from) {
+            return Self::Several;
+        }
+        if first.to == account { Self::Unknown } else { Self::One(first.from) }
+    }
+
+    pub(super) fn common(self) -> Option<Address> {
+        match self {
+            Self::One(payer) => Some(payer),
+            Self::Unknown | Self::Several => None,
+        }
+    }
 }
 
 /// Whether a call is of a function that ERC-20 allows to fail by returning `false`.

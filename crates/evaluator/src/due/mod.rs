@@ -34,7 +34,6 @@ use self::history::{History, Unknown};
 use self::past::Past;
 use crate::cursor::Cursor;
 use crate::owed::{Owed, Progress};
-use crate::trailer::Failure;
 
 /// The rules in one slot.
 pub struct AtSlot<'a, H> {
@@ -222,11 +221,8 @@ impl<H: History> AtSlot<'_, H> {
 
     /// The state of a run before its first operation.
     fn beginning(&self, past: &Past, due_slot: Slot) -> Progress {
-        let is_reverter = |part: &crate::trailer::Part| {
-            part.executed.is_empty() && part.skipped.iter().any(|skipped| skipped.failure == Failure::RevertedOnChain)
-        };
-        let gave_up_last = past.part().is_some_and(is_reverter);
-        Progress { due: due_slot.min(self.slot), reverts: past.reverted, gave_up_last, ..Progress::default() }
+        let Past { reverted: reverts, follows_reverts, .. } = *past;
+        Progress { due: due_slot.min(self.slot), reverts, follows_reverts, ..Progress::default() }
     }
 
     /// Adds a run's state, with the items that are handled, if runs can have parts.

@@ -31,6 +31,8 @@ pub struct Past {
     pub parts: Vec<Slot>,
     /// Number of later executions of this publication that reverted.
     pub reverted: usize,
+    /// Whether the last success, too, came just before a suspension. It is read only if the next revert would suspend.
+    pub follows_reverts: bool,
     /// Number of successes that count: exact up to the limit's count, and at least that many above it.
     pub successes: u64,
 }
@@ -69,7 +71,7 @@ impl<H: History> AtSlot<'_, H> {
         let has_parts = self.edition.rules().parts && executed.iter().any(|(_, one)| one.share.leaves_events());
         // Whether the success before the last one left something.
         let mut follows_part = (!has_parts).then_some(false);
-        for (occurrence, Execution { share, success, .. }) in executed.into_iter().rev() {
+        for (occurrence, Execution { share, success, .. }) in executed.iter().copied().rev() {
             let knows_last_run = past.whole.is_some() && follows_part.is_some();
             if knows_last_run && past.success.is_some() && (count == 0 || past.successes < count) {
                 break;
@@ -95,11 +97,37 @@ impl<H: History> AtSlot<'_, H> {
             }
         }
         past.parts.reverse();
+        if self.edition.rules().parts && past.reverted + 1 == REVERTS {
+            past.follows_reverts = Box::pin(self.follows_reverts(workflow, &past, &executed)).await?;
+        }
         if past.has_backlog() || follows_part == Some(true) {
             past.trailer = Box::pin(self.trailer_of_part(workflow, &past)).await?;
             past.whole = past.part().map(|part| part.first).or(past.whole);
         }
         Ok(past)
+    }
+
+    /// Whether the last success follows the most reverts that do not suspend a workflow.
+    async fn follows_reverts(
+        &self,
+        workflow: &Workflow,
+        past: &Past,
+        executed: &[(Occurrence, Execution)],
+    ) -> Result<bool, Unknown> {
+        let Some((last, _)) = past.handled else { return Ok(false) };
+        let before = executed.iter().rev().filter(|(occurrence, _)| occurrence.slot < last.slot).take(REVERTS - 1);
+        let mut reverts = 0;
+        for (occurrence, execution) in before {
+            let success = match execution.success {
+                Some(success) => success,
+                None => self.history.succeeded(workflow.account, *occurrence).await?,
+            };
+            if success || occurrence.workflow != workflow.id {
+                break;
+            }
+            reverts += 1;
+        }
+        Ok(reverts == REVERTS - 1)
     }
 
     /// The recent executions of all versions in order, and the number of those that count.

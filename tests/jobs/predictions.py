@@ -1,0 +1,171 @@
+"""Seeded workflows on both sides of each limit: `run` and `publish` must report no problem exactly if all get paid."""
+
+import json
+import os
+import random
+import shutil
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from chain import CHAIN_ID
+from evm import Failure, Token, addresses
+from job import Job, Owner
+
+from network import AGE_DAYS
+
+SEED = int(os.environ.get("SEED", "1"))
+SCRIPT = Path(__file__).with_suffix(".ts")
+# Warnings with which the commands say that a run would not finish.
+PROBLEMS = ("operators would execute nothing", "the run would stop", "cannot pay for gas")
+
+
+@dataclass(frozen=True)
+class Case:
+    form: str
+    count: int
+    padding: int = 0
+    max_call_gas: int = 5_000_000
+    max_fee: str = "100 gwei"
+    # What `per_run`, `per_day` and the token balance lack of the total. `None` sets no budget.
+    per_run_short: int | None = None
+    per_day_short: int | None = None
+    funds_short: int = 0
+    has_gas_money: bool = True
+    # The index of a recipient that the token refuses.
+    refused: int | None = None
+    skips: bool = False
+
+
+def draw(rng: random.Random) -> list[Case]:
+    """Pairs of cases that differ in one limit."""
+    few = Case("atomic", rng.randint(8, 20))
+    listed = Case("items", rng.randint(40, 60), max_call_gas=600_000)
+    events = Case("events", rng.randint(30, 50), max_call_gas=600_000)
+    late = rng.randint(25, 29)
+    return [
+        replace(few, per_run_short=0, per_day_short=0),
+        replace(few, per_run_short=1),
+        replace(few, per_run_short=0, per_day_short=1),
+        replace(few, max_call_gas=20_000 * few.count),
+        replace(few, max_call_gas=60_000 * few.count),
+        replace(few, padding=56_000 // few.count - 256),
+        replace(few, padding=66_000 // few.count),
+        replace(few, funds_short=1),
+        replace(few, has_gas_money=False),
+        replace(few, max_fee="1 wei"),
+        Case("atomic", rng.randint(90, 120), per_run_short=0),
+        Case("atomic", rng.randint(400, 450), max_call_gas=30_000_000),
+        replace(listed, per_run_short=0),
+        replace(listed, per_run_short=1),
+        replace(listed, funds_short=1, skips=True),
+        replace(listed, refused=late),
+        replace(listed, refused=late, skips=True),
+        events,
+        replace(events, refused=late),
+        replace(events, refused=late, skips=True),
+    ]
+
+
+@dataclass
+class Published:
+    case: Case
+    owner: Owner
+    project: Path
+    shop: str
+    recipients: list[str]
+    # Whether each command has reported no problem.
+    predicted: dict[str, bool]
+
+    def owed(self) -> list[str]:
+        skipped = self.case.refused if self.case.skips else None
+        return [recipient for index, recipient in enumerate(self.recipients) if index != skipped]
+
+
+class Predictions(Job):
+    name = "predictions"
+
+    def prepare(self) -> None:
+        self.token = Token(self.sender, 0)
+        self.days = 0
+        self.published = [self.publish_case(index, case) for index, case in enumerate(draw(random.Random(SEED)))]
+
+    def on_past_day(self) -> None:
+        self.days += 1
+        if self.days < AGE_DAYS:
+            return
+        for one in self.published:
+            if one.case.form == "events":
+                self.sender.send(one.shop, "order(address,uint256,uint256)", one.recipients[0], one.case.count, 1)
+                one.predicted = {"run": self.run_is_clean(one.project)}
+
+    def run(self) -> None:
+        promised = {holder: 1 for one in self.published if all(one.predicted.values()) for holder in one.owed()}
+        self.items = len(promised)
+        self.watch(self.token, list(promised), lambda balances: balances == promised)
+        self.expect_no_change(self.token, self.token.balances(list(promised)))
+        wrong = []
+        for one in self.published:
+            is_paid = set(self.token.balances(one.owed()).values()) == {1}
+            outcome = "was paid" if is_paid else "was not paid"
+            wrong += [f"`{name}` is wrong, it {outcome}: {one.case}" for name, good in one.predicted.items() if good != is_paid]
+        if wrong:
+            raise Failure("\n".join(wrong))
+
+    def unserved_account(self) -> None:
+        return None
+
+    def publish_case(self, index: int, case: Case) -> Published:
+        owner = self.new_owner(f"owner-{index}")
+        if not case.has_gas_money:
+            self.network.chain.ask("anvil_setBalance", owner.account, "0x0")
+        recipients = addresses(f"predictions {index}", case.count)
+        self.token.mint([owner.account], case.count - case.funds_short)
+        if case.refused is not None:
+            self.sender.send(self.token.address, "refuse(address)", recipients[case.refused])
+        shop = self.sender.deploy("Shop") if case.form == "events" else ""
+        project = self.directory / str(index)
+        project.mkdir()
+        shutil.copy(SCRIPT, project / "workflow.ts")
+        manifest = self.manifest(case, owner.account, shop, recipients[0])
+        (project / "workflow.toml").write_text(manifest + self.network.file.read_text())
+        is_clean = self.run_is_clean(project)
+        report = json.loads(self.network.workflow("publish", project, "--key", owner.key, "--json").stdout or "{}")
+        if report.get("workflow"):
+            self.workflows[owner.account] = int(report["workflow"])
+        predicted = {"run": is_clean, "publish": owner.account in self.workflows and not has_problem(report["warnings"])}
+        return Published(case, owner, project, shop, recipients, predicted)
+
+    def run_is_clean(self, project: Path) -> bool:
+        result = self.network.workflow("run", project, "--json")
+        if result.returncode:
+            return False
+        report = json.loads(result.stdout)
+        return not has_problem(report["warnings"]) and (report["cost"] or {}).get("runs") != "0"
+
+    def manifest(self, case: Case, account: str, shop: str, first: str) -> str:
+        order = "Order(uint256 indexed id, address seller, uint256 amount)"
+        event = f'event = {{ chainId = {CHAIN_ID}, contractAddress = "{shop}", signature = "{order}" }}'
+        shorts = {"per_run": case.per_run_short, "per_day": case.per_day_short}
+        amounts = [f'{key} = "{case.count - short}"' for key, short in shorts.items() if short is not None]
+        budget = f'budget = {{ amount = "amount", {", ".join(amounts)} }}' if amounts else ""
+        return f"""name = "case"
+account = "{account}"
+target_chain = {CHAIN_ID}
+count = 1
+on_failure = "{"skip" if case.skips else "wait"}"
+triggers = [{{ {event if shop else "every = 1"} }}]
+args = {{ token = "{self.token.address}", first = "{first}", count = {case.count}, padding = {case.padding}, form = "{case.form}" }}
+
+[policy]
+max_call_gas = {case.max_call_gas}
+max_fee_per_gas = "{case.max_fee}"
+
+[[policy.allow]]
+target = "{self.token.address}"
+call = "transfer(address to, uint256 amount)"
+{budget}
+"""
+
+
+def has_problem(warnings: list[str]) -> bool:
+    return any(problem in warning for problem in PROBLEMS for warning in warnings)
