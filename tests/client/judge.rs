@@ -49,7 +49,7 @@ fn add(history: &mut History, patience: &mut Option<Patience>, line: &str) -> Op
                 _ => return None,
             };
             let execution =
-                Execution { id, slot, time, is_canonical: true, effect, events: events.into(), state: None };
+                Execution { id, slot, time, is_canonical: true, effect, events: events.into(), state: None, part: Default::default() };
             history.workflows.last_mut()?.executions.push(execution);
         }
         (["empty"], slots) => history.workflows.last_mut()?.empty_runs.extend(slots),

@@ -12,7 +12,22 @@ pub struct History {
     pub chains: BTreeMap<u64, Vec<Block>>,
     /// The first slot of each chain that governance added later.
     pub added: BTreeMap<u64, u64>,
+    /// `None` if the network stays in the fourth edition.
+    pub fifth: Option<Fifth>,
+    /// The seconds after which a block is final.
+    pub finality: u64,
     pub workflows: Vec<Workflow>,
+}
+
+/// The fifth edition in a network.
+#[derive(Clone, Copy, Debug)]
+pub struct Fifth {
+    /// Its first slot.
+    pub from: u64,
+    /// The slots between two retries.
+    pub period: u64,
+    /// Whether the contracts record a run's progress, so that it can have several operations.
+    pub has_parts: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -57,6 +72,12 @@ pub enum Action {
     Paused(bool),
     /// Whether its payer can and will pay from now on.
     Funded(bool),
+    /// Whether every payment fails from now on, because its account lacks the token or the token is paused.
+    TokenStopped(bool),
+    /// From now on, the token refuses the events and items whose ids are multiples of this number; 0: none.
+    Refuses(u64),
+    /// Replaces the items that its script returns.
+    List(Vec<u64>),
     /// An operator has accepted its feed's value for this period.
     Value {
         from: u64,
@@ -77,16 +98,33 @@ pub struct Version {
     pub keeps_state: bool,
     /// Whether it declares its calls. They execute once for all waiting events.
     pub has_steps: bool,
-    /// 0: no limit. The same holds for `interval` and `valid_until`.
+    pub payments: Payments,
+    /// Whether a payment that fails is skipped.
+    pub skips_failures: bool,
+    /// The most payments of a run. 0: no limit. The same holds for `count`, `interval` and `valid_until`.
+    pub per_run: u64,
     pub count: u64,
     pub interval: u64,
     pub late_hours: u64,
     /// The age that a block needs before its triggers see it.
     pub finality: u64,
+    /// Whether the block must also be final.
+    pub waits_for_finality: bool,
     pub valid_after: u64,
     pub valid_until: u64,
     /// Payments of earlier slots do not disarm its crossing.
     pub armed_from: u64,
+}
+
+/// What a script pays in a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Payments {
+    /// Its calls do not depend on the token.
+    #[default]
+    Once,
+    PerEvent,
+    /// Each item of its list.
+    PerItem,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -127,10 +165,23 @@ pub struct Execution {
     /// Whether the blocks on which it was computed are still the slot's pins.
     pub is_canonical: bool,
     pub effect: Effect,
-    /// The events that its script received.
+    /// The events that its calls are for.
     pub events: Vec<u64>,
     /// The state that its script read, if it then saved the next number.
     pub state: Option<u64>,
+    pub part: Part,
+}
+
+/// What an operation of the fifth edition does besides.
+#[derive(Clone, Debug, Default)]
+pub struct Part {
+    /// The items that its calls pay.
+    pub items: Vec<u64>,
+    /// The events or items that it records as skipped.
+    pub skipped: Vec<u64>,
+    /// For each chain, the time of the last block whose events it counts to its run. Only a version that waits for
+    /// finality may choose that.
+    pub horizon: BTreeMap<u64, u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -139,12 +190,14 @@ pub enum Effect {
     Paid,
     /// They reverted.
     Reverted,
-    /// The script discarded its events, or only saved its state.
+    /// The script discarded its events or only saved its state, or the operation only skips.
     Discarded,
     /// The script had nothing to do. Only a backlog needs an operation then.
     Idle,
     /// No script ran.
     Rearmed,
+    /// It ends an unfinished run, and handles nothing.
+    Ended,
 }
 
 impl History {
@@ -159,6 +212,25 @@ impl History {
     /// A slot sees the blocks up to this time.
     pub(crate) fn pin_time(&self, slot: u64) -> u64 {
         self.start(slot) - self.pin_lag
+    }
+
+    pub(crate) fn fifth_in(&self, slot: u64) -> Option<Fifth> {
+        self.fifth.filter(|fifth| fifth.from <= slot)
+    }
+
+    /// Whether a slot's runs can have several operations.
+    pub(crate) fn has_parts(&self, slot: u64) -> bool {
+        self.fifth_in(slot).is_some_and(|fifth| fifth.has_parts)
+    }
+
+    pub(crate) fn period(&self) -> u64 {
+        self.fifth.map_or(0, |fifth| fifth.period)
+    }
+
+    /// The number of a chain's events up to a time.
+    pub(crate) fn events_until(&self, chain: u64, time: u64) -> usize {
+        let blocks = self.chains.get(&chain).into_iter().flatten();
+        blocks.take_while(|block| block.time <= time).map(|block| block.events.len()).sum()
     }
 
     /// Whether a slot has a pin on a chain.

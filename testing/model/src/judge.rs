@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::history::{Effect, Execution, History, Workflow};
-use crate::owed::{Ledger, Reason, Run, Waiting};
+use crate::history::{Effect, Execution, History, Payments, Workflow};
+use crate::ledger::Ledger;
+use crate::owed::{Reason, Run, Waiting};
 
 /// When an owed run counts as lost.
 #[derive(Clone, Debug)]
@@ -13,7 +14,7 @@ pub struct Patience {
     pub healthy: Range<u64>,
     /// A run may stay owed for this many of them.
     pub slots: u64,
-    /// Older runs are retried too rarely to be judged.
+    /// Before the fifth edition, older runs are retried too rarely to be judged.
     pub max_age: u64,
 }
 
@@ -42,6 +43,40 @@ pub enum Violation {
         slot: u64,
         event: u64,
     },
+    /// The event's block was not final when the operation was decided.
+    NotFinal {
+        slot: u64,
+        event: u64,
+    },
+    /// The item was paid or skipped before, for the same due time or the same events.
+    ItemTwice {
+        slot: u64,
+        item: u64,
+    },
+    /// The item is not in the list.
+    ItemNotOwed {
+        slot: u64,
+        item: u64,
+    },
+    /// The author did not ask for skipping, or the failure was not the payment's own.
+    SkippedWithoutFault {
+        slot: u64,
+        payee: u64,
+    },
+    /// The token refused this payment at the pin already.
+    FailingPayment {
+        slot: u64,
+        payee: u64,
+    },
+    /// The run's operations together made more payments than `per_run` allows.
+    OverBudget {
+        slot: u64,
+        spent: u64,
+    },
+    /// After reverts, the operation was not smaller, or did not skip the payment that reverts.
+    RevertIgnored {
+        slot: u64,
+    },
     /// An operation without calls was not needed, or one with calls took the place of re-arming.
     WrongEffect {
         slot: u64,
@@ -60,7 +95,13 @@ pub enum Violation {
     Lost {
         slot: u64,
         due: u64,
+        /// The number of its open events and items.
         events: usize,
+    },
+    /// The run was owed in every slot until its due time closed.
+    Missed {
+        slot: u64,
+        due: u64,
     },
 }
 
@@ -70,51 +111,31 @@ impl History {
     /// # Errors
     /// That violation.
     pub fn judge(&self, workflow: &Workflow, patience: &Patience) -> Result<(), Violation> {
-        let (mut ledger, mut handled, mut from) = (Ledger::default(), BTreeSet::new(), 0);
+        let mut ledger = Ledger::default();
+        let mut handled = BTreeSet::new();
+        let mut from = 0;
         for execution in &workflow.executions {
             self.none_is_lost(workflow, &ledger, from..execution.slot, patience)?;
             let slot = execution.slot;
             if !execution.is_canonical {
                 return Err(Violation::ReplacedPin { slot });
             }
-            if let Some(&event) = execution.events.iter().find(|event| handled.contains(*event)) {
+            let mut unseen = BTreeSet::new();
+            if let Some(&event) = execution.events.iter().find(|id| handled.contains(*id) || !unseen.insert(**id)) {
                 return Err(Violation::EventTwice { slot, event });
             }
-            let run = self.owed(workflow, &ledger, slot).map_err(|reason| Violation::NotOwed { slot, reason })?;
-            let all = (run.version.has_steps && !run.rearms).then(|| run.events.iter().map(|event| event.id).collect());
-            let execution = &Execution { events: all.unwrap_or_else(|| execution.events.clone()), ..execution.clone() };
-            check(execution, &run, &ledger)?;
+            let run = self.owed(workflow, &ledger, slot, Some(execution));
+            let run = run.map_err(|reason| Violation::NotOwed { slot, reason })?;
+            self.check(workflow, execution, &run, &ledger)?;
             if execution.effect == Effect::Reverted {
                 ledger.reverts.push(execution.id);
             } else {
                 self.settle(&mut ledger, execution, &run);
-                handled.extend(execution.events.iter().copied());
+                handled.extend(run.consumed_by(execution));
             }
             from = slot + 1;
         }
         self.none_is_lost(workflow, &ledger, from..u64::MAX, patience)
-    }
-
-    /// Records a success. On each chain, the cursor moves to the first event that it left, or else past all that it saw.
-    fn settle(&self, ledger: &mut Ledger, execution: &Execution, run: &Run) {
-        let left: Vec<_> = run.events.iter().filter(|event| !execution.events.contains(&event.id)).collect();
-        for &chain in self.chains.keys() {
-            let seen: usize =
-                self.blocks(chain, execution.slot, run.version.finality).map(|block| block.events.len()).sum();
-            let seen = seen.max(ledger.cursor.get(&chain).copied().unwrap_or(0));
-            ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
-        }
-        ledger.backlog = left.first().map(|_| (self.pin_time(execution.slot), execution.id));
-        ledger.disarmed_in = ledger.disarmed_in.filter(|_| !left.is_empty());
-        ledger.saves += u64::from(execution.state.is_some());
-        ledger.reverts.clear();
-        if left.is_empty() {
-            ledger.served = Some(execution.slot);
-        }
-        if execution.effect == Effect::Paid {
-            (ledger.payments, ledger.paid_for) = (ledger.payments + 1, Some(run.time));
-            ledger.disarmed_in = Some(execution.slot);
-        }
     }
 
     /// Checks slots between two executions: no run may stay owed for long without a reason.
@@ -125,24 +146,36 @@ impl History {
         slots: Range<u64>,
         patience: &Patience,
     ) -> Result<(), Violation> {
-        let (mut waited, mut did_not_fire) = (0, None);
+        let mut waited = 0;
+        let mut waiting_for = None;
+        let mut did_not_fire = None;
         let first = slots.start.max(patience.healthy.start.saturating_sub(patience.max_age));
         for slot in first..slots.end.min(patience.healthy.end) {
-            let owed = self.owed(workflow, ledger, slot);
-            if matches!(owed, Err(Reason::ConditionFalse | Reason::NoEvents | Reason::Disarmed | Reason::ChainNotRead))
-            {
-                did_not_fire = Some(slot);
+            let owed = self.owed(workflow, ledger, slot, None);
+            match (&owed, waiting_for) {
+                (Err(Reason::ConditionFalse | Reason::NoEvents | Reason::Disarmed | Reason::ChainNotRead), _) => {
+                    did_not_fire = Some(slot);
+                }
+                (Err(Reason::NoDueTime), Some(due))
+                    if due + waited == slot && self.is_undisturbed(workflow, due, patience) =>
+                {
+                    return Err(Violation::Missed { slot, due });
+                }
+                _ => {}
             }
             // A due time is closed once its script had nothing to do, or its schedule found the other triggers idle.
             let is_open = |run: &Run| {
                 let was_empty = workflow.empty_runs.iter().any(|empty| (run.due..=slot).contains(empty));
-                let was_idle = run.version.schedule.is_some() && did_not_fire >= Some(run.due);
-                !was_empty && !was_idle && slot - run.due < patience.max_age
+                let was_idle = run.version.schedule.is_some() && run.open.is_none() && did_not_fire >= Some(run.due);
+                let is_retried = self.fifth_in(slot).is_some() || slot - run.due < patience.max_age;
+                !was_empty && !was_idle && is_retried
             };
             let can_execute = patience.healthy.contains(&slot) && !workflow.failed_runs.contains(&slot);
-            match owed.ok().filter(|run| can_execute && is_open(run)) {
+            let run = owed.ok().filter(|run| can_execute && is_open(run));
+            waiting_for = run.as_ref().map(|run| run.due);
+            match run {
                 Some(run) if waited == patience.slots => {
-                    return Err(Violation::Lost { slot, due: run.due, events: run.events.len() });
+                    return Err(Violation::Lost { slot, due: run.due, events: run.events.len() + run.items.len() });
                 }
                 Some(_) => waited += 1,
                 None => waited = 0,
@@ -150,29 +183,61 @@ impl History {
         }
         Ok(())
     }
-}
 
-/// Checks that an execution is the owed run, with the oldest events of each chain.
-fn check(execution: &Execution, run: &Run, ledger: &Ledger) -> Result<(), Violation> {
-    let Execution { id, slot, effect, ref events, state, .. } = *execution;
-    if id != run.id {
-        return Err(Violation::OtherVersion { slot });
+    /// Whether nothing can have kept operators from a due time of the fifth edition: no fault, edit or operation in the
+    /// two periods before it, in which they may wait for what they have approved.
+    fn is_undisturbed(&self, workflow: &Workflow, due: u64, patience: &Patience) -> bool {
+        let since = due.saturating_sub(2 * self.period());
+        self.fifth_in(since).is_some()
+            && patience.healthy.contains(&since)
+            && workflow.executions.iter().all(|execution| !(since..due).contains(&execution.slot))
+            && workflow.actions.iter().all(|(time, _)| !(since..due + 2 * self.period()).contains(&self.slot_at(*time)))
     }
-    if let Some(&event) = events.iter().find(|id| run.events.iter().all(|event| event.id != **id)) {
-        return Err(Violation::EventNotOwed { slot, event });
+
+    /// Checks that an execution is the owed run, or its next part.
+    fn check(&self, workflow: &Workflow, execution: &Execution, run: &Run, ledger: &Ledger) -> Result<(), Violation> {
+        let Execution { id, slot, effect, state, .. } = *execution;
+        if id != run.id {
+            return Err(Violation::OtherVersion { slot });
+        }
+        if effect == Effect::Ended {
+            let has_nothing_to_run = workflow.empty_runs.contains(&slot) || workflow.failed_runs.contains(&slot);
+            let is_finished = run.version.payments == Payments::PerItem && run.items.is_empty();
+            let may_end = is_finished || (run.has_successor && (run.is_blocked() || has_nothing_to_run));
+            return if run.open.is_some() && may_end { Ok(()) } else { Err(Violation::WrongEffect { slot, effect }) };
+        }
+        let leaves_events = self.check_events(execution, run)?;
+        if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && !leaves_events) {
+            return Err(Violation::WrongEffect { slot, effect });
+        }
+        run.check_payments(execution, ledger)?;
+        match state.filter(|read| *read != ledger.saves) {
+            Some(read) => Err(Violation::StaleState { slot, read, saved: ledger.saves }),
+            None => Ok(()),
+        }
     }
-    let (taken, left): (Vec<&Waiting>, Vec<&Waiting>) = run.events.iter().partition(|event| events.contains(&event.id));
-    let is_passed = |event: &&&Waiting| {
-        taken.is_empty() || taken.iter().any(|other| other.chain == event.chain && other.position > event.position)
-    };
-    if let Some(event) = left.iter().find(is_passed) {
-        return Err(Violation::EventSkipped { slot, event: event.id });
-    }
-    if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && left.is_empty()) {
-        return Err(Violation::WrongEffect { slot, effect });
-    }
-    match state.filter(|read| *read != ledger.saves) {
-        Some(read) => Err(Violation::StaleState { slot, read, saved: ledger.saves }),
-        None => Ok(()),
+
+    /// Checks that an execution takes the oldest events of each chain, and returns whether it leaves any.
+    fn check_events(&self, execution: &Execution, run: &Run) -> Result<bool, Violation> {
+        let slot = execution.slot;
+        let consumed = run.consumed_by(execution);
+        if let Some(&event) = consumed.iter().find(|id| run.events.iter().all(|event| event.id != **id)) {
+            return Err(Violation::EventNotOwed { slot, event });
+        }
+        let (taken, left): (Vec<&Waiting>, Vec<&Waiting>) =
+            run.events.iter().partition(|event| consumed.contains(&event.id));
+        let is_passed = |event: &&&Waiting| {
+            (taken.is_empty() && !run.has_items_after(execution))
+                || taken.iter().any(|other| other.chain == event.chain && other.position > event.position)
+        };
+        if let Some(event) = left.iter().find(is_passed) {
+            return Err(Violation::EventSkipped { slot, event: event.id });
+        }
+        // A reorganisation can move an operation to a block whose time precedes the votes.
+        let decided = execution.time.max(self.start(slot + 2));
+        match taken.iter().find(|event| run.version.waits_for_finality && event.time + self.finality > decided) {
+            Some(event) => Err(Violation::NotFinal { slot, event: event.id }),
+            None => Ok(!left.is_empty()),
+        }
     }
 }

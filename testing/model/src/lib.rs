@@ -1,15 +1,23 @@
-//! The reference model of serial workflows in the newest edition. `docs/protocol.md` states the same rules in prose.
+//! The reference model of serial workflows, from the fourth edition on. `docs/protocol.md` states the same rules in prose.
 //!
 //! [`History`] holds the final chains and the authors' actions. `owed` computes from scratch which run a workflow is
-//! owed in a slot, or why none is. [`History::judge`] compares that with what executed.
+//! owed in a slot, or why none is. `ledger` records what the executions have settled, `expiry` how long events wait, and
+//! `payments` what stops a payment. [`History::judge`] compares that with what executed.
 //!
-//! The model says what executes, and not in which slot: retries, nonces and load are the network's business.
+//! The model says what executes, and not in which slot or in how many operations: retries, nonces, gas and load are the
+//! network's business.
 
+mod expiry;
 mod history;
 mod judge;
+mod ledger;
 mod owed;
+mod payments;
 
-pub use history::{Action, Block, Condition, Effect, Event, Execution, Filter, History, Schedule, Version, Workflow};
+pub use history::{
+    Action, Block, Condition, Effect, Event, Execution, Fifth, Filter, History, Part, Payments, Schedule, Version,
+    Workflow,
+};
 pub use judge::{Patience, Violation};
 pub use owed::Reason;
 

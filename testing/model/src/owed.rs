@@ -1,15 +1,12 @@
 //! The rules: which run a workflow is owed in a slot.
 
-use std::collections::BTreeMap;
+use crate::expiry::HOUR;
+use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Version, Workflow};
+use crate::ledger::{Ledger, Listed, Open, Positions};
+use crate::payments::Token;
 
-use crate::history::{Action, Effect, Filter, History, Schedule, Version, Workflow};
-
-const HOUR: u64 = 3_600;
 /// Consecutive reverts after which a version is suspended.
 const REVERTS: usize = 5;
-/// Seconds beyond `late_hours` for which events wait: without a schedule, and with one.
-const GRACE: u64 = 300;
-const SCHEDULED_GRACE: u64 = HOUR;
 
 /// Why no run is owed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,24 +30,8 @@ pub enum Reason {
     ConditionFalse,
     /// Its crossing has fired, and the value has not returned.
     Disarmed,
-}
-
-/// What the executions of all versions have settled.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Ledger {
-    /// For each chain, the number of its events that are behind the cursor.
-    pub cursor: BTreeMap<u64, usize>,
-    /// The slot of the last success that left no events.
-    pub served: Option<u64>,
-    /// The pin time and version of the last success, if it left events.
-    pub backlog: Option<(u64, u64)>,
-    pub payments: u64,
-    /// The time for which the last payment was due.
-    pub paid_for: Option<u64>,
-    pub disarmed_in: Option<u64>,
-    /// The versions of the reverts since the last success.
-    pub reverts: Vec<u64>,
-    pub saves: u64,
+    /// Its next payment has to wait for the token, or for the next run's budget.
+    Blocked,
 }
 
 /// An event that waits for a run.
@@ -64,7 +45,7 @@ pub(crate) struct Waiting {
     pub time: u64,
 }
 
-/// An owed run.
+/// An owed run, or the rest of one.
 #[derive(Clone, Debug)]
 pub(crate) struct Run {
     /// The id of its version.
@@ -75,7 +56,21 @@ pub(crate) struct Run {
     pub time: u64,
     pub version: Version,
     pub events: Vec<Waiting>,
+    /// The end of its events on each chain that it watches.
+    pub horizon: Positions,
+    /// The items of its list that are open.
+    pub items: Vec<u64>,
+    pub list: Listed,
+    pub token: Token,
     pub rearms: bool,
+    /// Whether it can have several operations.
+    pub has_parts: bool,
+    /// What its earlier operations have done, if it has any.
+    pub open: Option<Open>,
+    /// Whether another run is due behind it.
+    pub has_successor: bool,
+    /// Whether it skips its first payment, because one more revert would suspend the workflow.
+    pub gives_up: bool,
 }
 
 /// A published version, with what it has inherited.
@@ -86,6 +81,35 @@ struct Running<'a> {
     /// Events in later blocks count.
     events_since: u64,
     first_due: u64,
+    /// It continues the runs of the versions from this one on.
+    continues_from: u64,
+}
+
+/// The results of an author's actions that a slot sees.
+#[derive(Default)]
+struct Standing<'a> {
+    running: Option<Running<'a>>,
+    is_paused: bool,
+    is_unfunded: bool,
+    /// The beginning of its feed's value.
+    value: Option<u64>,
+    token: Token,
+    list: &'a [u64],
+}
+
+/// A running workflow in one slot.
+struct Moment<'a> {
+    history: &'a History,
+    standing: &'a Standing<'a>,
+    running: Running<'a>,
+    ledger: &'a Ledger,
+    slot: u64,
+    /// The slot's execution, if it waits for finality and so may rest on blocks that are older than its version asks for.
+    delayed: Option<&'a Execution>,
+}
+
+fn require(holds: bool, otherwise: Reason) -> Result<(), Reason> {
+    if holds { Ok(()) } else { Err(otherwise) }
 }
 
 impl Filter {
@@ -95,82 +119,74 @@ impl Filter {
 }
 
 impl History {
-    /// The run that is owed in a slot, given the executions so far.
-    pub(crate) fn owed(&self, workflow: &Workflow, ledger: &Ledger, slot: u64) -> Result<Run, Reason> {
-        let require = |holds: bool, otherwise: Reason| if holds { Ok(()) } else { Err(otherwise) };
-        let (mut running, mut is_paused, mut is_funded, mut value) = (None, false, true, None);
+    /// The run that is owed in a slot, given the executions before it. `execution` is the slot's own, if it has one.
+    pub(crate) fn owed(
+        &self,
+        workflow: &Workflow,
+        ledger: &Ledger,
+        slot: u64,
+        execution: Option<&Execution>,
+    ) -> Result<Run, Reason> {
+        let standing = self.standing(workflow, ledger, slot);
+        let running = standing.running.ok_or(Reason::Cancelled)?;
+        require(running.version.is_valid_at(self.start(slot)), Reason::NotValid)?;
+        require(ledger.reverts_of(running.id) < REVERTS, Reason::Suspended)?;
+        let delayed = execution.filter(|_| running.version.waits_for_finality && self.fifth_in(slot).is_some());
+        let moment = Moment { history: self, standing: &standing, running, ledger, slot, delayed };
+        let run = match moment.continuation() {
+            Some(run) if moment.condition_is(true) => run,
+            // A crossing can be re-armed meanwhile.
+            Some(_) => moment.new_run().map_err(|_| Reason::ConditionFalse)?,
+            None => moment.new_run()?,
+        };
+        require(!standing.is_paused, Reason::Paused)?;
+        require(!standing.is_unfunded, Reason::Unfunded)?;
+        // A blocked run is owed its end if it holds up the next one. For an execution, the payments' checks say more.
+        require(!run.is_blocked() || run.has_successor || execution.is_some(), Reason::Blocked)?;
+        Ok(run)
+    }
+
+    fn standing<'a>(&self, workflow: &'a Workflow, ledger: &Ledger, slot: u64) -> Standing<'a> {
+        let mut standing = Standing::default();
         for (time, action) in &workflow.actions {
             match action {
                 // Values do not travel on the chain.
-                Action::Value { from, until } if (*from..*until).contains(&self.pin_time(slot)) => value = Some(*from),
+                Action::Value { from, until } if (*from..*until).contains(&self.pin_time(slot)) => {
+                    standing.value = Some(*from);
+                }
                 Action::Value { .. } => {}
                 _ if *time > self.pin_time(slot) => {}
                 Action::Publish { id, version, prepared } => {
-                    running = Some(self.publish(workflow, running, (*id, version), (*prepared, *time)));
+                    standing.running = Some(self.publish(ledger, standing.running, (*id, version), (*prepared, *time)));
                 }
-                Action::Cancel => running = None,
-                Action::Paused(paused) => is_paused = *paused,
-                Action::Funded(funded) => is_funded = *funded,
+                Action::Cancel => standing.running = None,
+                Action::Paused(paused) => standing.is_paused = *paused,
+                Action::Funded(funded) => standing.is_unfunded = !*funded,
+                Action::TokenStopped(stopped) => standing.token.is_stopped = *stopped,
+                Action::Refuses(every) => standing.token.refuses = *every,
+                Action::List(items) => standing.list = items,
             }
         }
-        let Running { id, version, events_since, first_due } = running.ok_or(Reason::Cancelled)?;
-        require(version.is_valid_at(self.start(slot)), Reason::NotValid)?;
-        require(version.count == 0 || ledger.payments < version.count, Reason::CountUsed)?;
-        require(ledger.reverts.iter().filter(|of| **of == id).count() < REVERTS, Reason::Suspended)?;
-
-        let mut due = match version.schedule {
-            Some(schedule) => self.last_due(schedule, slot).ok_or(Reason::NoDueTime)?,
-            None => slot,
-        };
-        let is_in_time = (slot - due) * self.slot_seconds <= version.late_hours * HOUR;
-        require(due >= first_due && is_in_time, Reason::NoDueTime)?;
-        require(ledger.served < Some(due), Reason::Served)?;
-        let time = version.time_of(self.start(due));
-        if version.follows_feed {
-            due = self.first_showing(value.ok_or(Reason::NoValue)?);
-            require(ledger.served < Some(due), Reason::Served)?;
-        }
-
-        let Version { condition, finality, .. } = *version;
-        let mut chains = version.filters.iter().map(|of| of.chain).chain(condition.map(|of| of.chain));
-        require(chains.all(|chain| self.reads(chain, slot)), Reason::ChainNotRead)?;
-        let value_of = |chain, age| self.blocks(chain, slot, age).last().map_or(0, |block| block.value);
-        let holds = [0, finality].map(|age| condition.is_none_or(|of| value_of(of.chain, age) >= of.at_least));
-        let rearms = ledger.disarmed_in >= Some(version.armed_from)
-            && condition.is_some_and(|condition| condition.once_per_crossing);
-        let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
-        let unexpired =
-            events_since.max((self.pin_time(slot) - version.late_hours * HOUR - grace - finality) / 60 * 60);
-        // A backlog expires with its last success, and not event by event.
-        let backlog_of = ledger.backlog.filter(|(time, _)| *time > unexpired).map(|(_, id)| id);
-        let events = self.waiting(version, if backlog_of.is_some() { events_since } else { unexpired }, ledger, slot);
-        if rearms {
-            require(holds == [false; 2], Reason::Disarmed)?;
-        } else {
-            require(holds == [true; 2], Reason::ConditionFalse)?;
-            require(ledger.paid_for.is_none_or(|last| time >= last + version.interval), Reason::Interval)?;
-            require(version.events_fire(&events, backlog_of == Some(id)), Reason::NoEvents)?;
-        }
-        require(!is_paused, Reason::Paused)?;
-        require(is_funded, Reason::Unfunded)?;
-        if version.schedule.is_none() && backlog_of.is_none() {
-            due = events.iter().map(|event| self.first_showing(event.time + finality)).max().unwrap_or(due);
-        }
-        Ok(Run { id, due, time, version: version.clone(), events, rearms })
+        standing
     }
 
     /// A new version starts at its publication, unless it replaces one that is running.
     fn publish<'a>(
         &self,
-        workflow: &Workflow,
+        ledger: &Ledger,
         old: Option<Running<'a>>,
         (id, version): (u64, &'a Version),
         (prepared, time): (u64, u64),
     ) -> Running<'a> {
-        let (mut events_since, mut first_due) = (time, self.first_showing(time));
+        let mut events_since = time;
+        let mut first_due = self.first_showing(time);
+        let mut continues_from = id;
         if let Some(old) = old.filter(|old| old.version.is_valid_at(prepared)) {
             if !old.version.filters.is_empty() {
                 events_since = old.events_since;
+            }
+            if old.version.filters.is_empty() == version.filters.is_empty() && version.valid_after <= time {
+                continues_from = old.continues_from;
             }
             if let (Some(before), Some(after)) = (old.version.schedule, version.schedule) {
                 // Otherwise, moving a payment from nine to ten o'clock would pay twice on that day.
@@ -178,22 +194,175 @@ impl History {
                 let common = last.filter(|last| last_before == Some(*last) && *last >= old.first_due);
                 let inherited = if before == after { Some(old.first_due) } else { common };
                 // Due times that passed while the count was used up were never owed.
-                let paid = workflow.executions.iter().filter(|one| one.effect == Effect::Paid && one.time <= prepared);
-                let has_ended = old.version.count != 0 && paid.count() as u64 >= old.version.count;
+                let finished = ledger.finished.iter().rfind(|(time, _)| *time <= prepared);
+                let has_ended = old.version.count != 0 && finished.is_some_and(|(_, runs)| *runs >= old.version.count);
                 first_due = inherited.filter(|_| !has_ended).unwrap_or(first_due);
             }
         }
         let events_since = events_since.max(version.valid_after.saturating_sub(1));
-        Running { id, version, events_since, first_due: first_due.max(self.slot_from(version.valid_after)) }
+        let first_due = first_due.max(self.slot_from(version.valid_after));
+        Running { id, version, events_since, first_due, continues_from }
+    }
+}
+
+impl Moment<'_> {
+    fn new_run(&self) -> Result<Run, Reason> {
+        let Self { history, ledger, slot, .. } = *self;
+        let Running { id, version, first_due, .. } = self.running;
+        require(!self.is_used_up(), Reason::CountUsed)?;
+        let mut due = self.last_due().ok_or(Reason::NoDueTime)?;
+        require(due >= first_due && self.is_in_time(due), Reason::NoDueTime)?;
+        require(ledger.served < Some(due), Reason::Served)?;
+        let keeps_interval = self.keeps_interval(due);
+        if version.follows_feed {
+            due = history.first_showing(self.standing.value.ok_or(Reason::NoValue)?);
+            require(ledger.served < Some(due), Reason::Served)?;
+        }
+
+        let mut chains = version.filters.iter().map(|of| of.chain).chain(version.condition.map(|of| of.chain));
+        require(chains.all(|chain| history.reads(chain, slot)), Reason::ChainNotRead)?;
+        let rearms = ledger.disarmed_in >= Some(version.armed_from) && version.has_crossing();
+        let horizon = self.horizon();
+        let events = self.waiting(&horizon);
+        if rearms {
+            require(self.condition_is(false), Reason::Disarmed)?;
+        } else {
+            require(self.condition_is(true), Reason::ConditionFalse)?;
+            require(keeps_interval, Reason::Interval)?;
+            let has_fired = self.has_backlog() && ledger.fired_for == Some(id);
+            require(version.events_fire(&events, has_fired), Reason::NoEvents)?;
+        }
+        if version.schedule.is_none() && !self.has_backlog() {
+            due = events.iter().map(|event| history.first_showing(event.time + version.finality)).max().unwrap_or(due);
+        }
+        let run = self.run(due, horizon, events, None);
+        Ok(if rearms { Run { rearms, items: Vec::new(), ..run } } else { run })
     }
 
-    /// The matching events that follow a time and the cursor, by chain and position.
-    fn waiting(&self, version: &Version, since: u64, ledger: &Ledger, slot: u64) -> Vec<Waiting> {
+    /// The rest of the run that the last success did not finish. `count` and `interval` do not apply to it.
+    fn continuation(&self) -> Option<Run> {
+        let Running { id, version, first_due, continues_from, .. } = self.running;
+        let open = self.ledger.open.as_ref()?;
+        let is_inherited = open.id >= continues_from && (version.schedule.is_none() || first_due <= open.due);
+        let has_events = !version.filters.is_empty();
+        let expires_with_events = has_events && version.schedule.is_none();
+        let is_in_time = expires_with_events || self.slot <= self.history.last_chance(version, open.last);
+        if !(is_in_time && (open.id == id || is_inherited)) {
+            return None;
+        }
+        let seen = self.horizon();
+        let bounded = |(chain, end): (&u64, &usize)| (*chain, open.horizon.get(chain).copied().unwrap_or(0).min(*end));
+        let horizon: Positions = seen.iter().map(bounded).collect();
+        let events = self.waiting(&horizon);
+        if has_events && events.is_empty() {
+            return None;
+        }
+        let is_triggered_again = !expires_with_events || self.waiting(&seen).len() > events.len();
+        let is_allowed = |due: u64| due >= first_due && self.ledger.served < Some(due) && self.keeps_interval(due);
+        let has_successor = is_triggered_again
+            && !self.is_used_up()
+            && !version.has_crossing()
+            && self.last_due().is_some_and(is_allowed);
+        Some(Run { has_successor, ..self.run(open.last + 1, horizon, events, Some(open)) })
+    }
+
+    fn run(&self, due: u64, horizon: Positions, events: Vec<Waiting>, open: Option<&Open>) -> Run {
+        let Self { history, ledger, standing, slot, .. } = *self;
+        let Running { id, version, .. } = self.running;
+        // A list is paid once for the events that woke its script, even if that takes several runs.
+        let is_same_list = match version.filters.is_empty() {
+            true => open.is_some(),
+            false => events.iter().any(|event| ledger.list.events.contains(&event.id)),
+        };
+        let fresh = || Listed { events: events.iter().map(|event| event.id).collect(), ..Listed::default() };
+        let list = if is_same_list { ledger.list.clone() } else { fresh() };
+        let items = standing.list.iter().filter(|_| version.payments == Payments::PerItem);
+        let has_parts = history.has_parts(slot);
+        Run {
+            id,
+            due,
+            time: version.time_of(history.start(self.last_due().unwrap_or(slot))),
+            version: version.clone(),
+            horizon,
+            items: items.filter(|item| !list.handled.contains(item)).copied().collect(),
+            list,
+            events,
+            token: standing.token,
+            rearms: false,
+            has_parts,
+            open: open.cloned(),
+            has_successor: false,
+            gives_up: has_parts && version.skips_failures && ledger.reverts_of(id) + 1 == REVERTS && !ledger.gave_up,
+        }
+    }
+
+    fn is_used_up(&self) -> bool {
+        (1..=self.ledger.payments).contains(&self.running.version.count)
+    }
+
+    fn keeps_interval(&self, due: u64) -> bool {
+        let version = self.running.version;
+        self.ledger.paid_for.is_none_or(|last| version.time_of(self.history.start(due)) >= last + version.interval)
+    }
+
+    /// Without a schedule, every slot is a due time.
+    fn last_due(&self) -> Option<u64> {
+        self.running.version.schedule.map_or(Some(self.slot), |schedule| self.history.last_due(schedule, self.slot))
+    }
+
+    /// From the fifth edition on, neither a late block nor the previous run costs a due time, whatever `late_hours` says.
+    fn is_in_time(&self, due: u64) -> bool {
+        let Self { history, slot, .. } = *self;
+        let period = history.period();
+        let is_prompt = history.fifth_in(slot).is_some() && slot < due + period;
+        let was_held_up = self.ledger.busy_until.is_some_and(|last| due <= last + period && slot <= last + 2 * period);
+        is_prompt || was_held_up || (slot - due) * history.slot_seconds <= self.running.version.late_hours * HOUR
+    }
+
+    /// Whether the condition has this result at the pin, and at a block that is old enough. Without one, it holds.
+    fn condition_is(&self, result: bool) -> bool {
+        let version = self.running.version;
+        let Some(condition) = version.condition else { return result };
+        let has_result = |value: u64| (value >= condition.at_least) == result;
+        let values = |age| self.history.blocks(condition.chain, self.slot, age).map(|block| block.value);
+        let is_confirmed = match self.delayed {
+            Some(_) => values(version.finality).any(has_result),
+            None => has_result(values(version.finality).last().unwrap_or(0)),
+        };
+        is_confirmed && has_result(values(0).last().unwrap_or(0))
+    }
+
+    /// The end of the events that the version's triggers see.
+    fn horizon(&self) -> Positions {
+        let version = self.running.version;
+        let newest = self.history.pin_time(self.slot) - version.finality;
+        let end = |filter: &Filter| {
+            let older = self.delayed.and_then(|execution| execution.part.horizon.get(&filter.chain));
+            (filter.chain, self.history.events_until(filter.chain, older.map_or(newest, |older| newest.min(*older))))
+        };
+        version.filters.iter().map(end).collect()
+    }
+
+    /// The time after which events count, unless they are part of a backlog.
+    fn unexpired_since(&self) -> u64 {
+        self.running.events_since.max(self.history.expired(self.running.version, self.ledger, self.slot))
+    }
+
+    /// A backlog expires with its last success, and not event by event.
+    fn has_backlog(&self) -> bool {
+        self.ledger.backlog.is_some_and(|time| time > self.unexpired_since())
+    }
+
+    /// The matching events between the cursor and a horizon that have not expired, by chain and position.
+    fn waiting(&self, horizon: &Positions) -> Vec<Waiting> {
+        let Running { version, events_since, .. } = self.running;
+        let since = if self.has_backlog() { events_since } else { self.unexpired_since() };
         let mut waiting = Vec::new();
-        for &chain in self.chains.keys() {
-            let blocks = self.blocks(chain, slot, version.finality);
+        for (&chain, &end) in horizon {
+            let blocks = self.history.blocks(chain, self.slot, 0);
             let all = blocks.flat_map(|block| block.events.iter().map(|event| (block.time, event)));
-            for (position, (time, event)) in all.enumerate().skip(ledger.cursor.get(&chain).copied().unwrap_or(0)) {
+            let cursor = self.ledger.cursor.get(&chain).copied().unwrap_or(0);
+            for (position, (time, event)) in all.enumerate().take(end).skip(cursor) {
                 if time > since && version.filters.iter().any(|of| of.matches(chain, event.topic)) {
                     waiting.push(Waiting { id: event.id, chain, topic: event.topic, position, time });
                 }
@@ -208,6 +377,10 @@ impl Version {
     fn events_fire(&self, waiting: &[Waiting], has_backlog: bool) -> bool {
         let fires = |filter: &Filter| waiting.iter().any(|event| filter.matches(event.chain, event.topic));
         self.filters.iter().all(fires) || ((self.any_event || has_backlog) && !waiting.is_empty())
+    }
+
+    fn has_crossing(&self) -> bool {
+        self.condition.is_some_and(|condition| condition.once_per_crossing)
     }
 
     fn is_valid_at(&self, time: u64) -> bool {

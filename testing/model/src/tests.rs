@@ -15,7 +15,7 @@ fn publish(slot: u64, id: u64, version: Version) -> (u64, Action) {
 
 fn paid(id: u64, slot: u64, events: &[u64]) -> Execution {
     let (time, events) = (GENESIS + slot, events.to_vec());
-    Execution { id, slot, time, is_canonical: true, effect: Effect::Paid, events, state: None }
+    Execution { id, slot, time, is_canonical: true, effect: Effect::Paid, events, state: None, part: Part::default() }
 }
 
 /// Event `n` is in slot `n`, and has the topic `n % 2`. The value is 1 from slot 20 to 29.

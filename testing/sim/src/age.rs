@@ -23,6 +23,8 @@ pub struct Age {
     pub third_edition_after: Option<u64>,
     /// The same for the fourth.
     pub fourth_edition_after: Option<u64>,
+    /// The same for the fifth.
+    pub fifth_edition_after: Option<u64>,
     /// Whether the module is from a release without cursors.
     pub has_old_module: bool,
 }
@@ -39,7 +41,8 @@ impl Age {
             3..7 => (None, soon),
             _ => (None, None),
         };
-        Self { seconds, third_edition_after, fourth_edition_after, has_old_module: random.happens(120) }
+        let has_old_module = random.happens(120);
+        Self { seconds, third_edition_after, fourth_edition_after, fifth_edition_after: None, has_old_module }
     }
 
     /// The times of the blocks of this past after `first`, each with whether the steady workflows execute in it.

@@ -13,7 +13,8 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
 
-use crate::chain::{AdminAction, Chain, SELECTIVE, SPONSOR, TARGET};
+use crate::chain::token::Change;
+use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};
 use crate::story::Act;
 use crate::workflows::{self, Spec};
 
@@ -62,6 +63,10 @@ impl Authors {
                 let record = AdminAction::Record(name, Action::Funded(!drains));
                 target.actions.extend([AdminAction::Drain(workflows::account(name), drains), record]);
             }
+            Act::Token(name, ref change) => {
+                target.actions.push(AdminAction::Token(workflows::account(name), change.clone()));
+                target.actions.extend(seen_by_model(change).map(|action| AdminAction::Record(name, action)));
+            }
             Act::Sign(name, from, until) => self.values.entry(name).or_default().push((from, until)),
             Act::Emit(chain, topic, count) => {
                 let Some(chain) = (if chain == TARGET { Some(target) } else { source }) else { return Ok(()) };
@@ -89,6 +94,8 @@ impl Authors {
         let (id, now) = (self.published.len() as u64 + 1, target.latest().time);
         let (mut spec, network) = (spec.clone(), &target.terms.network);
         spec.version.has_steps = spec.script == workflows::Script::Steps;
+        spec.version.payments = spec.script.payments();
+        spec.version.waits_for_finality = spec.version.finality >= FINALITY;
         spec.version.keeps_state &= !spec.version.has_steps;
         let slot = network.schedule().slot_at_ms(now * 1_000).unwrap_or_default();
         if let Some((_, old)) = self.versions.get(&name).and_then(|ids| self.get(ids[0])) {
@@ -106,12 +113,14 @@ impl Authors {
             let pace = Pace { schedule: network.schedule(), attempt_every, pin_lag: target.terms.pin_lag };
             let old = Workflow::new(old, workflow.clone(), published_at);
             let new = Workflow::new(id, spec.workflow(Options::default(), self.feed(name))?, now);
-            let payments = target.latest().state.executed.iter().filter(|one| one.sender == spec.account && one.pays());
-            let is_done = old.limit().is_some_and(|limit| (1..=payments.count() as u64).contains(&limit.count));
+            let is_done = old.limit().is_some_and(|limit| (1..=finished_runs(target, &spec)).contains(&limit.count));
             let takeover = new.takeover_from(&old, &pace, now);
             let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
             options.takes_over = takeover.map(Box::new);
             target.actions.push(AdminAction::Cancel(old.id));
+        }
+        if spec.version.per_run != 0 {
+            target.actions.push(AdminAction::Token(spec.account, Change::Budget(spec.version.per_run)));
         }
         if let Some(paymaster) = spec.paymaster {
             let record = AdminAction::Record(name, Action::Funded([SPONSOR, SELECTIVE].contains(&paymaster)));
@@ -139,5 +148,31 @@ impl Authors {
         };
         let values = self.values.get(&name).into_iter().flatten().filter_map(sign).collect();
         (Feed { name: &feed, source: &source }.id(), values)
+    }
+}
+
+/// The number of a workflow's runs that have paid and ended.
+fn finished_runs(target: &Chain, spec: &Spec) -> u64 {
+    let executed = target.latest().state.executed.iter();
+    let mut finished = 0;
+    let mut counted = 0;
+    for success in executed.filter(|one| one.sender == spec.account && one.success) {
+        counted += u64::from(success.share().makes_calls());
+        if !(success.share().leaves_events() && target.terms.has_parts(success.slot)) {
+            finished = counted;
+        }
+    }
+    finished
+}
+
+/// The model learns of refusals only if a dry run can show them, and of a budget with the version.
+fn seen_by_model(change: &Change) -> Option<Action> {
+    match change {
+        Change::Stop(stop) => Some(Action::TokenStopped(stop.is_some())),
+        Change::Refuse(refusal) => {
+            Some(Action::Refuses(refusal.filter(|(_, how)| how.shows_in_dry_runs()).map_or(0, |(every, _)| every)))
+        }
+        Change::List(list) => Some(Action::List(list.clone())),
+        Change::Budget(_) => None,
     }
 }

@@ -7,6 +7,7 @@ use ditto_chain::MockTransport;
 use futures::future::BoxFuture;
 use tokio::sync::oneshot;
 
+use crate::chain::SOURCE;
 use crate::os::{self, MS};
 use crate::world::{World, with};
 
@@ -40,7 +41,8 @@ impl MockTransport for Endpoint {
 impl World {
     /// Passes a request to a node's endpoint, and returns the answer.
     fn ask(&mut self, Endpoint { node: from, chain }: Endpoint, body: String, answer: oneshot::Sender<Answer>) {
-        if self.random.happens(self.link_quality.silence) {
+        let is_cut_off = chain == SOURCE && self.source_outage >> from & 1 == 1;
+        if is_cut_off || self.random.happens(self.link_quality.silence) {
             self.after(60_000 * MS, move |_| drop(answer));
             return;
         }

@@ -141,10 +141,15 @@ impl Fixture {
             "aggregator": keys[0].1.address(), "set_settles_blocks": 4, "edition_2_from": 0,
             "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
             "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
+            "edition_5_from": age.fifth_edition_after.map_or(0, |after| first_slot + after),
         }))?;
         announce_source(&network, setting.triggers.source_after.map(|after| first_slot + after), setting.pin_lag)?;
-        // As in the preset for Ethereum. All others have a block each second or two.
-        let poll_ms = if setting.block_seconds > 2 { 1_000 } else { 500 };
+        // As in the presets for Ethereum and Base. All others have a block each second or two.
+        let poll_ms = match setting.slot_seconds {
+            1 => 250,
+            _ if setting.block_seconds > 2 => 1_000,
+            _ => 500,
+        };
         let chain: ChainConfig = serde_json::from_value(json!({
             "rpc": ["http://node.simulated:8545"], "contracts": contracts, "poll_ms": poll_ms,
             "pin_lag_seconds": setting.pin_lag,
@@ -214,7 +219,7 @@ impl Fixture {
     }
 
     /// Creates a chain with one block.
-    fn chain(&self, id: u64, seats: u16) -> Chain {
+    fn chain(&self, id: u64, seats: u16, finality: u64) -> Chain {
         let [script, steps] = [workflows::Script::Usual, workflows::Script::Steps].map(workflows::code);
         let contents = [script, steps, workflows::policy(SESSION), workflows::policy(FRUGAL_SESSION)]
             .map(|content| (keccak256(&content), content))
@@ -238,6 +243,7 @@ impl Fixture {
             seats,
             pin_lag,
             logs_cursors: !self.age.has_old_module,
+            finality,
         };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
@@ -275,8 +281,9 @@ impl Fixture {
     /// # Errors
     /// When the simulation itself has an error.
     pub fn world(&self, setting: &Setting, verbose: bool) -> anyhow::Result<World> {
-        let (mut chain, mut authors) = (self.chain(TARGET, setting.seats), Authors::new(self.keys[0].1.clone()));
-        let mut source = self.triggers.source.then(|| self.chain(SOURCE, 0));
+        let mut chain = self.chain(TARGET, setting.seats, setting.finality);
+        let mut authors = Authors::new(self.keys[0].1.clone());
+        let mut source = self.triggers.source.then(|| self.chain(SOURCE, 0, setting.finality));
         chain.actions.push(AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect()));
         for id in 1..=setting.workflows {
             let mut spec = self.triggers.spec(id);

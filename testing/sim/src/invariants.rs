@@ -14,6 +14,7 @@ use std::fmt;
 use std::hash::{DefaultHasher, Hash};
 
 use alloy::primitives::{Address, B256, keccak256};
+use ditto_evaluator::internal::List;
 use ditto_p2p::Topic;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
@@ -130,6 +131,8 @@ impl InvariantChecker {
     #[must_use]
     pub fn run_of(&self, executed: &Executed) -> Option<&Ran> {
         self.runs.get(&(executed.workflow(), executed.slot))?.iter().rfind(|ran| match &ran.outcome {
+            // An operation takes some of a list's items.
+            Outcome::Calls(calls) if List::is_list(calls) => executed.calls.iter().all(|call| calls.contains(call)),
             Outcome::Calls(calls) => **calls == *executed.calls,
             outcome => *outcome == Outcome::NothingToDo && executed.calls.is_empty(),
         })

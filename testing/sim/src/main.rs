@@ -2,8 +2,9 @@
 //!
 //! Operators and aggregator run the product's own pipelines and stores. Everything around them is simulated: the
 //! network ([`net`]), the chains ([`chain`]), the sandbox ([`scripts`]) and the operating system ([`os`]).
-//! The seed determines all faults ([`plan`]), the authors' actions ([`story`]) and everything else, so equal seeds give
-//! equal runs. [`invariants`] checks the protocol, and [`verdict`] compares the executions with the reference model.
+//! The seed determines all faults ([`plan`]), the authors' actions ([`story`], [`jobs`]) and everything else, so equal
+//! seeds give equal runs. [`invariants`] checks the protocol, and [`verdict`] compares the executions with the reference
+//! model.
 //!
 //! ```text
 //! ditto-sim --seeds 200            runs the seeds 1 to 200, each in its own process
@@ -17,9 +18,11 @@ mod authors;
 mod chain;
 mod courier;
 mod endpoint;
+mod executions;
 mod fixture;
 mod full_chain;
 mod invariants;
+mod jobs;
 mod liar;
 mod load;
 mod machine;
@@ -98,6 +101,20 @@ struct Options {
     /// Never begin the fourth edition. The model then finds the faults of the third.
     #[arg(long)]
     third_edition: bool,
+    /// Never begin the fifth edition, and draw none of its jobs and faults.
+    #[arg(long, conflicts_with = "third_edition")]
+    fourth_edition: bool,
+}
+
+impl Options {
+    /// The network that a seed draws.
+    fn setting(&self, seed: u64) -> plan::Setting {
+        if self.third_edition || self.fourth_edition {
+            plan::Setting::before_fifth(seed)
+        } else {
+            plan::Setting::of(seed)
+        }
+    }
 }
 
 /// Writes the simulated time and the node before each line of a node's log.
@@ -111,7 +128,9 @@ impl FormatTime for SimTimer {
 
 fn main() -> anyhow::Result<ExitCode> {
     let options = Options::parse();
-    let arguments = Vec::from_iter(options.third_edition.then(|| "--third-edition".to_owned()));
+    let editions = [("--third-edition", options.third_edition), ("--fourth-edition", options.fourth_edition)];
+    let arguments: Vec<String> =
+        editions.iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| (*flag).to_owned()).collect();
     if options.overload {
         return load::compare(options.from);
     }
@@ -119,10 +138,16 @@ fn main() -> anyhow::Result<ExitCode> {
         return full_chain::compare(options.from);
     }
     let Some(seed) = options.seed else {
-        return many::run(options.from..options.from + options.seeds, options.jobs, options.twice, &arguments);
+        return many::run(
+            options.from..options.from + options.seeds,
+            options.jobs,
+            options.twice,
+            &arguments,
+            |seed| options.setting(seed),
+        );
     };
     if options.shrink {
-        let story = shrink::shrink(&plan::Setting::of(seed), &arguments)?;
+        let story = shrink::shrink(&options.setting(seed), &arguments)?;
         println!("{story}");
         return Ok(ExitCode::from(u8::from(shrink::kind_of(&story).is_some())));
     }
@@ -154,7 +179,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
         },
         None => options
             .scenario
-            .map_or_else(|| plan::Setting::of(seed).without(&options.omit), |scenario| scenario.setting(seed)),
+            .map_or_else(|| options.setting(seed).without(&options.omit), |scenario| scenario.setting(seed)),
     };
     if options.third_edition {
         setting.age.fourth_edition_after = Some(age::NEVER);
@@ -170,13 +195,12 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     if !report.broken.is_empty() {
         println!("{}", setting.tell());
     }
-    for ditto_model::Execution { id, slot, time, effect, events, .. } in &report.executions {
+    for ditto_model::Execution { id, slot, time, effect, events, part, .. } in &report.executions {
         let range = events.first().zip(events.last()).map(|(first, last)| format!(" with events {first} to {last}"));
-        println!(
-            "{:>7}   s  {effect:?} by publication {id} for slot {slot}{}",
-            time - os::BEGINNING,
-            range.unwrap_or_default()
-        );
+        let lists = [("items", &part.items), ("skips", &part.skipped)];
+        let lists = lists.iter().filter(|(_, list)| !list.is_empty()).map(|(name, list)| format!(", {name} {list:?}"));
+        let handled: String = range.into_iter().chain(lists).collect();
+        println!("{:>7}   s  {effect:?} by publication {id} for slot {slot}{handled}", time - os::BEGINNING);
     }
     for what in &report.broken {
         println!("  BROKEN: {what}");

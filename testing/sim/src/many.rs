@@ -8,6 +8,8 @@ use std::path::Path;
 use std::process::{Child, Command, ExitCode, Stdio};
 use std::time::{Duration, Instant};
 
+use crate::plan::Setting;
+
 /// The most processor time for a seed, even on a slow machine. It ends a seed that loops.
 const PROCESSOR_SECONDS: libc::rlim_t = 120;
 /// Ends a seed that is deadlocked. At idle priority, as in `make test`, a seed can wait minutes for the processor.
@@ -35,11 +37,17 @@ fn limit_processor_time() -> io::Result<()> {
     if unsafe { libc::setrlimit(libc::RLIMIT_CPU, &limit) } == 0 { Ok(()) } else { Err(io::Error::last_os_error()) }
 }
 
-/// Runs the seeds with these further arguments, and prints the results.
+/// Runs the seeds with these further arguments, and prints the results. `setting` is what a seed draws with them.
 ///
 /// # Errors
 /// When a process cannot be started.
-pub fn run(seeds: Range<u64>, jobs: usize, twice: u64, arguments: &[String]) -> anyhow::Result<ExitCode> {
+pub fn run(
+    seeds: Range<u64>,
+    jobs: usize,
+    twice: u64,
+    arguments: &[String],
+    setting: impl Fn(u64) -> Setting,
+) -> anyhow::Result<ExitCode> {
     let (began, program) = (Instant::now(), std::env::current_exe()?);
     let again = seeds.start..seeds.start.saturating_add(twice).min(seeds.end);
     let mut waiting = seeds.clone().chain(again.clone());
@@ -91,7 +99,7 @@ pub fn run(seeds: Range<u64>, jobs: usize, twice: u64, arguments: &[String]) -> 
         }
     }
     if let Some(first) = failed.iter().min() {
-        println!("seed {first}, shrunk:\n{}", crate::shrink::shrink(&crate::plan::Setting::of(*first), arguments)?);
+        println!("seed {first}, shrunk:\n{}", crate::shrink::shrink(&setting(*first), arguments)?);
     }
     let seconds = began.elapsed().as_secs_f64();
     println!(

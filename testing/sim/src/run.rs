@@ -161,7 +161,7 @@ fn report(setting: &Setting, first_slot: u64, metrics: &Metrics) -> anyhow::Resu
             world.checker.violation(what);
         }
     }
-    let executions = world.compare_with_model();
+    let executions = world.compare_with_model(setting, first_slot);
     let executed = &world.chain.latest().state.executed;
     let throughput = Throughput::of(executed, first_slot, setting.slots);
     Ok(Report {
@@ -209,18 +209,18 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     }
     world.orders.push(Order::Look);
     let block = setting.block_seconds;
-    world.every(block * SECOND, |world| {
-        if os::now() < world.halted[0] {
-            return;
-        }
-        let before = world.chain.latest().state.executed.len();
-        world.chain.mine(BEGINNING + os::now() / SECOND);
-        let block = world.chain.latest().clone();
-        world.checker.mined(&block, before);
-    });
+    if setting.is_healthy && block == setting.slot_seconds && block > setting.pin_lag {
+        // As a network is founded on Ethereum: a slot begins one pin lag after a block.
+        world.after((block - setting.pin_lag) * SECOND, move |world| {
+            world.mine();
+            world.every(block * SECOND, World::mine);
+        });
+    } else {
+        world.every(block * SECOND, World::mine);
+    }
     // The chains' blocks do not come together.
     // Without a lag, the other chain's pin needs its successor within the slot.
-    let other = if setting.pin_lag == 0 { 1 } else { 3_u64.saturating_sub(block).max(1) };
+    let other = if setting.pin_lag == 0 || setting.slot_seconds == 1 { 1 } else { 3_u64.saturating_sub(block).max(1) };
     world.every(other * SECOND, |world| {
         let halted = os::now() < world.halted[1];
         if let Some(source) = world.source.as_mut().filter(|_| !halted) {
@@ -319,6 +319,17 @@ impl World {
 }
 
 impl World {
+    /// Mines the target chain's next block, unless it is halted.
+    fn mine(&mut self) {
+        if os::now() < self.halted[0] {
+            return;
+        }
+        let before = self.chain.latest().state.executed.len();
+        self.chain.mine(BEGINNING + os::now() / SECOND);
+        let block = self.chain.latest().clone();
+        self.checker.mined(&block, before);
+    }
+
     fn happens(&mut self, what: FaultEvent) {
         self.checker.note(format_args!("{what:?}"));
         match what {
@@ -360,6 +371,7 @@ impl World {
                 }
             }
             FaultEvent::SourceHalts(seconds) => self.halted[1] = os::now() + seconds * SECOND,
+            FaultEvent::SourceOutage(nodes) => self.source_outage = nodes,
             FaultEvent::Jail(at, jailed) => {
                 let controller = Address::from(self.nodes[at].role.address());
                 self.chain.actions.push(AdminAction::Jail(controller, jailed));

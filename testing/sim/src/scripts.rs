@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{B256, Bytes, U256, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
+use ditto_model::Payments;
 use ditto_operator::pipeline::simulate::{Done, Runs};
 use ditto_sandbox::{
     Busy, Input, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report,
@@ -13,10 +14,11 @@ use ditto_sandbox::{
 use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
+use crate::chain::token::{TOKEN, payeesOfCall, payment};
 use crate::chain::{Chain, GAUGE, REGISTRY, TARGET};
 use crate::invariants::Ran;
 use crate::os;
-use crate::workflows::{LEAST, PAYEE, Script, Spec, outcome_of};
+use crate::workflows::{LEAST, PAYEE, Script, Spec, items, outcome_of};
 use crate::world::with;
 
 /// Runs a node's scripts.
@@ -85,26 +87,47 @@ impl Run {
         let balance = self.read(chain, Read::Balance { address: PAYEE }).await?;
         let events: Vec<u64> = self.input.events.iter().map(|event| U256::from_be_slice(&event.data).to()).collect();
         let occurrence = self.input.occurrence.parse().unwrap_or_default();
-        let mut outcome = outcome_of((id, self.spec.script), occurrence, self.input.timestamp_ms, &balance, &events);
+        let mut outcome = match self.spec.script {
+            Script::EachEvent => Outcome::Calls(events.iter().copied().map(payment).collect()),
+            Script::EventItems => Outcome::Calls(items(&events, &self.handled())),
+            Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled())),
+            script => outcome_of((id, script), occurrence, self.input.timestamp_ms, &balance, &events),
+        };
         let mut state = None;
         if let (Outcome::Calls(calls), true) = (&mut outcome, self.spec.version.keeps_state) {
             let saves = *state.insert(self.state().await?);
             let store = Store { registry: REGISTRY, session_key: self.spec.session };
             calls.push(store.save((saves + 1).to_be_bytes().into()));
         }
-        if Chain::is_true_balance(&balance) {
+        if self.spec.script.payments() != Payments::Once && !Chain::is_true_balance(&balance) {
+            // These calls do not depend on the balance.
+            with(|world| world.checker.ran(node, (id, slot), Ran { outcome: outcome.clone(), events, state }));
+        } else if Chain::is_true_balance(&balance) {
             let balance = serde_json::from_str(&balance).unwrap_or_default();
             with(|world| world.ran(node, (id, slot), balance, Ran { outcome: outcome.clone(), events, state }));
         }
         Some((outcome, Observed::Slot))
     }
 
+    /// The keys that earlier operations of the run have handled.
+    fn handled(&self) -> Vec<String> {
+        let keys = self.input.additions.get("handled").cloned().unwrap_or_default();
+        serde_json::from_value(keys).unwrap_or_default()
+    }
+
+    async fn payees(&mut self) -> Option<Vec<u64>> {
+        self.call(TOKEN, &payeesOfCall { account: self.spec.account }).await
+    }
+
     /// The number of saves so far.
     async fn state(&mut self) -> Option<u64> {
         let call = stateOfCall { account: self.spec.account, sessionKey: self.spec.session };
-        let answer = self.read(TARGET, Read::Call { to: REGISTRY, data: call.abi_encode().into() }).await?;
-        let state = stateOfCall::abi_decode_returns(&serde_json::from_str::<Bytes>(&answer).ok()?).ok()?;
-        Some(U256::from_be_slice(&state).to())
+        Some(U256::from_be_slice(&self.call(REGISTRY, &call).await?).to())
+    }
+
+    async fn call<C: SolCall>(&mut self, to: Address, call: &C) -> Option<C::Return> {
+        let answer = self.read(TARGET, Read::Call { to, data: call.abi_encode().into() }).await?;
+        C::abi_decode_returns(&serde_json::from_str::<Bytes>(&answer).ok()?).ok()
     }
 
     /// A read's result as JSON.

@@ -33,7 +33,7 @@ impl Setting {
     /// The network in one line, and then what happens in it.
     #[must_use]
     pub fn tell(&self) -> String {
-        let Self { members, workflows, slot_seconds, pin_lag, liars, age, .. } = self;
+        let Self { members, workflows, slot_seconds, block_seconds, pin_lag, finality, liars, age, .. } = self;
         let mut lines: Vec<(i64, String)> =
             self.story.iter().map(|step| (step.second * 1_000, step.act.to_string())).collect();
         // Without its fault, an end changes nothing.
@@ -47,7 +47,8 @@ impl Setting {
         lines.extend(faults.map(|(ms, fault)| (ms.cast_signed(), format!("{fault:?}"))));
         lines.sort_by_key(|(ms, _)| *ms);
         let head = format!(
-            "{members} operators, {workflows} steady workflows, slots of {slot_seconds} s, pin lag {pin_lag} s, liars {liars:?}, {age:?}"
+            "{members} operators, {workflows} steady workflows, slots of {slot_seconds} s, blocks of {block_seconds} s, \
+             pin lag {pin_lag} s, finality {finality} s, liars {liars:?}, {age:?}"
         );
         lines.iter().fold(head, |text, (ms, line)| format!("{text}\n{:>9.1} s  {line}", *ms as f64 / 1e3))
     }

@@ -4,6 +4,7 @@ use std::fmt;
 
 use ditto_model::{Condition, Filter, Schedule, Version};
 
+use crate::chain::token::Change;
 use crate::chain::{FINALITY, SELECTIVE, SOURCE, SPONSORS, TARGET};
 use crate::os::BEGINNING;
 use crate::random::Random;
@@ -14,7 +15,7 @@ pub const FIRST_NAME: u64 = 10_000;
 /// Events have one of this many topics.
 pub const TOPICS: u64 = 3;
 /// The oldest second of a new network at which a workflow can be published.
-const EARLY: i64 = -32;
+pub const EARLY: i64 = -32;
 const HOUR: i64 = 3_600;
 /// With `late_hours = 0`, events of this age wait only until the pins reach the run's beginning.
 const EXPIRING: i64 = 330;
@@ -39,12 +40,14 @@ pub enum Act {
     Sign(u64, u64, u64),
     /// Emits events in one block: on this chain, with this topic, so many.
     Emit(u64, u64, u64),
+    /// Changes what the token does for the account.
+    Token(u64, Change),
 }
 
 /// The time and the means that a story has.
 #[derive(Clone, Copy, Debug)]
 pub struct Stage {
-    /// The first second at which the newest edition's rules apply, or a negative one if they always have.
+    /// The first second at which the fourth edition's rules apply, or a negative one if they always have.
     pub begins: i64,
     pub ends: i64,
     pub is_old: bool,
@@ -278,6 +281,7 @@ impl fmt::Display for Act {
                 write!(f, "deliver a value to {name}, for {} to {} s", second(from), second(until))
             }
             Self::Emit(chain, topic, count) => write!(f, "emit {count} events with topic {topic} on chain {chain}"),
+            Self::Token(name, change) => write!(f, "change the token of {name}: {change:?}"),
         }
     }
 }
@@ -288,11 +292,21 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     parts.extend(version.schedule.map(|schedule| format!("{schedule:?}")));
     parts.extend(version.condition.map(|condition| format!("{condition:?}")));
     parts.extend(paymaster.map(|paymaster| format!("paymaster {paymaster:#}")));
-    let flags = [("any_event", version.any_event), ("a feed", version.follows_feed), ("state", version.keeps_state)];
+    let flags = [
+        ("any_event", version.any_event),
+        ("a feed", version.follows_feed),
+        ("state", version.keeps_state),
+        ("skipping", version.skips_failures),
+    ];
     parts.extend(flags.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| (*name).to_owned()));
     let [after, until] = [version.valid_after, version.valid_until].map(|time| time.saturating_sub(BEGINNING));
-    let numbers =
-        [("count", version.count), ("interval", version.interval), ("valid_after", after), ("valid_until", until)];
+    let numbers = [
+        ("per_run", version.per_run),
+        ("count", version.count),
+        ("interval", version.interval),
+        ("valid_after", after),
+        ("valid_until", until),
+    ];
     parts.extend(numbers.iter().filter(|(_, number)| *number != 0).map(|(name, number)| format!("{name} {number}")));
     parts.extend((version.finality != 0).then(|| format!("triggers wait {} s", version.finality)));
     parts.push(format!("late_hours {}, script {script:?}", version.late_hours));

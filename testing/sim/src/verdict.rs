@@ -3,21 +3,23 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::U256;
-use ditto_model::{Action, Block, Effect, Event, Execution, History, Patience, Violation, Workflow};
+use ditto_model::{Action, Block, Event, Execution, Fifth, History, Patience, Violation, Workflow};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::added_chains;
-use ditto_protocol::proposal::BatchId;
 use ditto_sandbox::Outcome;
 
-use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR, TARGET};
+use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR};
 use crate::invariants::Ran;
+use crate::plan::{FaultEvent, Setting};
 use crate::workflows::{LEAST, PAYEE, Script};
 use crate::world::World;
 
 /// The slots for which a run may stay owed on a healthy network: operators may wait two periods for operations that they
 /// approved, an edit waits for one, and a retry comes once in each.
 pub const PATIENCE_SLOTS: u64 = 24;
-/// The age in slots up to which a run is retried in every period.
+/// The slots in which the operators of a healthy network start.
+const STARTING_SLOTS: u64 = 4;
+/// The age in slots up to which a run is retried in every period, before the fifth edition.
 const RETRIED_SLOTS: u64 = 300;
 /// The runs that an operator may spend on a workflow for which nobody pays, to learn whether its paymaster does.
 const FREE_RUNS: usize = 2;
@@ -27,13 +29,14 @@ impl World {
     pub fn ran(&mut self, node: usize, (id, slot): (u64, Slot), balance: U256, ran: Ran) {
         let Some((_, spec)) = self.authors.get(id).cloned() else { return };
         let is_conditional = spec.version.condition.is_some_and(|of| of.chain == spec.chain);
+        let least = spec.version.condition.map_or(LEAST, |condition| condition.at_least);
         let holds = |chain: &mut Chain| {
             // A script also runs at the previous pin if the slot's block is late.
-            let earlier = (!is_conditional && chain.terms.pin_lag == 0).then(|| chain.pins(slot - 1));
+            let earlier = (!is_conditional && chain.may_keep_pin()).then(|| chain.pins(slot - 1));
             chain
                 .pins(slot)
                 .chain(earlier.into_iter().flatten())
-                .any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= LEAST)
+                .any(|pin| Chain::balance(pin, PAYEE) == balance && pin.state.gauge >= least)
         };
         if (is_conditional || spec.script == Script::ReadsGauge) && !self.chain_of(spec.chain).is_none_or(holds) {
             self.checker.violation(format!("(2) {node} ran workflow {id}, whose condition does not hold"));
@@ -48,7 +51,7 @@ impl World {
         self.checker.ran(node, (id, slot), ran);
     }
 
-    /// Whether a workflow still waits for a run: for events, or for its first one after a slot.
+    /// Whether a workflow still waits for a run: for events or items, or for its first one after a slot.
     #[must_use]
     pub fn has_debts(&self, since: Slot, now: Slot) -> bool {
         let history = self.history();
@@ -62,14 +65,20 @@ impl World {
     }
 
     /// Records the model's violations, and returns the executions of the first workflow that has one.
-    pub fn compare_with_model(&mut self) -> Vec<Execution> {
+    pub fn compare_with_model(&mut self, setting: &Setting, first_slot: Slot) -> Vec<Execution> {
         let history = self.history();
-        let patience = Patience { healthy: self.healthy.clone(), slots: PATIENCE_SLOTS, max_age: RETRIED_SLOTS };
+        let has_outage = setting.happenings.iter().any(|(_, fault)| *fault == FaultEvent::SourceOutage(u64::MAX));
         let mut first = None;
         for workflow in &history.workflows {
+            let mut versions = self.authors.published.iter().filter(|(name, _)| name.to_string() == workflow.name);
+            // The other operators make up for one that is cut off.
+            let is_affected = has_outage && versions.any(|(_, spec)| spec.reads(SOURCE));
+            let since =
+                if setting.is_healthy && !is_affected { first_slot + STARTING_SLOTS } else { self.healthy.start };
+            let patience = Patience { healthy: since..self.healthy.end, slots: PATIENCE_SLOTS, max_age: RETRIED_SLOTS };
             match history.judge(workflow, &patience) {
                 Ok(()) => {}
-                Err(Violation::ReplacedPin { slot }) if self.is_unchecked(slot) => {
+                Err(Violation::ReplacedPin { slot }) if self.is_unchecked(workflow, slot) => {
                     self.checker.note(format_args!("workflow {} is judged up to slot {slot}", workflow.name));
                 }
                 Err(violation) => {
@@ -81,22 +90,17 @@ impl World {
         first.unwrap_or_default()
     }
 
-    /// Whether a slot's batches can rest on a replaced block that the contract does not check: in earlier contracts and
-    /// editions, or on another chain.
-    fn is_unchecked(&self, slot: Slot) -> bool {
+    /// Whether a workflow's operation can rest on a replaced block that the contract does not check: in earlier contracts
+    /// and editions, or on another chain.
+    fn is_unchecked(&self, workflow: &Workflow, slot: Slot) -> bool {
         let terms = &self.chain.terms;
-        let mut pins =
-            self.checker.batches.values().filter(|batch| batch.proposal.slot == slot).flat_map(|batch| &batch.pins);
+        let is_meant = |executed: &&Executed| {
+            executed.slot == slot && workflow.executions.iter().any(|execution| execution.id == executed.workflow())
+        };
+        let mut operations = self.chain.latest().state.executed.iter().filter(is_meant);
         !terms.logs_cursors
             || !terms.network.edition(slot).rules().checked_pins
-            || self
-                .source
-                .as_ref()
-                .is_some_and(|source| pins.any(|pin| pin.chain_id == SOURCE && pin.hash != source.pin(slot).hash))
-    }
-
-    fn chains(&self) -> impl Iterator<Item = (u64, &Chain)> {
-        [(TARGET, &self.chain)].into_iter().chain(self.source.iter().map(|source| (SOURCE, source)))
+            || operations.any(|executed| !self.is_at_source_pin(executed))
     }
 
     fn history(&self) -> History {
@@ -134,34 +138,14 @@ impl World {
             pin_lag: self.chain.terms.pin_lag,
             chains: self.chains().map(|(id, chain)| (id, chain.blocks.iter().map(block).collect())).collect(),
             added: added_chains(network),
+            fifth: Some(Fifth {
+                // An edition never begins before the one that it follows.
+                from: network.edition_5_from.max(network.edition_4_from).unwrap_or_default(),
+                period: network.attempt_every(),
+                has_parts: self.chain.terms.logs_cursors,
+            }),
+            finality: self.chain.terms.finality,
             workflows: workflows.into_iter().map(|(name, of)| Workflow { name: name.to_string(), ..of }).collect(),
-        }
-    }
-
-    fn execution(&self, executed: &Executed) -> Execution {
-        let ran = self.checker.run_of(executed);
-        let batch = self.checker.batches.get(&BatchId { proposal: executed.batch.0, index: executed.batch.1 });
-        let is_pinned = |(_, chain): (u64, &Chain)| {
-            let is_at = |slot| batch.is_none_or(|batch| batch.pins.iter().any(|pin| pin.hash == chain.pin(slot).hash));
-            // Without a lag, a slot whose block is late keeps the previous pin. The model judges it at the right one.
-            is_at(executed.slot) || (chain.terms.pin_lag == 0 && is_at(executed.slot - 1))
-        };
-        let added = added_chains(&self.chain.terms.network);
-        let is_read = |(id, _): &(u64, &Chain)| added.get(id).is_none_or(|from| *from <= executed.slot);
-        Execution {
-            id: executed.workflow(),
-            slot: executed.slot,
-            time: executed.time,
-            is_canonical: self.chains().filter(is_read).all(is_pinned),
-            effect: match ran.map(|ran| &ran.outcome) {
-                _ if !executed.success => Effect::Reverted,
-                _ if executed.pays() => Effect::Paid,
-                Some(Outcome::NothingToDo) => Effect::Idle,
-                Some(_) => Effect::Discarded,
-                None => Effect::Rearmed,
-            },
-            events: ran.map(|ran| ran.events.clone()).unwrap_or_default(),
-            state: ran.and_then(|ran| ran.state),
         }
     }
 }

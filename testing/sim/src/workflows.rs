@@ -2,16 +2,18 @@
 //!
 //! Every script reads one balance, which differs in every block, and calls one target with it. So an operator that
 //! reads at another block, or gets a false balance, computes another operation. Some scripts have nothing to do,
-//! some throw, and some calls revert when they execute.
+//! some throw, and some calls revert when they execute. The scripts of [jobs](crate::jobs) pay with the token instead.
 
 use alloy::primitives::aliases::U48;
 use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow, saveStateCall};
-use ditto_model::{Filter, Schedule, Version};
+use ditto_evaluator::internal::{Item, Key, List};
+use ditto_model::{Filter, Payments, Schedule, Version};
 use ditto_protocol::paymaster::{Paymaster, validatePaymasterUserOpCall};
 use ditto_sandbox::{Call, Outcome};
 use ditto_workflow::feeds::Source;
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::{Policy, Rule};
 use ditto_workflow::registry::crossing::CrossingOption;
 use ditto_workflow::registry::declared;
@@ -20,6 +22,7 @@ use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
 
+use crate::chain::token::{TOKEN, payment, transferCall};
 use crate::chain::{BELL, GAUGE, REGISTRY, REVERTS, SOURCE, SPONSORS, TARGET, rings};
 use crate::random::mix;
 
@@ -77,6 +80,23 @@ pub enum Script {
     IdleUntil(u64),
     /// There is no script: the workflow declares [`steps`].
     Steps,
+    /// Returns a payment for each event.
+    EachEvent,
+    /// Returns the same payments as items.
+    EventItems,
+    /// Returns an item for each payee that the token lists for its account.
+    List,
+}
+
+impl Script {
+    #[must_use]
+    pub fn payments(self) -> Payments {
+        match self {
+            Self::EachEvent | Self::EventItems => Payments::PerEvent,
+            Self::List => Payments::PerItem,
+            _ => Payments::Once,
+        }
+    }
 }
 
 impl Triggers {
@@ -115,6 +135,14 @@ impl Spec {
         }
     }
 
+    /// Whether its script or one of its triggers reads a chain.
+    #[must_use]
+    pub fn reads(&self, chain: u64) -> bool {
+        self.chain == chain
+            || self.version.filters.iter().any(|filter| filter.chain == chain)
+            || self.version.condition.is_some_and(|condition| condition.chain == chain)
+    }
+
     /// The publication, with the options that refer to earlier versions.
     ///
     /// # Errors
@@ -139,12 +167,14 @@ impl Spec {
             feeds: version.follows_feed.then_some(feed).into_iter().collect(),
             ..inherited
         };
+        let run_options = RunOptions { skip_failures: version.skips_failures, ..RunOptions::default() };
+        let args = options.write("{}").and_then(|args| run_options.write(&args));
         Ok(Workflow {
             account: self.account,
             codeHash: keccak256(code(self.script)),
             sessionKey: self.session,
             triggers,
-            args: options.write("{}").ok_or("the options cannot be written")?.into_bytes().into(),
+            args: args.ok_or("the options cannot be written")?.into_bytes().into(),
             validAfter: U48::from(version.valid_after),
             validUntil: U48::from(version.valid_until),
         })
@@ -201,7 +231,9 @@ pub fn account(name: u64) -> Address {
 pub fn policy(session: Address) -> Bytes {
     let max_fee = if session == FRUGAL_SESSION { 5_000_000_000 } else { 1_000_000_000_000 };
     let sponsors = SPONSORS.map(|sponsor| (sponsor, validatePaymasterUserOpCall::SELECTOR));
-    let rules = [(PAYEE, SELECTOR), (REGISTRY, saveStateCall::SELECTOR)].into_iter().chain(sponsors);
+    let rules = [(PAYEE, SELECTOR), (REGISTRY, saveStateCall::SELECTOR), (TOKEN, transferCall::SELECTOR)]
+        .into_iter()
+        .chain(sponsors);
     let rules = rules.map(|(target, selector)| Rule { target, selector: FixedBytes(selector), maxValue: U256::ZERO });
     Policy { rules: rules.collect(), maxValuePerOp: U256::ZERO, maxCallGas: 1_000_000, maxFeePerGas: max_fee }
         .abi_encode()
@@ -222,6 +254,15 @@ pub fn code(script: Script) -> Bytes {
 #[must_use]
 pub fn steps() -> [Call; 1] {
     [Call { to: PAYEE.into_array(), value: [0; 32], data: SELECTOR.to_vec() }]
+}
+
+/// The calls that the SDK returns for a list of payees, of which earlier operations have handled these keys.
+#[must_use]
+pub fn items(payees: &[u64], handled: &[String]) -> Vec<Call> {
+    let open = payees.iter().filter(|payee| !handled.contains(&payee.to_string()));
+    let items: Vec<Item> =
+        open.map(|payee| Item { key: Key::new(&payee.to_string()), calls: vec![payment(*payee)] }).collect();
+    List { has_handled: items.len() < payees.len(), items, further: 0 }.calls()
 }
 
 /// The interval in slots at which a steady workflow is due.

@@ -111,6 +111,8 @@ pub struct World {
     pub free_runs: BTreeMap<(usize, u32, u64), usize>,
     /// The slots after the last fault.
     pub healthy: Range<u64>,
+    /// The nodes that are cut off from the second chain: a bit for each.
+    pub source_outage: u64,
     /// The nodes: the aggregator first, then the operators.
     pub nodes: Vec<Node>,
     /// The quality of the connections.
@@ -174,6 +176,7 @@ impl World {
             authors,
             free_runs: BTreeMap::new(),
             healthy: 0..0,
+            source_outage: 0,
             nodes,
             link_quality,
             one_node: false,
@@ -195,6 +198,11 @@ impl World {
             SOURCE => self.source.as_mut(),
             _ => None,
         }
+    }
+
+    /// The chains, with their ids.
+    pub fn chains(&self) -> impl Iterator<Item = (u64, &Chain)> {
+        [(TARGET, &self.chain)].into_iter().chain(self.source.iter().map(|source| (SOURCE, source)))
     }
 
     /// Carries out an author's step.

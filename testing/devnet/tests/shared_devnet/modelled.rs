@@ -169,6 +169,7 @@ impl<'a> Author<'a> {
                 effect: if payment.is_some() { Effect::Paid } else { Effect::Reverted },
                 events: events.collect(),
                 state: None,
+                part: ditto_model::Part::default(),
             }
         };
         operations.iter().map(execution).collect()

@@ -7,6 +7,7 @@ use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::rests::PerformerRests::{Resting, restingCall};
@@ -14,7 +15,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
 use ditto_settlement::submit::call::intrinsic_gas;
 
 use super::submit::{NO_CODE, failed_op, refused};
-use super::{Block, Chain, GAUGE, State, market};
+use super::token::{self, payeesOfCall};
+use super::{Block, Chain, GAUGE, State, market, operation};
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
 mod probe {
@@ -24,8 +26,6 @@ use probe::SubmitProbe;
 
 /// The power source of `OBLS`.
 const HANDLER: Address = Address::repeat_byte(0x17);
-/// The gas that an operation's calls use.
-const GAS: u64 = 50_000;
 
 fn selector(data: &[u8]) -> [u8; 4] {
     data.first_chunk().copied().unwrap_or_default()
@@ -126,6 +126,13 @@ impl Chain {
                 getNonceCall::abi_encode_returns(&((key << 64) | U256::from(next)))
             }
             Module::recordsCursorsCall::SELECTOR if self.terms.logs_cursors => true.abi_encode(),
+            Module::limitsOfCall::SELECTOR => {
+                let payer = state.payer(decoded::<Module::limitsOfCall>(data)?.account);
+                Module::limitsOfCall::abi_encode_returns(&payer.limits())
+            }
+            payeesOfCall::SELECTOR => {
+                payeesOfCall::abi_encode_returns(&state.payer(decoded::<payeesOfCall>(data)?.account).list.to_vec())
+            }
             Module::spentCall::SELECTOR => {
                 let call = decoded::<Module::spentCall>(data)?;
                 let asked = call.accounts.into_iter().zip(call.sessionNonces);
@@ -223,9 +230,10 @@ impl Chain {
                         signature: certified.op.signature.clone(),
                     };
                     let reason = refused(state, &op, block.time).map(dry_run_reason);
+                    let validation = state.payer(op.sender).validation_gas(&operation::read(&op.callData).0);
                     DryRun::Tried {
                         ok: reason.is_none(),
-                        gasUsed: U256::from(market::OPERATION_GAS),
+                        gasUsed: U256::from(market::OPERATION_GAS + validation),
                         reason: reason.unwrap_or_default(),
                     }
                 };
@@ -233,8 +241,16 @@ impl Chain {
             }
             CallMeter::meterCall::SELECTOR => {
                 let call = decoded::<CallMeter::meterCall>(data)?;
-                let tried = |_| CallMeter::Tried { ok: true, gasUsed: U256::from(GAS), reason: Bytes::new() };
+                let tried = |execution: &CallMeter::Execution| {
+                    let (calls, _) = operation::read(&execution.callData);
+                    let gas = U256::from(token::call_gas(&calls));
+                    let ok = gas <= execution.gasCap && !state.payer(execution.account).reverts(&calls, None);
+                    CallMeter::Tried { ok, gasUsed: gas.min(execution.gasCap), reason: Bytes::new() }
+                };
                 CallMeter::meterCall::abi_encode_returns(&call.executions.iter().map(tried).collect())
+            }
+            ItemMeter::tryItemsCall::SELECTOR => {
+                ItemMeter::tryItemsCall::abi_encode_returns(&state.payer(to).try_items(&decoded(data)?))
             }
             _ => return Ok(None),
         }))

@@ -12,6 +12,7 @@ mod operation;
 mod state;
 mod storage;
 mod submit;
+pub mod token;
 mod watched;
 
 use std::collections::BTreeMap;
@@ -31,7 +32,7 @@ pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
 pub use watched::{BELL, GAUGE, SELECTIVE, SPONSOR, SPONSORS, rings};
 
-/// The age in seconds from which an endpoint reports a block as finalized.
+/// The usual age in seconds from which an endpoint reports a block as finalized.
 pub const FINALITY: u64 = 4;
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;
@@ -66,6 +67,16 @@ pub struct Terms {
     pub pin_lag: u64,
     /// Whether the contracts are new enough to log cursors and to check pins.
     pub logs_cursors: bool,
+    /// The age in seconds from which an endpoint reports a block as finalized.
+    pub finality: u64,
+}
+
+impl Terms {
+    /// Whether a slot's runs can have several operations.
+    #[must_use]
+    pub fn has_parts(&self, slot: u64) -> bool {
+        self.logs_cursors && self.network.edition(slot).rules().parts
+    }
 }
 
 /// A member of an operator set.
@@ -100,6 +111,8 @@ pub enum AdminAction {
     Pause(Address, bool),
     /// Empties an account's deposit, or refills it.
     Drain(Address, bool),
+    /// Changes what the token does for an account.
+    Token(Address, token::Change),
     /// Changes nothing: tells the model what the author of a name means by the actions beside it.
     Record(u64, ditto_model::Action),
     /// Executes an account's workflow for a slot before the run.
@@ -268,8 +281,20 @@ impl Chain {
     /// The block at which operators read this chain in a slot.
     #[must_use]
     pub fn pin(&self, slot: u64) -> &Block {
-        let until = self.terms.network.schedule().start_seconds(slot).saturating_sub(self.terms.pin_lag);
+        let until = self.pin_time(slot);
         self.blocks.iter().rev().find(|block| block.time <= until).unwrap_or(&self.blocks[0])
+    }
+
+    /// The latest time of a slot's pin.
+    #[must_use]
+    pub fn pin_time(&self, slot: u64) -> u64 {
+        self.terms.network.schedule().start_seconds(slot).saturating_sub(self.terms.pin_lag)
+    }
+
+    /// Whether a slot keeps the previous pin if its block is late. With a longer lag, that pin would be too old.
+    #[must_use]
+    pub fn may_keep_pin(&self) -> bool {
+        self.terms.pin_lag + self.terms.network.slot_seconds < self.terms.network.longest_pin_lag()
     }
 
     /// A slot's pin on every fork so far. Blocks with the same number have the same time.

@@ -123,7 +123,9 @@ impl Chain {
         }
         match named.as_str() {
             Some("latest" | "pending") => blocks.last(),
-            Some("finalized") => blocks.iter().rfind(|block| block.time + super::FINALITY <= blocks[known - 1].time),
+            Some("finalized") => {
+                blocks.iter().rfind(|block| block.time + self.terms.finality <= blocks[known - 1].time)
+            }
             _ => blocks.get(usize::try_from(number(named)?).ok()?),
         }
     }

@@ -8,10 +8,11 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_protocol::task::Occurrence;
+use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::lane_key;
 use ditto_sandbox::Call;
 
+use crate::chain::token::Payer;
 use crate::chain::watched::{BELL, ring};
 use crate::chain::{AdminAction, Log, Member, REGISTRY, Terms};
 
@@ -39,6 +40,8 @@ pub struct Executed {
     pub hash: B256,
     /// Its calls.
     pub calls: Arc<[Call]>,
+    /// The bytes that follow them.
+    pub trailer: Bytes,
     /// The time of its block.
     pub time: u64,
     /// Whether its calls succeeded.
@@ -56,6 +59,17 @@ impl Executed {
     #[must_use]
     pub fn workflow(&self) -> u64 {
         (self.occurrence >> 64usize).to()
+    }
+
+    /// What its number says about its place in its run.
+    #[must_use]
+    pub fn share(&self) -> Share {
+        Share::read(self.occurrence.as_limbs()[0]).1
+    }
+
+    #[must_use]
+    pub fn saves_state(&self) -> bool {
+        self.calls.last().is_some_and(|call| Address::from(call.to) == REGISTRY)
     }
 
     /// Whether it succeeded, and did more than save a state.
@@ -92,6 +106,8 @@ pub struct State {
     pub drained: BTreeSet<Address>,
     /// The states that accounts have saved.
     pub saved: BTreeMap<Address, Bytes>,
+    /// The token's state, by account.
+    pub payers: BTreeMap<Address, Payer>,
     /// The gauge's value.
     pub gauge: u64,
     /// The executed operations, in order.
@@ -123,6 +139,10 @@ impl State {
         if self.drained.contains(&of) { U256::ZERO } else { U256::from(10).pow(U256::from(20)) }
     }
 
+    pub(super) fn payer(&self, account: Address) -> Payer {
+        self.payers.get(&account).cloned().unwrap_or_default()
+    }
+
     /// The first second of an account's session.
     pub(super) fn opens(&self, account: Address) -> u64 {
         if self.paused.contains(&account) { u64::from(u32::MAX) } else { 0 }
@@ -150,6 +170,10 @@ impl State {
             }
             AdminAction::Ring(topic, number) => (BELL, ring(*topic, *number)),
             AdminAction::Record(..) => return None,
+            AdminAction::Token(account, change) => {
+                self.payers.entry(*account).or_default().apply(change);
+                return None;
+            }
             AdminAction::Pause(account, pauses) => return set(&mut self.paused, *account, *pauses),
             AdminAction::Drain(account, drains) => return set(&mut self.drained, *account, *drains),
             &AdminAction::PastOperation(sender, workflow, slot) => {

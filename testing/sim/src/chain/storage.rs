@@ -10,6 +10,7 @@ use alloy::primitives::{Address, B256, Bytes, U256, address, hex, keccak256};
 use ditto_evm::{Account, Call, Code, Fork, Limits, Outcome, Rules};
 use serde_json::{Value, json};
 
+use super::token::TOKEN;
 use super::{Block, Chain, GAUGE, Terms};
 
 /// Returns slot 0.
@@ -33,13 +34,14 @@ pub(super) struct Storage<'a> {
 }
 
 impl Storage<'_> {
-    fn codes(&self) -> [(Address, &'static [u8]); 4] {
+    fn codes(&self) -> [(Address, &'static [u8]); 5] {
         let contracts = self.terms.contracts;
         [
             (GAUGE, GAUGE_CODE),
             (contracts.entry_point, ENTRY_POINT_CODE),
             (contracts.validator_module, MODULE_CODE),
             (contracts.registry, REGISTRY_CODE),
+            (TOKEN, REGISTRY_CODE),
         ]
     }
 

@@ -15,7 +15,7 @@ use ditto_workflow::policy::account::empty_batch;
 
 use crate::chain::state::{Executed, Quorum, Set};
 use crate::chain::watched::{REFUSER, SELECTIVE, SPONSOR};
-use crate::chain::{Chain, State, market, operation};
+use crate::chain::{Chain, State, market, operation, token};
 
 /// Calls with this last byte revert.
 pub const REVERTS: u8 = 0xbd;
@@ -69,12 +69,17 @@ pub(super) fn refused(state: &State, op: &Center::PackedUserOperation, time: u64
     let sequence: u64 = (op.nonce & U256::from(u64::MAX)).to();
     let next = state.lanes.get(&(op.sender, op.nonce >> 64)).copied().unwrap_or_default();
     let paymaster = op.paymasterAndData.get(..20).map(Address::from_slice);
-    if paymaster.is_none() && state.deposit(op.sender).is_zero() {
+    let (calls, _) = operation::read(&op.callData);
+    let payer = state.payer(op.sender);
+    // The operation that measures validation has no price.
+    if paymaster.is_none() && !op.gasFees.is_zero() && state.deposit(op.sender).is_zero() {
         Some("AA21 didn't pay prefund")
     } else if sequence != next {
         Some("AA25 invalid account nonce")
-    } else if state.spent.contains(&(op.sender, occurrence)) {
+    } else if state.spent.contains(&(op.sender, occurrence)) || payer.exceeds_budget(&calls) {
         Some("AA23 reverted")
+    } else if U256::from_be_slice(&op.accountGasLimits[..16]) < U256::from(payer.validation_gas(&calls)) {
+        Some("AA26 over verificationGasLimit")
     } else if paymaster == Some(REFUSER) || (paymaster == Some(SELECTIVE) && op.callData == empty_batch()) {
         Some("AA33 reverted")
     } else if paymaster.is_some_and(|paymaster| ![SPONSOR, SELECTIVE].contains(&paymaster)) {
@@ -291,13 +296,18 @@ impl Chain {
         let (mut written, mut failed) = (Vec::new(), None);
         for (position, op, hash, consent, occurrence) in operations {
             let Some(reason) = refused(state, op, time) else {
-                let (calls, cursor) = operation::read(&op.callData);
-                if self.terms.logs_cursors && !cursor.is_empty() {
-                    let event = CursorRecorded { account: op.sender, sessionNonce: *occurrence, cursor };
+                let (calls, trailer) = operation::read(&op.callData);
+                if self.terms.logs_cursors && !trailer.is_empty() {
+                    let event =
+                        CursorRecorded { account: op.sender, sessionNonce: *occurrence, cursor: trailer.clone() };
                     written.push((self.terms.contracts.validator_module, event.encode_log_data()));
                 }
                 let saved = calls.last().and_then(|call| saveStateCall::abi_decode(&call.data).ok());
-                let success = calls.first().is_none_or(|call| call.data.last() != Some(&REVERTS));
+                let has_gas = calls.is_empty()
+                    || U256::from_be_slice(&op.accountGasLimits[16..]) >= U256::from(token::call_gas(&calls));
+                let success = has_gas
+                    && calls.first().is_none_or(|call| call.data.last() != Some(&REVERTS))
+                    && !state.payer(op.sender).reverts(&calls, Some(self.fork));
                 state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));
                 *state.lanes.entry((op.sender, op.nonce >> 64)).or_default() += 1;
                 state.spent.insert((op.sender, *occurrence));
@@ -306,6 +316,7 @@ impl Chain {
                     sender: op.sender,
                     hash: *hash,
                     calls: calls.into(),
+                    trailer,
                     time,
                     success,
                     batch: name,

@@ -1,8 +1,10 @@
 //! Derives a run from a seed: the size of the network, the quality of its connections, and the faults with their
 //! times.
 
+mod fifth;
+
 use crate::age::{Age, FIRST_SLOT, NEVER};
-use crate::chain::{LogFaults, View};
+use crate::chain::{FINALITY, LogFaults, View};
 use crate::liar::Lie;
 use crate::os::Disk;
 use crate::random::Random;
@@ -45,6 +47,8 @@ pub enum FaultEvent {
     SourceReorganised(usize),
     /// Stops the second chain for this many seconds.
     SourceHalts(u64),
+    /// Cuts off nodes from their endpoints of the second chain: a bit for each node. 0 ends the outage.
+    SourceOutage(u64),
 }
 
 impl FaultEvent {
@@ -52,9 +56,12 @@ impl FaultEvent {
     #[must_use]
     pub fn is_end(self) -> bool {
         match self {
-            Self::Start(_) | Self::Parts(0) | Self::Disk(_, Disk::Works) | Self::Clock(_, 0) | Self::Jail(_, false) => {
-                true
-            }
+            Self::Start(_)
+            | Self::Parts(0)
+            | Self::SourceOutage(0)
+            | Self::Disk(_, Disk::Works)
+            | Self::Clock(_, 0)
+            | Self::Jail(_, false) => true,
             Self::Sees(_, view) => view == View::default(),
             Self::Logs(logs) => logs == LogFaults::default(),
             Self::Fee(fee) => fee == USUAL_FEE,
@@ -119,6 +126,10 @@ pub struct Setting {
     pub block_seconds: u64,
     /// Seconds between a slot's start and the latest time of the block at which operators read a chain.
     pub pin_lag: u64,
+    /// Seconds after which endpoints report a block as finalized.
+    pub finality: u64,
+    /// Whether its faults are so mild that no run may be lost, from the start.
+    pub is_healthy: bool,
     /// How many times slower each operator's machine is than the fastest. Empty: unlimited capacity.
     pub slower: Vec<u64>,
     /// Whether all operators ask the first one's chain node, as in the devnet.
@@ -148,6 +159,14 @@ impl Setting {
     /// The settings for a seed.
     #[must_use]
     pub fn of(seed: u64) -> Self {
+        let mut setting = Self::before_fifth(seed);
+        setting.add_fifth_edition(&mut Random::new(seed, 27));
+        setting
+    }
+
+    /// The settings for a seed, in a network that never begins the fifth edition.
+    #[must_use]
+    pub fn before_fifth(seed: u64) -> Self {
         let (mut random, mut rare) = (Random::new(seed, 0), Random::new(seed, 4));
         let members = usize::try_from(random.within(4, 6)).unwrap_or(4);
         let (slots, slot_seconds, block_seconds) = (random.within(3, 7), random.within(2, 3), random.within(1, 2));
@@ -169,6 +188,8 @@ impl Setting {
             slot_seconds,
             block_seconds,
             pin_lag,
+            finality: FINALITY,
+            is_healthy: false,
             slower: Vec::new(),
             one_node: false,
             full_chain: None,
@@ -223,6 +244,7 @@ impl Setting {
         setting.returns_late(&mut Random::new(seed, 24));
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
+        setting.age.fifth_edition_after = Some(NEVER);
         setting
     }
 
@@ -244,6 +266,8 @@ impl Setting {
             slot_seconds: 2,
             block_seconds: 1,
             pin_lag: PIN_LAG,
+            finality: FINALITY,
+            is_healthy: false,
             slower: vec![1; 4],
             one_node: false,
             full_chain: None,
@@ -434,8 +458,9 @@ mod tests {
     use ditto_model::Schedule;
 
     use super::*;
+    use crate::chain::token::Change;
     use crate::story::Act;
-    use crate::workflows::Spec;
+    use crate::workflows::{Script, Spec};
 
     #[test]
     fn the_seeds_of_a_test_have_each_of_the_choices() {
@@ -446,6 +471,9 @@ mod tests {
         let performs_badly = |setting: &Setting| matches!(setting.liars.first(), Some((_, Lie::Wrong)));
         let is_killed = |setting: &Setting| {
             setting.happenings.iter().filter(|(_, what)| *what == FaultEvent::Kill(0)).count() >= 10
+        };
+        let is_cut_off = |setting: &Setting| {
+            setting.happenings.iter().any(|(_, what)| matches!(what, FaultEvent::SourceOutage(1..)))
         };
         let is_lost = |setting: &Setting| matches!(setting.happenings.last(), Some((_, FaultEvent::Kill(0))));
         let logs = |has: fn(&LogFaults) -> bool| {
@@ -465,6 +493,20 @@ mod tests {
                     setting.age.fourth_edition_after < Some(NEVER) && setting.age.fourth_edition_after.is_some()
                 }),
             ),
+            ("the fifth edition from the start", some(|setting| setting.age.fifth_edition_after.is_none())),
+            (
+                "a change to the fifth",
+                some(|setting| setting.age.fifth_edition_after.is_some_and(|after| after < NEVER)),
+            ),
+            ("healthy networks", some(|setting| setting.is_healthy)),
+            ("slow finality", some(|setting| setting.finality > FINALITY)),
+            ("outages of the second chain", some(is_cut_off)),
+            ("a payment for each event", publishes(|spec| spec.script == Script::EachEvent)),
+            ("lists", publishes(|spec| spec.script == Script::List)),
+            ("skipping", publishes(|spec| spec.version.skips_failures)),
+            ("budgets", publishes(|spec| spec.version.per_run > 0)),
+            ("refused payments", acts(|act| matches!(act, Act::Token(_, Change::Refuse(Some(_)))))),
+            ("stopped tokens", acts(|act| matches!(act, Act::Token(_, Change::Stop(Some(_)))))),
             ("cancellations", acts(|act| matches!(act, Act::Cancel(_)))),
             ("pauses", acts(|act| matches!(act, Act::Pause(..)))),
             ("empty deposits", acts(|act| matches!(act, Act::Drain(..)))),

@@ -1,0 +1,115 @@
+//! What the executions of a workflow's versions have settled.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::history::{Effect, Execution, History};
+use crate::owed::{Run, Waiting};
+
+/// For each chain, a number of its first events.
+pub(crate) type Positions = BTreeMap<u64, usize>;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Ledger {
+    /// The events that are behind the cursor.
+    pub cursor: Positions,
+    /// The due times up to this slot are served.
+    pub served: Option<u64>,
+    /// The pin time of the last success, if it left events.
+    pub backlog: Option<u64>,
+    /// The version whose triggers have fired for those events.
+    pub fired_for: Option<u64>,
+    /// The run that the last success did not finish.
+    pub open: Option<Open>,
+    /// The slot of the last success, if its run has several operations.
+    pub busy_until: Option<u64>,
+    /// The list that the last success did not finish.
+    pub list: Listed,
+    /// The number of runs that have paid.
+    pub payments: u64,
+    /// For each success, the time of its block and the number of paying runs that had ended with it.
+    pub finished: Vec<(u64, u64)>,
+    /// The time for which the last paying run was due.
+    pub paid_for: Option<u64>,
+    pub disarmed_in: Option<u64>,
+    /// The versions of the reverts since the last success.
+    pub reverts: Vec<u64>,
+    /// Whether the last success only skipped a payment that kept reverting.
+    pub gave_up: bool,
+    pub saves: u64,
+}
+
+/// A run between two of its operations.
+#[derive(Clone, Debug)]
+pub(crate) struct Open {
+    /// The version and the slot of its last operation.
+    pub id: u64,
+    pub last: u64,
+    pub due: u64,
+    /// The end of its events on each chain that it watches.
+    pub horizon: Positions,
+    pub is_counted: bool,
+    /// The number of payments that it has made.
+    pub spent: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Listed {
+    /// The items that are paid or skipped.
+    pub handled: BTreeSet<u64>,
+    /// The events that woke the script.
+    pub events: BTreeSet<u64>,
+}
+
+impl Ledger {
+    /// The number of a version's operations that have reverted in a row.
+    pub(crate) fn reverts_of(&self, id: u64) -> usize {
+        self.reverts.iter().filter(|of| **of == id).count()
+    }
+}
+
+impl History {
+    /// Records a success. On each chain, the cursor moves to the first event that it left, or else past all that it saw.
+    pub(crate) fn settle(&self, ledger: &mut Ledger, execution: &Execution, run: &Run) {
+        let slot = execution.slot;
+        let consumed = run.consumed_by(execution);
+        let left: Vec<&Waiting> = run.events.iter().filter(|event| !consumed.contains(&event.id)).collect();
+        for &chain in self.chains.keys() {
+            let seen = run.horizon.get(&chain).copied();
+            let seen = seen.unwrap_or_else(|| self.events_until(chain, self.pin_time(slot) - run.version.finality));
+            let seen = seen.max(ledger.cursor.get(&chain).copied().unwrap_or(0));
+            ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
+        }
+        let has_items_left = run.has_items_after(execution);
+        ledger.list = if has_items_left { run.listed_after(execution) } else { Listed::default() };
+
+        let has_parts = self.has_parts(slot);
+        let leaves = (has_items_left || !left.is_empty()) && execution.effect != Effect::Ended;
+        if run.open.is_none() && (has_parts || !leaves) {
+            ledger.served = Some(slot);
+            ledger.disarmed_in = None;
+        }
+        let was_counted = run.open.as_ref().is_some_and(|open| open.is_counted);
+        let is_counted = was_counted || execution.effect == Effect::Paid;
+        if is_counted && !was_counted {
+            ledger.payments += 1;
+            ledger.paid_for = Some(run.time);
+            ledger.disarmed_in = Some(slot);
+        }
+        let follows_part = ledger.open.is_some() || ledger.fired_for.is_some();
+        ledger.busy_until = (has_parts && (leaves || follows_part)).then_some(slot);
+        ledger.open = (has_parts && leaves).then(|| Open {
+            id: execution.id,
+            last: slot,
+            due: run.open.as_ref().map_or(run.due, |open| open.due),
+            horizon: run.horizon.clone(),
+            is_counted,
+            spent: run.spent() + run.paid_by(execution).len() as u64,
+        });
+        ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
+        ledger.backlog = left.first().map(|_| self.pin_time(slot));
+        ledger.fired_for = (leaves && !has_parts).then_some(execution.id);
+        ledger.gave_up = run.gives_up && execution.effect != Effect::Paid && !execution.part.skipped.is_empty();
+        ledger.saves += u64::from(execution.state.is_some());
+        ledger.reverts.clear();
+    }
+}

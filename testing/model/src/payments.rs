@@ -1,0 +1,128 @@
+//! The rules for scripts that make one payment for each event or item: when a run waits, and what it may skip.
+
+use crate::history::{Effect, Execution, Part, Payments};
+use crate::judge::Violation;
+use crate::ledger::{Ledger, Listed};
+use crate::owed::Run;
+
+/// The most payments of an operation after this many reverts in a row.
+const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
+
+/// The token of a workflow's payments, at a slot's pin.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Token {
+    /// Whether it would fail any payment.
+    pub is_stopped: bool,
+    /// It refuses the multiples of this number; 0: none.
+    pub refuses: u64,
+}
+
+impl Token {
+    fn refuses(self, payee: u64) -> bool {
+        self.refuses != 0 && payee.is_multiple_of(self.refuses)
+    }
+}
+
+impl Run {
+    /// The number of payments that its earlier operations have made.
+    pub(crate) fn spent(&self) -> u64 {
+        self.open.as_ref().map_or(0, |open| open.spent)
+    }
+
+    /// The events or items for which an execution has a payment.
+    pub(crate) fn paid_by<'a>(&self, execution: &'a Execution) -> &'a [u64] {
+        match self.version.payments {
+            Payments::Once => &[],
+            Payments::PerEvent => &execution.events,
+            Payments::PerItem => &execution.part.items,
+        }
+    }
+
+    /// The events that an execution consumes.
+    pub(crate) fn consumed_by(&self, execution: &Execution) -> Vec<u64> {
+        let all = self.events.iter().map(|event| event.id);
+        match self.version.payments {
+            _ if self.rearms => Vec::new(),
+            Payments::PerItem if self.has_items_after(execution) => Vec::new(),
+            Payments::PerItem => all.filter(|event| self.list.events.contains(event)).collect(),
+            _ if self.version.has_steps && execution.effect != Effect::Ended => all.collect(),
+            Payments::Once | Payments::PerEvent => [&execution.events[..], &execution.part.skipped].concat(),
+        }
+    }
+
+    /// Whether an execution leaves an item of its list open.
+    pub(crate) fn has_items_after(&self, execution: &Execution) -> bool {
+        let Part { items, skipped, .. } = &execution.part;
+        self.items.iter().any(|item| !items.contains(item) && !skipped.contains(item))
+    }
+
+    /// The events or items that are open, in order.
+    fn payees(&self) -> Vec<u64> {
+        match self.version.payments {
+            Payments::Once => Vec::new(),
+            Payments::PerEvent => self.events.iter().map(|event| event.id).collect(),
+            Payments::PerItem => self.items.clone(),
+        }
+    }
+
+    /// Whether it has to wait for funds, for a budget, or for a payment that it may not skip.
+    pub(crate) fn is_blocked(&self) -> bool {
+        let Some(&first) = self.payees().first().filter(|_| !self.gives_up && !self.rearms) else { return false };
+        let is_spent = self.version.per_run != 0 && self.spent() >= self.version.per_run;
+        self.token.is_stopped || is_spent || (self.token.refuses(first) && !self.version.skips_failures)
+    }
+
+    /// Its list after an execution that does not finish it.
+    pub(crate) fn listed_after(&self, execution: &Execution) -> Listed {
+        let mut listed = self.list.clone();
+        listed.handled.extend(execution.part.items.iter().chain(&execution.part.skipped));
+        listed
+    }
+
+    /// Checks an execution's payments, and what it skips.
+    pub(crate) fn check_payments(&self, execution: &Execution, ledger: &Ledger) -> Result<(), Violation> {
+        let slot = execution.slot;
+        let paid = self.paid_by(execution);
+        let skipped = &execution.part.skipped;
+        if self.version.payments == Payments::PerItem {
+            self.check_items(execution)?;
+        }
+        let first = self.payees().first().copied();
+        let is_own_failure = |payee: u64| self.token.refuses(payee) && !self.token.is_stopped;
+        let may_skip = |payee: u64| {
+            self.version.skips_failures && (is_own_failure(payee) || (self.gives_up && first == Some(payee)))
+        };
+        if let Some(&payee) = skipped.iter().find(|payee| !may_skip(**payee)) {
+            return Err(Violation::SkippedWithoutFault { slot, payee });
+        }
+        // Otherwise a transfer that returns `false` would count as paid, or the account would pay for a certain revert.
+        if let Some(&payee) = paid.iter().find(|payee| self.token.is_stopped || self.token.refuses(**payee)) {
+            return Err(Violation::FailingPayment { slot, payee });
+        }
+        let spent = self.spent() + paid.len() as u64;
+        if self.version.per_run != 0 && spent > self.version.per_run {
+            return Err(Violation::OverBudget { slot, spent });
+        }
+        let reverts = ledger.reverts_of(execution.id);
+        let is_too_large = AFTER_REVERTS.iter().any(|(after, most)| reverts >= *after && paid.len() > *most);
+        if self.has_parts && (is_too_large || (self.gives_up && execution.effect == Effect::Reverted)) {
+            return Err(Violation::RevertIgnored { slot });
+        }
+        Ok(())
+    }
+
+    /// Checks that an execution handles open items, each once.
+    fn check_items(&self, execution: &Execution) -> Result<(), Violation> {
+        let slot = execution.slot;
+        let mut handled = self.list.handled.clone();
+        for &item in execution.part.items.iter().chain(&execution.part.skipped) {
+            if !handled.insert(item) {
+                return Err(Violation::ItemTwice { slot, item });
+            }
+            if !self.items.contains(&item) {
+                return Err(Violation::ItemNotOwed { slot, item });
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,97 @@
+//! Adds the fifth edition to a seed's network: its first slot, jobs, and the faults that it is meant to survive.
+//!
+//! All of it is drawn last and from its own random numbers, so `--fourth-edition` replays a seed as it was without.
+
+use super::{DEEPEST, DETECTION_SLOTS, FaultEvent, Setting};
+use crate::age::{FIRST_SLOT, NEVER};
+use crate::chain::FINALITY;
+use crate::jobs::{self, Stage};
+use crate::random::Random;
+use crate::verdict::PATIENCE_SLOTS;
+use crate::world::LinkQuality;
+
+/// The slots with faults that a job needs to get into its second operation.
+const JOB_SLOTS: u64 = 11;
+/// A healthy network runs for longer than the model's patience, so that a starved job is noticed.
+const HEALTHY_SLOTS: u64 = PATIENCE_SLOTS + 8;
+/// Slower than any job's `finality_seconds`.
+const SLOW_FINALITY: u64 = FINALITY + 3;
+/// The slot length, block time and pin lag with which networks are founded on Ethereum and on Base, in seconds.
+const PRESETS: [(u64, u64, u64); 2] = [(12, 12, 1), (1, 1, 1)];
+
+impl Setting {
+    pub(super) fn add_fifth_edition(&mut self, random: &mut Random) {
+        let fourth = self.age.fourth_edition_after;
+        self.age.fifth_edition_after = match (fourth, random.within(0, 19)) {
+            (Some(NEVER), _) | (_, 0..2) => Some(NEVER),
+            (Some(fourth), _) => Some(fourth + random.within(0, 2)),
+            (None, 2..6) => Some(random.within(1, 4)),
+            (None, _) => None,
+        };
+        let has_parts = fourth.is_none() && self.age.fifth_edition_after != Some(NEVER) && !self.age.has_old_module;
+        let has_jobs = has_parts && self.slots != DETECTION_SLOTS && random.happens(600);
+        if self.age.fifth_edition_after.is_none() {
+            if random.happens(300) {
+                self.finality = SLOW_FINALITY;
+            }
+            if has_jobs && random.happens(300) {
+                self.make_healthy(random);
+            }
+            if self.triggers.source && random.happens(if self.is_healthy { 800 } else { 400 }) {
+                self.add_source_outage(random);
+            }
+        }
+        if has_jobs {
+            self.add_jobs(random);
+        }
+        self.happenings.sort_by_key(|(time, _)| *time);
+    }
+
+    /// Replaces the story by jobs.
+    fn add_jobs(&mut self, random: &mut Random) {
+        self.slots = self.slots.max(JOB_SLOTS);
+        // Jobs take the processor time of the other steady workflows.
+        self.workflows = 2;
+        let stage = Stage {
+            first_slot: FIRST_SLOT + self.age.seconds / self.slot_seconds,
+            slot_seconds: self.slot_seconds,
+            begins: self.age.fifth_edition_after,
+            slots: self.slots,
+            age: self.age.seconds,
+            has_source: self.triggers.source,
+        };
+        self.story = jobs::draw(random, stage);
+        if !self.is_healthy && random.happens(500) {
+            // Just after a slot's start, a reorganisation can replace its pin.
+            let at = random.within(2, self.slots - 1) * self.slot_seconds * 1_000 + random.within(0, 900);
+            self.happenings.push((at, FaultEvent::Reorganised(DEEPEST as usize, random.happens(300))));
+        }
+    }
+
+    /// Removes all faults but a missed block, so that the model judges losses while events come and conditions change.
+    fn make_healthy(&mut self, random: &mut Random) {
+        self.is_healthy = true;
+        self.slots = HEALTHY_SLOTS;
+        self.operators = 4;
+        self.members = 4;
+        self.seats = 0;
+        self.mute = false;
+        self.liars.clear();
+        self.link_quality = LinkQuality { delay_ms: 20, ..LinkQuality::default() };
+        self.triggers.source_after = None;
+        if random.happens(400) {
+            (self.slot_seconds, self.block_seconds, self.pin_lag) = random.pick(&PRESETS);
+        }
+        let missed = random.within(4, HEALTHY_SLOTS) * self.slot_seconds * 1_000 - 1_500;
+        self.happenings = vec![(missed, FaultEvent::Halts(self.block_seconds))];
+    }
+
+    /// Cuts off one operator or all from the second chain. On a healthy network, that outlasts the model's patience.
+    fn add_source_outage(&mut self, random: &mut Random) {
+        let end = self.slots * self.slot_seconds * 1_000;
+        let nodes = if random.happens(500) { u64::MAX } else { 1 << self.any(random) };
+        let begins = random.within(1_000, if self.is_healthy { 3 * self.slot_seconds * 1_000 } else { end - 1_000 });
+        let ends = if self.is_healthy { end - 1 } else { random.within(begins, end - 1) };
+        self.happenings.extend([(begins, FaultEvent::SourceOutage(nodes)), (ends, FaultEvent::SourceOutage(0))]);
+    }
+}
