@@ -103,6 +103,11 @@ impl Occurrences {
         }
     }
 
+    /// The slots between two attempts.
+    pub(crate) fn attempt_every_in(&self, slot: Slot) -> u64 {
+        self.network.attempt_every_in(slot)
+    }
+
     /// Whether timers that were set in one slot are valid in another.
     pub(crate) fn has_same_rules(&self, one: Slot, other: Slot) -> bool {
         self.network.edition(one) == self.network.edition(other)

@@ -217,6 +217,13 @@ impl Agenda {
         self.wake(recent.map(|(id, _)| *id).collect::<Vec<_>>());
     }
 
+    /// Visits the scheduled workflows that were evaluated in this many of the last plans, so that they get new timers.
+    pub(super) fn retime_recent(&mut self, plans: u64) {
+        let is_recent = |entry: &Entry| entry.evaluated_in != 0 && entry.evaluated_in + plans >= self.plan;
+        let recent = self.entries.iter().filter(|(_, entry)| is_recent(entry) && entry.workflow.is_scheduled());
+        self.woken.extend(recent.map(|(id, _)| *id));
+    }
+
     /// Forgets the runs of all scripts, and visits their workflows and the affected ones again.
     pub(super) fn revisit(&mut self, is_affected: impl Fn(&Workflow) -> bool) {
         for (id, entry) in &mut self.entries {

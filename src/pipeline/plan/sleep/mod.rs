@@ -281,6 +281,10 @@ impl Reserved<'_> {
             // An execution may have been undone. Only serial workflows sleep because of those.
             agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)).max(1));
         }
+        if changes.is_reorganised && context.edition.rules().prompt_retries {
+            // The records of attempts are gone, so their due times are retried. A slot may have had two plans.
+            agenda.retime_recent(2 * occurrences.attempt_every_in(slot));
+        }
         agenda.wake(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
         step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
