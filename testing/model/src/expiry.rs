@@ -12,12 +12,12 @@ const SCHEDULED_GRACE: u64 = HOUR;
 const LONGEST_WAIT: u64 = 100 * DAY;
 
 impl History {
-    /// The time up to which a version's events have expired in a slot.
+    /// The time up to which a version's events on a chain have expired in a slot.
     ///
     /// Before the fifth edition, an event is late from its block on. Since then, it is late only once a run could have
     /// taken it.
-    pub(crate) fn expired(&self, version: &Version, ledger: &Ledger, slot: u64) -> u64 {
-        let late = self.too_late(version, slot);
+    pub(crate) fn expired(&self, version: &Version, ledger: &Ledger, chain: u64, slot: u64) -> u64 {
+        let late = self.too_late(version, chain, slot);
         let Some(fifth) = self.fifth_in(slot) else { return late };
         let needs_several_events = version.filters.len() > 1 && !version.any_event;
         let has_known_turn = version.condition.is_none() && !version.follows_feed && !needs_several_events;
@@ -27,15 +27,15 @@ impl History {
             (None, interval) if ledger.paid_for.is_some_and(|last| last + interval > late) => 0,
             (None, _) => late,
             (Some(schedule), 0) => {
-                let last_missed = self.first_showing(late + version.finality).checked_sub(1);
+                let last_missed = self.first_showing_on(chain, late + version.finality).checked_sub(1);
                 let due = last_missed.and_then(|last| self.last_due(schedule, last));
-                due.map_or(0, |due| self.pin_time(due) - version.finality)
+                due.map_or(0, |due| self.pin_time_on(chain, due) - version.finality)
             }
             (Some(_), _) => 0,
         };
-        let longest = (self.pin_time(slot) - LONGEST_WAIT - version.finality) / DAY * DAY;
+        let longest = (self.pin_time_on(chain, slot) - LONGEST_WAIT - version.finality) / DAY * DAY;
         // Their owner may have paid them by hand.
-        let before_edition = if fifth.from == 0 { 0 } else { self.too_late(version, fifth.from) };
+        let before_edition = if fifth.from == 0 { 0 } else { self.too_late(version, chain, fifth.from) };
         missed.max(longest).max(before_edition).min(late)
     }
 
@@ -45,8 +45,8 @@ impl History {
     }
 
     /// Work that could have been done up to this time is too late in a slot. It moves in steps of a minute.
-    fn too_late(&self, version: &Version, slot: u64) -> u64 {
+    fn too_late(&self, version: &Version, chain: u64, slot: u64) -> u64 {
         let grace = if version.schedule.is_some() { SCHEDULED_GRACE } else { GRACE };
-        (self.pin_time(slot) - version.late_hours * HOUR - grace - version.finality) / 60 * 60
+        (self.pin_time_on(chain, slot) - version.late_hours * HOUR - grace - version.finality) / 60 * 60
     }
 }

@@ -8,6 +8,8 @@ pub struct History {
     pub genesis: u64,
     pub slot_seconds: u64,
     pub pin_lag: u64,
+    /// The pin lags of chains that have their own.
+    pub pin_lags: BTreeMap<u64, u64>,
     /// Each chain's blocks, in order.
     pub chains: BTreeMap<u64, Vec<Block>>,
     /// The first slot of each chain that governance added later.
@@ -209,9 +211,18 @@ impl History {
         time.saturating_sub(self.genesis) / self.slot_seconds
     }
 
-    /// A slot sees the blocks up to this time.
+    /// A slot sees the target chain's blocks up to this time.
     pub(crate) fn pin_time(&self, slot: u64) -> u64 {
         self.start(slot) - self.pin_lag
+    }
+
+    /// The same for any chain.
+    pub(crate) fn pin_time_on(&self, chain: u64, slot: u64) -> u64 {
+        self.start(slot) - self.lag_on(chain)
+    }
+
+    fn lag_on(&self, chain: u64) -> u64 {
+        self.pin_lags.get(&chain).copied().unwrap_or(self.pin_lag)
     }
 
     pub(crate) fn fifth_in(&self, slot: u64) -> Option<Fifth> {
@@ -243,14 +254,23 @@ impl History {
         time.saturating_sub(self.genesis).div_ceil(self.slot_seconds)
     }
 
-    /// The first slot that sees a block with this time.
+    /// The first slot that sees the target chain's block with this time.
     pub(crate) fn first_showing(&self, time: u64) -> u64 {
         self.slot_from(time + self.pin_lag)
     }
 
+    /// The same for any chain.
+    pub(crate) fn first_showing_on(&self, chain: u64, time: u64) -> u64 {
+        self.slot_from(time + self.lag_on(chain))
+    }
+
     /// The blocks of a chain that a slot sees, and that have this age at its pin.
     pub(crate) fn blocks(&self, chain: u64, slot: u64, age: u64) -> impl Iterator<Item = &Block> {
-        self.chains.get(&chain).into_iter().flatten().take_while(move |block| block.time + age <= self.pin_time(slot))
+        self.chains
+            .get(&chain)
+            .into_iter()
+            .flatten()
+            .take_while(move |block| block.time + age <= self.pin_time_on(chain, slot))
     }
 
     /// A schedule's last due time up to a slot.

@@ -14,7 +14,7 @@ pub(crate) struct Ledger {
     pub cursor: Positions,
     /// The due times up to this slot are served.
     pub served: Option<u64>,
-    /// The pin time of the last success, if it left events.
+    /// The slot of the last success, if it left events.
     pub backlog: Option<u64>,
     /// The version whose triggers have fired for those events.
     pub fired_for: Option<u64>,
@@ -75,7 +75,8 @@ impl History {
         let left: Vec<&Waiting> = run.events.iter().filter(|event| !consumed.contains(&event.id)).collect();
         for &chain in self.chains.keys() {
             let seen = run.horizon.get(&chain).copied();
-            let seen = seen.unwrap_or_else(|| self.events_until(chain, self.pin_time(slot) - run.version.finality));
+            let seen =
+                seen.unwrap_or_else(|| self.events_until(chain, self.pin_time_on(chain, slot) - run.version.finality));
             let seen = seen.max(ledger.cursor.get(&chain).copied().unwrap_or(0));
             ledger.cursor.insert(chain, left.iter().find(|event| event.chain == chain).map_or(seen, |it| it.position));
         }
@@ -106,7 +107,7 @@ impl History {
             spent: run.spent() + run.paid_by(execution).len() as u64,
         });
         ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
-        ledger.backlog = left.first().map(|_| self.pin_time(slot));
+        ledger.backlog = left.first().map(|_| slot);
         ledger.fired_for = (leaves && !has_parts).then_some(execution.id);
         ledger.gave_up = run.gives_up && execution.effect != Effect::Paid && !execution.part.skipped.is_empty();
         ledger.saves += u64::from(execution.state.is_some());

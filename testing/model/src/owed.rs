@@ -233,7 +233,11 @@ impl Moment<'_> {
             require(version.events_fire(&events, has_fired), Reason::NoEvents)?;
         }
         if version.schedule.is_none() && !self.has_backlog() {
-            due = events.iter().map(|event| history.first_showing(event.time + version.finality)).max().unwrap_or(due);
+            due = events
+                .iter()
+                .map(|event| history.first_showing_on(event.chain, event.time + version.finality))
+                .max()
+                .unwrap_or(due);
         }
         let run = self.run(due, horizon, events, None);
         Ok(if rearms { Run { rearms, items: Vec::new(), ..run } } else { run })
@@ -335,8 +339,8 @@ impl Moment<'_> {
     /// The end of the events that the version's triggers see.
     fn horizon(&self) -> Positions {
         let version = self.running.version;
-        let newest = self.history.pin_time(self.slot) - version.finality;
         let end = |filter: &Filter| {
+            let newest = self.history.pin_time_on(filter.chain, self.slot) - version.finality;
             let older = self.delayed.and_then(|execution| execution.part.horizon.get(&filter.chain));
             (filter.chain, self.history.events_until(filter.chain, older.map_or(newest, |older| newest.min(*older))))
         };
@@ -344,21 +348,22 @@ impl Moment<'_> {
     }
 
     /// The time after which events count, unless they are part of a backlog.
-    fn unexpired_since(&self) -> u64 {
-        self.running.events_since.max(self.history.expired(self.running.version, self.ledger, self.slot))
+    fn unexpired_since(&self, chain: u64) -> u64 {
+        self.running.events_since.max(self.history.expired(self.running.version, self.ledger, chain, self.slot))
     }
 
     /// A backlog expires with its last success, and not event by event.
     fn has_backlog(&self) -> bool {
-        self.ledger.backlog.is_some_and(|time| time > self.unexpired_since())
+        let is_recent = |last, chain| self.history.pin_time_on(chain, last) > self.unexpired_since(chain);
+        self.ledger.backlog.is_some_and(|last| self.running.version.filters.iter().any(|of| is_recent(last, of.chain)))
     }
 
     /// The matching events between the cursor and a horizon that have not expired, by chain and position.
     fn waiting(&self, horizon: &Positions) -> Vec<Waiting> {
         let Running { version, events_since, .. } = self.running;
-        let since = if self.has_backlog() { events_since } else { self.unexpired_since() };
         let mut waiting = Vec::new();
         for (&chain, &end) in horizon {
+            let since = if self.has_backlog() { events_since } else { self.unexpired_since(chain) };
             let blocks = self.history.blocks(chain, self.slot, 0);
             let all = blocks.flat_map(|block| block.events.iter().map(|event| (block.time, event)));
             let cursor = self.ledger.cursor.get(&chain).copied().unwrap_or(0);

@@ -121,3 +121,98 @@ fn events_wait_until_their_chain_is_added() {
     assert_eq!(with(vec![paid(1, 29, &[3])]), Err(Violation::NotOwed { slot: 29, reason: Reason::ChainNotRead }));
     assert_eq!(with(Vec::new()), Err(Violation::Lost { slot: 38, due: 3, events: 1 }));
 }
+
+/// As [`judge`], in the fifth edition from a slot on. The value is 1 from slot 500 on.
+fn judge_fifth(
+    from: u64,
+    events: &[u64],
+    actions: &[(u64, Action)],
+    executions: &[Execution],
+) -> Result<(), Violation> {
+    let block = |slot| Block {
+        time: GENESIS + slot,
+        events: events.contains(&slot).then_some(Event { id: slot, topic: 0 }).into_iter().collect(),
+        value: u64::from(slot >= 500),
+    };
+    let chains = [(1, (0..520).map(block).collect())].into();
+    let workflow = Workflow { actions: actions.to_vec(), executions: executions.to_vec(), ..Workflow::default() };
+    let fifth = Some(Fifth { from, period: 4, has_parts: true });
+    let history = History { genesis: GENESIS, slot_seconds: 1, chains, fifth, ..History::default() };
+    history.judge(&workflow, &Patience { healthy: 0..520, slots: 8, max_age: 100 })
+}
+
+/// A list of the items 1 to 3, which is due once, in slot 20.
+fn payroll(version: &Version) -> Vec<(u64, Action)> {
+    let schedule = Some(Schedule::Every { slots: 1_000, phase: 20 });
+    let version = Version { schedule, payments: Payments::PerItem, ..version.clone() };
+    vec![(GENESIS, Action::List(vec![1, 2, 3])), publish(1, 1, version)]
+}
+
+fn part(id: u64, slot: u64, items: &[u64], skipped: &[u64]) -> Execution {
+    Execution { part: Part { items: items.into(), skipped: skipped.into(), ..Part::default() }, ..paid(id, slot, &[]) }
+}
+
+#[test]
+fn a_run_counts_once_and_pays_each_item_once_across_an_edit() {
+    let mut actions = payroll(&Version { count: 1, ..Version::default() });
+    let Action::Publish { version, .. } = actions[1].1.clone() else { unreachable!() };
+    actions.extend([publish(22, 2, version), (GENESIS + 22, Action::List(vec![4, 3, 1]))]);
+    let then = |rest: &[u64]| judge_fifth(0, &[], &actions, &[part(1, 20, &[1, 2], &[]), part(2, 24, rest, &[])]);
+    assert_eq!(then(&[4, 3]), Ok(()));
+    assert_eq!(then(&[4, 3, 1]), Err(Violation::ItemTwice { slot: 24, item: 1 }));
+    assert_eq!(then(&[4, 3, 5]), Err(Violation::ItemNotOwed { slot: 24, item: 5 }));
+    assert_eq!(then(&[4]), Err(Violation::Lost { slot: 33, due: 25, events: 1 }));
+    assert_eq!(judge_fifth(0, &[], &actions[..2], &[]), Err(Violation::Missed { slot: 24, due: 20 }));
+}
+
+#[test]
+fn a_budget_holds_for_all_parts_together() {
+    let actions = payroll(&Version { per_run: 2, ..Version::default() });
+    let first = part(1, 20, &[1, 2], &[]);
+    let then = |second| judge_fifth(0, &[], &actions, &[first.clone(), second]);
+    assert_eq!(judge_fifth(0, &[], &actions, std::slice::from_ref(&first)), Ok(()));
+    assert_eq!(then(part(1, 21, &[3], &[])), Err(Violation::OverBudget { slot: 21, spent: 3 }));
+    let ended = Execution { effect: Effect::Ended, ..paid(1, 21, &[]) };
+    assert_eq!(then(ended), Err(Violation::WrongEffect { slot: 21, effect: Effect::Ended }), "no other run is due");
+}
+
+#[test]
+fn only_an_items_own_failure_is_skipped() {
+    let with = |skips_failures, action: Action, execution| {
+        let mut actions = payroll(&Version { skips_failures, ..Version::default() });
+        actions.extend([(GENESIS + 2, Action::Refuses(2)), (GENESIS + 2, action)]);
+        judge_fifth(0, &[], &actions, &[execution])
+    };
+    let works = || Action::TokenStopped(false);
+    let without_fault = |payee| Err(Violation::SkippedWithoutFault { slot: 20, payee });
+    assert_eq!(with(true, works(), part(1, 20, &[1, 3], &[2])), Ok(()));
+    assert_eq!(with(false, works(), part(1, 20, &[1], &[])), Ok(()));
+    assert_eq!(with(false, works(), part(1, 20, &[1, 3], &[2])), without_fault(2));
+    assert_eq!(with(true, works(), part(1, 20, &[1], &[2, 3])), without_fault(3));
+    assert_eq!(with(true, Action::TokenStopped(true), part(1, 20, &[], &[2])), without_fault(2));
+    assert_eq!(
+        with(true, works(), part(1, 20, &[1, 2, 3], &[])),
+        Err(Violation::FailingPayment { slot: 20, payee: 2 })
+    );
+}
+
+#[test]
+fn later_events_belong_to_the_next_run() {
+    let actions = [publish(1, 1, Version { count: 1, payments: Payments::PerEvent, ..on(&[]) })];
+    let then = |rest: &[u64]| judge_fifth(0, &[2, 3, 5], &actions, &[paid(1, 4, &[2]), paid(1, 6, rest)]);
+    assert_eq!(then(&[3]), Ok(()));
+    assert_eq!(then(&[3, 5]), Err(Violation::EventNotOwed { slot: 6, event: 5 }));
+}
+
+#[test]
+fn an_event_waits_for_its_condition_unless_it_expired_before_the_edition() {
+    let condition = Some(Condition { chain: 1, at_least: 1, once_per_crossing: false });
+    let actions = [publish(1, 1, Version { condition, late_hours: 0, ..on(&[]) })];
+    let late = [paid(1, 500, &[2])];
+    assert_eq!(judge_fifth(0, &[2], &actions, &late), Ok(()));
+    assert_eq!(judge_fifth(0, &[2], &actions, &[]), Err(Violation::Lost { slot: 508, due: 2, events: 1 }));
+    assert_eq!(
+        judge_fifth(450, &[2], &actions, &late),
+        Err(Violation::NotOwed { slot: 500, reason: Reason::NoEvents })
+    );
+}

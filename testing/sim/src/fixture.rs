@@ -107,6 +107,7 @@ pub struct Fixture {
     mute: bool,
     full_chain: Option<Scenario>,
     triggers: Triggers,
+    source_pin_lag: u64,
     /// Whether some operators mirror the watched state.
     mirrors: bool,
     /// The keys by node. The aggregator's consensus key is not used.
@@ -143,7 +144,11 @@ impl Fixture {
             "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
             "edition_5_from": age.fifth_edition_after.map_or(0, |after| first_slot + after),
         }))?;
-        announce_source(&network, setting.triggers.source_after.map(|after| first_slot + after), setting.pin_lag)?;
+        announce_source(
+            &network,
+            setting.triggers.source_after.map(|after| first_slot + after),
+            setting.source_pin_lag(),
+        )?;
         // As in the presets for Ethereum and Base. All others have a block each second or two.
         let poll_ms = match setting.slot_seconds {
             1 => 250,
@@ -173,6 +178,7 @@ impl Fixture {
             mute,
             full_chain: setting.full_chain,
             triggers,
+            source_pin_lag: setting.source_pin_lag(),
             mirrors: !setting.is_under_load(),
             keys,
         })
@@ -202,9 +208,12 @@ impl Fixture {
         }))?;
         config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
         let added = self.triggers.source_after.map(|after| self.first_slot + after);
-        announce_source(&config.network, added, self.chain.pin_lag_seconds)?;
+        announce_source(&config.network, added, self.source_pin_lag)?;
         if self.triggers.source {
-            config.chains.insert(SOURCE, ChainConfig { contracts: None, ..self.chain.clone() });
+            config.chains.insert(
+                SOURCE,
+                ChainConfig { contracts: None, pin_lag_seconds: self.source_pin_lag, ..self.chain.clone() },
+            );
         }
         // Operators learn of changes from their endpoint's answers, from reloading the mirror, or from traces.
         if !self.mirrors || at.is_multiple_of(3) {
@@ -228,7 +237,7 @@ impl Fixture {
         network.target_chain = id;
         let (contracts, domain, policy) =
             (self.contracts, self.domain, |session| keccak256(workflows::policy(session)));
-        let pin_lag = self.chain.pin_lag_seconds;
+        let pin_lag = if id == TARGET { self.chain.pin_lag_seconds } else { self.source_pin_lag };
         // As the devnet deploys it: half a slot after the slot.
         let slot = u32::try_from(network.slot_seconds).unwrap_or(u32::MAX);
         let deadline = slot.saturating_add(slot.div_ceil(2));

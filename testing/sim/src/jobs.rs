@@ -94,6 +94,10 @@ impl Teller<'_> {
                 version.count = version.count.max(u64::from(!once_per_crossing));
             }
         }
+        if let Some(Schedule::Every { slots, .. }) = version.schedule.filter(|_| version.interval != 0) {
+            // As in "daily, and at most once a day".
+            version.interval = slots * self.stage.slot_seconds;
+        }
         if version.schedule.is_some() && self.random.happens(200) {
             version.condition = Some(self.condition(false));
         }

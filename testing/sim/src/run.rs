@@ -218,10 +218,7 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     } else {
         world.every(block * SECOND, World::mine);
     }
-    // The chains' blocks do not come together.
-    // Without a lag, the other chain's pin needs its successor within the slot.
-    let other = if setting.pin_lag == 0 || setting.slot_seconds == 1 { 1 } else { 3_u64.saturating_sub(block).max(1) };
-    world.every(other * SECOND, |world| {
+    world.every(setting.source_block_seconds() * SECOND, |world| {
         let halted = os::now() < world.halted[1];
         if let Some(source) = world.source.as_mut().filter(|_| !halted) {
             source.mine(BEGINNING + os::now() / SECOND);

@@ -136,6 +136,7 @@ impl World {
             genesis: network.genesis_seconds,
             slot_seconds: network.slot_seconds,
             pin_lag: self.chain.terms.pin_lag,
+            pin_lags: self.chains().map(|(id, chain)| (id, chain.terms.pin_lag)).collect(),
             chains: self.chains().map(|(id, chain)| (id, chain.blocks.iter().map(block).collect())).collect(),
             added: added_chains(network),
             fifth: Some(Fifth {

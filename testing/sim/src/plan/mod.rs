@@ -283,6 +283,21 @@ impl Setting {
         self.full_chain.is_some() || !self.slower.is_empty()
     }
 
+    /// Seconds between two blocks of the second chain. The chains' blocks do not come together.
+    #[must_use]
+    pub fn source_block_seconds(&self) -> u64 {
+        // Without a lag, that chain's pin needs its successor within the slot.
+        if self.pin_lag == 0 { 1 } else { 3_u64.saturating_sub(self.block_seconds).clamp(1, self.slot_seconds) }
+    }
+
+    /// The second chain's pin lag. The fifth edition does not wait for the pin's successor, so the lag covers a block, as
+    /// in the presets.
+    #[must_use]
+    pub fn source_pin_lag(&self) -> u64 {
+        let has_fifth = self.age.fifth_edition_after != Some(NEVER);
+        if has_fifth { self.pin_lag.max(self.source_block_seconds() + 1) } else { self.pin_lag }
+    }
+
     fn add_story(&mut self, random: &mut Random, end: u64) {
         let begins = self.age.fourth_edition_after.map_or(-1, |after| (after * self.slot_seconds).cast_signed());
         let (is_old, has_source) = (self.age.seconds > 0, self.triggers.source);
