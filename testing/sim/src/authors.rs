@@ -5,10 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use alloy::primitives::{B256, Bytes};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
+use ditto_evaluator::internal::waits_long;
 use ditto_model::Action;
 use ditto_workflow::feeds::signed::FeedValue;
 use ditto_workflow::feeds::{Feed, Source};
-use ditto_workflow::internal::takeover_of_events;
+use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
@@ -114,7 +115,13 @@ impl Authors {
             let old = Workflow::new(old, workflow.clone(), published_at);
             let new = Workflow::new(id, spec.workflow(Options::default(), self.feed(name))?, now);
             let is_done = old.limit().is_some_and(|limit| (1..=finished_runs(target, &spec)).contains(&limit.count));
-            let takeover = new.takeover_from(&old, &pace, now);
+            let rules = network.edition(slot).rules();
+            let takeover = match rules.parts {
+                true => takeover_with_parts(&new, &old, &pace, now),
+                false => new.takeover_from(&old, &pace, now),
+            };
+            // The tool states when the old version's events expired. The stories' edits do not move that time.
+            spec.unexpired_since = (rules.long_waits && waits_long(&old)).then_some(0);
             let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
             options.takes_over = takeover.map(Box::new);
             target.actions.push(AdminAction::Cancel(old.id));

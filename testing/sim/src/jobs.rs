@@ -133,7 +133,11 @@ impl Teller<'_> {
         }
         let age = self.stage.age;
         let spec = Spec { version, script: Script::EachEvent, ..Spec::new(self.name) };
-        self.at(-age.cast_signed(), Act::Publish(self.name, spec.into()));
+        self.at(-age.cast_signed(), Act::Publish(self.name, spec.clone().into()));
+        if self.stage.begins.is_none() && self.random.happens(400) {
+            // A renewal keeps the events waiting.
+            self.at(EARLY, Act::Publish(self.name, spec.into()));
+        }
         for seconds in AGES.map(|days| days * DAY + DAY / 2).into_iter().filter(|seconds| *seconds < age) {
             let size = self.random.within(1, 8);
             self.at(-seconds.cast_signed(), Act::Emit(TARGET, 0, size));

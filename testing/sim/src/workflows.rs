@@ -64,6 +64,8 @@ pub struct Spec {
     pub script: Script,
     /// The chain that its script reads.
     pub chain: u64,
+    /// The option of that name, which an edit sets.
+    pub unexpired_since: Option<u64>,
 }
 
 /// What a script does besides [`outcome_of`].
@@ -132,6 +134,7 @@ impl Spec {
             paymaster: None,
             script: Script::Usual,
             chain: TARGET,
+            unexpired_since: None,
         }
     }
 
@@ -167,7 +170,7 @@ impl Spec {
             feeds: version.follows_feed.then_some(feed).into_iter().collect(),
             ..inherited
         };
-        let run_options = RunOptions { skip_failures: version.skips_failures, ..RunOptions::default() };
+        let run_options = RunOptions { skip_failures: version.skips_failures, unexpired_since: self.unexpired_since };
         let args = options.write("{}").and_then(|args| run_options.write(&args));
         Ok(Workflow {
             account: self.account,
