@@ -175,6 +175,11 @@ impl Occurrences {
         Changes { is_reorganised, woken: [undone.unwrap_or_default(), self.executions.take_with_parts()].concat() }
     }
 
+    /// The workflows whose runs have got further since the last call, or since [`Self::begin`].
+    pub(crate) fn take_with_parts(&self) -> Vec<WorkflowId> {
+        self.executions.take_with_parts()
+    }
+
     /// Lets the indexes follow a slot's pins.
     pub(crate) fn follow(&self, context: &SlotContext) {
         if context.edition.rules().one_in_flight {

@@ -230,6 +230,9 @@ impl Reserved<'_> {
             !events.contains(&false)
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
+            // The index of executions has usually reached the pin by now, so a run continues in this slot already.
+            pass.agenda().wake(occurrences.take_with_parts());
+            pass.visit().await;
             let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
             pass.send(sleepers).await;
         }

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use ditto_protocol::task::WorkflowId;
+use ditto_protocol::task::{Share, WorkflowId};
 
 use super::records::{Execution, Key, Record, Records};
 
@@ -43,7 +43,7 @@ pub(super) struct Index {
     pub anchor: Option<BlockNumHash>,
     /// A pin up to which the index is complete, or will not be soon.
     pub finished: Option<BlockNumHash>,
-    /// The workflows with a new operation that left events or items, until the scheduler takes them.
+    /// The workflows with a new operation that may be one of several in its run, until the scheduler takes them.
     pub with_parts: BTreeSet<WorkflowId>,
 }
 
@@ -73,7 +73,7 @@ impl Index {
     }
 
     pub(super) fn add(&mut self, key: Key, block: u64, change: Change) {
-        if matches!(change, Change::Operation(_, execution) if execution.share.leaves_events()) {
+        if matches!(change, Change::Operation(_, execution) if execution.share != Share::Whole) {
             self.with_parts.insert(key.0);
         }
         self.recent.entry(key).or_default().push((block, change));

@@ -135,7 +135,8 @@ impl Executions {
         (is_unfinished || last.pop()?.1).then_some(LastPart { slot, is_unfinished })
     }
 
-    /// The workflows with an operation that left events or items, as far as the index has seen those since the last call.
+    /// The workflows with an operation that may be one of several in its run, as far as the index has seen those since
+    /// the last call.
     pub(super) fn take_with_parts(&self) -> Vec<WorkflowId> {
         let mut workflows = Vec::new();
         self.index.send_if_modified(|index| {
