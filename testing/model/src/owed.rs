@@ -222,7 +222,7 @@ impl Moment<'_> {
         let mut chains = version.filters.iter().map(|of| of.chain).chain(version.condition.map(|of| of.chain));
         require(chains.all(|chain| history.reads(chain, slot)), Reason::ChainNotRead)?;
         let rearms = ledger.disarmed_in >= Some(version.armed_from) && version.has_crossing();
-        let horizon = self.horizon();
+        let horizon = self.horizon(self.delayed);
         let events = self.waiting(&horizon);
         if rearms {
             require(self.condition_is(false), Reason::Disarmed)?;
@@ -254,7 +254,7 @@ impl Moment<'_> {
         if !(is_in_time && (open.id == id || is_inherited)) {
             return None;
         }
-        let seen = self.horizon();
+        let seen = self.horizon(None);
         let bounded = |(chain, end): (&u64, &usize)| (*chain, open.horizon.get(chain).copied().unwrap_or(0).min(*end));
         let horizon: Positions = seen.iter().map(bounded).collect();
         let events = self.waiting(&horizon);
@@ -336,12 +336,12 @@ impl Moment<'_> {
         is_confirmed && has_result(values(0).last().unwrap_or(0))
     }
 
-    /// The end of the events that the version's triggers see.
-    fn horizon(&self) -> Positions {
+    /// The end of the events that the version's triggers see, or that a delayed execution chose.
+    fn horizon(&self, delayed: Option<&Execution>) -> Positions {
         let version = self.running.version;
         let end = |filter: &Filter| {
             let newest = self.history.pin_time_on(filter.chain, self.slot) - version.finality;
-            let older = self.delayed.and_then(|execution| execution.part.horizon.get(&filter.chain));
+            let older = delayed.and_then(|execution| execution.part.horizon.get(&filter.chain));
             (filter.chain, self.history.events_until(filter.chain, older.map_or(newest, |older| newest.min(*older))))
         };
         version.filters.iter().map(end).collect()

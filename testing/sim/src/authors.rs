@@ -16,6 +16,7 @@ use ditto_workflow::registry::options::Options;
 
 use crate::chain::token::Change;
 use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};
+use crate::plan::DEEPEST;
 use crate::story::Act;
 use crate::workflows::{self, Spec};
 
@@ -68,6 +69,7 @@ impl Authors {
                 target.actions.push(AdminAction::Token(workflows::account(name), change.clone()));
                 target.actions.extend(seen_by_model(change).map(|action| AdminAction::Record(name, action)));
             }
+            Act::Swap(one, other) => self.swap([one, other], target),
             Act::Sign(name, from, until) => self.values.entry(name).or_default().push((from, until)),
             Act::Emit(chain, topic, count) => {
                 let Some(chain) = (if chain == TARGET { Some(target) } else { source }) else { return Ok(()) };
@@ -88,6 +90,17 @@ impl Authors {
         if self.running.remove(&name) {
             let id = self.versions[&name][0];
             target.actions.extend([AdminAction::Cancel(id), AdminAction::Record(name, Action::Cancel)]);
+        }
+    }
+
+    /// Does nothing unless both names have one version, and a reorganisation can replace the blocks with those.
+    fn swap(&mut self, names: [u64; 2], target: &mut Chain) {
+        let [Some(&[one]), Some(&[other])] = names.map(|name| self.versions.get(&name).map(Vec::as_slice)) else {
+            return;
+        };
+        if target.swap_publications([one, other], DEEPEST as usize) {
+            self.published.swap(one as usize - 1, other as usize - 1);
+            self.versions.extend([(names[0], vec![other]), (names[1], vec![one])]);
         }
     }
 

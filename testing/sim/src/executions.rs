@@ -98,6 +98,16 @@ impl World {
     }
 }
 
+/// An execution in one line.
+#[must_use]
+pub fn describe(Execution { id, slot, effect, events, part, .. }: &Execution) -> String {
+    let range = events.first().zip(events.last()).map(|(first, last)| format!(" with events {first} to {last}"));
+    let lists = [("items", &part.items), ("skips", &part.skipped)];
+    let lists = lists.iter().filter(|(_, list)| !list.is_empty()).map(|(name, list)| format!(", {name} {list:?}"));
+    let handled: String = range.into_iter().chain(lists).collect();
+    format!("{effect:?} by publication {id} for slot {slot}{handled}")
+}
+
 /// Whether an operation without calls ends a run that has begun, and leaves its events waiting.
 fn is_ending(executed: &Executed, trailer: &Trailer) -> bool {
     let Some(part) = trailer.part.as_ref().filter(|part| part.first < executed.slot) else { return false };

@@ -45,6 +45,20 @@ pub fn draw(random: &mut Random, stage: Stage) -> Vec<Step> {
     teller.steps
 }
 
+/// A frequent and a rare payment that are published for the block of this second, and then swap their ids.
+#[must_use]
+pub fn twins(second: i64) -> Vec<Step> {
+    let names = [FIRST_NAME + 2, FIRST_NAME + 3];
+    let publish = |name, slots| {
+        // Declared calls need no script, which would have to know the fork.
+        let mut spec = Spec { script: Script::Steps, ..Spec::new(name) };
+        spec.version.schedule = Some(Schedule::Every { slots, phase: 0 });
+        Step { second: second - 1, act: Act::Publish(name, spec.into()) }
+    };
+    let swap = Step { second: second + 1, act: Act::Swap(names[0], names[1]) };
+    vec![publish(names[0], 1), publish(names[1], 365 * DAY), swap]
+}
+
 struct Teller<'a> {
     random: &'a mut Random,
     stage: Stage,

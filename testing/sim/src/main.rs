@@ -195,12 +195,8 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     if !report.broken.is_empty() {
         println!("{}", setting.tell());
     }
-    for ditto_model::Execution { id, slot, time, effect, events, part, .. } in &report.executions {
-        let range = events.first().zip(events.last()).map(|(first, last)| format!(" with events {first} to {last}"));
-        let lists = [("items", &part.items), ("skips", &part.skipped)];
-        let lists = lists.iter().filter(|(_, list)| !list.is_empty()).map(|(name, list)| format!(", {name} {list:?}"));
-        let handled: String = range.into_iter().chain(lists).collect();
-        println!("{:>7}   s  {effect:?} by publication {id} for slot {slot}{handled}", time - os::BEGINNING);
+    for execution in &report.executions {
+        println!("{:>7}   s  {}", execution.time - os::BEGINNING, executions::describe(execution));
     }
     for what in &report.broken {
         println!("  BROKEN: {what}");

@@ -42,6 +42,8 @@ pub enum Act {
     Emit(u64, u64, u64),
     /// Changes what the token does for the account.
     Token(u64, Change),
+    /// Replaces the block that published two workflows by one with the other order, so that they swap their ids.
+    Swap(u64, u64),
 }
 
 /// The time and the means that a story has.
@@ -281,6 +283,7 @@ impl fmt::Display for Act {
                 write!(f, "deliver a value to {name}, for {} to {} s", second(from), second(until))
             }
             Self::Emit(chain, topic, count) => write!(f, "emit {count} events with topic {topic} on chain {chain}"),
+            Self::Swap(one, other) => write!(f, "reorganise, so that {one} and {other} swap their ids"),
             Self::Token(name, change) => write!(f, "change the token of {name}: {change:?}"),
         }
     }

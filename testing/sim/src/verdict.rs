@@ -9,6 +9,7 @@ use ditto_protocol::internal::added_chains;
 use ditto_sandbox::Outcome;
 
 use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR};
+use crate::executions::describe;
 use crate::invariants::Ran;
 use crate::plan::{FaultEvent, Setting};
 use crate::workflows::{LEAST, PAYEE, Script};
@@ -70,6 +71,9 @@ impl World {
         let has_outage = setting.happenings.iter().any(|(_, fault)| *fault == FaultEvent::SourceOutage(u64::MAX));
         let mut first = None;
         for workflow in &history.workflows {
+            for execution in &workflow.executions {
+                self.checker.note(format_args!("workflow {}: {}", workflow.name, describe(execution)));
+            }
             let mut versions = self.authors.published.iter().filter(|(name, _)| name.to_string() == workflow.name);
             // The other operators make up for one that is cut off.
             let is_affected = has_outage && versions.any(|(_, spec)| spec.reads(SOURCE));

@@ -211,6 +211,9 @@ impl World {
         if let Err(error) = self.authors.act(act, &mut self.chain, self.source.as_mut()) {
             self.checker.violation(error);
         }
+        if matches!(act, Act::Swap(..)) {
+            self.checker.mined(self.chain.latest(), 0);
+        }
         // Operators keep the values only of workflows that can run.
         if let Act::Sign(name, ..) | Act::Publish(name, _) | Act::Drain(name, false) | Act::Pause(name, false) = act {
             let (name, wait) = (*name, 2 * self.chain.terms.network.slot_seconds + self.chain.terms.pin_lag);

@@ -377,6 +377,35 @@ impl Chain {
     /// Replaces the last blocks by as many new ones with the same times. Their transactions return to the pool and their
     /// events move to another block, unless both are `lost`.
     pub fn reorganise(&mut self, depth: usize, lost: bool) {
+        self.replace(depth, lost, |_| {});
+    }
+
+    /// Reorganises so that two consecutive publications have each other's id, if one of the last blocks has both.
+    pub fn swap_publications(&mut self, ids: [u64; 2], depth: usize) -> bool {
+        let place = |actions: &[AdminAction], id| {
+            actions.iter().position(|action| matches!(action, AdminAction::Publish(own, _) if *own == id))
+        };
+        let has_both = |block: &Block| ids.iter().all(|id| place(&block.actions, *id).is_some());
+        if !self.blocks.iter().rev().take(depth).any(has_both) {
+            return false;
+        }
+        self.replace(depth, false, |actions| {
+            let [Some(one), Some(other)] = ids.map(|id| place(actions, id)) else { return };
+            actions.swap(one, other);
+            for action in actions {
+                if let AdminAction::Publish(id, _) | AdminAction::Record(_, ditto_model::Action::Publish { id, .. }) =
+                    action
+                    && ids.contains(id)
+                {
+                    *id = ids[usize::from(*id == ids[0])];
+                }
+            }
+        });
+        true
+    }
+
+    /// As [`Self::reorganise`], with a change to each block's actions.
+    fn replace(&mut self, depth: usize, lost: bool, change: impl Fn(&mut [AdminAction])) {
         self.fork += 1;
         let keep = self.blocks.len().saturating_sub(depth).max(1);
         let gone = self.blocks.split_off(keep);
@@ -388,6 +417,7 @@ impl Chain {
                 block.actions.extract_if(.., |action| matches!(action, AdminAction::Ring(..))).filter(|_| !lost),
             );
             waiting.extend(block.receipts.into_iter().map(|receipt| receipt.transaction).filter(|_| !lost));
+            change(&mut block.actions);
             blocks.push((block.time, block.actions));
         }
         match blocks.first_mut().filter(|_| self.fork % 2 == 1) {

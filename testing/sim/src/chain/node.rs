@@ -32,6 +32,8 @@ pub struct LogFaults {
     pub late: usize,
     /// This many of the first blocks.
     pub pruned: usize,
+    /// Whether it refuses a search in those first blocks instead.
+    pub admits_pruning: bool,
 }
 
 struct Refusal {
@@ -233,6 +235,9 @@ impl Chain {
         let range = || refusal(-32_602, "a range of blocks is needed");
         let (from, to) =
             (number(&filter["fromBlock"]).ok_or_else(range)?, number(&filter["toBlock"]).ok_or_else(range)?);
+        if view.logs.admits_pruning && from < view.logs.pruned as u64 {
+            return Err(refusal(4_444, "pruned history unavailable"));
+        }
         let addresses: Vec<Address> = match &filter["address"] {
             Value::Null => Vec::new(),
             Value::Array(_) => read(&filter["address"])?,

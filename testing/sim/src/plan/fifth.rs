@@ -7,6 +7,7 @@ use crate::age::{FIRST_SLOT, NEVER};
 use crate::chain::FINALITY;
 use crate::jobs::{self, Stage};
 use crate::random::Random;
+use crate::story::EARLY;
 use crate::verdict::PATIENCE_SLOTS;
 use crate::world::LinkQuality;
 
@@ -44,6 +45,9 @@ impl Setting {
         if has_jobs {
             self.add_jobs(random);
         }
+        if self.age.fifth_edition_after != Some(NEVER) && !self.is_healthy && random.happens(80) {
+            self.add_long_halt(random);
+        }
         self.happenings.sort_by_key(|(time, _)| *time);
     }
 
@@ -61,10 +65,24 @@ impl Setting {
             has_source: self.triggers.source,
         };
         self.story = jobs::draw(random, stage);
+        if self.story.iter().any(|step| step.second < EARLY) {
+            // Operators verify answers only for recent blocks, so they cannot notice that old events are missing.
+            for (_, fault) in &mut self.happenings {
+                if let FaultEvent::Logs(logs) = fault {
+                    logs.admits_pruning = logs.pruned > 0;
+                }
+            }
+        }
         if !self.is_healthy && random.happens(500) {
             // Just after a slot's start, a reorganisation can replace its pin.
             let at = random.within(2, self.slots - 1) * self.slot_seconds * 1_000 + random.within(0, 900);
             self.happenings.push((at, FaultEvent::Reorganised(DEEPEST as usize, random.happens(300))));
+        }
+        // With a longer lag, no reorganisation reaches a pin.
+        if !self.is_healthy && self.pin_lag <= 1 && random.happens(300) {
+            let pinned = random.within(3, self.slots - 2) * self.slot_seconds - self.pin_lag;
+            self.story.extend(jobs::twins(pinned.cast_signed()));
+            self.story.sort_by_key(|step| step.second);
         }
     }
 
@@ -84,6 +102,13 @@ impl Setting {
         }
         let missed = random.within(4, HEALTHY_SLOTS) * self.slot_seconds * 1_000 - 1_500;
         self.happenings = vec![(missed, FaultEvent::Halts(self.block_seconds))];
+    }
+
+    /// Stops the target chain for at least half of the slots with faults.
+    fn add_long_halt(&mut self, random: &mut Random) {
+        let end = self.slots * self.slot_seconds;
+        let begins = random.within(1, end / 2);
+        self.happenings.push((begins * 1_000, FaultEvent::Halts(end - begins)));
     }
 
     /// Cuts off one operator or all from the second chain. On a healthy network, that outlasts the model's patience.

@@ -391,7 +391,9 @@ impl Setting {
             }
         }
         let mut blocks = |most, per_mille| if random.happens(per_mille) { random.within(1, most) as usize } else { 0 };
-        let logs = LogFaults { late: blocks(3, 250), pruned: if self.age.seconds > 0 { blocks(70, 400) } else { 0 } };
+        let late = blocks(3, 250);
+        let pruned = if self.age.seconds > 0 { blocks(70, 400) } else { 0 };
+        let logs = LogFaults { late, pruned, admits_pruning: false };
         if logs != LogFaults::default() {
             let begins = random.within(0, end / 2);
             self.happenings
@@ -522,6 +524,7 @@ mod tests {
             ("budgets", publishes(|spec| spec.version.per_run > 0)),
             ("refused payments", acts(|act| matches!(act, Act::Token(_, Change::Refuse(Some(_)))))),
             ("stopped tokens", acts(|act| matches!(act, Act::Token(_, Change::Stop(Some(_)))))),
+            ("swapped ids", acts(|act| matches!(act, Act::Swap(..)))),
             ("cancellations", acts(|act| matches!(act, Act::Cancel(_)))),
             ("pauses", acts(|act| matches!(act, Act::Pause(..)))),
             ("empty deposits", acts(|act| matches!(act, Act::Drain(..)))),
