@@ -230,6 +230,9 @@ impl Reserved<'_> {
             !events.contains(&false)
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
+            // The index of executions has usually reached the pin by now, so a run continues in this slot already.
+            pass.agenda().wake(occurrences.take_with_parts());
+            pass.visit().await;
             let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
             pass.send(sleepers).await;
         }
@@ -280,6 +283,10 @@ impl Reserved<'_> {
         } else if changes.is_reorganised && has_serial {
             // An execution may have been undone. Only serial workflows sleep because of those.
             agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)).max(1));
+        }
+        if changes.is_reorganised && context.edition.rules().prompt_retries {
+            // The records of attempts are gone, so their due times are retried. A slot may have had two plans.
+            agenda.retime_recent(2 * occurrences.attempt_every_in(slot));
         }
         agenda.wake(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);

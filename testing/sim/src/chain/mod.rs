@@ -12,6 +12,7 @@ mod operation;
 mod state;
 mod storage;
 mod submit;
+pub mod token;
 mod watched;
 
 use std::collections::BTreeMap;
@@ -31,7 +32,7 @@ pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
 pub use watched::{BELL, GAUGE, SELECTIVE, SPONSOR, SPONSORS, rings};
 
-/// The age in seconds from which an endpoint reports a block as finalized.
+/// The usual age in seconds from which an endpoint reports a block as finalized.
 pub const FINALITY: u64 = 4;
 /// The chain on which workflows execute.
 pub const TARGET: u64 = 31_337;
@@ -66,6 +67,16 @@ pub struct Terms {
     pub pin_lag: u64,
     /// Whether the contracts are new enough to log cursors and to check pins.
     pub logs_cursors: bool,
+    /// The age in seconds from which an endpoint reports a block as finalized.
+    pub finality: u64,
+}
+
+impl Terms {
+    /// Whether a slot's runs can have several operations.
+    #[must_use]
+    pub fn has_parts(&self, slot: u64) -> bool {
+        self.logs_cursors && self.network.edition(slot).rules().parts
+    }
 }
 
 /// A member of an operator set.
@@ -100,6 +111,8 @@ pub enum AdminAction {
     Pause(Address, bool),
     /// Empties an account's deposit, or refills it.
     Drain(Address, bool),
+    /// Changes what the token does for an account.
+    Token(Address, token::Change),
     /// Changes nothing: tells the model what the author of a name means by the actions beside it.
     Record(u64, ditto_model::Action),
     /// Executes an account's workflow for a slot before the run.
@@ -268,8 +281,20 @@ impl Chain {
     /// The block at which operators read this chain in a slot.
     #[must_use]
     pub fn pin(&self, slot: u64) -> &Block {
-        let until = self.terms.network.schedule().start_seconds(slot).saturating_sub(self.terms.pin_lag);
+        let until = self.pin_time(slot);
         self.blocks.iter().rev().find(|block| block.time <= until).unwrap_or(&self.blocks[0])
+    }
+
+    /// The latest time of a slot's pin.
+    #[must_use]
+    pub fn pin_time(&self, slot: u64) -> u64 {
+        self.terms.network.schedule().start_seconds(slot).saturating_sub(self.terms.pin_lag)
+    }
+
+    /// Whether a slot keeps the previous pin if its block is late. With a longer lag, that pin would be too old.
+    #[must_use]
+    pub fn may_keep_pin(&self) -> bool {
+        self.terms.pin_lag + self.terms.network.slot_seconds < self.terms.network.longest_pin_lag()
     }
 
     /// A slot's pin on every fork so far. Blocks with the same number have the same time.
@@ -352,6 +377,35 @@ impl Chain {
     /// Replaces the last blocks by as many new ones with the same times. Their transactions return to the pool and their
     /// events move to another block, unless both are `lost`.
     pub fn reorganise(&mut self, depth: usize, lost: bool) {
+        self.replace(depth, lost, |_| {});
+    }
+
+    /// Reorganises so that two consecutive publications have each other's id, if one of the last blocks has both.
+    pub fn swap_publications(&mut self, ids: [u64; 2], depth: usize) -> bool {
+        let place = |actions: &[AdminAction], id| {
+            actions.iter().position(|action| matches!(action, AdminAction::Publish(own, _) if *own == id))
+        };
+        let has_both = |block: &Block| ids.iter().all(|id| place(&block.actions, *id).is_some());
+        if !self.blocks.iter().rev().take(depth).any(has_both) {
+            return false;
+        }
+        self.replace(depth, false, |actions| {
+            let [Some(one), Some(other)] = ids.map(|id| place(actions, id)) else { return };
+            actions.swap(one, other);
+            for action in actions {
+                if let AdminAction::Publish(id, _) | AdminAction::Record(_, ditto_model::Action::Publish { id, .. }) =
+                    action
+                    && ids.contains(id)
+                {
+                    *id = ids[usize::from(*id == ids[0])];
+                }
+            }
+        });
+        true
+    }
+
+    /// As [`Self::reorganise`], with a change to each block's actions.
+    fn replace(&mut self, depth: usize, lost: bool, change: impl Fn(&mut [AdminAction])) {
         self.fork += 1;
         let keep = self.blocks.len().saturating_sub(depth).max(1);
         let gone = self.blocks.split_off(keep);
@@ -363,6 +417,7 @@ impl Chain {
                 block.actions.extract_if(.., |action| matches!(action, AdminAction::Ring(..))).filter(|_| !lost),
             );
             waiting.extend(block.receipts.into_iter().map(|receipt| receipt.transaction).filter(|_| !lost));
+            change(&mut block.actions);
             blocks.push((block.time, block.actions));
         }
         match blocks.first_mut().filter(|_| self.fork % 2 == 1) {
