@@ -115,6 +115,10 @@ guide: programs
 jobs: programs
 	tests/jobs/main.py
 
+.PHONY: small-jobs
+small-jobs: programs
+	tests/jobs/main.py --small
+
 SEEDS ?= 5000
 FROM ?= 1000
 .PHONY: soak

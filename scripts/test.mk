@@ -3,7 +3,7 @@
 # Tests with real processes have deadlines, and the networks among them mostly wait for slots. They run at normal priority, mostly one
 # after another. Compilers and simulations have no deadlines, and use the processor time that remains.
 
-WITH_DEADLINES := released alerts networks npm guide files forks unit-tests
+WITH_DEADLINES := released alerts small-jobs networks npm guide files forks unit-tests
 # Compilations that those steps wait for.
 AWAITED := test-programs clippy module
 SPARE := lint-scripts contracts paths
@@ -17,8 +17,9 @@ programs lint-scripts: tools
 
 released: programs
 alerts: released
+small-jobs: alerts
 # A step that calls cargo would wait for its lock, so it starts after the long compilations.
-networks: alerts clippy
+networks: small-jobs clippy
 npm: networks module
 guide: networks
 files: guide

@@ -18,6 +18,7 @@ const EXEMPT: &[&str] = &[
     // Overrides for `eth_call`, which are never deployed.
     "CallMeter",
     "DryRun",
+    "ItemMeter",
     "RunMeter",
     "SubmitProbe",
     // For tests and the devnet.

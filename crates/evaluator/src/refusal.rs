@@ -57,9 +57,9 @@ pub enum Refusal {
     Validation { data: Bytes },
     #[error("token {token} returns false")]
     ReturnsFalse { token: Address },
-    /// Without a token, ether is missing.
-    #[error("the run waits for {}", token.map_or("ether".to_owned(), |token| format!("funds in token {token}")))]
-    LacksFunds { token: Option<Address> },
+    /// Without a token, ether is missing. `payer` is the address from which the account takes the tokens.
+    #[error("{}", lack_in_words(*token, *payer))]
+    LacksFunds { token: Option<Address>, payer: Option<Address> },
     #[error("token {token} refuses every transfer of the account; it may be paused")]
     TokenStopped { token: Address },
     /// The run cannot get past this item or event.
@@ -164,6 +164,16 @@ impl Refusal {
 
 fn limit_name(budget: Option<usize>) -> String {
     budget.map_or("`max_value`".to_owned(), |budget| format!("budget {budget}"))
+}
+
+fn lack_in_words(token: Option<Address>, payer: Option<Address>) -> String {
+    match (token, payer) {
+        (None, _) => "the account lacks ether".to_owned(),
+        (Some(token), None) => format!("the account lacks funds in token {token}"),
+        (Some(token), Some(payer)) => {
+            format!("{payer}, the run's only payer, lacks funds or an allowance in token {token}")
+        }
+    }
 }
 
 fn subject(key: &Key) -> String {

@@ -71,8 +71,9 @@ pub mod internal {
     pub use crate::network::changes::{added_chains, adopt_founding_chains, reads_chain};
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
+    pub use crate::proposal::proposed_pins;
     pub use crate::surcharge::Surcharge;
-    pub use crate::target_pin::{pinned_number, proposed_pins};
+    pub use crate::target_pin::pinned_number;
 }
 
 /// The types of addresses, hashes and numbers.

@@ -2,9 +2,6 @@
 
 use alloy_core::primitives::B256;
 
-use crate::edition::Edition;
-use crate::proposal::Pin;
-
 const MARKER: &[u8; 4] = b"pin1";
 
 /// The marker, the low 5 bytes of the target chain's block number, 15 bytes of its hash, and 8 of the hash of all pins.
@@ -13,14 +10,6 @@ const MARKER: &[u8; 4] = b"pin1";
 /// within a slot.
 pub(crate) fn pack(number: u64, block: B256, all: B256) -> B256 {
     B256::from_slice(&[MARKER, &number.to_be_bytes()[3..], &block[..15], &all[..8]].concat())
-}
-
-/// The pins that a slot's proposals list and sign. From the fifth edition on that is only the target chain's, so operators
-/// that lack another chain still agree on everything that does not read it.
-#[must_use]
-pub fn proposed_pins(edition: Edition, pins: &[Pin], target_chain: u64) -> Vec<Pin> {
-    let is_signed = |pin: &&Pin| pin.chain_id == target_chain || !edition.rules().separate_chains;
-    pins.iter().filter(is_signed).copied().collect()
 }
 
 /// The number of the target chain's pin, if a proposal's `pins` have this form.

@@ -64,7 +64,7 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         dry_runs: DryRuns::start(&node, contracts, Address::ZERO),
         node,
         sandbox: Arc::new(NoScripts),
-        costs: Arc::default(),
+        costs: Arc::new(crate::load::costs::Costs::new(1)),
         policies: Mutex::default(),
         attention: Arc::default(),
         abstain: AbstainConfig::default(),

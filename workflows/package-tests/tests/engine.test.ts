@@ -108,8 +108,8 @@ test("a contract's wallet without batches gets single transactions, unless it is
 });
 
 test("the network file of an earlier release gives the same transactions", async () => {
-  const { protocolEdition, accountFactory, preVerificationGas, priorityFeeWei, chains, ...released } = network;
-  expect([protocolEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
+  const { protocolEdition, newestEdition, accountFactory, preVerificationGas, priorityFeeWei, chains, ...released } = network;
+  expect([protocolEdition, newestEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
   expect((await actions.preparePublish(user.client, { network: released, manifest: manifestOf() })).transactions).toEqual((await prepare({})).transactions);
 });
 

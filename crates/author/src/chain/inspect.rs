@@ -1,6 +1,8 @@
 //! The status of published workflows, with their sessions, funds and executions. `list`, `status`, `watch`, `publish`
 //! and the web page for authors all use it, so that they agree.
 
+use std::collections::BTreeMap;
+
 use alloy::primitives::{Address, U256};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
@@ -231,6 +233,8 @@ struct ExecutionHistory {
     /// The executions in an earlier deployment of the contracts.
     elsewhere: u64,
     uncounted: Uncounted,
+    /// The further operations of the runs that began in these slots.
+    continued: BTreeMap<Slot, Vec<Occurrence>>,
     unfinished: Option<Unfinished>,
     /// Whether reverts have suspended it, if its latest operations are parts of runs.
     rests: Option<bool>,
@@ -264,10 +268,14 @@ impl ExecutionHistory {
                 history.uncounted.count += u64::from(!continues_run);
                 history.uncounted.last = Some(occurrence.slot);
             }
+            if let Some(first) = history.occurrences.last().filter(|_| continues_run && !share.makes_calls()) {
+                history.continued.entry(first.slot).or_default().push(*occurrence);
+            }
             continues_run = rules.parts && share.leaves_events();
         }
         let has_parts = rules.parts && all.iter().rev().take(MAX_REVERTS + 1).any(|(_, share)| share.leaves_events());
         if has_parts
+            && !found.cancelled
             && let Some(chains) = Chains::open(network, found).await?
             && let Ok(past) = chains.past().await
         {
@@ -308,7 +316,15 @@ fn evaluate(
     let ending = |occurrence: &Occurrence| {
         Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
     };
-    let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(ending).collect();
+    let of_run = |first: &Occurrence| {
+        let mut run = ending(first)?;
+        for further in acted.continued.get(&first.slot).into_iter().flatten().filter_map(ending) {
+            run.cost_wei = [run.cost_wei, further.cost_wei].into_iter().flatten().reduce(U256::saturating_add);
+            run.at = further.at.or(run.at);
+        }
+        Some(run)
+    };
+    let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(of_run).collect();
     let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
     let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
     let run_wei = paid.unwrap_or_else(|| cost::of_run(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));

@@ -18,7 +18,7 @@ const COLUMNS: [&str; 5] = ["due", "key", "outcome", "reason", "transaction"];
 // Later flags of `status`.
 #[derive(Args, Default)]
 pub(crate) struct CsvFlag {
-    /// Write the outcome of every item and skipped event to this CSV file
+    /// Write every executed or skipped item, and every skipped event, to this CSV file
     #[arg(long, value_name = "FILE")]
     pub csv: Option<PathBuf>,
 }

@@ -26,6 +26,7 @@ use crate::chain::{nodes, revision};
 use crate::commands::items_csv::timestamp;
 use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
 use crate::model::decoder::Decoder;
+use crate::model::tokens::Units;
 use crate::model::units::counted;
 use crate::trial::report;
 
@@ -85,6 +86,9 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     }
     let choice = choose(&network, &found, &runs, &keys, &known).await?;
     if !flags.json {
+        known.units = Units::on(network.rpc.chain());
+        let called = choice.paid.iter().flat_map(|(_, calls)| calls.iter().map(|call| call.to.into()));
+        known.units.learn(&network.rpc, network.block.hash, called).await;
         show(&choice, &known);
     }
     if choice.paid.is_empty() {

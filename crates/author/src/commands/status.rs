@@ -144,6 +144,9 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: 
     describe::window(window).into_iter().for_each(|words| entry("valid", &words));
     let dates: Vec<String> = status.next.iter().map(|next| dates.in_words(next.at)).collect();
     match status.state {
+        State::Active if dates.is_empty() && losses.progress.as_ref().is_some_and(|run| !run.finished) => {
+            entry("next", "the run in progress continues");
+        }
         State::Active | State::Waiting if dates.is_empty() && status.by_clock => {
             entry("next", &format!("{WARNING}not once within a year{WARNING:#}"));
         }

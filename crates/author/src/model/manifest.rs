@@ -217,7 +217,7 @@ pub struct TriggerTable {
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PolicyTable {
-    /// Maximum wei that one operation may send in all.
+    /// Maximum wei that one run may send in all.
     #[serde(default)]
     pub max_value: Amount,
     /// Maximum gas of one operation's calls.

@@ -79,7 +79,7 @@ impl Project {
             manifest.code = Some(script.into());
         }
         let dir = manifest_path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let generated = expansion::expand(&mut manifest, dir)?;
+        let generated = expansion::expand(&mut manifest, dir, MAX_CODE)?;
         let declared = complete(&mut manifest).with_context(|| manifest_path.display().to_string())?;
         let dir = dir.to_owned();
         if manifest.follow.is_some() && (declared.is_some() || manifest.code.is_some()) {

@@ -23,7 +23,9 @@ pub(crate) struct Description {
     chain_id: u64,
     /// The released package refuses a number above 3.
     edition: usize,
+    /// The package of 0.4 refuses a number above 4.
     protocol_edition: Option<usize>,
+    newest_edition: Option<usize>,
     pub account_factory: Option<Address>,
     registry: Address,
     validator_module: Address,
@@ -50,7 +52,8 @@ impl Description {
         Ok(Self {
             chain_id: network.rpc.chain(),
             edition: edition.min(Edition::Three) as usize + 1,
-            protocol_edition: Some(edition as usize + 1),
+            protocol_edition: Some(edition.min(Edition::Four) as usize + 1),
+            newest_edition: Some(edition as usize + 1),
             account_factory,
             registry: contracts.registry,
             validator_module: contracts.validator_module,
@@ -70,7 +73,7 @@ impl Description {
 
     /// The network at this block. Only a caller that computes costs needs `prices`.
     pub(super) async fn open(&self, block: Block, prices: bool, host: Arc<dyn Host>) -> anyhow::Result<Network> {
-        let number = self.protocol_edition.unwrap_or(self.edition);
+        let number = self.newest_edition.or(self.protocol_edition).unwrap_or(self.edition);
         let edition = Edition::ALL.into_iter().skip(1).find(|edition| *edition as usize + 1 == number);
         let edition =
             edition.ok_or_else(|| ManifestError::new("network.edition", "this package does not support it"))?;

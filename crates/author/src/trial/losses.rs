@@ -146,7 +146,14 @@ impl Losses {
             // The items of events wait for the next run.
             if run.open > 0 && is_finished(run) && chains.workflow.events().next().is_none() {
                 let open = counted(run.open as usize, "item");
-                let text = format!("the run that was due at {} ended with {open} that it had not handled", date(due));
+                let text = match status.state {
+                    State::Cancelled => format!(
+                        "the run that was due at {} had {open} open when this version was cancelled. If another version \
+                         replaced it, that one continues the run",
+                        date(due)
+                    ),
+                    _ => format!("the run that was due at {} ended with {open} that it had not handled", date(due)),
+                };
                 self.given_up.push(Loss { code: "items", count: run.open, from: due, text });
             }
             self.progress = Some(RunSummary {

@@ -53,7 +53,7 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
     }
     if let Some(owed) = attempt::owed(network, status, nodes).await {
         let (tried, _) = attempt::of_owed(network, found, &code, nodes, None, Some(owed)).await.ok()?;
-        return describe_missed(&tried, &status.hindrances, second);
+        return describe_missed(&tried, &status.hindrances, second, status.unfinished.is_some());
     }
     let pace = network.pace()?;
     let slot = match found.for_operators().events().next() {
@@ -67,10 +67,10 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
         Some(attempt) => attempt,
         None => attempt::attempt(network, found, &code, nodes, None).await.ok()?,
     };
-    describe_missed(&tried, &status.hindrances, second)
+    describe_missed(&tried, &status.hindrances, second, false)
 }
 
-fn describe_missed(tried: &Attempt, blockers: &[String], second: u64) -> Option<String> {
+fn describe_missed(tried: &Attempt, blockers: &[String], second: u64, has_begun: bool) -> Option<String> {
     if tried.outcome == "nothing_to_do" {
         return None;
     }
@@ -79,6 +79,9 @@ fn describe_missed(tried: &Attempt, blockers: &[String], second: u64) -> Option<
         why.push("the chain shows no reason; an operator may know it (`workflow status --operator URL`)");
     }
     let why = why.join("; ").replace('\n', "; ");
+    if has_begun {
+        return Some(format!("has not continued its run since {}: {why}", date(second)));
+    }
     Some(format!("was due at {} but did not run: {why}. A later attempt may still make the run", date(second)))
 }
 
@@ -99,12 +102,14 @@ mod tests {
             tells: true,
             warnings: Vec::new(),
         };
-        assert_eq!(describe_missed(&tried("nothing_to_do", &[]), &["it has no money".into()], 0), None);
-        let refused = describe_missed(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0)
-            .unwrap_or_default();
+        assert_eq!(describe_missed(&tried("nothing_to_do", &[]), &["it has no money".into()], 0, false), None);
+        let refused =
+            describe_missed(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0, false)
+                .unwrap_or_default();
         assert!(refused.contains("its fee cap is low; the policy refuses it"), "{refused}");
         assert!(
-            describe_missed(&tried("calls", &[]), &[], 0).is_some_and(|text| text.contains("an operator may know"))
+            describe_missed(&tried("calls", &[]), &[], 0, false)
+                .is_some_and(|text| text.contains("an operator may know"))
         );
     }
 }

@@ -17,7 +17,6 @@ pub(crate) mod explain;
 pub(crate) mod failure;
 pub(crate) mod hazards;
 pub(crate) mod judgement;
-mod later_items;
 pub(crate) mod listing;
 pub(crate) mod location;
 #[cfg(unix)]

@@ -8,7 +8,7 @@ use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::{Batcher, Rpc};
-use ditto_evaluator::internal::{LONGEST_WAIT_DAYS, List, Ran, Script, waits_long};
+use ditto_evaluator::internal::{LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
@@ -151,7 +151,7 @@ pub(crate) async fn simulate_with(
     let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, reads, config, handled };
     let mut made = match &project.declared {
         Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
-        None => script.record(events).await?,
+        None => script.with_whole_list(events).await?,
     };
     let context = RunContext { rpc, block, seconds: pinned.seconds };
     let evaluated = match &subject {
@@ -301,6 +301,34 @@ impl Script for Sandboxed<'_> {
 }
 
 impl Sandboxed<'_> {
+    /// Runs the script. The SDK returns only a list's first open items, so it runs again for the others, as operators do.
+    async fn with_whole_list(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
+        let mut made = self.record(events.clone()).await?;
+        let store = self.project.manifest.store();
+        let split = |outcome: &Outcome| {
+            let Outcome::Calls(calls) = outcome else { return None };
+            let own = store.map_or(&calls[..], |store| store.split(calls).0);
+            Some((List::read(own)?, calls[own.len()..].to_vec()))
+        };
+        let Some((mut whole, mut saves)) = split(&made.report.outcome) else { return Ok(made) };
+        while whole.further > 0 && whole.items.len() < MAX_ITEMS {
+            let mut progress = Progress::default();
+            progress.handled.extend(whole.items.iter().map(|item| item.key.clone()));
+            let mut handled = progress.handled_keys();
+            handled
+                .iter_mut()
+                .for_each(|(_, keys)| keys.extend(self.handled.iter().flat_map(|(_, keys)| keys.clone())));
+            let rest = Self { handled, reads: self.reads.clone(), config: self.config.clone(), ..*self };
+            let next = split(&rest.record(events.clone()).await?.report.outcome);
+            let Some((next, state)) = next.filter(|(next, _)| next.further < whole.further) else { break };
+            whole.items.extend(next.items.into_iter().filter(|item| !progress.handled.contains(&item.key)));
+            whole.further = next.further;
+            saves = state;
+        }
+        made.report.outcome = Outcome::Calls([whole.calls(), saves].concat());
+        Ok(made)
+    }
+
     /// Runs the script once.
     async fn record(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
         let Self { project, options, pinned, pins, .. } = *self;

@@ -14,7 +14,7 @@ use ditto_workflow::registry::REVERTS;
 
 use super::Evaluator;
 use super::operation::Session;
-use super::simulator::{Script, Simulator, item_meter_call, redeems_grant};
+use super::simulator::{Script, Simulator, item_meter_call, payer_of, redeems_grant};
 use crate::limits::amounts;
 use crate::list::Key;
 use crate::refusal::Refusal;
@@ -87,7 +87,10 @@ impl Fault {
             false => (Refusal::Reverts { data: outcome.reason.clone(), gas }, Failure::Reverted),
         };
         match outcome.cause {
-            FUNDS => Self::of_run(Refusal::LacksFunds { token: (!sends_ether).then_some(token) }),
+            FUNDS => Self::of_run(Refusal::LacksFunds {
+                token: (!sends_ether).then_some(token),
+                payer: call.and_then(payer_of),
+            }),
             TOKEN => Self::of_run(Refusal::TokenStopped { token }),
             ITEM => Self { refusal, blame: Blame::Item(failure) },
             _ => Self { refusal, blame: Blame::Unproven(failure) },

@@ -102,6 +102,11 @@ impl Payers {
     }
 }
 
+/// The address from which a `transferFrom` takes tokens.
+pub(super) fn payer_of(call: &Call) -> Option<Address> {
+    transferFromCall::abi_decode(&call.data).ok().map(|transfer| transfer.from)
+}
+
 /// Whether a call is of a function that ERC-20 allows to fail by returning `false`.
 pub(super) fn may_return_false(call: &Call) -> bool {
     let selectors = [transferCall::SELECTOR, transferFromCall::SELECTOR, approveCall::SELECTOR];

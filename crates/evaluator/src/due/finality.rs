@@ -76,7 +76,7 @@ mod tests {
 
     #[test]
     fn each_greater_age_is_drawn_half_as_often() {
-        let share = |age| (0..64_000).filter(|slot| drawn_age(1_200, *slot) == age).count().div_ceil(250) / 4;
+        let share = |age| ((0..64_000).filter(|slot| drawn_age(1_200, *slot) == age).count() + 500) / 1_000;
         assert_eq!([1_200, 1_500, 2_100, 3_300, 5_700, 10_500, 20_100].map(share), [32, 16, 8, 4, 2, 1, 1]);
     }
 }

@@ -72,7 +72,7 @@ fn a_change_that_could_change_results_is_noticed() {
     let now = (REVISION, hex::encode(&keccak256(all.join("\n"))[..8]));
     assert_eq!(
         now,
-        (1, "e704221390840570".into()),
+        (1, "c8d2b26b1204e978".into()),
         "could a run of the second edition now end otherwise? Then raise REVISION, from the first release that has the edition on. \
          If not, only the fingerprint here is new"
     );

@@ -98,8 +98,8 @@ fn idiomatic_viem_scripts_run() {
     let mut count = 0;
     for entry in std::fs::read_dir(SCRIPTS).unwrap() {
         let path = entry.unwrap().path();
-        // That file is for `tsc` alone.
-        if !path.ends_with("types.ts") {
+        // These files are for `tsc` alone.
+        if !path.ends_with("types.ts") && !path.ends_with("results.ts") {
             check(&sandbox, &path);
             count += 1;
         }

@@ -14,10 +14,9 @@ use serde_json::{Map, Value};
 
 use crate::feeds::{self, Source};
 use crate::registry::crossing_option::CrossingOption;
+pub use crate::registry::run_options::KEY;
 use crate::registry::run_options::RunOptions;
 
-/// The arguments' key for operators.
-pub const KEY: &str = "$ditto";
 /// Most earlier publications that one may continue. Each needs a read when executions are counted.
 pub const MAX_REPLACES: usize = 16;
 /// Longest delay of a due run, in hours: chains have stopped for half an hour, and people fix problems within a

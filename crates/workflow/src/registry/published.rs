@@ -69,6 +69,14 @@ pub struct Publication {
     pub has_discards: bool,
 }
 
+impl RunOptions {
+    /// A workflow's options.
+    #[must_use]
+    pub fn of(workflow: &Workflow) -> Self {
+        Self::read(&workflow.args)
+    }
+}
+
 /// The age in seconds that a block needs before the workflow's triggers see it; 0 without such an option.
 #[must_use]
 pub fn finality(workflow: &Workflow) -> u64 {

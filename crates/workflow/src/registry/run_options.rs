@@ -4,9 +4,8 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use super::Workflow;
-use super::options::KEY;
-
+/// The arguments' key for operators.
+pub const KEY: &str = "$ditto";
 /// The keys of [`RunOptions`].
 const KEYS: [&str; 2] = ["skip_failures", "unexpired_since"];
 
@@ -23,13 +22,7 @@ pub struct RunOptions {
 }
 
 impl RunOptions {
-    /// A workflow's options; the defaults if they are invalid, in which case it is never due.
-    #[must_use]
-    pub fn of(workflow: &Workflow) -> Self {
-        Self::read(&workflow.args)
-    }
-
-    /// The same for published arguments.
+    /// The options in published arguments; the defaults if they are invalid, in which case the workflow is never due.
     #[must_use]
     pub fn read(args: &str) -> Self {
         // Most workflows have none, and their arguments need no parsing.
@@ -74,6 +67,7 @@ mod tests {
     use ditto_protocol::network::Edition;
 
     use super::*;
+    use crate::registry::Workflow;
     use crate::registry::options::{Options, for_script};
 
     #[test]

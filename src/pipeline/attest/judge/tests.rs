@@ -108,6 +108,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         own_eligibility: ditto_protocol::committee::Eligibility::Attests,
         funds: std::sync::OnceLock::new(),
         room: Arc::default(),
+        derived: Default::default(),
         sponsors: Arc::default(),
         end: later(),
         proposed_until: later(),

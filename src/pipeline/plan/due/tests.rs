@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolEvent;
 use alloy::sol_types::{SolCall, SolValue};
 use alloy::transports::http::reqwest::Url;
@@ -16,6 +16,8 @@ use ditto_chain::{Head, MockTransport, Rpc};
 use ditto_protocol::proposal::hash_pins;
 use ditto_protocol::task::Share;
 use ditto_protocol::userop::lane_key;
+use ditto_sandbox::Read;
+use ditto_workflow::registry::triggers::Condition;
 use futures::future::BoxFuture;
 use proptest::prelude::*;
 use serde_json::{Value, json};

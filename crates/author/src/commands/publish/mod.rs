@@ -143,6 +143,9 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
     let status = inspect::one(&network, id, 0, &Decoder::standard()).await.ok();
     match status {
         None => println!("  {DIM}due{DIM:#}    {}", hanging(&describe::triggers(&project.manifest).join(", and "), 9)),
+        Some(status) if status.state.goes_on() && status.unfinished.is_some() => {
+            println!("  {DIM}due{DIM:#}    now: it continues the run in progress");
+        }
         Some(status) if status.state.goes_on() => {
             let (next, dates) = (status.next(&network, 3), status.found.due_dates());
             let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {

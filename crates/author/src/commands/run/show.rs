@@ -16,9 +16,10 @@ use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdi
 
 /// Columns before the text of an entry: two spaces, the entry's name, one space.
 const INDENT: usize = 10;
-/// Maximum number of reads and logs that are displayed; `--json` has all of them.
+/// Maximum number of reads, logs and calls that are displayed; `--json` has all of them.
 const READS: usize = 24;
 const LOGS: usize = 24;
+const CALLS: usize = 24;
 /// Maximum number of levels of calls that are indented.
 const DEEPEST: usize = 8;
 /// Emits transfers of ether in a dry run. They are left out, because the account's gains and losses show them.
@@ -42,7 +43,10 @@ pub(crate) fn run(project: &Project, report: &RunReport) {
     }
     if !report.calls.is_empty() {
         println!();
-        report.calls.iter().for_each(call);
+        report.calls.iter().take(CALLS).for_each(call);
+        if report.calls.len() > CALLS {
+            entry("", &format!("and {} more; --json shows all", counted(report.calls.len() - CALLS, "call")));
+        }
     }
     if let Some(state) = &report.state {
         entry("state", &state.in_words());

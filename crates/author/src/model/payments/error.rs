@@ -5,8 +5,12 @@ use std::path::PathBuf;
 
 use alloy::primitives::Address;
 
-use crate::model::payments::records::{MAX_BYTES, MAX_ROWS};
 use crate::model::units::{bytes, grouped};
+
+/// The most items that a run may return.
+pub(super) const MAX_ROWS: usize = 10_000;
+/// Enough for that many rows with names and notes, and little enough in case the path is wrong.
+pub(super) const MAX_BYTES: u64 = 4 << 20;
 
 /// Characters of a cell that a message shows: enough for an address with a prefix.
 const SHOWN: usize = 60;

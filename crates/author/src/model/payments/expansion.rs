@@ -11,7 +11,6 @@ use crate::model::manifest::{AllowTable, BudgetTable, Manifest, selector};
 use crate::model::payments::error::ListError;
 use crate::model::payments::list::List;
 use crate::model::payments::{Summary, script};
-use crate::model::project::MAX_CODE;
 
 /// The name of the generated script in messages.
 pub(crate) const SCRIPT: &str = "payments.ts";
@@ -33,10 +32,10 @@ pub(crate) enum PaymentsError {
     #[error(transparent)]
     List(#[from] ListError),
     #[error(
-        "`payments`: {recipients} recipients take {size} bytes of code, and the registry takes {MAX_CODE}: split the list \
+        "`payments`: {recipients} recipients take {size} bytes of code, and the registry takes {max_code}: split the list \
          between workflows of up to 2,000"
     )]
-    CodeTooLarge { recipients: usize, size: usize },
+    CodeTooLarge { recipients: usize, size: usize, max_code: usize },
     #[error(
         "`payments`: the chain can store {MAX_LISTED} recipients of a session, and the list has {}. Split it between \
          several workflows, or add this entry, with which the chain limits only the total:\n{}",
@@ -47,7 +46,7 @@ pub(crate) enum PaymentsError {
 }
 
 /// Reads the list in `dir`, completes the policy, and returns the script; `None` without `[payments]`.
-pub(crate) fn expand(manifest: &mut Manifest, dir: &Path) -> Result<Option<String>, PaymentsError> {
+pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Result<Option<String>, PaymentsError> {
     let Some(table) = &mut manifest.payments else { return Ok(None) };
     let others = [
         ("`code`", manifest.code.is_some()),
@@ -65,8 +64,8 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path) -> Result<Option<Strin
     let summary = list.summary();
     table.summary = Some(summary);
     let code = script::of(&list);
-    if code.len() > MAX_CODE {
-        return Err(PaymentsError::CodeTooLarge { recipients: summary.recipients, size: code.len() });
+    if code.len() > max_code {
+        return Err(PaymentsError::CodeTooLarge { recipients: summary.recipients, size: code.len(), max_code });
     }
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if !manifest.policy.allow.iter().any(is_own) {

@@ -8,8 +8,9 @@ use alloy::primitives::{Address, U256};
 use crate::model::payments::Summary;
 use crate::model::payments::amounts::{self, Written, is_digits};
 use crate::model::payments::columns::Layout;
+use crate::model::payments::error::MAX_ROWS;
 use crate::model::payments::error::{Cause, ListError, Mistake};
-use crate::model::payments::records::{self, MAX_ROWS, Record};
+use crate::model::payments::records::{self, Record};
 
 /// Payments of one token.
 #[derive(Debug)]

@@ -4,12 +4,8 @@ use std::io::Read;
 use std::path::Path;
 
 use crate::model::payments::amounts::is_number;
-use crate::model::payments::error::{Cause, Mistake};
+use crate::model::payments::error::{Cause, MAX_BYTES, MAX_ROWS, Mistake};
 
-/// The most items that a run may return.
-pub(super) const MAX_ROWS: usize = 10_000;
-/// Enough for that many rows with names and notes, and little enough in case the path is wrong.
-pub(super) const MAX_BYTES: u64 = 4 << 20;
 /// Rows that may precede the payments: titles, and the header.
 const MAX_LEADING_ROWS: usize = 20;
 const SEPARATORS: [u8; 3] = *b",;\t";

@@ -1,12 +1,16 @@
-//! Has the evaluator build a run's first operation as operators would, and adds its answer to the dry run's report.
+//! Has the evaluator build a run's first operation as operators would.
+
+mod estimate;
+mod later_items;
+mod report;
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::B256;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::internal::{
-    Built, Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
+    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Run, Script,
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
@@ -18,22 +22,19 @@ use ditto_workflow::policy::Policy;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::PublishedTrigger;
 
+use self::estimate::Estimate;
+use self::later_items::Failing;
+pub(crate) use self::report::judge;
 use crate::chain::block::Block;
+use crate::chain::cost;
 use crate::chain::simulator::{self, Assumed};
-use crate::chain::{cost, items};
-use crate::model::decoder::Decoder;
 use crate::model::limits::enforced;
 use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
-use crate::model::units::counted;
-use crate::trial::judgement::{self, Judgement, RunContext};
-use crate::trial::later_items::{self, Failing};
-use crate::trial::verdict;
+use crate::trial::judgement::RunContext;
 
 /// Stands in for a network's slots if the manifest has none. They only number the operation and end its validity.
 const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 12 };
-/// Most skipped items that a report names.
-const NAMED: usize = 5;
 
 /// A workflow as operators would have it, and what its run has to do.
 #[derive(Clone, Debug)]
@@ -79,8 +80,12 @@ pub(crate) struct Declared<'a>(pub &'a [Call]);
 
 impl Script for Declared<'_> {
     async fn run(&self, _: &[Event], _: bool) -> Ran {
-        Ran { outcome: Outcome::Calls(self.0.to_vec()), reads: B256::ZERO }
+        ran(self.0.to_vec())
     }
+}
+
+fn ran(calls: Vec<Call>) -> Ran {
+    Ran { outcome: Outcome::Calls(calls), reads: B256::ZERO }
 }
 
 /// The evaluator's answer about a run.
@@ -92,6 +97,10 @@ pub(crate) struct Evaluated {
     events: usize,
     /// How many of its calls would fit one operation, if they are atomic and too many.
     fitting: Option<usize>,
+    /// Whether they would be too many with any `max_call_gas`.
+    never_fits: bool,
+    /// For a list that needs several operations.
+    estimate: Option<Estimate>,
     is_validated: bool,
     /// The items that its later operations will find failing.
     later: Vec<Failing>,
@@ -137,6 +146,25 @@ pub(crate) async fn evaluate(
         }
         _ => None,
     };
+    let mut never_fits = false;
+    if fitting.is_some() {
+        let policy = Arc::new(Policy { maxCallGas: u128::MAX, ..policy.clone() });
+        let unlimited = Assumed { policy, limits: limits.clone(), session: chain.session.clone(), ..chain };
+        let tried = Box::pin(Evaluator { chain: &unlimited, ..evaluator }.evaluate(ran(calls.clone()))).await;
+        never_fits = matches!(tried, Ok(Evaluation::Refused(refusal)) if refusal.may_be_of_size());
+    }
+    let mut estimate = None;
+    if let Evaluation::Operation(first) = &evaluation
+        && let Some(part) = first.trailer.part.as_ref().filter(|part| part.left > 0)
+        && let Some(mut list) = List::read(&calls)
+    {
+        let opening = usize::from(list.items.first().is_some_and(|first| first.key.is_opening()));
+        list.items[opening..].reverse();
+        estimate = match Box::pin(evaluator.evaluate(ran(list.calls()))).await {
+            Ok(Evaluation::Operation(last)) => Estimate::of(part.open_before(), &[first, &last]),
+            _ => Estimate::of(part.open_before(), &[first]),
+        };
+    }
     let mut later = Vec::new();
     if let Evaluation::Operation(built) = &evaluation
         && let Some(part) = built.trailer.part.as_ref().filter(|_| built.task.terms.share.leaves_events())
@@ -157,6 +185,8 @@ pub(crate) async fn evaluate(
         is_divisible,
         events: owed.logs.len(),
         fitting,
+        never_fits,
+        estimate,
         is_validated: chain.session.is_some(),
         later,
         skips_failures: RunOptions::of(workflow).skip_failures,
@@ -181,143 +211,4 @@ impl Evaluated {
 pub(crate) fn plain_calls(returned: &[Call]) -> Vec<Call> {
     let of_items = |list: List| list.items.into_iter().flat_map(|item| item.calls).collect();
     List::read(returned).map_or_else(|| returned.to_vec(), of_items)
-}
-
-/// Judges the calls that a script returned.
-pub(crate) async fn judge(
-    manifest: &Manifest,
-    returned: &[Call],
-    evaluated: Option<&Evaluated>,
-    policy: &Policy,
-    known: &mut Decoder,
-    context: &RunContext<'_>,
-) -> Judgement {
-    let list = List::read(returned);
-    let evaluation = evaluated.map(|evaluated| &evaluated.evaluation);
-    let tried = match (&list, evaluation) {
-        (None, _) => returned,
-        (Some(_), Some(Evaluation::Operation(built))) => &built.calls,
-        (Some(list), refused) => {
-            let is_refused =
-                |key| matches!(refused, Some(Evaluation::Refused(Refusal::At { key: at, .. })) if at == key);
-            let item = list.items.iter().find(|item| is_refused(&item.key)).or(list.items.first());
-            item.map_or(&[][..], |item| &item.calls)
-        }
-    };
-    let mut judged = match tried {
-        [] => Judgement::without_calls(),
-        tried => judgement::of(manifest, tried, policy, known, context).await,
-    };
-    if let Some(list) = &list {
-        add_whole_list(&mut judged, manifest, list, policy, known, context).await;
-    }
-    let Some(evaluated) = evaluated else { return judged };
-    match &evaluated.evaluation {
-        Evaluation::Operation(built) => add_operation(&mut judged, evaluated, built, known),
-        Evaluation::Refused(refusal) => add_refusal(&mut judged, evaluated, refusal, returned.len(), known),
-        Evaluation::Nothing | Evaluation::Trouble(_) => {}
-    }
-    judged
-}
-
-/// Checks what applies to all of a list's operations together: the policy's amounts, and the funds.
-async fn add_whole_list(
-    judged: &mut Judgement,
-    manifest: &Manifest,
-    list: &List,
-    policy: &Policy,
-    known: &Decoder,
-    context: &RunContext<'_>,
-) {
-    let calls = plain_calls(&list.calls());
-    let whole = verdict::policy(manifest, policy, &calls, known);
-    if !whole.allowed {
-        judged.policy = whole;
-        verdict::caps(&mut judged.policy, policy, None, cost::least_fee(context.block));
-    }
-    if manifest.payments.is_none() {
-        judged.warnings.push("the keys of its items become public, and so do the calls of skipped ones".to_owned());
-    }
-    if list.further > 0 {
-        let further = counted(list.further, "further item");
-        judged.warnings.push(format!("the list has {further}, which this dry run did not check"));
-    }
-    if judged.trial.works != Some(false)
-        && let Some(lack) = judgement::shortfall(context, manifest.account.unwrap_or(Address::ZERO), &calls).await
-    {
-        judged.warnings.push(format!("the run would stop and wait for funds: the whole list needs {lack}"));
-    }
-}
-
-fn add_operation(judged: &mut Judgement, evaluated: &Evaluated, built: &Built, known: &Decoder) {
-    if !evaluated.is_validated && judged.trial.works == Some(true) {
-        judged.trial.explanation += "; the account's validation of the operation could not be tried";
-    }
-    let Some(part) = &built.trailer.part else { return };
-    let handled = part.keys().count() as u64;
-    if part.left > 0 && handled > 0 {
-        let operations = part.open_before().div_ceil(handled);
-        judged.trial.explanation += &format!(
-            ". These are {handled} of {} items, so the run needs about {operations} operations",
-            part.open_before()
-        );
-        if let Some(cost) = &mut judged.cost {
-            let whole = |wei: U256| wei.saturating_mul(U256::from(part.open_before())) / U256::from(handled);
-            cost.run_wei = whole(cost.run_wei);
-            cost.most_wei = cost.most_wei.saturating_mul(U256::from(operations));
-            cost.runs = cost.runs.saturating_mul(U256::from(handled)) / U256::from(part.open_before());
-        }
-    } else if part.end != built.trailer.cursor || built.task.terms.share.leaves_events() {
-        judged.trial.explanation += ". The other events follow in further operations";
-    }
-    if let Some(first) = evaluated.later.first().filter(|_| !evaluated.skips_failures) {
-        let remedy = "`on_failure = \"skip\"` lets the others continue";
-        judged.warnings.push(format!("the run would stop and wait at {}; {remedy}", first.in_words(known)));
-    }
-    for failing in evaluated.later.iter().filter(|_| evaluated.skips_failures).take(NAMED) {
-        judged.warnings.push(format!("a later operation would skip {}", failing.in_words(known)));
-    }
-    for skipped in part.skipped.iter().take(NAMED) {
-        judged.warnings.push(format!("it would skip {:?}: {}", skipped.key.to_string(), items::reason(skipped, known)));
-    }
-    if part.skipped.len() > NAMED {
-        judged.warnings.push(format!("its first operation would skip {} more", part.skipped.len() - NAMED));
-    }
-}
-
-fn add_refusal(judged: &mut Judgement, evaluated: &Evaluated, refusal: &Refusal, calls: usize, known: &Decoder) {
-    let advice = evaluated.fitting.map(|fitting| {
-        format!(
-            "One operation takes the first {fitting} of these {calls} calls. Calls that are returned together are atomic: \
-             return them as `items` to spread them over several operations"
-        )
-    });
-    if let Some(breach) = &mut judged.policy.breach {
-        breach.extend(advice.map(|advice| format!("\n{advice}")));
-        return;
-    }
-    // The dry run of atomic calls has more details about a revert.
-    if evaluated.is_divisible || judged.trial.works != Some(false) {
-        judged.trial.works = Some(false);
-        judged.trial.explanation = in_words(refusal, known);
-    }
-    judged.trial.explanation.extend(advice.map(|advice| format!(". {advice}")));
-}
-
-fn in_words(refusal: &Refusal, known: &Decoder) -> String {
-    match refusal {
-        Refusal::Reverts { data, .. } if !data.is_empty() => format!("a call reverts: {}", known.revert(data)),
-        Refusal::Validation { .. } => format!("the account's validation refuses the operation: {refusal}"),
-        Refusal::Policy(breach) => verdict::in_words(breach, known),
-        Refusal::At { key, cause } if !key.is_opening() => {
-            let is_own = matches!(**cause, Refusal::Reverts { .. } | Refusal::ReturnsFalse { .. });
-            let remedy = if is_own {
-                ". With `on_failure = \"skip\"`, it passes a failure that the others do not share"
-            } else {
-                ""
-            };
-            format!("the run waits at {:?}: {}{remedy}", key.to_string(), in_words(cause, known))
-        }
-        other => other.to_string(),
-    }
 }
