@@ -40,6 +40,29 @@ fn dry_run_reason(reason: &str) -> Bytes {
     if reason == NO_CODE { Bytes::new() } else { failed_op(reason) }
 }
 
+/// Answers the module's two questions about spent occurrences.
+fn spent(state: &State, data: &[u8]) -> Result<Vec<u8>, Bytes> {
+    Ok(match selector(data) {
+        Module::spentCall::SELECTOR => {
+            let call = decoded::<Module::spentCall>(data)?;
+            let asked = call.accounts.into_iter().zip(call.sessionNonces);
+            Module::spentCall::abi_encode_returns(&asked.map(|one| state.spent.contains(&one)).collect())
+        }
+        Module::spentWordsCall::SELECTOR => {
+            let call = decoded::<Module::spentWordsCall>(data)?;
+            let mut words = vec![U256::ZERO; call.count.to()];
+            for (_, occurrence) in state.spent.iter().filter(|(account, _)| *account == call.account) {
+                let position = (*occurrence >> 8usize).checked_sub(call.first).and_then(|at| usize::try_from(at).ok());
+                if let Some(word) = position.and_then(|position| words.get_mut(position)) {
+                    word.set_bit(occurrence.byte(0).into(), true);
+                }
+            }
+            Module::spentWordsCall::abi_encode_returns(&words)
+        }
+        _ => return Err(Bytes::new()),
+    })
+}
+
 impl Chain {
     /// Answers a call at a block.
     ///
@@ -133,23 +156,7 @@ impl Chain {
             payeesOfCall::SELECTOR => {
                 payeesOfCall::abi_encode_returns(&state.payer(decoded::<payeesOfCall>(data)?.account).list.to_vec())
             }
-            Module::spentCall::SELECTOR => {
-                let call = decoded::<Module::spentCall>(data)?;
-                let asked = call.accounts.into_iter().zip(call.sessionNonces);
-                Module::spentCall::abi_encode_returns(&asked.map(|one| state.spent.contains(&one)).collect())
-            }
-            Module::spentWordsCall::SELECTOR => {
-                let call = decoded::<Module::spentWordsCall>(data)?;
-                let mut words = vec![U256::ZERO; call.count.to()];
-                for (_, occurrence) in state.spent.iter().filter(|(account, _)| *account == call.account) {
-                    let position =
-                        (*occurrence >> 8usize).checked_sub(call.first).and_then(|at| usize::try_from(at).ok());
-                    if let Some(word) = position.and_then(|position| words.get_mut(position)) {
-                        word.set_bit(occurrence.byte(0).into(), true);
-                    }
-                }
-                Module::spentWordsCall::abi_encode_returns(&words)
-            }
+            Module::spentCall::SELECTOR | Module::spentWordsCall::SELECTOR => spent(state, data)?,
             restingCall::SELECTOR if to == HANDLER => {
                 let resting = state.suspended.iter().filter(|(_, until)| **until > block.time);
                 let rest = |(operator, until): (&Address, &u64)| Resting { operator: *operator, until: *until };

@@ -2,12 +2,14 @@
 //!
 //! All of it is drawn last and from its own random numbers, so `--fourth-edition` replays a seed as it was without.
 
+use ditto_model::{Schedule, Version};
+
 use super::{DEEPEST, DETECTION_SLOTS, FaultEvent, Setting};
 use crate::age::{FIRST_SLOT, NEVER};
 use crate::chain::FINALITY;
 use crate::jobs::{self, Stage};
 use crate::random::Random;
-use crate::story::EARLY;
+use crate::story::{Act, EARLY};
 use crate::verdict::PATIENCE_SLOTS;
 use crate::world::LinkQuality;
 
@@ -30,12 +32,12 @@ impl Setting {
             (None, _) => None,
         };
         let has_parts = fourth.is_none() && self.age.fifth_edition_after != Some(NEVER) && !self.age.has_old_module;
-        let has_jobs = has_parts && self.slots != DETECTION_SLOTS && random.happens(600);
+        let has_jobs = has_parts && self.slots != DETECTION_SLOTS && random.happens(600) && !self.has_rare_story();
         if self.age.fifth_edition_after.is_none() {
             if random.happens(300) {
                 self.finality = SLOW_FINALITY;
             }
-            if has_jobs && random.happens(300) {
+            if has_jobs && random.happens(400) {
                 self.make_healthy(random);
             }
             if self.triggers.source && random.happens(if self.is_healthy { 800 } else { 400 }) {
@@ -49,6 +51,13 @@ impl Setting {
             self.add_long_halt(random);
         }
         self.happenings.sort_by_key(|(time, _)| *time);
+    }
+
+    /// Whether its story has a time zone or a feed. Few seeds do, so jobs leave those in place.
+    fn has_rare_story(&self) -> bool {
+        let is_rare =
+            |version: &Version| version.follows_feed || matches!(version.schedule, Some(Schedule::Daily { .. }));
+        self.story.iter().any(|step| matches!(&step.act, Act::Publish(_, spec) if is_rare(&spec.version)))
     }
 
     /// Replaces the story by jobs.
@@ -79,7 +88,7 @@ impl Setting {
             self.happenings.push((at, FaultEvent::Reorganised(DEEPEST as usize, random.happens(300))));
         }
         // With a longer lag, no reorganisation reaches a pin.
-        if !self.is_healthy && self.pin_lag <= 1 && random.happens(300) {
+        if !self.is_healthy && self.pin_lag <= 1 && random.happens(450) {
             let pinned = random.within(3, self.slots - 2) * self.slot_seconds - self.pin_lag;
             self.story.extend(jobs::twins(pinned.cast_signed()));
             self.story.sort_by_key(|step| step.second);
