@@ -203,7 +203,7 @@ impl History {
         if effect == Effect::Ended {
             let has_nothing_to_run = workflow.empty_runs.contains(&slot) || workflow.failed_runs.contains(&slot);
             let is_finished = run.version.payments == Payments::PerItem && run.items.is_empty();
-            let may_end = is_finished || (run.has_successor && (run.is_blocked() || has_nothing_to_run));
+            let may_end = is_finished || run.must_end() || (run.has_successor && has_nothing_to_run);
             return if run.open.is_some() && may_end { Ok(()) } else { Err(Violation::WrongEffect { slot, effect }) };
         }
         let leaves_events = self.check_events(execution, run)?;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::history::{Effect, Execution, History};
-use crate::owed::{Run, Waiting};
+use crate::owed::{REVERTS, Run, Waiting};
 
 /// For each chain, a number of its first events.
 pub(crate) type Positions = BTreeMap<u64, usize>;
@@ -33,8 +33,8 @@ pub(crate) struct Ledger {
     pub disarmed_in: Option<u64>,
     /// The versions of the reverts since the last success.
     pub reverts: Vec<u64>,
-    /// Whether the last success only skipped a payment that kept reverting.
-    pub gave_up: bool,
+    /// The version of the last success, if one more revert would have suspended it.
+    pub spared: Option<u64>,
     pub saves: u64,
 }
 
@@ -109,7 +109,7 @@ impl History {
         ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
         ledger.backlog = left.first().map(|_| slot);
         ledger.fired_for = (leaves && !has_parts).then_some(execution.id);
-        ledger.gave_up = run.gives_up && execution.effect != Effect::Paid && !execution.part.skipped.is_empty();
+        ledger.spared = (ledger.reverts_of(execution.id) + 1 == REVERTS).then_some(execution.id);
         ledger.saves += u64::from(execution.state.is_some());
         ledger.reverts.clear();
     }

@@ -6,7 +6,7 @@ use crate::ledger::{Ledger, Listed, Open, Positions};
 use crate::payments::Token;
 
 /// Consecutive reverts after which a version is suspended.
-const REVERTS: usize = 5;
+pub(crate) const REVERTS: usize = 5;
 
 /// Why no run is owed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -142,7 +142,7 @@ impl History {
         require(!standing.is_paused, Reason::Paused)?;
         require(!standing.is_unfunded, Reason::Unfunded)?;
         // A blocked run is owed its end if it holds up the next one. For an execution, the payments' checks say more.
-        require(!run.is_blocked() || run.has_successor || execution.is_some(), Reason::Blocked)?;
+        require(!run.is_blocked() || run.must_end() || execution.is_some(), Reason::Blocked)?;
         Ok(run)
     }
 
@@ -296,7 +296,10 @@ impl Moment<'_> {
             has_parts,
             open: open.cloned(),
             has_successor: false,
-            gives_up: has_parts && version.skips_failures && ledger.reverts_of(id) + 1 == REVERTS && !ledger.gave_up,
+            gives_up: has_parts
+                && version.skips_failures
+                && ledger.reverts_of(id) + 1 == REVERTS
+                && ledger.spared != Some(id),
         }
     }
 

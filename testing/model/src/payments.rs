@@ -68,8 +68,17 @@ impl Run {
     /// Whether it has to wait for funds, for a budget, or for a payment that it may not skip.
     pub(crate) fn is_blocked(&self) -> bool {
         let Some(&first) = self.payees().first().filter(|_| !self.gives_up && !self.rearms) else { return false };
-        let is_spent = self.version.per_run != 0 && self.spent() >= self.version.per_run;
-        self.token.is_stopped || is_spent || (self.token.refuses(first) && !self.version.skips_failures)
+        self.token.is_stopped || self.is_spent() || (self.token.refuses(first) && !self.version.skips_failures)
+    }
+
+    /// Whether it is blocked and has to make way for the next run. Without events, that run would pay the first items
+    /// again and stop at the same place, unless it is the budget that is missing.
+    pub(crate) fn must_end(&self) -> bool {
+        self.is_blocked() && self.has_successor && (!self.events.is_empty() || self.is_spent())
+    }
+
+    fn is_spent(&self) -> bool {
+        self.version.per_run != 0 && self.spent() >= self.version.per_run
     }
 
     /// Its list after an execution that does not finish it.

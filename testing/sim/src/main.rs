@@ -184,6 +184,9 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     if options.third_edition {
         setting.age.fourth_edition_after = Some(age::NEVER);
     }
+    if options.fourth_edition {
+        setting.age.fifth_edition_after = Some(age::NEVER);
+    }
     if log {
         println!("{setting:?}");
     }
