@@ -1,6 +1,8 @@
 //! Why a run has no operation.
 
 use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolError;
+use ditto_chain::bindings::EntryPoint::{FailedOp, FailedOpWithRevert};
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::verdict::Reason;
 use ditto_workflow::internal::decode_revert;
@@ -8,6 +10,9 @@ use ditto_workflow::policy::Breach;
 use ditto_workflow::state::DirectSave;
 
 use crate::list::{Key, MAX_ITEMS};
+
+/// The EntryPoint's codes for a paymaster that is not deployed, reverts, or rejects the signature.
+const PAYMASTER_REFUSALS: [&str; 3] = ["AA30", "AA33", "AA34"];
 
 /// A reason that follows from the pins, so that all operators find it.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -137,8 +142,11 @@ impl Refusal {
     /// Whether an operation with fewer calls may avoid it.
     #[must_use]
     pub fn depends_on_calls(&self) -> bool {
-        !matches!(self.cause(), Self::FeeCap { .. } | Self::Policy(Breach::Unreadable | Breach::Paymaster(_)))
-            && matches!(self.reason(), Reason::Policy | Reason::Reverts)
+        match self.cause() {
+            Self::FeeCap { .. } | Self::Policy(Breach::Unreadable | Breach::Paymaster(_)) => false,
+            Self::Validation { data } => !is_paymasters_refusal(data),
+            _ => matches!(self.reason(), Reason::Policy | Reason::Reverts),
+        }
     }
 
     /// Whether the cause may be that the calls are too many for one operation. Running out of gas leaves no revert data.
@@ -160,6 +168,13 @@ impl Refusal {
             _ => None,
         }
     }
+}
+
+/// Whether a paymaster refuses an operation, or has no code. Nobody would pay for the script's runs with fewer events.
+fn is_paymasters_refusal(data: &[u8]) -> bool {
+    let reason = FailedOp::abi_decode(data).map(|failed| failed.reason);
+    let reason = reason.or_else(|_| FailedOpWithRevert::abi_decode(data).map(|failed| failed.reason));
+    data.is_empty() || reason.is_ok_and(|reason| PAYMASTER_REFUSALS.iter().any(|code| reason.starts_with(code)))
 }
 
 fn limit_name(budget: Option<usize>) -> String {

@@ -175,8 +175,9 @@ impl History for Before<'_> {
         let mut cached = self.chains.reverted.lock().await;
         if cached.is_none() {
             let has_count = workflow.limit().is_some_and(|limit| limit.count != 0);
-            let latest = operations.iter().rev().take(if has_count { COUNTED } else { 2 * REVERTS });
-            let since = rules.schedule().start_seconds(latest.last().map_or(execution.slot, |(first, _)| first.slot));
+            let latest = operations.len().saturating_sub(if has_count { COUNTED } else { 2 * REVERTS });
+            let since =
+                rules.schedule().start_seconds(operations.get(latest).map_or(execution.slot, |(first, _)| first.slot));
             let read = Operations::selected(network, account, since, |outcome| outcome.failure.is_some()).await;
             *cached = Some(read.or(Err(Unknown))?);
         }

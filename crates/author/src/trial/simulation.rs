@@ -10,6 +10,7 @@ use clap::Args;
 use ditto_chain::{Batcher, Rpc};
 use ditto_evaluator::internal::{LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, waits_long};
 use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox::{
@@ -132,21 +133,7 @@ pub(crate) async fn simulate_with(
         chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
     let batchers: Arc<slot::Chains> = Arc::new(batchers);
     let reads = Arc::new(SlotReads::new(batchers.clone(), &pins));
-    let (subject, events) = match published {
-        Some(Published { subject, is_owed: true, .. }) => {
-            let events = (subject.owed.logs.to_vec(), subject.owed.more);
-            (Some(subject), events)
-        }
-        other => {
-            let events = match project.declared {
-                Some(_) => Default::default(),
-                None => holding::events(manifest, &chains, &blocks).await,
-            };
-            let subject = other.map(|published| published.subject);
-            let subject = subject.or_else(|| Subject::unpublished(manifest, options.id, block));
-            (subject.map(|subject| subject.with_events(events.clone(), &pins, block)), events)
-        }
-    };
+    let (subject, events) = subject_of(project, published, options.id, &chains, &blocks, &pins).await;
     let handled = subject.as_ref().and_then(|subject| subject.owed.progress.as_ref()?.handled_keys());
     let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, reads, config, handled };
     let mut made = match &project.declared {
@@ -161,16 +148,7 @@ pub(crate) async fn simulate_with(
         }
         _ => None,
     };
-    let is_list = matches!(&made.report.outcome, Outcome::Calls(calls) if List::is_list(calls));
-    if let Some(calls) = evaluated.as_ref().and_then(evaluation::Evaluated::calls_for_events).filter(|_| !is_list) {
-        made.report.outcome = Outcome::Calls(calls.to_vec());
-    }
-    let mut returned = None;
-    if let Outcome::Calls(calls) = &mut made.report.outcome {
-        let only_skips = evaluated.as_ref().is_some_and(evaluation::Evaluated::skips);
-        returned = (is_list || (calls.is_empty() && only_skips)).then(|| calls.clone());
-        *calls = evaluation::plain_calls(calls);
-    }
+    let returned = show_plain_calls(&mut made.report.outcome, evaluated.as_ref());
     let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
     let discards = returned.is_none() && matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
@@ -185,24 +163,9 @@ pub(crate) async fn simulate_with(
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
     described.watching =
         crate::trial::sleep::in_words(manifest, (&made.report, made.observed), &batchers, &blocks).await;
-    let waits = |subject: &Subject| subject.workflow.events().next().is_some() && waits_long(&subject.workflow);
-    if edition.rules().long_waits && subject.as_ref().is_some_and(waits) && !manifest.overlap {
-        let days = LONGEST_WAIT_DAYS;
-        described
-            .watching
-            .push(format!("its events wait for its other triggers and its `interval`, for at most {days} days"));
-    }
+    described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
     (described.discards, described.state) = (discards, state);
-    if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
-        let problem =
-            "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
-        described.warnings.push(problem.into());
-        if discards {
-            let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
-            described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
-            (described.outcome, described.discards) = ("bad_output", false);
-        }
-    }
+    refuse_discards(project, edition, &mut described);
     add_written_mistakes(project, &mut described);
     described.warnings.extend(hazards::chain::of_project(project, rpc, block).await);
     described.warnings.extend(sdk::warning(&project.code, sdk, edition));
@@ -235,6 +198,77 @@ pub(crate) async fn simulate_with(
         (described.events, described.changes) = (judged.events, judged.changes);
     }
     Ok(described)
+}
+
+/// The workflow that the evaluator judges, and the events that its script receives.
+async fn subject_of(
+    project: &Project,
+    published: Option<Published>,
+    id: WorkflowId,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+    pins: &[Pin],
+) -> (Option<Subject>, (Vec<Event>, bool)) {
+    let manifest = &project.manifest;
+    let block = &blocks[&manifest.target_chain];
+    match published {
+        Some(Published { subject, is_owed: true, .. }) => {
+            let events = (subject.owed.logs.to_vec(), subject.owed.more);
+            (Some(subject), events)
+        }
+        other => {
+            let events = match project.declared {
+                Some(_) => Default::default(),
+                None => holding::events(manifest, chains, blocks).await,
+            };
+            let subject = other.map(|published| published.subject);
+            let subject = subject.or_else(|| Subject::unpublished(manifest, id, block));
+            (subject.map(|subject| subject.with_events(events.clone(), pins, block)), events)
+        }
+    }
+}
+
+/// Replaces an outcome by the calls to show: all of a list's, or those for the first operation's events. Returns the
+/// calls to judge, if they differ from those or are none.
+fn show_plain_calls(
+    outcome: &mut Outcome,
+    evaluated: Option<&evaluation::Evaluated>,
+) -> Option<Vec<ditto_sandbox::Call>> {
+    let is_list = matches!(&*outcome, Outcome::Calls(calls) if List::is_list(calls));
+    if let Some(calls) = evaluated.and_then(evaluation::Evaluated::calls_for_events).filter(|_| !is_list) {
+        *outcome = Outcome::Calls(calls.to_vec());
+    }
+    let mut returned = None;
+    if let Outcome::Calls(calls) = outcome {
+        let only_skips = evaluated.is_some_and(evaluation::Evaluated::skips);
+        returned = (is_list || (calls.is_empty() && only_skips)).then(|| calls.clone());
+        *calls = evaluation::plain_calls(calls);
+    }
+    returned
+}
+
+fn longest_wait(subject: &Subject, edition: Edition) -> Option<String> {
+    let workflow = &subject.workflow;
+    let has_events = workflow.events().next().is_some() && workflow.is_serial(edition);
+    let waits = has_events && edition.rules().long_waits && waits_long(workflow);
+    waits.then(|| {
+        format!("its events wait for its other triggers and its `interval`, for at most {LONGEST_WAIT_DAYS} days")
+    })
+}
+
+/// Reports `return "discard"` on a network that does not know it.
+fn refuse_discards(project: &Project, edition: Edition, described: &mut RunReport) {
+    let discards = described.discards;
+    if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
+        let problem =
+            "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
+        described.warnings.push(problem.into());
+        if discards {
+            let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
+            described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
+            (described.outcome, described.discards) = ("bad_output", false);
+        }
+    }
 }
 
 /// Adds the problems that the manifest and the code show without a run.

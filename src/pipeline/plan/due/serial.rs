@@ -80,8 +80,10 @@ impl Occurrences {
                 |(tried, seen): (Slot, _)| (first..slot).contains(&tried) && executed.is_none_or(|now| now == seen);
             !attempted.is_some_and(has_tried) && executed.flatten() < Some(first)
         };
+        // Further attempts would only add to an overload.
+        let has_time = || !self.in_flight.was_overloaded(first);
         let is_attempt = is_attempt(edition, workflow.id, first, slot, every)
-            || (is_prompt_retry(edition, first, slot, every) && was_missed());
+            || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed());
         // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
         let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
         let predecessors = workflow.predecessors.iter().filter(|_| inherits).map(|publication| publication.id);

@@ -64,22 +64,9 @@ fn spent(state: &State, data: &[u8]) -> Result<Vec<u8>, Bytes> {
 }
 
 impl Chain {
-    /// Answers a call at a block.
-    ///
-    /// # Errors
-    /// The revert data.
-    pub(super) fn call(
-        &mut self,
-        block: &Block,
-        (from, to): (Address, Address),
-        data: &[u8],
-        overrides: Option<&serde_json::Value>,
-    ) -> Result<Bytes, Bytes> {
-        if let Some(returned) = self.call_injected(block, to, data, overrides)? {
-            return Ok(returned.into());
-        }
-        let (contracts, state) = (self.terms.contracts, &block.state);
-        let returned = match selector(data) {
+    /// Answers a view of the AttestationCenter's terms or progress; `None` for another call.
+    fn read_center(&self, state: &State, data: &[u8]) -> Result<Option<Vec<u8>>, Bytes> {
+        Ok(Some(match selector(data) {
             Center::taskDefinitionCall::SELECTOR => {
                 Center::taskDefinitionCall::abi_encode_returns(&Center::TaskDefinition {
                     approveNumerator: 2,
@@ -111,6 +98,29 @@ impl Chain {
                 perOperation: 40_000,
                 base: 150_000,
             }),
+            _ => return Ok(None),
+        }))
+    }
+
+    /// Answers a call at a block.
+    ///
+    /// # Errors
+    /// The revert data.
+    pub(super) fn call(
+        &mut self,
+        block: &Block,
+        (from, to): (Address, Address),
+        data: &[u8],
+        overrides: Option<&serde_json::Value>,
+    ) -> Result<Bytes, Bytes> {
+        if let Some(returned) = self.call_injected(block, to, data, overrides)? {
+            return Ok(returned.into());
+        }
+        let (contracts, state) = (self.terms.contracts, &block.state);
+        if let Some(returned) = self.read_center(state, data)? {
+            return Ok(returned.into());
+        }
+        let returned = match selector(data) {
             Center::submitCall::SELECTOR => {
                 let mut after = State::clone(state);
                 self.submit(&mut after, (block.number + 1, block.time + 1), from, data)?;
