@@ -104,10 +104,14 @@ class Predictions(Job):
         self.watch(self.token, list(promised), lambda balances: balances == promised)
         self.expect_no_change(self.token, self.token.balances(list(promised)))
         wrong = []
+        paid = 0
         for one in self.published:
             is_paid = set(self.token.balances(one.owed()).values()) == {1}
+            paid += is_paid
             outcome = "was paid" if is_paid else "was not paid"
             wrong += [f"`{name}` is wrong, it {outcome}: {one.case}" for name, good in one.predicted.items() if good != is_paid]
+        if paid < len(self.published) // 3:
+            wrong.append(f"only {paid} of {len(self.published)} cases were paid")
         if wrong:
             raise Failure("\n".join(wrong))
 
@@ -124,10 +128,12 @@ class Predictions(Job):
             self.sender.send(self.token.address, "refuse(address)", recipients[case.refused])
         shop = self.sender.deploy("Shop") if case.form == "events" else ""
         project = self.directory / str(index)
-        project.mkdir()
+        self.command("new", project, "--account", owner.account)
         shutil.copy(SCRIPT, project / "workflow.ts")
-        manifest = self.manifest(case, owner.account, shop, recipients[0])
-        (project / "workflow.toml").write_text(manifest + self.network.file.read_text())
+        file = project / "workflow.toml"
+        # `new` writes the network's tables last.
+        tables = file.read_text()[file.read_text().index(f"\n[chains.{CHAIN_ID}]") :]
+        file.write_text(self.manifest(case, owner.account, shop, recipients[0]) + tables)
         is_clean = self.run_is_clean(project)
         report = json.loads(self.network.workflow("publish", project, "--key", owner.key, "--json").stdout or "{}")
         if report.get("workflow"):
@@ -154,7 +160,13 @@ target_chain = {CHAIN_ID}
 count = 1
 on_failure = "{"skip" if case.skips else "wait"}"
 triggers = [{{ {event if shop else "every = 1"} }}]
-args = {{ token = "{self.token.address}", first = "{first}", count = {case.count}, padding = {case.padding}, form = "{case.form}" }}
+
+[args]
+token = "{self.token.address}"
+first = "{first}"
+count = {case.count}
+padding = {case.padding}
+form = "{case.form}"
 
 [policy]
 max_call_gas = {case.max_call_gas}

@@ -132,7 +132,7 @@ fn main() -> anyhow::Result<ExitCode> {
     let arguments: Vec<String> =
         editions.iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| (*flag).to_owned()).collect();
     if options.overload {
-        return load::compare(options.from);
+        return load::compare(options.from, &arguments);
     }
     if options.full_chain {
         return full_chain::compare(options.from);

@@ -211,6 +211,17 @@ impl Agenda {
         }
     }
 
+    /// Wakes workflows whose executions have changed. For a replaced one, it wakes the version that continues its runs.
+    pub(super) fn wake_with_successors(&mut self, mut ids: Vec<WorkflowId>) {
+        let replaced: BTreeSet<WorkflowId> = ids.iter().copied().filter(|id| !self.entries.contains_key(id)).collect();
+        if !replaced.is_empty() {
+            let successors =
+                self.workflows().filter(|workflow| workflow.replaces().iter().any(|id| replaced.contains(id)));
+            ids.extend(successors.map(|workflow| workflow.id));
+        }
+        self.wake(ids);
+    }
+
     /// Wakes the workflows whose sleep may rest on an execution in this slot or later; with 0, on any evaluation.
     pub(super) fn wake_quiet(&mut self, since: Slot) {
         let recent = self.entries.iter().filter(|(_, entry)| entry.quiet.is_some() && entry.executed_in >= since);

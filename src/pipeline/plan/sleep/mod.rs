@@ -231,7 +231,7 @@ impl Reserved<'_> {
         };
         if context.end.within(refresh).await == Some(true) && !context.gate.is_void() {
             // The index of executions has usually reached the pin by now, so a run continues in this slot already.
-            pass.agenda().wake(occurrences.take_with_parts());
+            pass.agenda().wake_with_successors(occurrences.take_with_parts());
             pass.visit().await;
             let sleepers = pass.agenda().recheck(scheduler.config.recheck, slot.now());
             pass.send(sleepers).await;
@@ -288,7 +288,7 @@ impl Reserved<'_> {
             // The records of attempts are gone, so their due times are retried. A slot may have had two plans.
             agenda.retime_recent(2 * occurrences.attempt_every_in(slot));
         }
-        agenda.wake(changes.woken);
+        agenda.wake_with_successors(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
         step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));

@@ -114,7 +114,11 @@ impl Executions {
         let is_on_chain = index.tip().and_then(|tip| self.node.rpc().descends(pin(context), tip)) == Some(true);
         let mut recent = index.record((workflow.id, workflow.account, Source::Lane)).executed.recent;
         let last = recent.pop().filter(|last| last.success == Some(true) && !last.share.leaves_events())?;
-        // A run serves the due times up to its first operation.
+        // A run serves the due times up to its first operation, which may be an earlier version's.
+        for version in workflow.predecessors.iter().filter(|version| version.id != workflow.id) {
+            recent.extend(index.record((version.id, workflow.account, Source::Lane)).executed.recent);
+        }
+        recent.sort_by_key(|one| one.slot);
         let successes = recent.iter().rev().filter(|one| one.success != Some(false));
         let first = successes.take_while(|one| one.share.leaves_events()).last().unwrap_or(&last);
         (is_on_chain && first.slot >= due_slot).then_some(last.slot)

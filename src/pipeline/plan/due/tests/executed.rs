@@ -44,11 +44,16 @@ async fn a_finished_workflow_causes_no_more_requests() {
     let operator = bench.operator();
     bench.chain().spent = vec![101];
     let due = |slot| operator.due(slot, vec![every(1), limit(1, 0)]);
+    // The bench follows no heads, so each plan asks whether its pin descends from the last one.
+    operator.all_candidates(1_151, &[]).await;
+    let before = bench.chain().asked;
+    operator.all_candidates(1_156, &[]).await;
+    let for_the_pin = bench.chain().asked - before;
     // An hour after the last slot that shares a bitmap word with its execution.
     assert_eq!(due(1_161).await, []);
     let asked = bench.chain().asked;
     assert_eq!(due(1_166).await, []);
-    assert_eq!(bench.chain().asked, asked);
+    assert_eq!(bench.chain().asked, asked + for_the_pin);
 }
 
 #[tokio::test]
