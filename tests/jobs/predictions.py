@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import re
 import shutil
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -11,12 +12,12 @@ from chain import CHAIN_ID
 from evm import Failure, Token, addresses
 from job import Job, Owner
 
-from network import AGE_DAYS
+from network import AGE_DAYS, OTHER_CHAIN_ID
 
 SEED = int(os.environ.get("SEED", "1"))
 SCRIPT = Path(__file__).with_suffix(".ts")
 # Warnings with which the commands say that a run would not finish.
-PROBLEMS = ("operators would execute nothing", "the run would stop", "cannot pay for gas")
+PROBLEMS = ("operators would execute nothing", "the run would stop", "cannot pay for gas", "no dry run")
 
 
 @dataclass(frozen=True)
@@ -133,6 +134,8 @@ class Predictions(Job):
         file = project / "workflow.toml"
         # `new` writes the network's tables last.
         tables = file.read_text()[file.read_text().index(f"\n[chains.{CHAIN_ID}]") :]
+        # The other chain is younger than the target chain's present block, so no dry run could read it.
+        tables = re.sub(rf"\[chains\.{OTHER_CHAIN_ID}\].*?(?=\n\[)", "", tables, flags=re.DOTALL)
         file.write_text(self.manifest(case, owner.account, shop, recipients[0]) + tables)
         is_clean = self.run_is_clean(project)
         report = json.loads(self.network.workflow("publish", project, "--key", owner.key, "--json").stdout or "{}")
