@@ -30,12 +30,7 @@ pub(crate) async fn current_attempt(
         attempt.tells &= attempt.works || status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active);
         return Ok(attempt);
     }
-    if renews && status.waits_for_another_day(network) {
-        attempt.tells = false;
-        attempt.works = true;
-        attempt.problems.clear();
-        attempt.watching.push("today's budget is spent; it renews before the next run".to_owned());
-    }
+    attempt.tells &= !(renews && status.waits_for_another_day(network));
     attempt.tells &= status.is_armed() != Some(false);
     let steps = declared_calls(code).and_then(Result::ok);
     attempt.tells &= attempt.works || !steps.is_some_and(|steps| next_run::may_recover(status, &steps));

@@ -73,7 +73,7 @@ static STORIES: [Story; 25] = [
     ("existing wallets", accounts::existing_wallets_work_from_the_command_line_and_the_page),
     ("own wallet", accounts::a_wallet_publishes_and_cancels_from_files),
     ("corrected", edits::an_edit_keeps_the_open_run_and_the_spent_budget),
-    ("modelled", modelled::edits_during_backlogs_pay_what_the_model_owes),
+    ("modelled", modelled::edits_between_backlogs_pay_what_the_model_owes),
     // The network prints its commands for the last account, which the last story gets.
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),
 ];

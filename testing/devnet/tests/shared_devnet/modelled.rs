@@ -1,4 +1,4 @@
-//! An author edits an event workflow in the middle of backlogs, cancels it and publishes it again. The reference model
+//! An author edits an event workflow between backlogs, cancels it and publishes it again. The reference model
 //! judges what the chain then shows.
 
 use alloy::primitives::{Address, B256, U256, keccak256};
@@ -8,8 +8,9 @@ use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
 use ditto_devnet::anvil::CHAIN_ID;
-use ditto_model::{Action, Block, Effect, Event, Execution, History, Patience, Version, Workflow};
+use ditto_model::{Action, Block, Effect, Event, Execution, Fifth, History, Patience, Version, Workflow};
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_protocol::task::Share;
 use serde_json::json;
 
 use super::chain::{deploy, sent};
@@ -34,21 +35,20 @@ struct Author<'a> {
     actions: Vec<(u64, Action)>,
 }
 
-pub fn edits_during_backlogs_pay_what_the_model_owes(shared: &SharedDevnet) {
+pub fn edits_between_backlogs_pay_what_the_model_owes(shared: &SharedDevnet) {
     let mut author = Author::new(shared);
     let first_slot = author.slot();
 
-    // The interval holds back the rest of the backlog while the filter is widened.
+    // The interval applies to the whole backlog. A wider filter does not bring back the events before its end.
     author.publish(&[1], Version { interval: 3_600, ..Version::default() });
     author.order(2, 1..201);
     author.order(1, 201..801);
-    author.wait_for(700);
-    author.publish(&[1, 2], Version { count: 3, ..Version::default() });
     author.wait_for(800);
+    author.publish(&[1, 2], Version { count: 2, ..Version::default() });
 
-    // The count does the same while it is narrowed.
+    // So does the count, which then holds back later events until the filter is narrowed.
     author.order(1, 801..1_321);
-    author.wait_for(1_300);
+    author.wait_for(1_320);
     author.order(2, 1_321..1_351);
     let id = author.publish(&[2], Version::default());
     author.wait_for(1_350);
@@ -65,7 +65,7 @@ pub fn edits_during_backlogs_pay_what_the_model_owes(shared: &SharedDevnet) {
         assert_eq!(history.judge(&history.workflows[0], &Patience { healthy, slots, max_age: u64::MAX }), Ok(()));
     }
     let paid: Vec<usize> = history.workflows[0].executions.iter().map(|one| one.events.len()).collect();
-    assert_eq!(paid, [500, 100, 500, 30, 1]);
+    assert_eq!(paid, [500, 100, 500, 20, 30, 1]);
     steps_leave_unconfirmed_events(&author);
 }
 
@@ -162,8 +162,7 @@ impl<'a> Author<'a> {
             let events = ids.iter().flat_map(|ids| ids.chunks(2)).map(|id| u16::from_be_bytes([id[0], id[1]]).into());
             Execution {
                 id,
-                // A run that leaves events shifts its slot, and sets the first bit.
-                slot: if number >> 63 == 1 { number << 1 >> 2 } else { number },
+                slot: Share::read(number).0,
                 time: log.block_timestamp.unwrap(),
                 is_canonical: true,
                 effect: if payment.is_some() { Effect::Paid } else { Effect::Reverted },
@@ -187,6 +186,7 @@ impl<'a> Author<'a> {
             genesis: network.config.genesis_seconds,
             slot_seconds: network.config.slot_seconds,
             pin_lag: network.pin_lag_seconds,
+            fifth: Some(Fifth { from: 0, period: network.config.attempt_every(), has_parts: true }),
             chains: [(CHAIN_ID, orders.iter().map(block).collect())].into(),
             workflows: vec![Workflow { actions, executions, ..Workflow::default() }],
             ..History::default()
