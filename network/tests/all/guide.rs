@@ -194,10 +194,10 @@ fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
 #[test]
 #[ignore = "needs all binaries: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_executions_on_rollups() {
-    // `arbBlockNumber` and `arbBlockHash`; 5,000,000 wei for each of a byte's 16 units; the same for the OP stack.
+    // `arbBlockNumber` and `arbBlockHash`; 80,000,000 wei for a byte; the same for the OP stack.
     let arbitrum = [
         (Address::with_last_byte(0x64), "0x36600414600e57600435406010565b435b5f5260205ff3"),
-        (Address::with_last_byte(0x6c), "0x63004c4b4060205260c05ff3"),
+        (Address::with_last_byte(0x6c), "0x6304c4b40060205260c05ff3"),
     ];
     let optimism = [(address!("420000000000000000000000000000000000000F"), "0x650746a52880005f5260205ff3")];
     for (chain, contracts) in [(ARBITRUM, &arbitrum[..]), (10, &optimism[..])] {

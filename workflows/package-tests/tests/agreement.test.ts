@@ -110,8 +110,8 @@ test.each([
 ] as [string, object, string?][])("both warn of %j (%#)", async (mistake, fields, body = "") => {
   const [manifest, code] = [manifestOf(fields), `export default { run(ctx: any) { ${body} } };\n`];
   const plan = await actions.preparePublish(user.client, { network: devnet.network, manifest, code: manifest.steps ? undefined : code });
-  // The dry run also fails for a low fee cap.
-  expect(found(plan.warnings)).toEqual(mistake === "cheap" ? ["refused", mistake] : [mistake].filter(Boolean));
+  // The dry run also fails for a low fee cap, and for a daily fee limit below one operation.
+  expect(found(plan.warnings)).toEqual(["cheap", "daily"].includes(mistake) ? ["refused", mistake] : [mistake].filter(Boolean));
   expect(plan.warnings.join()).not.toMatch(/ditto-operator|`--|workflow\.toml/);
   const chains = { ...devnet.tables.chains, ...(mistake === "chain" && { 10: { rpc: devnet.tables.chains[31337].rpc } }) };
   const { warnings } = await workflowJson(directory({ "workflow.toml": stringify({ ...manifest, chains }), "workflow.ts": code }), "publish", "--dry-run");
