@@ -50,6 +50,7 @@ pub mod occurrence;
 pub mod operators;
 pub mod paymaster;
 pub mod proposal;
+mod proposed_pins;
 pub mod quorum;
 #[cfg(unix)]
 mod released;
@@ -71,7 +72,7 @@ pub mod internal {
     pub use crate::network::changes::{added_chains, adopt_founding_chains, reads_chain};
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
-    pub use crate::proposal::proposed_pins;
+    pub use crate::proposed_pins::proposed_pins;
     pub use crate::surcharge::Surcharge;
     pub use crate::target_pin::pinned_number;
 }

@@ -185,15 +185,6 @@ impl ProposedBatch {
     }
 }
 
-/// The pins that a slot's proposals list and sign. From the fifth edition on that is only the target chain's, so operators
-/// that lack another chain still agree on everything that does not read it.
-#[doc(hidden)]
-#[must_use]
-pub fn proposed_pins(edition: Edition, pins: &[Pin], target_chain: u64) -> Vec<Pin> {
-    let is_signed = |pin: &&Pin| pin.chain_id == target_chain || !edition.rules().separate_chains;
-    pins.iter().filter(is_signed).copied().collect()
-}
-
 /// The pins' `hash` in the form that the AttestationCenter checks. Without a pin of the target chain, the hash itself.
 #[doc(hidden)]
 #[must_use]

@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use crate::history::{Effect, Execution, History, Payments, Workflow};
 use crate::ledger::Ledger;
-use crate::owed::{Reason, Run, Waiting};
+use crate::run::{Run, Waiting};
+use crate::violation::{Reason, Violation};
 
 /// When an owed run counts as lost.
 #[derive(Clone, Debug)]
@@ -16,93 +17,6 @@ pub struct Patience {
     pub slots: u64,
     /// Before the fifth edition, older runs are retried too rarely to be judged.
     pub max_age: u64,
-}
-
-/// A difference between the chain and the model. Each has the slot in which it shows.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Violation {
-    NotOwed {
-        slot: u64,
-        reason: Reason,
-    },
-    /// The operation belongs to a version that had been replaced.
-    OtherVersion {
-        slot: u64,
-    },
-    EventTwice {
-        slot: u64,
-        event: u64,
-    },
-    /// The event precedes the start or the cursor, has expired, or does not match.
-    EventNotOwed {
-        slot: u64,
-        event: u64,
-    },
-    /// The run left this event, and handled a later one or none.
-    EventSkipped {
-        slot: u64,
-        event: u64,
-    },
-    /// The event's block was not final when the operation was decided.
-    NotFinal {
-        slot: u64,
-        event: u64,
-    },
-    /// The item was paid or skipped before, for the same due time or the same events.
-    ItemTwice {
-        slot: u64,
-        item: u64,
-    },
-    /// The item is not in the list.
-    ItemNotOwed {
-        slot: u64,
-        item: u64,
-    },
-    /// The author did not ask for skipping, or the failure was not the payment's own.
-    SkippedWithoutFault {
-        slot: u64,
-        payee: u64,
-    },
-    /// The token refused this payment at the pin already.
-    FailingPayment {
-        slot: u64,
-        payee: u64,
-    },
-    /// The run's operations together made more payments than `per_run` allows.
-    OverBudget {
-        slot: u64,
-        spent: u64,
-    },
-    /// After reverts, the operation was not smaller, or did not skip the payment that reverts.
-    RevertIgnored {
-        slot: u64,
-    },
-    /// An operation without calls was not needed, or one with calls took the place of re-arming.
-    WrongEffect {
-        slot: u64,
-        effect: Effect,
-    },
-    StaleState {
-        slot: u64,
-        read: u64,
-        saved: u64,
-    },
-    /// The operation was computed on a block that a reorganisation replaced.
-    ReplacedPin {
-        slot: u64,
-    },
-    /// The run that is owed since `due` did not execute.
-    Lost {
-        slot: u64,
-        due: u64,
-        /// The number of its open events and items.
-        events: usize,
-    },
-    /// The run was owed in every slot until its due time closed.
-    Missed {
-        slot: u64,
-        due: u64,
-    },
 }
 
 impl History {

@@ -1,12 +1,10 @@
 //! What the executions of a workflow's versions have settled.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use crate::history::{Effect, Execution, History};
-use crate::owed::{REVERTS, Run, Waiting};
+use crate::run::{Listed, Open, Positions, Run, Waiting};
 
-/// For each chain, a number of its first events.
-pub(crate) type Positions = BTreeMap<u64, usize>;
+/// Consecutive reverts after which a version is suspended.
+pub(crate) const REVERTS: usize = 5;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ledger {
@@ -36,28 +34,6 @@ pub(crate) struct Ledger {
     /// The version of the last success, if one more revert would have suspended it.
     pub spared: Option<u64>,
     pub saves: u64,
-}
-
-/// A run between two of its operations.
-#[derive(Clone, Debug)]
-pub(crate) struct Open {
-    /// The version and the slot of its last operation.
-    pub id: u64,
-    pub last: u64,
-    pub due: u64,
-    /// The end of its events on each chain that it watches.
-    pub horizon: Positions,
-    pub is_counted: bool,
-    /// The number of payments that it has made.
-    pub spent: u64,
-}
-
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Listed {
-    /// The items that are paid or skipped.
-    pub handled: BTreeSet<u64>,
-    /// The events that woke the script.
-    pub events: BTreeSet<u64>,
 }
 
 impl Ledger {

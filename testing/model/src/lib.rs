@@ -13,13 +13,15 @@ mod judge;
 mod ledger;
 mod owed;
 mod payments;
+mod run;
+mod violation;
 
 pub use history::{
     Action, Block, Condition, Effect, Event, Execution, Fifth, Filter, History, Part, Payments, Schedule, Version,
     Workflow,
 };
-pub use judge::{Patience, Violation};
-pub use owed::Reason;
+pub use judge::Patience;
+pub use violation::{Reason, Violation};
 
 #[cfg(test)]
 mod tests;

@@ -2,76 +2,9 @@
 
 use crate::expiry::HOUR;
 use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Version, Workflow};
-use crate::ledger::{Ledger, Listed, Open, Positions};
-use crate::payments::Token;
-
-/// Consecutive reverts after which a version is suspended.
-pub(crate) const REVERTS: usize = 5;
-
-/// Why no run is owed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reason {
-    /// No version is published, or the last one is cancelled.
-    Cancelled,
-    NotValid,
-    Paused,
-    Unfunded,
-    CountUsed,
-    Suspended,
-    /// It has no due time since its start and within `late_hours`.
-    NoDueTime,
-    /// A success has served its last due time, or its feed's value.
-    Served,
-    NoValue,
-    Interval,
-    /// A trigger names a chain that the network does not read yet.
-    ChainNotRead,
-    NoEvents,
-    ConditionFalse,
-    /// Its crossing has fired, and the value has not returned.
-    Disarmed,
-    /// Its next payment has to wait for the token, or for the next run's budget.
-    Blocked,
-}
-
-/// An event that waits for a run.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Waiting {
-    pub id: u64,
-    pub chain: u64,
-    topic: u64,
-    /// The number of the chain's events before it.
-    pub position: usize,
-    pub time: u64,
-}
-
-/// An owed run, or the rest of one.
-#[derive(Clone, Debug)]
-pub(crate) struct Run {
-    /// The id of its version.
-    pub id: u64,
-    /// The slot since which it is owed.
-    pub due: u64,
-    /// The time from which `interval` counts after it.
-    pub time: u64,
-    pub version: Version,
-    pub events: Vec<Waiting>,
-    /// The end of its events on each chain that it watches.
-    pub horizon: Positions,
-    /// The items of its list that are open.
-    pub items: Vec<u64>,
-    pub list: Listed,
-    pub token: Token,
-    pub rearms: bool,
-    /// Whether it can have several operations.
-    pub has_parts: bool,
-    /// What its earlier operations have done, if it has any.
-    pub open: Option<Open>,
-    /// Whether another run is due behind it.
-    pub has_successor: bool,
-    /// Whether it skips its first payment, because one more revert would suspend the workflow.
-    pub gives_up: bool,
-}
+use crate::ledger::{Ledger, REVERTS};
+use crate::run::{Listed, Open, Positions, Run, Token, Waiting};
+use crate::violation::Reason;
 
 /// A published version, with what it has inherited.
 #[derive(Clone, Copy)]

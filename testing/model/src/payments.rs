@@ -1,21 +1,12 @@
 //! The rules for scripts that make one payment for each event or item: when a run waits, and what it may skip.
 
 use crate::history::{Effect, Execution, Part, Payments};
-use crate::judge::Violation;
-use crate::ledger::{Ledger, Listed};
-use crate::owed::Run;
+use crate::ledger::Ledger;
+use crate::run::{Listed, Run, Token};
+use crate::violation::Violation;
 
 /// The most payments of an operation after this many reverts in a row.
 const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
-
-/// The token of a workflow's payments, at a slot's pin.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Token {
-    /// Whether it would fail any payment.
-    pub is_stopped: bool,
-    /// It refuses the multiples of this number; 0: none.
-    pub refuses: u64,
-}
 
 impl Token {
     fn refuses(self, payee: u64) -> bool {

@@ -24,6 +24,7 @@ mod full_chain;
 mod invariants;
 mod jobs;
 mod liar;
+mod link;
 mod load;
 mod machine;
 mod many;

@@ -13,10 +13,10 @@ use crate::fixture::{Fixture, Process, Program};
 use crate::liar::Lie;
 use crate::load::Throughput;
 use crate::os::{self, BEGINNING, Disk, MS, NEVER, SECOND};
+use crate::plan::PATIENCE_SLOTS;
 use crate::plan::{FaultEvent, Setting};
 use crate::story::{Act, TOPICS};
 use crate::suspensions::Opinion;
-use crate::verdict::PATIENCE_SLOTS;
 use crate::world::{self, Order, World, with};
 
 /// Seconds in which the aggregator learns how the last tasks ended, after no operation can execute any more.

@@ -3,8 +3,8 @@
 use std::mem::discriminant;
 use std::process::Command;
 
+use crate::link::LinkQuality;
 use crate::plan::{FaultEvent, Setting};
-use crate::world::LinkQuality;
 
 /// Parts of a network that are left out as a whole. They come before the faults and the steps.
 const SWITCHES: [fn(&mut Setting); 5] = [

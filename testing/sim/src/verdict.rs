@@ -11,13 +11,10 @@ use ditto_sandbox::Outcome;
 use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR};
 use crate::executions::describe;
 use crate::invariants::Ran;
-use crate::plan::{FaultEvent, Setting};
+use crate::plan::{FaultEvent, PATIENCE_SLOTS, Setting};
 use crate::workflows::{LEAST, PAYEE, Script};
 use crate::world::World;
 
-/// The slots for which a run may stay owed on a healthy network: operators may wait two periods for operations that they
-/// approved, an edit waits for one, and a retry comes once in each.
-pub const PATIENCE_SLOTS: u64 = 24;
 /// The slots in which the operators of a healthy network start.
 const STARTING_SLOTS: u64 = 4;
 /// The age in slots up to which a run is retried in every period, before the fifth edition.

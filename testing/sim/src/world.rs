@@ -19,6 +19,7 @@ use crate::authors::Authors;
 use crate::chain::{Chain, SOURCE, TARGET, View};
 use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
+use crate::link::LinkQuality;
 use crate::machine::Machine;
 use crate::os::{self, Disk, MS, NEVER, SECOND};
 use crate::random::Random;
@@ -38,17 +39,6 @@ pub enum Order {
     Look,
     /// Commits an operator set with these members: a bit for each node.
     Commit(u64),
-}
-
-/// The quality of the connections between nodes and to the endpoints.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct LinkQuality {
-    /// How many of a thousand messages are lost.
-    pub loss: u64,
-    /// The longest delay of a message, in milliseconds.
-    pub delay_ms: u64,
-    /// How many of a thousand requests an endpoint does not answer.
-    pub silence: u64,
 }
 
 /// A node, seen from outside.

@@ -9,15 +9,18 @@ use alloy::transports::http::reqwest;
 use anyhow::{Context, bail};
 use ditto_chain::Request;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
-use ditto_protocol::task::{Share, WorkflowId};
+use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
 use serde_json::json;
 
+use crate::chain::executions::executed;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
 use crate::model::decoder::Decoder;
 
+/// A run's earlier operations are searched for in this many slots before the reported ones: one call's worth.
+const PARTS_SLOTS: u64 = 100_000;
 /// The longest time for the request.
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// The largest accepted answer: eight runs, each with a reason.
@@ -34,6 +37,17 @@ pub(crate) struct Report {
 }
 
 impl Report {
+    /// Whether one of the reported runs may be the rest of a run with several operations.
+    async fn has_parts(&self, network: &Network, account: Address, id: WorkflowId) -> bool {
+        let slots = self.runs.iter().map(|run| run.slot);
+        let Some((first, last)) = slots.clone().min().zip(slots.max()) else { return false };
+        let since = first.saturating_sub(PARTS_SLOTS);
+        network.block.rules.edition.rules().parts
+            && executed(&[Region::Parts], network, account, id, (since, last))
+                .await
+                .is_ok_and(|parts| !parts.is_empty())
+    }
+
     /// Adds what only the chain and the code show: names, token units, and which operations were no executions.
     pub(crate) async fn explain(
         &mut self,
@@ -44,10 +58,12 @@ impl Report {
     ) {
         let is_budget = self.runs.iter().filter_map(|run| run.reason.as_ref()).any(|reason| reason.contains("Budget"));
         let permissions = if is_budget { Permissions::read(network, session, known.clone()).await.ok() } else { None };
+        // The further operations of a run do not count either, but they make calls.
+        let has_parts = self.has_parts(network, session.0, id).await;
         for run in &mut self.runs {
             let named = run.reason.as_ref().map(|reason| known.with_names(reason));
             run.reason = named.map(|text| permissions.as_ref().map_or_else(|| text.clone(), |of| of.with_units(&text)));
-            if run.state == "executed" && is_uncounted(network, session.0, id, run).await == Some(true) {
+            if run.state == "executed" && !has_parts && is_uncounted(network, session.0, id, run).await == Some(true) {
                 run.state = "nothing_to_do".into();
                 run.reason = Some(
                     "its operation only discarded events, saved state or re-armed a crossing, which is no execution"

@@ -4,14 +4,14 @@
 
 use ditto_model::{Schedule, Version};
 
+use super::PATIENCE_SLOTS;
 use super::{DEEPEST, DETECTION_SLOTS, FaultEvent, Setting};
 use crate::age::{FIRST_SLOT, NEVER};
 use crate::chain::FINALITY;
 use crate::jobs::{self, Stage};
+use crate::link::LinkQuality;
 use crate::random::Random;
 use crate::story::{Act, EARLY};
-use crate::verdict::PATIENCE_SLOTS;
-use crate::world::LinkQuality;
 
 /// The slots with faults that a job needs to get into its second operation.
 const JOB_SLOTS: u64 = 11;

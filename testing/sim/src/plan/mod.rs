@@ -6,11 +6,11 @@ mod fifth;
 use crate::age::{Age, FIRST_SLOT, NEVER};
 use crate::chain::{FINALITY, LogFaults, View};
 use crate::liar::Lie;
+use crate::link::LinkQuality;
 use crate::os::Disk;
 use crate::random::Random;
 use crate::story::{self, Stage, Step};
 use crate::workflows::Triggers;
-use crate::world::LinkQuality;
 
 /// A fault, or its end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,6 +148,10 @@ pub struct Setting {
 const USUAL_FEE: u128 = 1_000_000_000;
 /// The most blocks that a reorganisation replaces. The aggregator waits for as many confirmations.
 pub const DEEPEST: u64 = 2;
+/// The slots for which a run may stay owed on a healthy network: operators may wait two periods for operations that they
+/// approved, an edit waits for one, and a retry comes once in each.
+pub const PATIENCE_SLOTS: u64 = 24;
+
 /// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
 const PIN_LAG: u64 = 1;
 /// Ethereum's slot length, block time and pin lag on older contracts, in seconds: operators do not see the last slot's effects.

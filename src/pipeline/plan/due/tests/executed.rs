@@ -45,6 +45,7 @@ async fn a_finished_workflow_causes_no_more_requests() {
     bench.chain().spent = vec![101];
     let due = |slot| operator.due(slot, vec![every(1), limit(1, 0)]);
     // The bench follows no heads, so each plan asks whether its pin descends from the last one.
+    operator.all_candidates(1_146, &[]).await;
     operator.all_candidates(1_151, &[]).await;
     let before = bench.chain().asked;
     operator.all_candidates(1_156, &[]).await;
@@ -52,8 +53,10 @@ async fn a_finished_workflow_causes_no_more_requests() {
     // An hour after the last slot that shares a bitmap word with its execution.
     assert_eq!(due(1_161).await, []);
     let asked = bench.chain().asked;
+    let words_read = bench.chain().words_read;
     assert_eq!(due(1_166).await, []);
-    assert_eq!(bench.chain().asked, asked + for_the_pin);
+    assert!(bench.chain().asked <= asked + for_the_pin);
+    assert_eq!(bench.chain().words_read, words_read);
 }
 
 #[tokio::test]

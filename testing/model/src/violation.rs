@@ -1,0 +1,116 @@
+//! The differences that the model finds.
+
+use crate::history::Effect;
+
+/// A difference between the chain and the model. Each has the slot in which it shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Violation {
+    NotOwed {
+        slot: u64,
+        reason: Reason,
+    },
+    /// The operation belongs to a version that had been replaced.
+    OtherVersion {
+        slot: u64,
+    },
+    EventTwice {
+        slot: u64,
+        event: u64,
+    },
+    /// The event precedes the start or the cursor, has expired, or does not match.
+    EventNotOwed {
+        slot: u64,
+        event: u64,
+    },
+    /// The run left this event, and handled a later one or none.
+    EventSkipped {
+        slot: u64,
+        event: u64,
+    },
+    /// The event's block was not final when the operation was decided.
+    NotFinal {
+        slot: u64,
+        event: u64,
+    },
+    /// The item was paid or skipped before, for the same due time or the same events.
+    ItemTwice {
+        slot: u64,
+        item: u64,
+    },
+    /// The item is not in the list.
+    ItemNotOwed {
+        slot: u64,
+        item: u64,
+    },
+    /// The author did not ask for skipping, or the failure was not the payment's own.
+    SkippedWithoutFault {
+        slot: u64,
+        payee: u64,
+    },
+    /// The token refused this payment at the pin already.
+    FailingPayment {
+        slot: u64,
+        payee: u64,
+    },
+    /// The run's operations together made more payments than `per_run` allows.
+    OverBudget {
+        slot: u64,
+        spent: u64,
+    },
+    /// After reverts, the operation was not smaller, or did not skip the payment that reverts.
+    RevertIgnored {
+        slot: u64,
+    },
+    /// An operation without calls was not needed, or one with calls took the place of re-arming.
+    WrongEffect {
+        slot: u64,
+        effect: Effect,
+    },
+    StaleState {
+        slot: u64,
+        read: u64,
+        saved: u64,
+    },
+    /// The operation was computed on a block that a reorganisation replaced.
+    ReplacedPin {
+        slot: u64,
+    },
+    /// The run that is owed since `due` did not execute.
+    Lost {
+        slot: u64,
+        due: u64,
+        /// The number of its open events and items.
+        events: usize,
+    },
+    /// The run was owed in every slot until its due time closed.
+    Missed {
+        slot: u64,
+        due: u64,
+    },
+}
+
+/// Why no run is owed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Reason {
+    /// No version is published, or the last one is cancelled.
+    Cancelled,
+    NotValid,
+    Paused,
+    Unfunded,
+    CountUsed,
+    Suspended,
+    /// It has no due time since its start and within `late_hours`.
+    NoDueTime,
+    /// A success has served its last due time, or its feed's value.
+    Served,
+    NoValue,
+    Interval,
+    /// A trigger names a chain that the network does not read yet.
+    ChainNotRead,
+    NoEvents,
+    ConditionFalse,
+    /// Its crossing has fired, and the value has not returned.
+    Disarmed,
+    /// Its next payment has to wait for the token, or for the next run's budget.
+    Blocked,
+}
