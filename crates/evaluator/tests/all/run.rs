@@ -18,6 +18,8 @@ use serde_json::json;
 
 use crate::ledger::{ACCOUNT, Ledger};
 
+type Calls = dyn Fn(&[Event]) -> Vec<Call>;
+
 /// A workflow with `skip_failures`, in one of its runs.
 pub struct Run {
     pub ledger: Ledger,
@@ -27,7 +29,7 @@ pub struct Run {
     pub skipped: Vec<String>,
     /// How often the script has run.
     pub runs: Cell<usize>,
-    script: Box<dyn Fn(&[Event]) -> Vec<Call>>,
+    script: Box<Calls>,
 }
 
 impl Script for Run {
