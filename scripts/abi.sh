@@ -72,11 +72,14 @@ artifacts.set("EntryPoint", {
   create2,
 });
 
-// Chains take 24,576 bytes (EIP-170), of which 2 KiB stay free for fixes. What stands in for others in simulations is never deployed.
+// Chains take 24,576 bytes (EIP-170), of which 2 KiB stay free for fixes until a contract is frozen. What stands in for
+// others in simulations is never deployed.
+const frozen = fs.readFileSync(path.join(root, "contracts", "frozen.txt"), "utf8").split("\n").map((line) => line.split(" ")[0]);
 for (const [name, { deployedBytecode = "" }] of artifacts) {
   const size = deployedBytecode.length / 2 - 1;
-  if (size > 24576 - 2048 && !["CallMeter", "DryRun"].includes(name)) {
-    console.error(`${name} has ${size} bytes of code, which leaves less than 2048 of 24576 free`);
+  const reserve = frozen.includes(name) ? 0 : 2048;
+  if (size > 24576 - reserve && !["CallMeter", "DryRun"].includes(name)) {
+    console.error(`${name} has ${size} bytes of code, which leaves less than ${reserve} of 24576 free`);
     process.exit(1);
   }
 }

@@ -8,6 +8,7 @@ import {ArgumentRule, CallRule, Limits} from "../src/interfaces/IDittoValidatorM
 import {IWorkflowRegistry, Policy, Rule, Trigger, Workflow} from "../src/interfaces/IWorkflowRegistry.sol";
 import "./ForkFiles.sol";
 import "./Network.sol";
+import "./Scratch.sol";
 
 interface IBurner {
     function burn() external;
@@ -81,6 +82,27 @@ contract ForksTest is Network {
         string memory numbers = string.concat(vm.toString(block.timestamp), " ", vm.toString(block.chainid));
         string memory at = vm.toString(uint160(address(center)));
         files.writeFile(string.concat(FOLDER, "chain.txt"), string.concat(numbers, " ", at));
+    }
+
+    /// Batches of three operations. The second clears `slots` of the storage that the first has created, and the third is
+    /// unrelated.
+    function test_write_refills() public {
+        deployNetwork(4);
+        addAccounts(3);
+        address scratch = address(new Scratch());
+        for (uint256 slots = 0; slots <= 4; ++slots) {
+            PackedUserOperation[] memory ops = new PackedUserOperation[](3);
+            for (uint256 i = 0; i < ops.length; ++i) {
+                ops[i] = operation(i, uint64(SLOT), 500_000, BATCH);
+            }
+            ops[0].callData = operationTo(accounts[0], 1, scratch, abi.encodeCall(Scratch.fill, (4))).callData;
+            ops[0].accountGasLimits = bytes32((uint256(500_000) << 128) | 600_000);
+            ops[1].callData = operationTo(accounts[1], 2, scratch, abi.encodeCall(Scratch.clear, (slots))).callData;
+            Submission memory s = submissionOf(ops, approvals(3), firstOf(4));
+            bytes memory data =
+                abi.encodeCall(IAttestationCenter.submit, (s.proposal, s.performerSignature, s.batch, s.certificate));
+            writeCall(string.concat("refill-", vm.toString(slots)), AGGREGATOR, address(center), data);
+        }
     }
 
     function test_write_setup_calls() public {

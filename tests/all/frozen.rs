@@ -11,8 +11,6 @@ const FROZEN: &str = include_str!("../../contracts/frozen.txt");
 
 /// The artifacts whose code may change.
 const EXEMPT: &[&str] = &[
-    // It has one revision left, and is frozen afterwards.
-    "DittoEntryPoint",
     // ERC-4337's contract. Only its interface is in `abi/`.
     "EntryPoint",
     // Overrides for `eth_call`, which are never deployed.

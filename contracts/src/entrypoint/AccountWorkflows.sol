@@ -55,7 +55,8 @@ contract AccountWorkflows is IERC7579Module, IWorkflowVault {
     }
 
     /// @notice Adds a workflow of the calling account.
-    /// @param maxGasLimit gas for the call, and some 30,000 for the account and this module
+    /// @param maxGasLimit gas for the call, and some 30,000 for the account and this module. The last run also ends
+    ///        the workflow, and needs some 90,000 for them
     /// @param maxGasPrice in wei; no run begins while the price is higher
     function schedule(RecurringCall calldata call_, uint64 maxGasLimit, uint128 maxGasPrice)
         external

@@ -2,14 +2,13 @@
 pragma solidity 0.8.37;
 
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
-import {IDittoEntryPoint, Workflow} from "../interfaces/IDittoEntryPoint.sol";
+import {CappedWorkflow, IDittoEntryPoint, Workflow} from "../interfaces/IDittoEntryPoint.sol";
 import {ExecutionTerms, IProtocolFees} from "../interfaces/IProtocolFees.sol";
 import {IWorkflowVault, IWorkflowVaultViews} from "../interfaces/IWorkflowVault.sol";
-import {Epochs} from "./Epochs.sol";
 import {Executors} from "./Executors.sol";
 import {Governed} from "./Governed.sol";
+import {Turns} from "./Turns.sol";
 import {WorkflowList} from "./WorkflowList.sol";
-import {OwnBlocks} from "../OwnBlocks.sol";
 
 /// @title Runs vaults' workflows, and pays their executors.
 /// @notice For every workflow: the vault sends the money for its whole limit, the workflow runs with exactly its gas limit,
@@ -18,20 +17,24 @@ import {OwnBlocks} from "../OwnBlocks.sol";
 ///         credits and the entries' deposits.
 /// @dev No vault can harm the others in a transaction: every call to one has a gas limit, and no step begins without
 ///      the gas for the steps after it. Deploy it without a proxy: an upgrade could ask vaults for prefunds repeatedly.
-contract DittoEntryPoint is Epochs, WorkflowList {
+contract DittoEntryPoint is Turns, WorkflowList {
     /// Gas of payPrefund.
     uint256 private constant PREFUND_GAS = 100_000;
 
     /// The highest limit of a workflow. A transaction has at most 16,777,216 gas (EIP-7825).
     uint256 private constant MAX_GAS_LIMIT = 10_000_000;
 
-    /// Gas that is left when a call to a vault begins: for its refund or credit, and the executor's pay.
-    uint256 private constant RESERVE = 120_000;
+    /// Gas that is left when a call to a vault begins: for its refund or credit, and the executor's pay. Each can
+    /// need a new storage slot, which costs 110,020 gas under EIP-8037.
+    uint256 private constant RESERVE = 300_000;
 
     /// Gas that cannot be measured: per transaction (shared by its workflows), and per workflow. With these the pay
     /// equals the transaction's cost; a test fails when they drift.
-    uint256 private constant BASE_GAS = 50_770;
-    uint256 private constant ITEM_GAS = 9_140;
+    uint256 private constant BASE_GAS = 54_060;
+    uint256 private constant ITEM_GAS = 9_035;
+
+    /// The part of BASE_GAS that reads who is on duty. A takeover has read the same storage already.
+    uint256 private constant DUTY_GAS = 12_000;
 
     /// Most bytes of a reason.
     uint256 private constant MAX_REASON = 256;
@@ -42,12 +45,14 @@ contract DittoEntryPoint is Epochs, WorkflowList {
     ///        gets that back, and could profit from failures
     /// @param shared gas of the transaction that each workflow bears
     /// @param explains whether the caller reads the reasons
+    /// @param unusedTurn the turn's first block, until something has run in the turn
     struct Round {
         ExecutionTerms terms;
         uint256 price;
         uint256 burned;
         uint256 shared;
         bool explains;
+        uint256 unusedTurn;
     }
 
     /// The vault that may send ether now, and the amount that it has sent.
@@ -61,10 +66,9 @@ contract DittoEntryPoint is Epochs, WorkflowList {
     /// @param avsDirectory_ EigenLayer's AVSDirectory, or a contract that answers like it
     constructor(address deployer, address avsDirectory_) Governed(deployer) Executors(avsDirectory_) {}
 
-    /// Only the signer on duty, and one run at a time: a workflow cannot run others.
-    modifier onDuty() {
+    /// One run at a time: a workflow cannot run others.
+    modifier alone() {
         require(!_running, DittoEntryPoint_AlreadyRunning());
-        require(_isOnDuty(OwnBlocks.number(), msg.sender), DittoEntryPoint_NotOnDuty(msg.sender));
         _running = true;
         _;
         _running = false;
@@ -73,49 +77,83 @@ contract DittoEntryPoint is Epochs, WorkflowList {
     // ---------------------------------------------------------------- runs
 
     /// @inheritdoc IDittoEntryPoint
-    function runMultipleWorkflows(Workflow[] calldata workflows) external onDuty returns (bool[] memory done) {
-        uint256 count = workflows.length;
-        done = new bool[](count);
-        if (count == 0) return done;
-        Round memory round = _newRound(count, false);
+    function runMultipleWorkflows(Workflow[] calldata workflows) external alone returns (bool[] memory done) {
+        Round memory round = _newRound(workflows.length, false, 0);
+        done = new bool[](workflows.length);
         uint256 earned;
-        // With less gas the rest is not touched, so that the last ones of a long list cannot undo the first.
-        for (uint256 i = 0; i < count && gasleft() >= PREFUND_GAS + RESERVE; ++i) {
+        for (uint256 i = 0; i < workflows.length && _canBegin(); ++i) {
             uint256 paid;
-            (done[i], paid,) = _run(round, workflows[i].vaultAddress, workflows[i].workflowId);
+            (done[i], paid,) = _run(round, workflows[i].vaultAddress, workflows[i].workflowId, MAX_GAS_LIMIT);
             earned += paid;
         }
         _payExecutor(earned);
     }
 
     /// @inheritdoc IDittoEntryPoint
+    function runCappedWorkflows(CappedWorkflow[] calldata workflows) external alone returns (bool[] memory done) {
+        return _runCapped(workflows, 0);
+    }
+
+    /// @inheritdoc IDittoEntryPoint
+    function takeOver(address absent, CappedWorkflow[] calldata workflows)
+        external
+        alone
+        returns (bool[] memory done)
+    {
+        uint256 start = gasleft();
+        _takeOver(absent);
+        return _runCapped(workflows, Math.saturatingSub(start - gasleft(), DUTY_GAS));
+    }
+
+    /// @inheritdoc IDittoEntryPoint
     function runWorkflowWithoutRevert(address vault, uint256 workflowId)
         external
-        onDuty
+        alone
         returns (bool success, bytes memory result)
     {
         uint256 paid;
-        (success, paid, result) = _run(_newRound(1, true), vault, workflowId);
+        (success, paid, result) = _run(_newRound(1, true, 0), vault, workflowId, MAX_GAS_LIMIT);
         _payExecutor(paid);
     }
 
     /// @inheritdoc IDittoEntryPoint
-    function runWorkflowWithRevert(address vault, uint256 workflowId) external onDuty {
-        (bool success, uint256 paid,) = _run(_newRound(1, false), vault, workflowId);
+    function runWorkflowWithRevert(address vault, uint256 workflowId) external alone {
+        (bool success, uint256 paid,) = _run(_newRound(1, false, 0), vault, workflowId, MAX_GAS_LIMIT);
         require(success, DittoEntryPoint_WorkflowReverted());
         _payExecutor(paid);
     }
 
-    function _newRound(uint256 count, bool explains) private returns (Round memory round) {
+    function _runCapped(CappedWorkflow[] calldata workflows, uint256 takeoverGas) private returns (bool[] memory done) {
+        Round memory round = _newRound(workflows.length, false, takeoverGas);
+        done = new bool[](workflows.length);
+        uint256 earned;
+        for (uint256 i = 0; i < workflows.length && _canBegin(); ++i) {
+            uint256 cap = Math.min(workflows[i].gasCap, MAX_GAS_LIMIT);
+            uint256 paid;
+            (done[i], paid,) = _run(round, workflows[i].vaultAddress, workflows[i].workflowId, cap);
+            earned += paid;
+        }
+        _payExecutor(earned);
+    }
+
+    /// With less gas the rest of a list is not touched, so that its last workflows cannot undo the first.
+    function _canBegin() private view returns (bool) {
+        return gasleft() >= PREFUND_GAS + RESERVE;
+    }
+
+    /// Reverts unless the caller is on duty.
+    function _newRound(uint256 count, bool explains, uint256 takeoverGas) private returns (Round memory round) {
+        round.unusedTurn = _requireDuty();
+        if (count == 0) return round;
         round.terms = IProtocolFees(_settings.fees).executionTerms();
         round.price = Math.min(tx.gasprice, block.basefee + round.terms.maxPriorityFee);
         round.burned = Math.min(tx.gasprice, block.basefee);
-        if (!_based) (_based, round.shared) = (true, BASE_GAS / count);
+        if (!_based) (_based, round.shared) = (true, (BASE_GAS + takeoverGas) / count);
         round.explains = explains;
     }
 
     /// Runs a workflow, and returns the executor's pay for it.
-    function _run(Round memory round, address vault, uint256 workflowId)
+    function _run(Round memory round, address vault, uint256 workflowId, uint256 cap)
         private
         returns (bool success, uint256 paid, bytes memory reason)
     {
@@ -126,9 +164,13 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         }
         uint256 gasLimit;
         uint256 got;
-        (gasLimit, got, reason) = _takePrefund(round, vault, workflowId);
+        (gasLimit, got, reason) = _takePrefund(round, vault, workflowId, cap);
         if (gasLimit == 0) return (false, 0, reason);
 
+        if (round.unusedTurn != 0) {
+            _markUsed(round.unusedTurn);
+            round.unusedTurn = 0;
+        }
         // With less, the workflow would fail because of its executor.
         uint256 available = gasleft() - gasleft() / 64;
         if (available < gasLimit + RESERVE) {
@@ -141,9 +183,13 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         if (success) emit DittoEntryPointWorkflowSuccess(vault, workflowId);
         else _noteFailure(vault, workflowId, failures, _slotSize());
 
-        uint256 used = start - gasleft() + round.shared + ITEM_GAS;
+        // Under EIP-8037, clearing a slot that this transaction created returns its gas, so gasleft() can rise.
+        uint256 used = Math.saturatingSub(start, gasleft()) + round.shared + ITEM_GAS;
         // A higher amount could exceed the vault's prefund.
-        used = Math.min(used, gasLimit + round.terms.fixedGas);
+        if (used > gasLimit + round.terms.fixedGas) {
+            emit DittoEntryPointGasUnpaid(vault, workflowId, used - gasLimit - round.terms.fixedGas);
+            used = gasLimit + round.terms.fixedGas;
+        }
         if (success) {
             paid = Math.saturatingSub(used, round.terms.uncompensatedGas) * round.price + round.terms.fixedFee;
         } else {
@@ -156,7 +202,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
 
     /// Asks a vault for the money of one run, and gives it back if that does not suffice.
     /// @return gasLimit 0: the workflow does not run
-    function _takePrefund(Round memory round, address vault, uint256 workflowId)
+    function _takePrefund(Round memory round, address vault, uint256 workflowId, uint256 cap)
         private
         returns (uint256 gasLimit, uint256 got, bytes memory reason)
     {
@@ -168,7 +214,7 @@ contract DittoEntryPoint is Epochs, WorkflowList {
         // An answer of no bytes comes from an address without code, or from a contract that is no vault.
         if (ok && reason.length >= 32) gasLimit = uint256(bytes32(reason));
         uint256 needed;
-        if (gasLimit != 0 && gasLimit <= MAX_GAS_LIMIT) {
+        if (gasLimit != 0 && gasLimit <= cap) {
             needed = (gasLimit + round.terms.fixedGas) * tx.gasprice + round.terms.fixedFee;
             // The vault may have cancelled the workflow just now.
             if (got >= needed && _isRunnable(vault, workflowId)) return (gasLimit, got, "");

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: MIT
 pragma solidity 0.8.37;
 
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {Epoch, IDittoEntryPoint} from "../interfaces/IDittoEntryPoint.sol";
 import {Executors} from "./Executors.sol";
 import {HeaderReader} from "./HeaderReader.sol";
 import {OwnBlocks} from "../OwnBlocks.sol";
 
-/// @title Decides which executor is on duty.
+/// @title Draws the order of executors, for an epoch at a time.
 /// @notice An arrangement lays the executors' stakes end to end on a line. In every slot a point of the line is drawn,
 ///         and the executor that owns it is on duty. The draws follow from the RANDAO value of a block that comes after
 ///         the arrangement, so nobody can know them while stakes can still change, or choose among them.
@@ -37,8 +38,8 @@ abstract contract Epochs is Executors {
     }
 
     /// Two tables alternate, so that the next epoch can be arranged while one is in force.
-    Epoch[2] private _epochs;
-    mapping(uint256 parity => mapping(address operator => Stretch)) private _stretches;
+    Epoch[2] internal _epochs;
+    mapping(uint256 parity => mapping(address operator => Stretch)) internal _stretches;
 
     // ---------------------------------------------------------------- governance
 
@@ -78,7 +79,7 @@ abstract contract Epochs is Executors {
     function arrangeExecutors() external {
         Settings memory settings = _settings;
         Epoch storage last = _epochs[settings.epoch & 1];
-        uint256 end = uint256(last.startBlock) + last.epochSize;
+        uint256 end = uint256(last.startBlock) + _sizeOf(last);
         require(OwnBlocks.number() >= end, DittoEntryPoint_EpochNotOver(end));
         uint32 number = settings.epoch + 1;
         Epoch storage next = _epochs[number & 1];
@@ -118,7 +119,8 @@ abstract contract Epochs is Executors {
         bytes32 randomness = hasRandao ? HeaderReader.randomness(header) : bytes32(0);
         // A chain without its own RANDAO has a sequencer, which can choose the hash; it decides what is executed anyway.
         next.seed = keccak256(abi.encode(randomness == 0 ? hash : randomness, number));
-        next.startBlock = uint40(_nextSlot(_epochs[(number - 1) & 1]));
+        // A slot that is longer than the whole new epoch was a mistake.
+        next.startBlock = uint40(Math.min(_nextSlot(_epochs[(number - 1) & 1]), OwnBlocks.number() + next.epochSize));
         _settings.epoch = number;
         emit DittoEntryPointEpochBegun(number, next.startBlock);
     }
@@ -132,11 +134,18 @@ abstract contract Epochs is Executors {
         return into == 0 ? next : next + size - into;
     }
 
-    // ---------------------------------------------------------------- duty
+    /// An epoch's blocks. A shorter setting applies at once, so that governance can end a mistaken, long epoch.
+    function _sizeOf(Epoch storage epoch) private view returns (uint24) {
+        return uint24(Math.min(epoch.epochSize, _settings.epochSize));
+    }
+
+    // ---------------------------------------------------------------- views
 
     /// @inheritdoc IDittoEntryPoint
-    function currentEpoch() external view returns (Epoch memory) {
-        return _epochs[_parityAt(OwnBlocks.number())];
+    function currentEpoch() external view returns (Epoch memory current) {
+        Epoch storage epoch = _epochs[_parityAt(OwnBlocks.number())];
+        current = epoch;
+        current.epochSize = _sizeOf(epoch);
     }
 
     /// @inheritdoc IDittoEntryPoint
@@ -155,45 +164,20 @@ abstract contract Epochs is Executors {
     }
 
     /// @inheritdoc IDittoEntryPoint
-    function isValidExecutor(uint256 blockNumber, address executor) external view returns (bool) {
-        return _isOnDuty(blockNumber, executor);
-    }
-
-    /// @inheritdoc IDittoEntryPoint
-    function executorAt(uint256 blockNumber) external view returns (address signer) {
-        for (uint256 i = 0; i < _active.length; ++i) {
-            signer = _signerOf(_active[i]);
-            if (_isOnDuty(blockNumber, signer)) return signer;
-        }
-        return address(0);
-    }
-
-    /// @inheritdoc IDittoEntryPoint
     function getSeedExternal(uint256 blockNumber) external view returns (uint256 seed) {
         Epoch storage epoch = _epochs[_parityAt(blockNumber)];
         if (epoch.startBlock > blockNumber || epoch.number == 0) return 0;
         return _draw(epoch, blockNumber);
     }
 
-    function _isOnDuty(uint256 blockNumber, address signer) internal view returns (bool) {
-        Duty memory duty = _duties[signer];
-        if (duty.place == 0) return false;
-        uint256 parity = _parityAt(blockNumber);
-        Epoch storage epoch = _epochs[parity];
-        Stretch memory stretch = _stretches[parity][duty.operator];
-        if (stretch.to == 0 || stretch.seedBlock != epoch.seedBlock || epoch.startBlock > blockNumber) return false;
-        uint256 point = _draw(epoch, blockNumber);
-        return point >= stretch.from && point < stretch.to;
-    }
-
     /// The table for a block: the latest epoch's, or the one before it while that one has not started. For earlier blocks
     /// it has an epoch that starts later, or is arranged only.
-    function _parityAt(uint256 blockNumber) private view returns (uint256 parity) {
+    function _parityAt(uint256 blockNumber) internal view returns (uint256 parity) {
         parity = _settings.epoch & 1;
         if (_epochs[parity].startBlock > blockNumber) parity ^= 1;
     }
 
-    function _draw(Epoch storage epoch, uint256 blockNumber) private view returns (uint256) {
+    function _draw(Epoch storage epoch, uint256 blockNumber) internal view returns (uint256) {
         uint256 slot = (blockNumber - epoch.startBlock) / epoch.blockSlotSize;
         // 256 bits are reduced by at most 96, so no point is noticeably more likely.
         return uint256(keccak256(abi.encode(epoch.seed, slot))) % epoch.totalStake;

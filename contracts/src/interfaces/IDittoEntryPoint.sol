@@ -9,6 +9,13 @@ struct Workflow {
     uint256 workflowId;
 }
 
+/// @notice A workflow, and the highest gas limit that its vault may name for this run.
+struct CappedWorkflow {
+    address vaultAddress;
+    uint256 workflowId;
+    uint256 gasCap;
+}
+
 /// @notice A period in which the shares of the executors do not change.
 /// @param number counted from 1; 0: no such epoch
 /// @param startBlock its first block; the largest number while its order is not drawn yet
@@ -41,14 +48,18 @@ interface IDittoEntryPoint {
     /// @notice The run reverted. The vault paid `paid` wei, a part of the gas.
     event DittoEntryPointWorkflowFailed(address indexed vault, uint256 workflowId, uint256 gasUsed, uint256 paid);
     /// @notice The vault did not send enough for its run, so it did not run, and was refunded. `needed` is 0 if
-    ///         the vault refused, or its gas limit is out of bounds.
+    ///         the vault refused, or its gas limit is out of bounds or above the executor's cap.
     event DittoEntryPointPrefundRefused(address indexed vault, uint256 workflowId, uint256 got, uint256 needed);
+    /// @notice The run used this much more gas than its limit and the terms' fixed gas, which its executor bears.
+    event DittoEntryPointGasUnpaid(address indexed vault, uint256 workflowId, uint256 gas);
     event DittoEntryPointExecutorPaid(address indexed executor, uint256 amount);
     /// @notice The account did not accept its money. It can withdraw it.
     event DittoEntryPointCredited(address indexed account, uint256 amount);
     event DittoEntryPointSignerChanged(address indexed operator, address signer);
     event DittoEntryPointEpochArranged(uint256 indexed epoch, uint256 seedBlock, uint256 totalStake);
     event DittoEntryPointEpochBegun(uint256 indexed epoch, uint256 startBlock);
+    /// @notice The operator is on duty for the rest of the turn that began with this block.
+    event DittoEntryPointTurnTakenOver(address indexed operator, uint256 firstBlock);
     event DittoEntryPointParamsChanged(uint256 blockSlotSizeNext, uint256 epochSizeNext);
     event DittoEntryPointStrategyChanged(address indexed strategy, uint256 multiplier);
     event DittoEntryPointMinimumStakeChanged(uint256 minimumStake);
@@ -76,6 +87,8 @@ interface IDittoEntryPoint {
     error DittoEntryPoint_NoSigner(address sender);
     error DittoEntryPoint_StakeTooLow(uint256 stake, uint256 minimum);
     error DittoEntryPoint_NotOnDuty(address sender);
+    /// @notice The turn is in its first half, has had a run, or is another executor's to take.
+    error DittoEntryPoint_NoTakeover(address sender);
     error DittoEntryPoint_AlreadyRunning();
     /// @notice Only a vault that is asked for its prefund can send ether.
     error DittoEntryPoint_UnexpectedEther(address sender);
@@ -143,6 +156,14 @@ interface IDittoEntryPoint {
     /// @return done for each one whether it succeeded; no failure changes anything for the others
     function runMultipleWorkflows(Workflow[] calldata workflows) external returns (bool[] memory done);
 
+    /// @notice Like runMultipleWorkflows. A vault that names a gas limit above its cap is not run, and pays nothing.
+    function runCappedWorkflows(CappedWorkflow[] calldata workflows) external returns (bool[] memory done);
+
+    /// @notice Takes the rest of the present turn, and runs workflows like runCappedWorkflows. Only the signer that
+    ///         takeoverAt names.
+    /// @param absent as takeoverAt returns it
+    function takeOver(address absent, CappedWorkflow[] calldata workflows) external returns (bool[] memory done);
+
     /// @notice Runs one workflow like runMultipleWorkflows.
     /// @return success whether it succeeded
     /// @return result after a success `abi.encode(uint256 gasLimit, uint256 paid)`; otherwise at most 256 bytes: the
@@ -187,7 +208,8 @@ interface IDittoEntryPoint {
     ///         it. Only a delegated signer. Does nothing if it is active.
     function activateExecutor() external;
 
-    /// @notice The caller's operator takes no further part: its slots stay empty. Only a delegated signer.
+    /// @notice The caller's operator takes no further part: its slots stay empty, unless another executor takes
+    ///         them over. Only a delegated signer.
     function deactivateExecutor() external;
 
     /// @notice Whether a signer's operator is active, so that the next arrangement counts it.
@@ -202,6 +224,12 @@ interface IDittoEntryPoint {
 
     /// @notice The signer on duty at a block; zero if nobody is. For reading off the chain: it asks every executor.
     function executorAt(uint256 blockNumber) external view returns (address signer);
+
+    /// @notice Who may take a turn over at a block: one other executor, drawn by stake, in the second half of a turn in
+    ///         which no vault has paid its prefund. For reading off the chain: it asks every executor.
+    /// @return signer zero if nobody may
+    /// @return absent the operator whose turn it is; zero if that one is no longer active
+    function takeoverAt(uint256 blockNumber) external view returns (address signer, address absent);
 
     /// @notice Number of active executors.
     function getAmountExecutors() external view returns (uint256);
@@ -245,7 +273,8 @@ interface IDittoEntryPoint {
         address strategyManager
     ) external;
 
-    /// @notice Sets the lengths of slots and epochs, from the next arrangement on. Only the owner.
+    /// @notice Sets the lengths of slots and epochs, from the next arrangement on. A shorter epoch also ends the present
+    ///         one earlier. Only the owner.
     /// @param blockSlotSizeNext 8 to 65,535 blocks
     /// @param epochSizeNext a multiple of it, up to 16,777,215
     function setParams(uint256 blockSlotSizeNext, uint256 epochSizeNext) external;

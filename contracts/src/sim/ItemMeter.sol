@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IERC20} from "@openzeppelin/contracts/token/ERC20/IERC20.sol";
+import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 
 /// @title Tries a list of items in order, and finds which of them fail and why. For simulations only.
 /// @notice eth_call's state override places it at the account's address, because an account's `execute` does not return
@@ -82,7 +83,8 @@ contract ItemMeter {
             uint256 before = gasleft();
             (bool ok, bytes memory answer) =
                 _call(calls[i].target, calls[i].value, calls[i].data, gasCap > gasUsed ? gasCap - gasUsed : 0);
-            gasUsed += before - gasleft();
+            // Under EIP-8037, clearing a slot that an earlier call created returns its gas.
+            gasUsed += Math.saturatingSub(before, gasleft());
             bool returnedFalse = ok && _isOfToken(bytes4(calls[i].data)) && _isFalse(answer);
             if (ok && !returnedFalse) continue;
             bytes memory outcome =

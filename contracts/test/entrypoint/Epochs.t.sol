@@ -300,7 +300,7 @@ contract EpochsTest is Setting {
         add(1);
         nextEpoch(keccak256("first"));
         dep.setParams(20, 40);
-        eq(dep.currentEpoch().epochSize, EPOCH, "not in this epoch");
+        eq(dep.currentEpoch().blockSlotSize, SLOT, "slots keep their length in this epoch");
         nextEpoch(keccak256("second"));
         eq(dep.currentEpoch().epochSize, 40, "from the next on");
 

@@ -136,15 +136,15 @@ contract OverheadTest is Setting {
     }
 
     function test_workflow_1() public {
-        checkWorkflow(1, 85_600);
+        checkWorkflow(1, 88_400);
     }
 
     function test_workflow_8() public {
-        checkWorkflow(8, 41_200);
+        checkWorkflow(8, 41_100);
     }
 
     function test_workflow_32() public {
-        checkWorkflow(32, 36_500);
+        checkWorkflow(32, 36_100);
     }
 
     function test_recurring_1() public {

@@ -276,7 +276,7 @@ contract RunsTest is Setting {
 
     function test_too_little_gas_is_no_failure() public {
         address vault = others[0];
-        Result memory r = run(only(vault), 345_000);
+        Result memory r = run(only(vault), 525_000);
         row("gas too little for the limit", r, 0);
         check(!r.done[0] && r.earned == 0 && TestVault(payable(vault)).runs() == 1, "left out");
         (,,, uint256 failures) = dep.runsOf(vault, 0);
