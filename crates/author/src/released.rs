@@ -157,7 +157,7 @@ pub mod workflow {
         }
         pub mod status {
             pub use crate::commands::status::{StatusOptions, run};
-            pub use crate::trial::examination::{Status, look};
+            pub use crate::trial::status::{Status, look};
         }
         pub mod stop {
             pub use crate::commands::sending::OwnerFlags;

@@ -21,6 +21,7 @@
 mod build;
 mod call_data;
 mod cursor;
+mod diagnostic;
 mod due;
 mod limits;
 mod list;
@@ -31,10 +32,11 @@ mod trailer;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::build::simulator::{Script, Simulator, item_meter_call};
+    pub use crate::build::simulator::{Script, Simulator, item_meter_call, may_return_false};
     pub use crate::build::{Built, Evaluation, Evaluator, Pricing, Ran, Run, without_script};
     pub use crate::call_data::read_call_data;
     pub use crate::cursor::{Cursor, Position};
+    pub use crate::diagnostic::{Code, Diagnostic, Join, Severity, rendered};
     pub use crate::due::attempts::{
         MAX_BACKOFF_PERIODS, is_attempt, is_continued, is_prompt_retry, last_chance, last_prompt_slot, open_slots,
     };

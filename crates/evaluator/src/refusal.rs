@@ -9,6 +9,7 @@ use ditto_workflow::internal::decode_revert;
 use ditto_workflow::policy::Breach;
 use ditto_workflow::state::DirectSave;
 
+use crate::diagnostic::Code;
 use crate::list::{Key, MAX_ITEMS};
 
 /// The EntryPoint's codes for a paymaster that is not deployed, reverts, or rejects the signature.
@@ -100,28 +101,27 @@ impl Refusal {
         }
     }
 
-    /// Its stable name in JSON.
     #[must_use]
-    pub fn code(&self) -> &'static str {
+    pub fn code(&self) -> Code {
         match self {
-            Self::Script(_) => "script_fails",
-            Self::DiscardUnknown | Self::ItemsUnknown | Self::KernelUnknown => "needs_edition",
-            Self::ItemsExpected => "items_expected",
-            Self::KeysChanged => "keys_changed",
-            Self::TooManyItems => "too_many_items",
-            Self::NoSession => "no_session",
-            Self::SessionClosed => "session_closed",
-            Self::Policy(Breach::Gas { .. }) => "call_gas",
-            Self::SavesState(_) | Self::Policy(_) => "policy",
-            Self::FeeCap { .. } => "fee_cap",
-            Self::OutOfLimits { .. } => "out_of_limits",
-            Self::RunLimit { .. } => "run_limit",
-            Self::CallData { .. } | Self::Transaction { .. } => "too_large",
-            Self::Reverts { .. } => "reverts",
-            Self::Validation { .. } => "validation",
-            Self::ReturnsFalse { .. } => "returns_false",
-            Self::LacksFunds { .. } => "lacks_funds",
-            Self::TokenStopped { .. } => "token_stopped",
+            Self::Script(_) => Code::ScriptFails,
+            Self::DiscardUnknown | Self::ItemsUnknown | Self::KernelUnknown => Code::NeedsEdition,
+            Self::ItemsExpected => Code::ItemsExpected,
+            Self::KeysChanged => Code::KeysChanged,
+            Self::TooManyItems => Code::TooManyItems,
+            Self::NoSession => Code::NoSession,
+            Self::SessionClosed => Code::SessionClosed,
+            Self::Policy(Breach::Gas { .. }) => Code::CallGas,
+            Self::SavesState(_) | Self::Policy(_) => Code::Policy,
+            Self::FeeCap { .. } => Code::FeeCap,
+            Self::OutOfLimits { .. } => Code::OutOfLimits,
+            Self::RunLimit { .. } => Code::RunLimit,
+            Self::CallData { .. } | Self::Transaction { .. } => Code::TooLarge,
+            Self::Reverts { .. } => Code::Reverts,
+            Self::Validation { .. } => Code::Validation,
+            Self::ReturnsFalse { .. } => Code::ReturnsFalse,
+            Self::LacksFunds { .. } => Code::LacksFunds,
+            Self::TokenStopped { .. } => Code::TokenStopped,
             Self::At { cause, .. } => cause.code(),
         }
     }

@@ -1,6 +1,7 @@
 //! The page about one workflow: what is wrong, what it does, what it may do, and what it moved.
 
 use alloy::primitives::{Address, U256};
+use ditto_evaluator::internal::Severity;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use ditto_workflow::history::recent::Recent;
@@ -26,9 +27,9 @@ use crate::model::sentence;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::send::permits;
-use crate::trial::examination::{Details, Status, with_details};
-use crate::trial::outlook::{Outlook, REPEATED};
 use crate::trial::report;
+use crate::trial::status::{FullStatus, Status};
+use crate::trial::summary::{REPEATED, Summary};
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
@@ -37,13 +38,19 @@ const SCRIPT: usize = 20_000;
 
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
-    let (mut status, Details { known, .. }) = with_details(network, id, EXECUTIONS, &Nearby::nothing(), None).await?;
-    let (found, session) = (published::find(network, id).await?, (status.account, status.session_key));
+    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, true).await?;
+    let found = published::find(network, id).await?;
+    let session = (full.status.account, full.status.session_key);
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
-    report.explain(network, id, session, &known).await;
-    status.hindrances.extend(layout::stalled(&report.runs).filter(|_| status.state == State::Active));
-    status.add_report(report);
-    let outlook = Outlook::of(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await;
+    report.explain(network, id, session, &full.known).await;
+    full.add_hindrances(layout::stalled(&report.runs));
+    full.add_report(report);
+    let known = full.known.clone();
+    let summary = match full.summary.take() {
+        Some(summary) => summary,
+        None => Summary::of(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await,
+    };
+    let status = &full.status;
     let mut permissions = Permissions::read(network, session, known).await?;
     let code = published::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
@@ -73,9 +80,9 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     // The state has a line of its own.
     let calls = Store { registry: network.contracts.registry, session_key: status.session_key }.split(calls).0;
     let body = html! {
-        (top(&status, &outlook))
-        section { h2 { "What it does" } p { (intro) } (of_calls(calls, known)) (facts(&status)) (source(&script, &found, &status)) }
-        section { h2 { "What it may do" } (may_do(&status, &found, &permissions)) }
+        (top(&full, &summary))
+        section { h2 { "What it does" } p { (intro) } (of_calls(calls, known)) (facts(status)) (source(&script, &found, status)) }
+        section { h2 { "What it may do" } (may_do(status, &found, &permissions)) }
         section { h2 { "What it moved" } (of_history(network, id, &history, &total, known)) }
         @if !status.runs.is_empty() {
             details { summary { "Last runs, as this operator saw them" } (layout::list(status.runs.iter().map(layout::run))) }
@@ -84,21 +91,31 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     Ok((layout::whole(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
 }
 
-fn top(status: &Status, outlook: &Outlook) -> Markup {
+fn top(full: &FullStatus, summary: &Summary) -> Markup {
+    let status = &full.status;
     let Status { workflow: id, account, state, .. } = *status;
-    let is_wrong = status.is_failing() || state == State::Resting;
-    let (mut problems, notes): (Vec<String>, Vec<String>) = status.hindrances.iter().cloned().partition(|_| is_wrong);
+    let mut problems = Vec::new();
+    let mut notes = Vec::new();
+    for found in &full.diagnostics {
+        let needs_attention = match found.severity {
+            // The owner has paused or ended any other workflow on purpose.
+            Severity::Error => matches!(state, State::Active | State::Resting),
+            Severity::Warning => !state.is_over(),
+            Severity::Note => false,
+        };
+        if needs_attention { &mut problems } else { &mut notes }.push(prose(&found.to_string()));
+    }
     if !state.is_over() {
-        problems.extend(outlook.shortfall.clone().filter(|_| !outlook.is_certain));
-        problems.extend(status.congestion.clone());
-        problems.extend(status.follows.iter().flat_map(|follows| follows.changes("revoke it")));
+        problems.extend(
+            status.follows.iter().flat_map(|follows| follows.changes("revoke it")).map(|change| prose(&change)),
+        );
     }
     html! {
-        h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, status.is_failing())) }
+        h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, full.is_failing())) }
         p.quiet { "of " (layout::link(account)) }
-        p { (layout::outlook(Some(outlook), status.executed + status.executed_earlier)) }
-        (layout::problems(problems.iter().map(|problem| prose(problem)).collect()))
-        @for note in &notes { p { (prose(note)) } }
+        p { (layout::summary(Some(summary), status.executed + status.executed_earlier)) }
+        (layout::problems(problems))
+        @for note in &notes { p { (note) } }
         // An ended version's session may belong to its successor. The account's page knows that.
         @if status.session_open && !state.is_over() { (layout::buttons(account, id, state)) }
     }

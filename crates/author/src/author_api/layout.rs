@@ -1,6 +1,7 @@
 //! The parts that all pages share.
 
 use alloy::primitives::{Address, B256};
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
 use maud::{DOCTYPE, Markup, html};
@@ -9,7 +10,7 @@ use crate::author_api::html::Text;
 use crate::chain::published::times;
 use crate::model::state::State;
 use crate::model::units::date;
-use crate::trial::outlook::Outlook;
+use crate::trial::summary::Summary;
 
 /// After this many runs in a row that reached no block, the delay is a problem.
 const STALLED: usize = 3;
@@ -62,24 +63,25 @@ pub(crate) fn link(account: Address) -> Markup {
 }
 
 /// Reports that the operator's latest runs reached no block.
-pub(crate) fn stalled(runs: &[Run]) -> Option<String> {
+pub(crate) fn stalled(runs: &[Run]) -> Option<Diagnostic> {
     let ended = runs.iter().filter(|run| !matches!(run.state.as_str(), "running" | "ready"));
     let lost: Vec<&Run> = ended.take_while(|run| matches!(run.state.as_str(), "not_run" | "not_included")).collect();
     let last = lost.first().filter(|_| lost.len() >= STALLED)?;
-    Some(format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?))
+    let message = format!("this operator saw no result of its last {} runs: {}", lost.len(), last.reason.as_deref()?);
+    Some(Code::OperatorReport.error(message))
 }
 
 /// What a workflow does, what it has done, and what comes next.
-pub(crate) fn outlook(outlook: Option<&Outlook>, runs: u64) -> Markup {
+pub(crate) fn summary(summary: Option<&Summary>, runs: u64) -> Markup {
     html! {
-        @if let Some(outlook) = outlook { (Text(&outlook.sentence)) br; }
-        @if let Some(grant) = outlook.and_then(|outlook| outlook.grant.as_ref()) { "It takes " (Text(grant)) "." br; }
+        @if let Some(summary) = summary { (Text(&summary.sentence)) br; }
+        @if let Some(grant) = summary.and_then(|summary| summary.grant.as_ref()) { "It takes " (Text(grant)) "." br; }
         small {
             @if runs == 0 { "It has not run yet." } @else { "It has run " (times(runs)) "." }
-            @if let Some(last) = outlook.and_then(|outlook| outlook.last.as_ref()) { " Last time it " (Text(last)) "." }
-            @if outlook.is_some_and(|outlook| outlook.is_disarmed) { " It acts again only after the value has returned." }
-            @if let Some(end) = outlook.and_then(|outlook| outlook.resumes) { " It is paused until " (date(end)) "." }
-            @if let Some(next) = outlook.and_then(|outlook| outlook.next.as_ref()) { " Next: " (Text(next)) "." }
+            @if let Some(last) = summary.and_then(|summary| summary.last.as_ref()) { " Last time it " (Text(last)) "." }
+            @if summary.is_some_and(|summary| summary.is_disarmed) { " It acts again only after the value has returned." }
+            @if let Some(end) = summary.and_then(|summary| summary.resumes) { " It is paused until " (date(end)) "." }
+            @if let Some(next) = summary.and_then(|summary| summary.next.as_ref()) { " Next: " (Text(next)) "." }
         }
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
+use ditto_evaluator::internal::rendered;
 use ditto_workflow::history::recent::Recent;
 use maud::{Markup, html};
 
@@ -84,7 +85,7 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
     if entries.is_empty() && sessions.is_empty() {
         return Ok(None);
     }
-    for Entry { line, .. } in &mut entries {
+    for Entry { line, diagnostics, .. } in &mut entries {
         if line.state != State::Active {
             continue;
         }
@@ -94,8 +95,10 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
             let key = published::find(network, line.workflow).await?.workflow.sessionKey;
             report.explain(network, line.workflow, (address, key), &nearby.known).await;
         }
-        line.hindrances.extend(report.problems().into_iter().chain(layout::stalled(&report.runs)));
-        line.failing = published::is_failing(line.state, &line.hindrances);
+        let problems = Vec::from_iter(report.problems().into_iter().chain(layout::stalled(&report.runs)));
+        line.hindrances.extend(rendered(&problems));
+        diagnostics.extend(problems);
+        line.failing = published::is_failing(line.state, diagnostics);
     }
     let kind = match Wallet::of(rpc, address, block.hash).await? {
         Wallet { delegate: Some(_), .. } => "Wallet".to_owned(),
@@ -107,12 +110,12 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
 
 fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[String]) -> Markup {
     let (mut problems, mut running, mut all) = (Vec::new(), 0, 0);
-    for Entry { line, outlook, .. } in accounts.iter().flat_map(|account| &account.entries) {
+    for Entry { line, summary, .. } in accounts.iter().flat_map(|account| &account.entries) {
         all += usize::from(!line.state.is_over());
         running += usize::from(line.state.goes_on() && !line.failing);
         if line.failing || line.state == State::Resting {
             problems.push(html! { (name(line)) ": " (prose(&line.hindrances.join("; "))) });
-        } else if let Some(shortfall) = outlook.as_ref().and_then(|outlook| outlook.shortfall.as_ref()) {
+        } else if let Some(shortfall) = summary.as_ref().and_then(|summary| summary.shortfall.as_ref()) {
             problems.push(html! { (name(line)) ": " (Text(shortfall)) });
         } else if line.session_left_open {
             problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
@@ -165,11 +168,11 @@ fn of_account(Account { address, kind, entries, has_sessions }: &Account) -> Mar
     }
 }
 
-fn card(Entry { line, outlook, .. }: &Entry) -> Markup {
+fn card(Entry { line, summary, .. }: &Entry) -> Markup {
     html! {
         div {
             h3 { (name(line)) " " (badge(line.state, line.failing)) }
-            (layout::outlook(outlook.as_ref(), line.executed + line.executed_earlier))
+            (layout::summary(summary.as_ref(), line.executed + line.executed_earlier))
         }
     }
 }
@@ -200,7 +203,7 @@ mod tests {
     use ditto_workflow::history::recent::Run;
 
     use super::*;
-    use crate::trial::outlook::Outlook;
+    use crate::trial::summary::Summary;
 
     #[test]
     fn untrusted_text_is_escaped_in_pages() {
@@ -220,8 +223,8 @@ mod tests {
             session_left_open: false,
             failing: true,
         };
-        let outlook = Some(Outlook { sentence: evil.clone(), last: Some(evil.clone()), ..Outlook::default() });
-        let entries = vec![Entry { line, dates: Default::default(), outlook }];
+        let summary = Some(Summary { sentence: evil.clone(), last: Some(evil.clone()), ..Summary::default() });
+        let entries = vec![Entry { line, diagnostics: Vec::new(), dates: Default::default(), summary }];
         let account = Account { address: Address::ZERO, kind: String::new(), entries, has_sessions: true };
         let shown = render(Address::ZERO, &[account], &[], &[format!("`{evil}`")]).into_string();
         assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=\"good\""), "{shown}");

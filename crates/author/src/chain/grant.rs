@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError};
 use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_sandbox_api::Call;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -16,6 +17,8 @@ use crate::model::restored::text_or_calls;
 use crate::model::sentence;
 use crate::model::tokens::Units;
 use crate::model::units::{date, digits};
+
+const GRANT_AGAIN: &str = "grant a new one, and publish again";
 
 alloy::sol! {
     function getAvailableAmount(bytes32 delegation, address manager, bytes terms) returns (uint256);
@@ -90,12 +93,16 @@ impl GrantStatus {
             ""
         };
         let rest = format!("{} left now{waits}", sentence::amount(grant.token, left, &units));
-        let in_words = format!("{}; {}", sentence::grant(&grant, &units), state.problem().unwrap_or(&rest));
+        let in_words = format!(
+            "{}; {}",
+            sentence::grant(&grant, &units),
+            state.problem().map_or(rest, |problem| problem.to_string())
+        );
         Ok(Self { state, wallet, token: grant.token, left, per_run: amount, grant, in_words })
     }
 
     /// Why the grant cannot pay for the run that is due at `next`.
-    pub(crate) fn lost_run(&self, now: u64, next: u64) -> Option<String> {
+    pub(crate) fn lost_run(&self, now: u64, next: u64) -> Option<Diagnostic> {
         /// A run that waits up to an hour for the renewal is no problem.
         const WAIT: u64 = 3_600;
         let ends = self.grant.expiry().filter(|end| now < *end && *end <= next);
@@ -104,23 +111,25 @@ impl GrantStatus {
             (Some(end), _) => format!("ends at {}", date(end)),
             (None, renewal) => format!("is used up until {}", date(renewal?)),
         };
-        Some(format!("the wallet's permission {problem}, so the next run fails: grant a new one, and publish again"))
+        let message = format!("the wallet's permission {problem}, so the next run fails");
+        Some(Code::GrantTooSmall.error(message).with("next", next).remedy(Join::Colon, GRANT_AGAIN))
     }
 }
 
 impl GrantState {
     /// Why no run can redeem the grant.
-    pub(crate) fn problem(self) -> Option<&'static str> {
+    pub(crate) fn problem(self) -> Option<Diagnostic> {
+        let problem = |message| Code::GrantUnusable.error(message).with("state", json!(self));
         Some(match self {
             Self::Active | Self::Waiting | Self::Exhausted => return None,
-            Self::Spent => "the wallet's permission is used up: grant a new one, and publish again",
-            Self::Unfunded => "the wallet has less than a run takes: add funds to it",
-            Self::Expired => "the wallet's permission has expired: grant a new one, and publish again",
-            Self::Revoked => "the wallet's permission was revoked: grant a new one, and publish again",
-            Self::Paused => "MetaMask has paused all permissions on this chain",
-            Self::Unusable => {
-                "the wallet's permission cannot be redeemed: the wallet may no longer be a MetaMask smart account"
-            }
+            Self::Spent => problem("the wallet's permission is used up").remedy(Join::Colon, GRANT_AGAIN),
+            Self::Unfunded => problem("the wallet has less than a run takes").remedy(Join::Colon, "add funds to it"),
+            Self::Expired => problem("the wallet's permission has expired").remedy(Join::Colon, GRANT_AGAIN),
+            Self::Revoked => problem("the wallet's permission was revoked").remedy(Join::Colon, GRANT_AGAIN),
+            Self::Paused => problem("MetaMask has paused all permissions on this chain"),
+            Self::Unusable => problem(
+                "the wallet's permission cannot be redeemed: the wallet may no longer be a MetaMask smart account",
+            ),
         })
     }
 

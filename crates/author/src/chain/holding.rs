@@ -6,6 +6,7 @@ use std::sync::Arc;
 use alloy::primitives::Bytes;
 use alloy::rpc::types::Log;
 use ditto_chain::{Request, Rpc, RpcError};
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_sandbox_api::event::{Event, first_events};
 use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
 use serde::Serialize;
@@ -30,16 +31,23 @@ pub struct Holding {
     pub holds: Option<bool>,
     /// Since when, until when, or why not.
     pub detail: String,
+    /// Whether it is a condition whose call gives no value.
+    #[serde(skip)]
+    pub(crate) is_broken: bool,
+}
+
+/// A condition's present state.
+pub(crate) struct Compared {
+    /// `None` if that is unknown.
+    pub holds: Option<bool>,
+    /// The value that it reads, or why it has none.
+    detail: String,
+    is_broken: bool,
 }
 
 impl Holding {
-    /// Whether it is a condition whose call gives no value.
-    pub(crate) fn is_broken(&self) -> bool {
-        [NO_RESULT, REVERTS].contains(&self.detail.as_str())
-    }
-
-    pub(crate) fn as_warning(&self) -> String {
-        format!("its trigger cannot be evaluated: {}: {}", self.trigger, self.detail)
+    pub(crate) fn as_warning(&self) -> Diagnostic {
+        Code::InvalidTrigger.warning(format!("its trigger cannot be evaluated: {}: {}", self.trigger, self.detail))
     }
 }
 
@@ -69,6 +77,7 @@ pub(crate) async fn triggers(
             words = describe::published(one.kind, &one.data, known) + &describe::crossing(table);
         }
         let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));
+        let mut is_broken = false;
         let (holds, detail) = match &trigger {
             _ if table.feed.is_some() => (None, "this run treats its value as new".into()),
             Trigger::Event(event) => match at(event.chain_id) {
@@ -76,7 +85,11 @@ pub(crate) async fn triggers(
                 None => (None, format!("chain {} is not connected", event.chain_id)),
             },
             Trigger::Condition(condition) => match at(condition.chain_id) {
-                Some((rpc, block)) => compared(rpc, block, condition, unit).await,
+                Some((rpc, block)) => {
+                    let compared = compared(rpc, block, condition, unit).await;
+                    is_broken = compared.is_broken;
+                    (compared.holds, compared.detail)
+                }
                 None => (None, format!("chain {} is not connected", condition.chain_id)),
             },
             trigger => {
@@ -97,7 +110,7 @@ pub(crate) async fn triggers(
                 (holds, next.unwrap_or_else(|| "the times are unknown without `[network]`".into()))
             }
         };
-        messages.push(Holding { trigger: words, holds, detail });
+        messages.push(Holding { trigger: words, holds, detail, is_broken });
     }
     messages
 }
@@ -188,22 +201,18 @@ async fn misread(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option
 }
 
 /// Whether a condition holds, and the value that it reads.
-pub(crate) async fn compared(
-    rpc: &Rpc,
-    block: &Block,
-    condition: &Condition,
-    unit: Option<&Unit>,
-) -> (Option<bool>, String) {
+pub(crate) async fn compared(rpc: &Rpc, block: &Block, condition: &Condition, unit: Option<&Unit>) -> Compared {
     let returned: Result<Bytes, RpcError> =
         rpc.ask_for(Request::call(condition.target, &condition.data, block.hash)).await;
     match returned {
         Ok(returned) => {
             let value = describe::compared(condition, &returned, unit);
-            let found = value.map_or_else(|| NO_RESULT.into(), |value| format!("it is {value}"));
-            (Some(condition.holds(&returned)), found)
+            let is_broken = value.is_none();
+            let detail = value.map_or_else(|| NO_RESULT.into(), |value| format!("it is {value}"));
+            Compared { holds: Some(condition.holds(&returned)), detail, is_broken }
         }
-        Err(RpcError::Reverted(_)) => (Some(false), REVERTS.into()),
-        Err(error) => (None, error.to_string()),
+        Err(RpcError::Reverted(_)) => Compared { holds: Some(false), detail: REVERTS.into(), is_broken: true },
+        Err(error) => Compared { holds: None, detail: error.to_string(), is_broken: false },
     }
 }
 

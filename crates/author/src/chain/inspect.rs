@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
+use ditto_evaluator::internal::{Diagnostic, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -68,6 +69,8 @@ pub struct WorkflowStatus {
     pub earlier: Vec<Execution>,
     /// The problems that prevent it from running.
     pub hindrances: Vec<String>,
+    /// The same as types, and findings that prevent nothing.
+    pub(crate) diagnostics: Vec<Diagnostic>,
     /// The successes, also of earlier versions.
     done: Done,
     /// The operations of all versions that count towards no limit.
@@ -90,6 +93,18 @@ pub(crate) struct Uncounted {
 }
 
 impl WorkflowStatus {
+    /// Adds problems that prevent it from running.
+    pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
+        for problem in problems {
+            self.hindrances.push(problem.to_string());
+            self.diagnostics.push(problem);
+        }
+    }
+
+    pub(crate) fn is_failing(&self) -> bool {
+        published::is_failing(self.state, &self.diagnostics)
+    }
+
     /// Whether its crossing can fire; `None` without one.
     pub(crate) fn is_armed(&self) -> Option<bool> {
         let workflow = self.found.for_operators();
@@ -212,15 +227,16 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
     let (module, block) = (network.contracts.validator_module, network.block.hash);
     if !all.iter().all(has_ended) && wallet::is_detached(&network.rpc, module, account, block).await? {
         for status in all.iter_mut().filter(|status| !has_ended(status)) {
-            status.hindrances.insert(0, wallet::DETACHED.to_owned());
+            status.hindrances.insert(0, wallet::detached().to_string());
+            status.diagnostics.insert(0, wallet::detached());
         }
     }
     for status in all.iter_mut().filter(|status| !has_ended(status)) {
         status.grant = GrantStatus::of(network, &status.found).await?;
         let Some(grant) = &status.grant else { continue };
         let lost = || grant.lost_run(network.block.timestamp, status.next(network, 1).first()?.at.unsigned_abs());
-        let problem = grant.state.problem().map(str::to_owned).or_else(lost);
-        status.hindrances.extend(problem);
+        let problem = grant.state.problem().or_else(lost);
+        status.add_hindrances(problem);
     }
     Ok(())
 }
@@ -341,7 +357,7 @@ fn evaluate(
     // `count` and `interval` do not apply to the rest of a run.
     let limited = if acted.unfinished.is_some() { Past { counted: 0, last: None, ..past } } else { past };
     let state = found.state(limited, network.block.timestamp);
-    let blockers = found.hindrances(network, limited);
+    let diagnostics = found.diagnostics(network, limited);
     let done = Done { successes: past.counted, last: past.last };
     let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
     WorkflowStatus {
@@ -351,7 +367,8 @@ fn evaluate(
         executions,
         executed_earlier,
         earlier,
-        hindrances: blockers,
+        hindrances: rendered(&diagnostics),
+        diagnostics,
         done,
         uncounted: acted.uncounted,
         unfinished: acted.unfinished,

@@ -9,6 +9,7 @@ use alloy::transports::http::reqwest;
 use anyhow::{Context, bail};
 use ditto_chain::Request;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
@@ -74,7 +75,7 @@ impl Report {
     }
 
     /// The reasons for which this operator does not execute the workflow.
-    pub(crate) fn problems(&self) -> Vec<String> {
+    pub(crate) fn problems(&self) -> Vec<Diagnostic> {
         let checks = self
             .failing_checks
             .iter()
@@ -89,7 +90,7 @@ impl Report {
             )
         });
         // Text from the network must not control the terminal.
-        checks.chain(refused).map(|text| text.replace(char::is_control, " ")).collect()
+        checks.chain(refused).map(|text| Code::OperatorReport.error(text.replace(char::is_control, " "))).collect()
     }
 }
 
@@ -146,11 +147,11 @@ mod tests {
     fn problems(states: &[&str], checks: &[&str]) -> Vec<String> {
         let run =
             |state: &&str| Run { slot: 1, attempt: 1, at: 1, state: (*state).into(), reason: Some("policy".into()) };
-        Report {
+        let report = Report {
             runs: states.iter().map(run).collect(),
             failing_checks: checks.iter().map(|check| (*check).into()).collect(),
-        }
-        .problems()
+        };
+        ditto_evaluator::internal::rendered(&report.problems())
     }
 
     #[test]

@@ -6,6 +6,7 @@ use anyhow::{Context, bail};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
@@ -26,11 +27,6 @@ pub use crate::model::session::NEVER;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
-
-/// Suffix of the message for a workflow that waits for its `interval`.
-const BY_INTERVAL: &str = "because of its `interval`";
-/// Prefix of the message for a workflow that waits for `valid_after`.
-const BEGINS: &str = "its time begins at";
 
 /// A workflow in the registry, with its session and funds.
 #[derive(Clone, Debug)]
@@ -245,75 +241,108 @@ impl Found {
     /// The problems that prevent it from running, each with its fix.
     #[must_use]
     pub fn hindrances(&self, network: &Network, past: Past) -> Vec<String> {
+        rendered(&self.diagnostics(network, past))
+    }
+
+    /// What its state, triggers, policy and funds show.
+    pub(crate) fn diagnostics(&self, network: &Network, past: Past) -> Vec<Diagnostic> {
         let now = network.block.timestamp;
-        let mut found = Vec::new();
-        match (self.state(past, now), self.opening(now)) {
-            (State::Cancelled, _) => {
-                return vec!["the account cancelled or replaced it; `workflow publish` makes it run again".into()];
+        let mut found = Vec::from_iter(self.of_state(past, now));
+        if matches!(self.state(past, now), State::Cancelled | State::Done | State::Expired) {
+            return found;
+        }
+        if let Err(problem) = self.triggers() {
+            found.push(Code::InvalidTrigger.error(format!("it can never be due: {problem}")));
+        }
+        let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
+        found.extend(schedule::never_together(published).map(|problem| Code::NeverDue.error(problem)));
+        let limit = self.limit();
+        if let (Some(schedule), Some(last)) = (network.schedule, past.last) {
+            let until = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
+            if limit.interval_seconds > 0 && until > now {
+                let message = format!("it waits until {}, because of its `interval`", date(until));
+                found.push(Code::IntervalWait.note(message).with("until", until));
             }
+        }
+        found.extend(self.of_policy(network));
+        found.extend(self.missing_funds(network));
+        found
+    }
+
+    /// Why it is not active.
+    fn of_state(&self, past: Past, now: u64) -> Option<Diagnostic> {
+        let resume = format!("`workflow resume {}` resumes it", self.id);
+        let (after, until) = self.window();
+        Some(match (self.state(past, now), self.opening(now)) {
+            (State::Active, _) => return None,
+            (State::Cancelled, _) => Code::Cancelled
+                .error("the account cancelled or replaced it")
+                .command(Join::Semicolon, "`workflow publish` makes it run again"),
             (State::Done, _) => {
                 let earlier = match past.earlier {
                     0 => String::new(),
                     earlier => format!(", {earlier} of them by earlier versions"),
                 };
-                return vec![format!("it executed {}{earlier}, as often as its `count` allows", times(past.counted))];
+                let message = format!("it executed {}{earlier}, as often as its `count` allows", times(past.counted));
+                Code::Done.note(message).with("executed", past.counted)
             }
-            (State::Expired, _) => return vec![format!("its time was over at {}", date(self.window().1))],
-            (State::Revoked, Some(Opening::Ended(end))) => {
-                found.push(format!("its session ended at {}: `workflow publish` opens it again", date(end)));
+            (State::Expired, _) => {
+                Code::Expired.error(format!("its time was over at {}", date(until))).with("valid_until", until)
             }
-            (State::Revoked, _) => {
-                found.push("the account has no session for it (revoked?): `workflow publish` opens one".into());
+            (State::Revoked, Some(Opening::Ended(end))) => Code::NoSession
+                .error(format!("its session ended at {}", date(end)))
+                .with("ended", end)
+                .command(Join::Colon, "`workflow publish` opens it again"),
+            (State::Revoked, _) => Code::NoSession
+                .error("the account has no session for it (revoked?)")
+                .command(Join::Colon, "`workflow publish` opens one"),
+            (State::Paused, Some(Opening::Paused(Some(end)))) => Code::Paused
+                .error(format!("it is paused until {}", date(end)))
+                .with("until", end)
+                .command(Join::Semicolon, format!("{resume} at once")),
+            (State::Paused, _) => Code::Paused.error("it is paused").command(Join::Colon, resume),
+            (State::Waiting, _) => {
+                Code::NotBegun.note(format!("its time begins at {}", date(after))).with("valid_after", after)
             }
-            (State::Paused, Some(Opening::Paused(Some(begin)))) => found.push(format!(
-                "it is paused until {}; `workflow resume {}` resumes it at once",
-                date(begin),
-                self.id
-            )),
-            (State::Paused, _) => {
-                found.push(format!("it is paused: `workflow resume {}` resumes it", self.id));
-            }
-            (State::Waiting, _) => found.push(format!("{BEGINS} {}", date(self.window().0))),
-            (State::Resting, _) => found.push(
-                "its last operations reverted, so it is suspended: correct the cause, and run `workflow publish`, which makes it \
-                 run again even if nothing has changed"
-                    .into(),
-            ),
-            (State::Active, _) => {}
-        }
-        if let Err(problem) = self.triggers() {
-            found.push(format!("it can never be due: {problem}"));
-        }
-        let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
-        found.extend(schedule::never_together(published));
-        let limit = self.limit();
-        if let (Some(schedule), Some(last)) = (network.schedule, past.last) {
-            let rests = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
-            if limit.interval_seconds > 0 && rests > now {
-                found.push(format!("it waits until {}, {BY_INTERVAL}", date(rests)));
-            }
-        }
-        let fee = cost::least_fee(&network.block);
-        match &self.policy {
-            None if self.session.is_some() => found.push("its session's policy cannot be read: publish it again".into()),
-            Some(policy) if policy.maxFeePerGas < fee => found.push(format!(
-                "its policy pays at most {} for a unit of gas, and the chain asks for {} now: raise `policy.max_fee_per_gas`",
-                Amount(U256::from(policy.maxFeePerGas)),
-                Amount(U256::from(fee))
-            )),
-            _ => {}
-        }
-        found.extend(self.missing_funds(network));
-        found
+            (State::Resting, _) => Code::Suspended
+                .error("its last operations reverted, so it is suspended")
+                .command(
+                    Join::Colon,
+                    "correct the cause, and run `workflow publish`, which makes it run again even if nothing has changed",
+                )
+                .without_commands(Join::Colon, "correct the cause, and publish it again"),
+        })
+    }
+
+    fn of_policy(&self, network: &Network) -> Option<Diagnostic> {
+        let Some(policy) = &self.policy else {
+            let unreadable = Code::Policy.error("its session's policy cannot be read");
+            return self.session.is_some().then(|| unreadable.remedy(Join::Colon, "publish it again"));
+        };
+        let cap = U256::from(policy.maxFeePerGas);
+        let needed = U256::from(cost::least_fee(&network.block));
+        (cap < needed).then(|| {
+            let message = format!(
+                "its policy pays at most {} for a unit of gas, and the chain asks for {} now",
+                Amount(cap),
+                Amount(needed)
+            );
+            Code::FeeCap
+                .error(message)
+                .with("cap_wei", cap.to_string())
+                .with("needed_wei", needed.to_string())
+                .remedy(Join::Colon, "raise `policy.max_fee_per_gas`")
+        })
     }
 
     /// Reports that the payer cannot afford an operation.
-    fn missing_funds(&self, network: &Network) -> Option<String> {
+    fn missing_funds(&self, network: &Network) -> Option<Diagnostic> {
         let named = self.options().paymaster.filter(|_| self.paymaster.is_some());
         if let Some((named, policy)) = named.as_ref().zip(self.policy.as_ref())
             && let Err(breach) = policy.check_paymaster(named.address)
         {
-            return Some(format!("{breach} in its session's policy: `workflow publish` adds it"));
+            let refused = Code::Policy.error(format!("{breach} in its session's policy"));
+            return Some(refused.command(Join::Colon, "`workflow publish` adds it"));
         }
         let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], named.as_ref());
         let has = self.funds();
@@ -324,12 +353,14 @@ impl Found {
             Some(named) => (format!("paymaster {}", named.address), "Its owner must deposit for it"),
             None => ("the account".to_owned(), "Send it ether, or deposit for it"),
         };
-        Some(format!(
-            "{payer} cannot pay for gas: it has {}, and an operation needs {} at least. {remedy} at the EntryPoint {}",
+        let message = format!(
+            "{payer} cannot pay for gas: it has {}, and an operation needs {} at least",
             Amount(has),
             Amount(needed).rounded(),
-            network.contracts.entry_point
-        ))
+        );
+        let unfunded = Code::NoGasFunds.error(message).with("has_wei", has.to_string());
+        let remedy = format!("{remedy} at the EntryPoint {}", network.contracts.entry_point);
+        Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Sentence, remedy))
     }
 }
 
@@ -340,13 +371,8 @@ pub fn times(number: u64) -> String {
 }
 
 /// Whether a workflow should run, but does not work.
-pub(crate) fn is_failing(state: State, blockers: &[String]) -> bool {
-    state == State::Active && !only_waits(blockers)
-}
-
-/// Whether the workflow only waits for its `interval` or `valid_after`.
-pub(crate) fn only_waits(hindrances: &[String]) -> bool {
-    hindrances.iter().all(|problem| problem.ends_with(BY_INTERVAL) || problem.starts_with(BEGINS))
+pub(crate) fn is_failing(state: State, diagnostics: &[Diagnostic]) -> bool {
+    state == State::Active && diagnostics.iter().any(Diagnostic::is_error)
 }
 
 impl Following {

@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use anyhow::{bail, ensure};
 use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::edition::Edition;
 use serde_json::json;
 
@@ -107,17 +108,21 @@ impl Wallet {
             let is_supported = id.strip_prefix("kernel.advanced.v0.3.").is_some_and(|minor| !minor.starts_with('0'));
             ensure!(
                 is_supported,
-                "{address} is {id}, and operators serve Kernel 3 from 3.1 on. {}",
-                self.alternative()
+                self.unsupported(format!("{address} is {id}, and operators serve Kernel 3 from 3.1 on"))
             );
             ensure!(
                 edition.rules().kernel_accounts,
-                "{address} is a Kernel, which operators serve from the protocol's third edition on, and this \
-                 network follows an earlier one. {}",
-                self.alternative()
+                self.unsupported(format!(
+                    "{address} is a Kernel, which operators serve from the protocol's third edition on, and this \
+                 network follows an earlier one"
+                ))
             );
         }
         Ok(())
+    }
+
+    fn unsupported(&self, problem: String) -> Diagnostic {
+        Code::AccountUnusable.error(problem).command(Join::Sentence, self.alternative())
     }
 
     /// What the owner of an unsupported account can do.
@@ -173,8 +178,12 @@ pub(crate) async fn is_detached(rpc: &Rpc, module: Address, account: Address, bl
     Ok(optional(rpc.call(account, &question, block).await)? != Some(true))
 }
 
-pub(crate) const DETACHED: &str = "the wallet no longer delegates to code with Ditto's module, so nothing can execute: \
-    `ditto-operator workflow account prepare --replace` delegates it again, and `workflow revoke` ends its sessions";
+pub(crate) fn detached() -> Diagnostic {
+    let remedy = "`ditto-operator workflow account prepare --replace` delegates it again, and `workflow revoke` ends its sessions";
+    Code::WalletDetached
+        .error("the wallet no longer delegates to code with Ditto's module, so nothing can execute")
+        .command(Join::Colon, remedy)
+}
 
 pub(crate) async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Bytes, RpcError> {
     rpc.ask_for(Request::new("eth_getCode", &json!([address, at(block)]))).await

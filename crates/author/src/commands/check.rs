@@ -7,6 +7,7 @@ use std::sync::Arc;
 use anstream::println;
 use clap::Args;
 use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::Code;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_sandbox::{Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Sandbox, SandboxConfig};
 use serde::Serialize;
@@ -17,9 +18,9 @@ use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
 use crate::trial::compile::build;
 use crate::trial::explain::{Facts, explain};
-use crate::trial::hazards::{self, Severity};
+use crate::trial::hazards::{self, Hazard, Severity};
 use crate::trial::typecheck::{self, Types};
-use crate::trial::{report, sample, verdict};
+use crate::trial::{policy_check, report, sample};
 
 #[derive(Args)]
 pub struct CheckOptions {
@@ -67,6 +68,21 @@ impl Finding {
     }
 }
 
+/// A finding, with the code of its diagnostic unless all is well.
+#[derive(Serialize)]
+struct Coded {
+    #[serde(flatten)]
+    finding: Finding,
+    code: Option<&'static str>,
+}
+
+impl Finding {
+    fn coded(self, code: Code) -> Coded {
+        let has_problem = matches!(self.status, Status::Warning | Status::Failed);
+        Coded { code: has_problem.then(|| code.name()), finding: self }
+    }
+}
+
 /// Runs and prints all checks, and returns whether none failed.
 ///
 /// # Errors
@@ -75,13 +91,13 @@ pub fn run(options: &CheckOptions) -> anyhow::Result<bool> {
     let project = Project::open(&options.path, &options.overrides)?;
     project.has_own_code()?;
     let findings = check(&project);
-    let good = findings.iter().all(|finding| finding.status != Status::Failed);
+    let good = findings.iter().all(|Coded { finding, .. }| finding.status != Status::Failed);
     if options.json {
         let text = serde_json::json!({ "workflow": project.manifest.name, "ok": good, "checks": findings });
         println!("{}", serde_json::to_string_pretty(&text)?);
         return Ok(good);
     }
-    for finding in &findings {
+    for Coded { finding, .. } in &findings {
         let (style, word) = match finding.status {
             Status::Ok => (GOOD, "ok"),
             Status::Warning => (WARNING, "warn"),
@@ -109,32 +125,32 @@ fn print_location(project: &Project, line: u32, columns: Option<Range<usize>>) {
     }
 }
 
-fn check(project: &Project) -> Vec<Finding> {
-    let mut findings = vec![manifest(project), triggers(project), policy(project)];
+fn check(project: &Project) -> Vec<Coded> {
+    let triggers = triggers(project);
+    let of_triggers = if triggers.status == Status::Failed { Code::InvalidTrigger } else { Code::NeverDue };
+    let mut findings = vec![
+        manifest(project).coded(Code::ManifestMistake),
+        triggers.coded(of_triggers),
+        policy(project).coded(Code::Policy),
+    ];
     let interval = hazards::interval::warning(&project.manifest, None, due::now());
-    findings.extend(
-        schedule::doubts(&project.manifest)
-            .into_iter()
-            .chain(interval)
-            .map(|message| Finding::new("triggers", Status::Warning, message)),
-    );
-    findings.extend(hazards::of(project).into_iter().map(|hazard| Finding {
-        what: "mistakes",
-        status: if hazard.severity == Severity::Wrong { Status::Failed } else { Status::Warning },
-        detail: hazard.problem,
-        line: hazard.line,
-        columns: hazard.columns,
-    }));
+    for message in schedule::doubts(&project.manifest).into_iter().chain(interval) {
+        findings.push(Finding::new("triggers", Status::Warning, message).coded(Code::Schedule));
+    }
+    for Hazard { severity, code, problem, line, columns } in hazards::of(project) {
+        let status = if severity == Severity::Error { Status::Failed } else { Status::Warning };
+        findings.push(Finding { what: "mistakes", status, detail: problem, line, columns }.coded(code));
+    }
     if let Some(declared) = &project.declared {
-        findings.push(steps(project, declared));
+        findings.push(steps(project, declared).coded(Code::Policy));
         return findings;
     }
     let compiles = code(project);
     let runs = compiles.status != Status::Failed;
-    findings.push(compiles);
-    findings.push(types(project));
+    findings.push(compiles.coded(Code::ScriptFails));
+    findings.push(types(project).coded(Code::CodeMistake));
     if runs {
-        findings.push(start(project));
+        findings.push(start(project).coded(Code::ScriptFails));
     }
     findings
 }
@@ -231,7 +247,7 @@ fn steps(project: &Project, declared: &Declared) -> Finding {
         report::of_calls(&declared.calls, &known).iter().map(crate::trial::report::in_words).collect();
     let verdict = publication::policy(&project.manifest)
         .ok()
-        .map(|policy| verdict::policy(&project.manifest, &policy, &declared.calls, &known))
+        .map(|policy| policy_check::policy(&project.manifest, &policy, &declared.calls, &known))
         .filter(|verdict| !verdict.allowed);
     match verdict {
         Some(verdict) => {

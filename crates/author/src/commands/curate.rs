@@ -111,7 +111,8 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         let steps = announcing(&project, &rpc, registry, &block, name, &versions).await?;
         if !steps.is_empty() {
             warnings = waiting(&versions, block.timestamp);
-            warnings.extend(expected::of(&everywhere, &block, Default::default(), false).await.warnings);
+            let expected = expected::of(&everywhere, &block, Default::default(), false).await;
+            warnings.extend(expected.warnings.iter().map(ToString::to_string));
         }
         steps
     };
@@ -190,7 +191,7 @@ async fn announcing(
     name: B256,
     versions: &[Curators::Version],
 ) -> anyhow::Result<Vec<Intent>> {
-    let wrong = hazards::of(project).into_iter().find(|hazard| hazard.severity == Severity::Wrong);
+    let wrong = hazards::of(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
     if let Some(wrong) = wrong {
         bail!("{}\n`ditto-operator workflow check` shows where", wrong.problem);
     }

@@ -5,6 +5,7 @@ use alloy::primitives::U256;
 use anstream::println;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::{Code, Diagnostic};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
@@ -15,19 +16,20 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published::{self, only_waits, times};
+use crate::chain::permissions::Permissions;
+use crate::chain::published::{self, times};
+use crate::chain::residence::Residence;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, index, operator};
 use crate::commands::items_csv::{self, CsvFlag};
 use crate::model::amount::Amount;
-use crate::model::due_dates::DueDates;
 use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
-use crate::trial::examination::{Details, Status, with_details};
 use crate::trial::losses::Losses;
 use crate::trial::notes::Notes;
+use crate::trial::status::{FullStatus, Status};
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -62,9 +64,10 @@ struct Report<'a> {
     #[serde(flatten)]
     status: &'a Status,
     #[serde(skip_serializing_if = "Option::is_none")]
-    grant: Option<GrantStatus>,
+    grant: Option<&'a GrantStatus>,
     #[serde(flatten)]
     losses: &'a Losses,
+    diagnostics: &'a [Diagnostic],
 }
 
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
@@ -88,40 +91,50 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
             None => Ok(None),
         }
     };
-    let (status, runs) = tokio::join!(with_details(&network, id, options.last.into(), &nearby, nodes), runs);
-    let (mut status, Details { known, grant, dates, losses }) = status?;
+    let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, true);
+    let (full, runs) = tokio::join!(reading, runs);
+    let mut full = full?;
     if let Some(path) = &later.csv {
         let found = published::read(&network, id).await?;
-        status.warnings.extend(items_csv::write(path, &network, &found, &known).await?);
+        let incomplete = items_csv::write(path, &network, &found, &full.known).await?;
+        full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
     if let Some(mut report) = runs? {
-        report.explain(&network, id, (status.account, status.session_key), &known).await;
-        status.add_report(report);
+        report.explain(&network, id, (full.status.account, full.status.session_key), &full.known).await;
+        full.add_report(report);
     }
-    status.warnings.extend(index::pruning_warning(&network).await);
-    status.warnings.extend(governance::read(&network).await.iter().flat_map(governance::describe));
-    status.warnings.extend(governance::faults(&network).await);
-    let residence = crate::chain::residence::Residence::of(&network, status.account).await;
-    status.warnings.extend(residence.ok().and_then(|residence| residence.warning()).map(str::to_owned));
-    let permissions =
-        crate::chain::permissions::Permissions::read(&network, (status.account, status.session_key), known).await;
-    if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
-        status
-            .warnings
-            .push("its session has no limits on the chain, so only the operators check its policy".to_owned());
+    let warnings = warnings(&network, &full).await;
+    full.add_warnings(warnings);
+    if options.json {
+        let FullStatus { status, grant, losses, diagnostics, .. } = &full;
+        println!("{}", serde_json::to_string_pretty(&Report { status, grant: grant.as_ref(), losses, diagnostics })?);
+    } else {
+        show(&network, &full);
     }
     // A workflow that has finished is in a good state.
-    let good = (only_waits(&status.hindrances) && status.missed.is_none()) || status.state == State::Done;
-    if options.json {
-        println!("{}", serde_json::to_string_pretty(&Report { status: &status, grant, losses: &losses })?);
-    } else {
-        show(&network, &status, grant.as_ref(), &dates, &losses);
-    }
-    Ok(good)
+    Ok(!full.diagnostics.iter().any(Diagnostic::is_error) || full.status.state == State::Done)
 }
 
-fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: &DueDates, losses: &Losses) {
-    let style = if status.is_failing() {
+/// The warnings about the endpoint, the network and the session.
+async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
+    let status = &full.status;
+    let mut warnings = Code::EndpointIncomplete.warnings(index::pruning_warning(network).await);
+    warnings
+        .extend(Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe)));
+    warnings.extend(Code::WrongNetwork.warnings(governance::faults(network).await));
+    let residence = Residence::of(network, status.account).await;
+    warnings.extend(Code::WrongNetwork.warnings(residence.ok().and_then(Residence::warning)));
+    let permissions = Permissions::read(network, (status.account, status.session_key), full.known.clone()).await;
+    if !status.state.is_over() && permissions.is_ok_and(|permissions| permissions.limits.rules.is_empty()) {
+        let message = "its session has no limits on the chain, so only the operators check its policy";
+        warnings.push(Code::SessionLimits.warning(message));
+    }
+    warnings
+}
+
+fn show(network: &Network, full: &FullStatus) {
+    let FullStatus { status, grant, dates, losses, .. } = full;
+    let style = if full.is_failing() {
         BAD
     } else if status.state == State::Active {
         GOOD
@@ -132,7 +145,7 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: 
     println!(
         "{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}",
         status.workflow,
-        status.state.label(status.is_failing())
+        status.state.label(full.is_failing())
     );
     entry("account", &status.account.to_string());
     entry("code", &status.code_hash.to_string());
@@ -202,7 +215,7 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: 
         None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
     };
     entry("gas", &format!("{has}{left}"));
-    grant.into_iter().for_each(|grant| entry("grant", &grant.in_words));
+    grant.iter().for_each(|grant| entry("grant", &grant.in_words));
     let (end, now) = (status.session_until, network.block.timestamp);
     let session = match status.session_open {
         true => session::in_words(status.state, end, now, (status.workflow, &network.flags)),
@@ -210,7 +223,7 @@ fn show(network: &Network, status: &Status, grant: Option<&GrantStatus>, dates: 
     };
     entry("session", &session);
     show_curator(network, status);
-    show_findings(network, status);
+    show_findings(network, full);
 }
 
 fn show_losses(network: &Network, status: &Status, losses: &Losses) {
@@ -259,8 +272,10 @@ fn show_curator(network: &Network, status: &Status) {
 }
 
 /// The results of dry runs, and what prevents it from running.
-fn show_findings(network: &Network, status: &Status) {
+fn show_findings(network: &Network, full: &FullStatus) {
+    let status = &full.status;
     match (&status.attempt, &status.not_tried) {
+        _ if full.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
         (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
         (None, None) => {}
@@ -274,7 +289,9 @@ fn show_findings(network: &Network, status: &Status) {
         entry(if index == 0 { "operator" } else { "" }, &text);
     }
     let tried = status.attempt.as_ref();
-    for problem in tried.filter(|attempt| !attempt.tells).into_iter().flat_map(|attempt| &attempt.problems) {
+    for problem in
+        tried.filter(|attempt| !attempt.tells && !full.budget_renews).into_iter().flat_map(|attempt| &attempt.problems)
+    {
         entry("", problem);
     }
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
@@ -289,8 +306,13 @@ fn show_findings(network: &Network, status: &Status) {
             Some(attempt) if attempt.has_broken_condition => {
                 (WARNING, "it does not run while its condition has no value")
             }
-            Some(attempt) if !attempt.works => (WARNING, "if it were due now, it would fail as shown above"),
+            Some(attempt) if !attempt.works && !full.budget_renews => {
+                (WARNING, "if it were due now, it would fail as shown above")
+            }
             Some(_) => (GOOD, "nothing prevents it from running"),
+            None if full.diagnostics.iter().any(|found| found.code == Code::ScriptNotRun) => {
+                (GOOD, "according to the chain, nothing prevents it from running; its script was not run")
+            }
             None => (GOOD, "according to the chain, nothing prevents it from running"),
         };
         entry("stands", &format!("{style}{verdict}{style:#}"));

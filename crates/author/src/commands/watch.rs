@@ -10,6 +10,7 @@ use anstream::{eprintln, println};
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, with_causes};
+use ditto_evaluator::internal::{Code, Diagnostic, Severity};
 use ditto_protocol::task::WorkflowId;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -26,9 +27,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published::is_failing;
 use crate::chain::recent::time_of;
-use crate::chain::wallet::DETACHED;
 use crate::chain::webhook::Webhook;
 use crate::chain::{governance, operator};
 use crate::commands::addresses::address;
@@ -38,12 +37,11 @@ use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
 use crate::trial::losses::Losses;
 use crate::trial::missed::Memory;
-use crate::trial::next_run;
 use crate::trial::notes::Notes;
-use crate::trial::outlook::{self, Outlook};
 use crate::trial::overdue::{OverdueCheck, patience};
 use crate::trial::sources::Sources;
 use crate::trial::vaults::troubles;
+use crate::trial::{health, next_run, summary};
 
 /// Maximum number of messages that wait for an unavailable webhook. The oldest are dropped first.
 const WAITING: usize = 200;
@@ -110,7 +108,30 @@ struct SavedState {
     #[serde(default)]
     governance: governance::Reported,
     /// Messages that are not delivered yet.
-    waiting: VecDeque<Message>,
+    waiting: VecDeque<Notification>,
+}
+
+/// A message, with the codes of the diagnostics behind it.
+#[derive(Debug, Serialize, Deserialize)]
+struct Notification {
+    #[serde(flatten)]
+    message: Message,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    codes: Vec<String>,
+}
+
+/// Adds the codes of the findings that need attention to all messages but recoveries.
+fn notifications(messages: impl IntoIterator<Item = Message>, diagnostics: &[Diagnostic]) -> Vec<Notification> {
+    let codes = diagnostics.iter().filter(|found| found.severity > Severity::Note).map(|found| found.code);
+    with_codes(messages, &Vec::from_iter(codes))
+}
+
+fn with_codes(messages: impl IntoIterator<Item = Message>, codes: &[Code]) -> Vec<Notification> {
+    let notification = |message: Message| {
+        let codes = codes.iter().filter(|_| message.trouble.is_some()).map(|code| code.name().to_owned());
+        Notification { codes: codes.collect(), message }
+    };
+    messages.into_iter().map(notification).collect()
 }
 
 /// Watches until it is stopped. With `--once`, returns whether all is well.
@@ -128,7 +149,7 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
             Ok(messages) => {
                 failed = 0;
                 kept.waiting.extend(messages);
-                kept.waiting.extend(kept.open.update(None, WATCHER, Vec::new()));
+                kept.waiting.extend(with_codes(kept.open.update(None, WATCHER, Vec::new()), &[]));
             }
             // After a successful check, errors of the endpoint or the network are temporary.
             Err(error) if watcher.looked && !options.once => {
@@ -136,7 +157,8 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
                 eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error));
                 if failed >= BLIND {
                     let text = format!("cannot read the chain, so it would miss problems: {}", with_causes(&error));
-                    kept.waiting.extend(kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]));
+                    let blind = kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]);
+                    kept.waiting.extend(with_codes(blind, &[Code::NotTried]));
                 }
             }
             Err(error) => return Err(error),
@@ -190,7 +212,11 @@ impl<'a> Watcher<'a> {
         }
     }
 
-    async fn look(&mut self, open: &mut Open, reported: &mut governance::Reported) -> anyhow::Result<Vec<Message>> {
+    async fn look(
+        &mut self,
+        open: &mut Open,
+        reported: &mut governance::Reported,
+    ) -> anyhow::Result<Vec<Notification>> {
         let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
         let whose = match self.whose.take() {
             Some(whose) => whose,
@@ -217,7 +243,8 @@ impl<'a> Watcher<'a> {
             open.keep(&watched);
         }
         messages.extend(self.check_vaults(&sources, &vaults, open).await?);
-        messages.extend(pending.iter().flat_map(|pending| reported.update(pending)));
+        let changes = pending.iter().flat_map(|pending| reported.update(pending));
+        messages.extend(with_codes(changes, &[Code::GovernanceChange]));
         self.updates.extend(reported.pending.iter().cloned());
         self.looked = true;
         Ok(messages)
@@ -252,7 +279,7 @@ impl<'a> Watcher<'a> {
         sources: &Sources,
         vaults: &[Address],
         open: &mut Open,
-    ) -> anyhow::Result<Vec<Message>> {
+    ) -> anyhow::Result<Vec<Notification>> {
         let Some(registry) = sources.entry_point.as_ref().filter(|_| self.options.ids.is_empty()) else {
             return Ok(Vec::new());
         };
@@ -268,7 +295,11 @@ impl<'a> Watcher<'a> {
         for (vault, workflow) in all() {
             let troubles = troubles(workflow, now, self.options.low, patience);
             self.well &= troubles.is_empty();
-            messages.extend(open.update_vault(vault, workflow.workflow, troubles));
+            messages
+                .extend(notifications(open.update_vault(vault, workflow.workflow, troubles), &workflow.diagnostics));
+            let fee_change = workflow.diagnostics.iter().find(|found| found.code == Code::GovernanceChange);
+            let announced = fee_change.and_then(|change| open.once_for_vault(vault, &change.to_string()));
+            messages.extend(with_codes(announced, &[Code::GovernanceChange]));
         }
         Ok(messages)
     }
@@ -279,7 +310,7 @@ impl<'a> Watcher<'a> {
         account: Address,
         open: &mut Open,
         watched: &mut Vec<WorkflowId>,
-    ) -> anyhow::Result<Vec<Message>> {
+    ) -> anyhow::Result<Vec<Notification>> {
         let Network { rpc, contracts, block, first_block, .. } = network;
         let mut found = published(rpc, contracts.registry, block, *first_block, account).await?;
         let wanted = &self.options.ids;
@@ -294,7 +325,7 @@ impl<'a> Watcher<'a> {
                 vacant.insert(at.context("the endpoint does not return a block's time")?);
             }
         }
-        let mut status = inspect::all(network, account, found, outlook::REPEATED, &self.nearby.known).await?;
+        let mut status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
         if !self.looked {
             let going = status.iter().filter(|status| !is_over(status)).count();
@@ -312,19 +343,22 @@ impl<'a> Watcher<'a> {
                 State::Done => "is complete: it has executed `count` times",
                 _ => "is well again",
             };
-            messages.extend(open.update(Some(id), (&format!("workflow {id}{name}"), well), now));
+            let changes = open.update(Some(id), (&format!("workflow {id}{name}"), well), now);
+            messages.extend(notifications(changes, &status.diagnostics));
             messages.extend(self.losses(network, status, &format!("workflow {id}{name}"), open).await);
             let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
             let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
             for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
                 let what = format!("version {}", next.version);
-                messages.extend(open.curated(id, &what, format!("workflow {id}{name} changes: {change}")));
+                let message = open.curated(id, &what, format!("workflow {id}{name} changes: {change}"));
+                messages.extend(with_codes(message, &[Code::Curator]));
                 self.updates.push(format!("workflow {id}{name}: {what} applies from {}", date(next.from)));
             }
             if let Some(withdrawal) = follows.withdrawal() {
                 let what = format!("withdrawal {}", follows.version);
-                messages.extend(open.curated(id, &what, format!("workflow {id}{name}: {withdrawal}")));
+                let message = open.curated(id, &what, format!("workflow {id}{name}: {withdrawal}"));
+                messages.extend(with_codes(message, &[Code::Curator]));
             }
         }
         Ok(messages)
@@ -337,7 +371,7 @@ impl<'a> Watcher<'a> {
         status: &WorkflowStatus,
         name: &str,
         open: &mut Open,
-    ) -> Vec<Message> {
+    ) -> Vec<Notification> {
         let id = status.found.id;
         let last = status.latest().map(|last| last.slot).max(status.uncounted.last);
         let period = if status.state.is_over() { 0 } else { network.block.timestamp / LOSSES_SECONDS };
@@ -360,11 +394,13 @@ impl<'a> Watcher<'a> {
                 first.key,
                 first.reason.replace(char::is_control, " "),
             );
-            messages.extend(open.once(id, &format!("skipped {}", first.due), Kind::Failed, text));
+            let message = open.once(id, &format!("skipped {}", first.due), Kind::Failed, text);
+            messages.extend(with_codes(message, &[Code::ItemsSkipped]));
         }
         for loss in &losses.given_up {
             let what = format!("{} {}", loss.code, loss.from);
-            messages.extend(open.once(id, &what, Kind::Missed, format!("{name}: {}", loss.text)));
+            let message = open.once(id, &what, Kind::Missed, format!("{name}: {}", loss.text));
+            messages.extend(with_codes(message, &[Code::GivenUp]));
         }
         self.well &= messages.is_empty();
         messages
@@ -405,10 +441,14 @@ impl<'a> Watcher<'a> {
                 patience: self.options.patience.unwrap_or_else(|| patience(network)),
                 published: self.published.get(&status.found.id).copied().unwrap_or_default(),
             };
-            let detached = status.hindrances.iter().map(String::as_str).find(|problem| *problem == DETACHED);
-            let missed = match detached.or_else(|| status.grant.as_ref()?.state.problem()) {
+            let is_certain = |found: &&Diagnostic| matches!(found.code, Code::WalletDetached | Code::GrantUnusable);
+            let missed = match status.diagnostics.iter().find(is_certain) {
                 Some(problem) => Some(format!("cannot run: {problem}")),
-                None => self.memory.missed(&look, status).await,
+                None => {
+                    let overdue = self.memory.overdue(&look, status).await;
+                    status.diagnostics.extend(overdue.clone());
+                    overdue.map(|overdue| overdue.to_string())
+                }
             };
             let exhausted = status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
             let cause = exhausted.map(|grant| format!(". Its grant: {}", grant.in_words)).unwrap_or_default();
@@ -422,12 +462,14 @@ impl<'a> Watcher<'a> {
                 Some(paymaster) => format!("paymaster {}", paymaster.address),
                 None => "its account".to_owned(),
             };
-            found.push((Kind::Low, format!("runs out of gas money: {payer} can pay for about {left} more runs")));
+            let message = format!("runs out of gas money: {payer} can pay for about {left} more runs");
+            status.diagnostics.push(Code::NoGasFunds.warning(&message));
+            found.push((Kind::Low, message));
         } else if status.state == State::Active {
-            let outlook = Outlook::examine(network, status, &self.nearby.known).await.unwrap_or_default();
-            found.extend(outlook.shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
+            let summary = health::check(network, status, &self.nearby.known).await.unwrap_or_default().summary;
+            found.extend(summary.shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
         }
-        if found.is_empty() && is_failing(status.state, &status.hindrances) {
+        if found.is_empty() && status.is_failing() {
             found.push((Kind::Missed, format!("cannot run: {}", status.hindrances.join("; "))));
         }
         found
@@ -435,12 +477,13 @@ impl<'a> Watcher<'a> {
 }
 
 /// Prints new messages and sends them to the webhook. If the webhook fails, the next check tries again.
-async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Message>) {
+async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Notification>) {
     while waiting.len() > WAITING {
         waiting.pop_front();
     }
-    while let Some(message) = waiting.front() {
-        let fields = json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault });
+    while let Some(Notification { message, codes }) = waiting.front() {
+        let fields =
+            json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault, "codes": codes });
         if let Some(webhook) = webhook
             && let Err(error) = webhook.send(&message.text, fields).await
         {
@@ -494,10 +537,10 @@ mod tests {
         tokio::spawn(async move { axum::serve(listener, Router::new().route("/", routing::post(answer))).await });
 
         let long = format!("long{}", "💥".repeat(3_000));
-        let message = |text: &str| serde_json::from_value::<Message>(json!({ "text": text })).unwrap();
+        let message = |text: &str| serde_json::from_value::<Notification>(json!({ "text": text })).unwrap();
         let mut waiting = ["rejected", &long, "next", "unavailable", "last"].map(message).into();
         deliver(Some(&webhook), &mut waiting).await;
         assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["The ", "long", "next"]);
-        assert_eq!(waiting.iter().map(|message| message.text.as_str()).collect::<Vec<_>>(), ["unavailable", "last"]);
+        assert_eq!(waiting.iter().map(|one| one.message.text.as_str()).collect::<Vec<_>>(), ["unavailable", "last"]);
     }
 }

@@ -11,6 +11,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_chain::{ChainConfig, ContractsConfig};
 #[cfg(unix)]
 use ditto_core::config::{ConfigError, Layers, Loaded};
+use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_workflow::feeds::Source;
@@ -465,6 +466,14 @@ pub struct ManifestError {
     pub key: String,
     /// The problem and its fix.
     pub problem: String,
+}
+
+/// An error about a key's value, whose remedy depends on the view.
+#[derive(Debug, thiserror::Error)]
+#[error("`{key}`: {problem}")]
+pub(crate) struct KeyError {
+    pub key: &'static str,
+    pub problem: Diagnostic,
 }
 
 impl ManifestError {

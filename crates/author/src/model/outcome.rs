@@ -2,7 +2,17 @@
 
 use serde::Serialize;
 
+use ditto_evaluator::internal::Diagnostic;
+
 use crate::model::units::counted;
+
+/// A released report as JSON, with the diagnostics behind its strings.
+#[derive(Serialize)]
+pub(crate) struct WithDiagnostics<'a, R> {
+    #[serde(flatten)]
+    pub report: &'a R,
+    pub diagnostics: &'a [Diagnostic],
+}
 
 /// The result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

@@ -95,6 +95,18 @@ impl Open {
         before.is_none().then_some(Message { workflow: Some(workflow), vault: None, trouble, text })
     }
 
+    /// Reports a change of a vault's terms once.
+    pub(crate) fn once_for_vault(&mut self, vault: Address, change: &str) -> Option<Message> {
+        let before = self.0.insert(format!("{vault} {change}"), vec![Kind::Governance]);
+        let text = format!("vault {vault}: {change}");
+        before.is_none().then_some(Message {
+            workflow: None,
+            vault: Some(vault),
+            trouble: Some(Kind::Governance),
+            text,
+        })
+    }
+
     /// Forgets workflows that are no longer watched. Vault workflows are kept: only the same owner's are watched again.
     pub fn keep(&mut self, watched: &[WorkflowId]) {
         let of = |key: &str| key.split(' ').next().map(str::to_owned);

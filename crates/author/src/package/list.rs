@@ -1,19 +1,19 @@
 //! An account's workflows, as `listWorkflows` returns them.
 
 use alloy::primitives::Address;
+use ditto_evaluator::internal::{Code, Diagnostic, Severity};
 use ditto_workflow::registry::REVERTS;
 use ditto_workflow::registry::options::for_script;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::wording::sentences;
+use super::wording::{for_dapp, sentence};
 use crate::chain::grant::GrantStatus;
 use crate::chain::network::Network;
-use crate::chain::published::is_failing;
 use crate::chain::{index, inspect};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::trial::outlook::Outlook;
+use crate::trial::health;
 
 #[derive(Deserialize)]
 pub(super) struct Listing {
@@ -29,7 +29,13 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
     for mut status in inspect::all(network, account, published, REVERTS, &known).await? {
-        Outlook::examine(network, &mut status, &known).await;
+        if let Some(health) = health::check(network, &mut status, &known).await {
+            health::add_overdue(network, &mut status, &health.summary).await;
+        }
+        let diagnostics = for_dapp(status.diagnostics.clone());
+        let is_hindrance =
+            |found: &&Diagnostic| found.severity != Severity::Warning && found.code != Code::ScriptNotRun;
+        let hindrances: Vec<String> = diagnostics.iter().filter(is_hindrance).map(sentence).collect();
         let (found, state) = (&status.found, status.state);
         let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
         listed.push(json!({
@@ -42,8 +48,9 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "sessionKey": found.workflow.sessionKey,
             "validAfter": found.window().0,
             "validUntil": found.window().1,
-            "failing": is_failing(state, &status.hindrances),
-            "hindrances": sentences(status.hindrances.iter().cloned()),
+            "failing": status.is_failing(),
+            "hindrances": hindrances,
+            "diagnostics": diagnostics,
             "grant": status.grant.as_ref().map(grant),
         }));
     }

@@ -21,6 +21,7 @@ use std::sync::Arc;
 use alloy::primitives::Bytes;
 use anyhow::Context;
 use ditto_chain::RpcError;
+use ditto_evaluator::internal::Diagnostic;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
@@ -30,7 +31,7 @@ use self::description::Description;
 use crate::chain::block::Block;
 use crate::model::amount::Amount;
 use crate::model::grant::{Grant, MANAGER};
-use crate::model::manifest::ManifestError;
+use crate::model::manifest::{KeyError, ManifestError};
 use crate::model::project::source_of;
 
 #[derive(Deserialize)]
@@ -48,16 +49,23 @@ pub(crate) async fn answer(request: &str, channel: Arc<Channel>) -> String {
         Ok(result) => return json!({ "result": result }).to_string(),
         Err(error) => error,
     };
-    let error = match error.downcast_ref::<ManifestError>() {
-        Some(error) => {
-            json!({ "field": manifest::released_key(error), "message": wording::without_commands(&error.problem) })
-        }
-        None => json!({
-            "message": wording::without_commands(&ditto_core::terminal::with_causes(&error)),
-            "isEndpoint": matches!(error.downcast_ref(), Some(RpcError::Node { .. })),
-        }),
-    };
-    json!({ "error": error }).to_string()
+    json!({ "error": described(&error) }).to_string()
+}
+
+/// An error as the package throws it.
+fn described(error: &anyhow::Error) -> Value {
+    let message = |problem: &Diagnostic| wording::in_package_terms(&problem.clone().for_dapp().to_string());
+    if let Some(error) = error.downcast_ref::<ManifestError>() {
+        return json!({ "field": manifest::released_key(error), "message": wording::in_package_terms(&error.problem) });
+    }
+    if let Some(KeyError { key, problem }) = error.downcast_ref() {
+        return json!({ "field": key, "message": message(problem) });
+    }
+    let other = || wording::in_package_terms(&ditto_core::terminal::with_causes(error));
+    json!({
+        "message": error.downcast_ref().map_or_else(other, message),
+        "isEndpoint": matches!(error.downcast_ref(), Some(RpcError::Node { .. })),
+    })
 }
 
 async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {

@@ -3,13 +3,13 @@
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
 use ditto_chain::RpcError;
+use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::policy;
 use serde::Deserialize;
 
 use super::description::Description;
 use super::planned::Planned;
-use super::wording::sentences;
 use crate::chain::account::NewAccount;
 use crate::chain::network::{self, Network};
 use crate::chain::published::{self, Found};
@@ -88,8 +88,9 @@ pub(super) async fn revoke(network: &Network, OfAccount { account, .. }: OfAccou
         bail!(ManifestError::new("account", problem));
     }
     let permit = "Operators can do nothing more for this account.".to_owned();
-    let warnings = vec!["Token allowances that workflows gave stay, and so do vault workflows.".to_owned()];
-    Ok(Planned { warnings, ..Planned::of_calls(network, account, &revocation.calls, permit).await? })
+    let remains =
+        Code::ApprovalRemains.warning("Token allowances that workflows gave stay, and so do vault workflows.");
+    Ok(Planned::of_calls(network, account, &revocation.calls, permit).await?.with_warnings([remains]))
 }
 
 #[derive(Deserialize)]
@@ -117,8 +118,7 @@ pub(super) async fn cancel(network: &Network, OfWorkflow { id, .. }: OfWorkflow)
     let closing = Closing::of(network, &found).await;
     let calls = stopping::cancel(network, &found, &closing).await?;
     let permit = format!("Workflow {id} ends. A run that has begun may still execute.");
-    let warnings = sentences(matches!(closing, Closing::Used(_) | Closing::Unknown(_)).then(|| closing.in_words("")));
-    Ok(Planned { warnings, ..Planned::of_calls(network, found.workflow.account, &calls, permit).await? })
+    Ok(Planned::of_calls(network, found.workflow.account, &calls, permit).await?.with_warnings(closing.stays_open("")))
 }
 
 async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {

@@ -3,10 +3,12 @@
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::internal::Intent;
+use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 
+use super::wording;
 use crate::chain::network::Network;
 use crate::chain::repeated::depositToCall;
 use crate::model::amount::Amount;
@@ -35,6 +37,9 @@ pub(super) struct Planned {
     pub transactions: Vec<Transaction>,
     pub permits: Vec<String>,
     pub warnings: Vec<String>,
+    /// The warnings as types.
+    #[serde(skip_deserializing)]
+    pub diagnostics: Vec<Diagnostic>,
     /// The workflow, if it is published already.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
     pub id: Option<WorkflowId>,
@@ -62,6 +67,11 @@ impl Planned {
     pub(super) fn unsent(account: Address, calls: &[Call]) -> Self {
         let calls = direct::plain_intents("", calls).into_iter().map(Transaction::from).collect();
         Self { account, calls, ..Self::default() }
+    }
+
+    pub(super) fn with_warnings(self, warnings: impl IntoIterator<Item = Diagnostic>) -> Self {
+        let diagnostics = wording::for_dapp(warnings);
+        Self { warnings: diagnostics.iter().map(wording::sentence).collect(), diagnostics, ..self }
     }
 
     /// Adds a transaction that anybody can send, before the account's calls.

@@ -2,6 +2,7 @@
 
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::policy;
 use ditto_workflow::registry::Workflow;
@@ -10,7 +11,6 @@ use serde_json::Value;
 
 use super::description::Description;
 use super::planned::{Planned, Transaction};
-use super::wording::sentences;
 use crate::chain::holding::{self, Holding};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
@@ -24,9 +24,9 @@ use crate::model::tokens::Units;
 use crate::model::{bundle, publication, sentence};
 use crate::send::checks::{self, Existing};
 use crate::send::plan::{self, Choices, Inputs, Plan};
+use crate::trial::call_check::{self, RunContext};
 use crate::trial::evaluation::{self, Declared, Subject};
 use crate::trial::hazards;
-use crate::trial::judgement::{self, RunContext};
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -94,10 +94,11 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
         planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits())?);
-        warnings.extend(plan.enforced.warning().into_iter().chain(checks::lacks_gas(inputs, missing)));
+        warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
+        warnings.extend(checks::lacks_gas(inputs, missing));
         warnings.extend(mistakes(network, description, &project, &written, known.clone()).await?);
     }
-    Ok(Planned { id: plan.published, warnings: sentences(warnings), ..planned })
+    Ok(Planned { id: plan.published, ..planned }.with_warnings(warnings))
 }
 
 /// The plan for an account that does not exist yet. It is a DittoAccount, whose owner can call it.
@@ -118,11 +119,12 @@ async fn mistakes(
     project: &Project,
     written: &Value,
     mut known: Decoder,
-) -> anyhow::Result<Vec<String>> {
+) -> anyhow::Result<Vec<Diagnostic>> {
     let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
     let broken = bundle::check_built(&project.code_path, &project.code).err();
-    let mut warnings = Vec::from_iter(broken.map(|error| format!("operators cannot run the code: {error}")));
-    warnings.extend(hazards::of_written(project, written).iter().map(|hazard| hazard.in_words(project)));
+    let mut warnings =
+        Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
+    warnings.extend(hazards::of_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
     let (doubts, of_network, tried) = futures::join!(
         checks::doubts(network, manifest),
         hazards::chain::of_network((manifest, written), rpc, block, Some(&description.chains)),
@@ -132,25 +134,26 @@ async fn mistakes(
 }
 
 /// Tries the triggers on the target chain, and the declared calls. Only the command line has a sandbox for scripts.
-async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> anyhow::Result<Vec<String>> {
+async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> anyhow::Result<Vec<Diagnostic>> {
     let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
     let (chains, blocks) = ([(rpc.chain(), rpc.clone())].into(), [(rpc.chain(), *block)].into());
-    let mut warnings = hazards::events::of(manifest, &chains, &blocks).await;
+    let mut warnings = Code::InvalidTrigger.warnings(hazards::events::of(manifest, &chains, &blocks).await);
     let triggers = holding::triggers(manifest, &chains, &blocks, 0, known).await;
-    warnings.extend(triggers.iter().filter(|held| held.is_broken()).map(Holding::as_warning));
+    warnings.extend(triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
     let Some(declared) = &project.declared else { return Ok(warnings) };
     let context = RunContext { rpc, block, seconds: block.timestamp.saturating_add(block.rules.pin_lag) };
     let policy = publication::policy(manifest)?;
     let evaluated = match Subject::unpublished(manifest, 1, block) {
         Some(subject) => {
             let run = (&Declared(&declared.calls), Outcome::Calls(declared.calls.clone()));
-            evaluation::evaluate(manifest, &subject, &policy, &context, run, true).await
+            evaluation::evaluate((manifest.contracts(), manifest.network), &subject, &policy, &context, run, true).await
         }
         None => None,
     };
-    let judged = evaluation::judge(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
-    let own = hazards::echo::own(manifest, &declared.calls, &judged.events, known);
-    warnings.extend(hazards::echo::in_words(manifest, &own, known));
-    warnings.extend(judgement::refusal(manifest, None, Some((&judged.policy, &judged.trial))));
-    Ok([warnings, judged.warnings].concat())
+    let checked =
+        evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
+    let own = hazards::echo::own(manifest, &declared.calls, &checked.events, known);
+    warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, known)));
+    warnings.extend(call_check::refusal(manifest, checked.refusal, None, Some((&checked.policy, &checked.trial))));
+    Ok([warnings, checked.warnings].concat())
 }

@@ -2,6 +2,7 @@
 
 use alloy::primitives::U256;
 use anyhow::ensure;
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::registry::options::Options;
 
 use crate::chain::nearby::Nearby;
@@ -23,9 +24,9 @@ use crate::trial::hazards;
 pub(crate) struct Existing {
     pub found: OnChain,
     /// About versions that operators have suspended.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Diagnostic>,
     /// A warning that the endpoint cannot search earlier deployments.
-    pub unsearched: Option<String>,
+    pub unsearched: Option<Diagnostic>,
 }
 
 /// `is_new`: an earlier transaction of the same plan creates the account.
@@ -45,11 +46,11 @@ pub(crate) async fn existing(
         match before::successes(rpc, contracts, block, &sought).await {
             Ok(before) => found.before = before,
             Err(error) => {
-                unsearched = Some(format!(
+                unsearched = Some(Code::EndpointIncomplete.warning(format!(
                     "cannot find out whether it ran in an earlier deployment of Ditto's contracts: {error}. If it did, \
                  write the number of its successes and the time of the last one, so that they count: `earlier = {{ \
                  count = 1, last = 2026-12-01T09:00:00Z }}`"
-                ))
+                )))
             }
         }
     }
@@ -64,48 +65,56 @@ pub(crate) async fn existing(
     );
     let resting = suspended::among(network, &found, wanted, known).await;
     found.resting = resting.iter().map(|resting| resting.id).collect();
-    Ok(Existing { found, warnings: resting.iter().map(suspended::Suspended::in_words).collect(), unsearched })
+    Ok(Existing {
+        found,
+        warnings: Code::Suspended.warnings(resting.iter().map(suspended::Suspended::in_words)),
+        unsearched,
+    })
 }
 
 /// Possible mistakes in the schedule, the targets and the fee.
-pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<String>> {
+pub(crate) async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
     let (Network { rpc, block, .. }, now) = (network, due::now());
-    let mut messages = schedule::doubts(manifest);
+    let mut messages = Code::Schedule.warnings(schedule::doubts(manifest));
     if hazards::written::over(manifest, now).is_none() {
-        messages.extend(due::not_within_a_year(manifest, &publication::triggers(manifest)?, now));
+        let never = due::not_within_a_year(manifest, &publication::triggers(manifest)?, now);
+        messages.extend(Code::NeverDue.warnings(never));
     }
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
     let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
     messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
     let (cap, request) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
     if cap < request {
-        messages.push(format!(
+        let message = format!(
             "`policy.max_fee_per_gas` is {cap}, and the chain asks {request} for a unit of gas now: nothing runs until that falls"
-        ));
+        );
+        let too_low = Code::FeeCap.warning(message).with("cap_wei", cap.0.to_string());
+        messages.push(too_low.with("needed_wei", request.0.to_string()));
     }
     Ok(messages)
 }
 
 /// The warnings that follow from the account's other workflows, and those of them about workflows that do the same.
-pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<String>, Vec<String>) {
+pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) -> (Vec<Diagnostic>, Vec<Diagnostic>) {
     let Inputs { network, manifest, found, known, .. } = inputs;
     let twins = twins::warnings(network, &plan.wanted, &found.others, nearby).await;
-    let (alike, twins): (Vec<u64>, Vec<String>) = twins.into_iter().unzip();
+    let (alike, twins): (Vec<u64>, Vec<Diagnostic>) = twins.into_iter().unzip();
     let mut warnings = twins.clone();
     let declared = Options { feeds: manifest.feeds.clone(), ..Options::default() };
     let at = (network.block.hash, network.block.timestamp);
-    warnings.extend(outdated::warnings(&network.rpc, at, &plan.wanted.workflow.triggers, &declared).await);
+    let outdated = outdated::warnings(&network.rpc, at, &plan.wanted.workflow.triggers, &declared).await;
+    warnings.extend(Code::Outdated.warnings(outdated));
     if plan.publishes.is_some() {
         warnings.extend(similar::warnings(network, &plan.wanted, &found.others, nearby, &alike).await);
-        warnings.extend(replaced::warnings(network, plan, known).await);
+        warnings.extend(Code::Replaces.warnings(replaced::warnings(network, plan, known).await));
     }
-    warnings.extend(in_flight::warnings(network, plan, known).await);
+    warnings.extend(Code::InFlight.warnings(in_flight::warnings(network, plan, known).await));
     warnings.extend(used_up(network, plan, found, known).await);
     (warnings, twins)
 }
 
 /// Reports that it and its earlier versions have already executed `count` times.
-async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<String> {
+async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<Diagnostic> {
     let unchanged = found.earlier.iter().find(|earlier| Some(earlier.id) == plan.published);
     // A new workflow has no id yet, and no workflow has id 0.
     let (id, workflow) =
@@ -117,12 +126,14 @@ async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decode
     (status.state == State::Done).then(|| {
         let text = status.hindrances.join(", ");
         let next = status.counted().saturating_add(1);
-        format!("it will not run: with its earlier versions {text}. For one more execution, set `count = {next}`")
+        let done = Code::Done.warning(format!("it will not run: with its earlier versions {text}"));
+        done.with("executed", status.counted())
+            .remedy(Join::Sentence, format!("For one more execution, set `count = {next}`"))
     })
 }
 
 /// Reports that the account has too little for a run's gas, even with the `deposit` that the plan adds.
-pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<String> {
+pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<Diagnostic> {
     let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], None);
     let has = found.deposit.saturating_add(found.balance).saturating_add(deposit);
     // The dry run reports a balance below the payment, and a grant provides its own funds.
@@ -131,7 +142,15 @@ pub(crate) fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, dep
     let sent = sent.filter(|sent| *sent <= found.balance).unwrap_or_default();
     let (has, besides) = (has - sent, if sent.is_zero() { "" } else { " besides the ether that a run sends" });
     (manifest.paymaster.is_none() && has < needed).then(|| {
-        let (has, needed) = (ether(Amount(has)), Amount(needed).rounded());
-        format!("the account cannot pay for gas: it has {has}{besides}, and a run needs {needed} at least. Deposit for it, or send it ether")
+        let message = format!(
+            "the account cannot pay for gas: it has {}{besides}, and a run needs {} at least",
+            ether(Amount(has)),
+            Amount(needed).rounded()
+        );
+        Code::NoGasFunds
+            .warning(message)
+            .with("has_wei", has.to_string())
+            .with("needed_wei", needed.to_string())
+            .remedy(Join::Sentence, "Deposit for it, or send it ether")
     })
 }

@@ -6,6 +6,7 @@
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 
@@ -78,11 +79,25 @@ impl Closing {
                 "Its session ends by itself at {}, so that such an operation can still use it; nothing else does.",
                 date(*end)
             ),
-            Self::Used(others) => format!("Its session stays open, because {} it, too.", using(others)),
-            Self::Unknown(why) => format!(
-                "Its session stays open, because it is unknown whether another workflow uses it ({why}). \
-                 `ditto-operator workflow revoke{flags}` ends all sessions of the account."
-            ),
+            Self::Used(_) | Self::Unknown(_) => {
+                self.stays_open(flags).map(|open| format!("{open}.")).unwrap_or_default()
+            }
+        }
+    }
+
+    /// Why the session stays open, if it does.
+    pub(crate) fn stays_open(&self, flags: &str) -> Option<Diagnostic> {
+        let open = |why: String| Code::SessionOpen.warning(format!("Its session stays open, because {why}"));
+        match self {
+            Self::Closed | Self::Ends(..) => None,
+            Self::Used(others) => Some(open(format!("{} it, too", using(others)))),
+            Self::Unknown(why) => {
+                let remedy = format!("`ditto-operator workflow revoke{flags}` ends all sessions of the account");
+                Some(
+                    open(format!("it is unknown whether another workflow uses it ({why})"))
+                        .command(Join::Sentence, remedy),
+                )
+            }
         }
     }
 }

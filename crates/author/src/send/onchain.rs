@@ -6,6 +6,7 @@ use anyhow::{bail, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{ContractsConfig, Rpc, RpcError};
+use ditto_evaluator::internal::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::options::Successes;
 use futures::future::try_join_all;
@@ -15,7 +16,7 @@ use crate::chain::block::Block;
 use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;
 use crate::chain::{cost, wallet};
-use crate::model::manifest::ManifestError;
+use crate::model::manifest::KeyError;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
@@ -139,20 +140,22 @@ fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> 
 pub(crate) async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
     let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
     let problem = if wallet::code(rpc, account, block).await?.is_empty() {
-        format!(
-            "there is no contract at {account} on chain {}, and it must be a smart account. `ditto-operator workflow account prepare` prepares a plain wallet",
-            rpc.chain()
-        )
+        Code::AccountUnusable
+            .error(format!(
+                "there is no contract at {account} on chain {}, and it must be a smart account",
+                rpc.chain()
+            ))
+            .command(Join::Sentence, "`ditto-operator workflow account prepare` prepares a plain wallet")
     } else if !rpc.call(module, &DittoValidatorModule::isInitializedCall { account }, block).await? {
-        format!(
-            "{account} has not installed the DittoValidatorModule {module}; `ditto-operator workflow account prepare` installs it"
-        )
+        Code::AccountUnusable
+            .error(format!("{account} has not installed the DittoValidatorModule {module}"))
+            .command(Join::Semicolon, "`ditto-operator workflow account prepare` installs it")
     } else if wallet::is_detached(rpc, module, account, block).await? {
-        format!("{account}: {}", wallet::DETACHED)
+        wallet::detached().prefixed(&format!("{account}: "))
     } else {
         return Ok(());
     };
-    bail!(ManifestError::new("account", problem))
+    bail!(KeyError { key: "account", problem })
 }
 
 /// Whether the registry has this content. Content that does not match its hash means a broken registry.

@@ -8,6 +8,7 @@ use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail};
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{ContractsConfig, Rpc};
+use ditto_evaluator::internal::{Code, Diagnostic, rendered};
 use ditto_tx::sender::{Payer, Sender};
 use serde_json::json;
 
@@ -31,7 +32,7 @@ use crate::send::steps::Steps;
 use crate::send::{elsewhere, owner, renewal};
 use crate::trial::compile::build;
 use crate::trial::expected;
-use crate::trial::hazards::{self, Severity};
+use crate::trial::hazards;
 
 /// The key that signs the account's operation, and the one that sends the transactions.
 pub(crate) struct Keys {
@@ -53,9 +54,9 @@ pub(crate) struct Prepared {
     pub permits: Option<Permits>,
     /// What operators watch while it sleeps.
     pub watching: Vec<String>,
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Diagnostic>,
     /// The warnings about workflows that do the same.
-    pub twins: Vec<String>,
+    pub twins: Vec<Diagnostic>,
 }
 
 impl Prepared {
@@ -113,18 +114,20 @@ impl Prepared {
         let inputs = Inputs { network: &network, manifest, options: choices, found: &found, known: &known };
         let mut plan = Plan::make(inputs, wanted).await?;
         let steps = Steps::of(&mut plan, inputs, options, &keys.payer).await?;
-        warnings.extend(unsearched.into_iter().chain(suspended).chain(notes).chain(plan.warnings.clone()));
-        warnings.extend(index::pruning_warning(&network).await);
+        warnings.extend(
+            unsearched.into_iter().chain(suspended).chain(Code::Outdated.warnings(notes)).chain(plan.warnings.clone()),
+        );
+        warnings.extend(Code::EndpointIncomplete.warnings(index::pruning_warning(&network).await));
         let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
         warnings.extend(compared);
         warnings.extend(checks::lacks_gas(inputs, options.deposit.unwrap_or_default().0).filter(|_| !plan.is_empty()));
         if let Some(follows) = &plan.wanted.follows {
-            warnings.extend(follows.changes("do not publish this, or run `ditto-operator workflow cancel`"));
-            warnings.extend(follows.doubts());
+            let changes = follows.changes("do not publish this, or run `ditto-operator workflow cancel`");
+            warnings.extend(Code::Curator.warnings(changes.into_iter().chain(follows.doubts())));
         }
         if keys.owner.is_none() && steps.sends_operation && !plan.calls.is_empty() {
-            warnings
-                .push("without the owner's key, it cannot be checked whether the account accepts its operation".into());
+            let message = "without the owner's key, it cannot be checked whether the account accepts its operation";
+            warnings.push(Code::NotTried.warning(message));
         }
         let (permits, watching) = Default::default();
         let mut prepared =
@@ -156,8 +159,10 @@ impl Prepared {
         let session = (plan.wanted.account, plan.session_until);
         let permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
         // The two checks overlap.
-        let more: Vec<String> = expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
-        warnings.extend(plan.enforced.warning().into_iter().chain(more));
+        let more: Vec<Diagnostic> =
+            expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
+        warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
+        warnings.extend(more);
         (self.watching, self.permits) = (expected.watching, Some(permits));
         Ok(())
     }
@@ -232,7 +237,7 @@ pub(crate) fn network(project: &Project, rpc: &Arc<Rpc>, contracts: ContractsCon
 }
 
 /// Rejects definite mistakes, and returns possible ones.
-async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Vec<String>> {
+async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Vec<Diagnostic>> {
     let Network { rpc, contracts, block, .. } = network;
     // A workflow that was published with Windows line endings keeps its hash.
     if let Some(written) = project.as_written.take() {
@@ -242,13 +247,11 @@ async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Ve
             project.code = written;
         }
     }
-    let (wrong, doubtful): (Vec<_>, Vec<_>) =
-        hazards::of(project).into_iter().partition(|hazard| hazard.severity == Severity::Wrong);
+    let found = hazards::of(project).into_iter().map(|hazard| hazard.diagnostic(project));
+    let (wrong, mut messages): (Vec<_>, Vec<_>) = found.partition(Diagnostic::is_error);
     if !wrong.is_empty() {
-        let messages: Vec<String> = wrong.iter().map(|hazard| hazard.in_words(project)).collect();
-        bail!("{}\n`ditto-operator workflow check` shows where", messages.join("\n"));
+        bail!("{}\n`ditto-operator workflow check` shows where", rendered(&wrong).join("\n"));
     }
-    let mut messages: Vec<String> = doubtful.iter().map(|hazard| hazard.in_words(project)).collect();
     messages.extend(checks::doubts(network, &project.manifest).await?);
     messages.extend(hazards::chain::of_project(project, rpc, block).await);
     Ok(messages)

@@ -4,12 +4,13 @@ use alloy::primitives::Address;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     MAX_SESSIONSCall, sessionKeysOfCall, sessionOfCall,
 };
+use ditto_evaluator::internal::{Code, Join};
 use futures::future::try_join_all;
 
 use crate::chain::inspect;
 use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
-use crate::model::manifest::ManifestError;
+use crate::model::manifest::KeyError;
 use crate::model::session::Opening;
 
 /// The session to revoke if the list is full: an ended one, or else the oldest whose workflows have all ended.
@@ -40,10 +41,14 @@ pub(crate) async fn session_to_remove(
         statuses.iter().any(|status| status.found.workflow.sessionKey == *key && !status.state.is_over())
     };
     candidates.into_iter().find(|key| !is_used(key)).map(Some).ok_or_else(|| {
-        let problem = format!(
-            "{account} uses all of its {capacity} sessions. Cancel a workflow, or use another account; `ditto-operator \
-             workflow list{flags}` shows them, and `workflow account new --salt 1` creates one"
+        let remedy = "Cancel a workflow, or use another account";
+        let commands = format!(
+            "`ditto-operator workflow list{flags}` shows them, and `workflow account new --salt 1` creates one"
         );
-        ManifestError::new("account", problem).into()
+        let full = Code::SessionOpen
+            .error(format!("{account} uses all of its {capacity} sessions"))
+            .command(Join::Sentence, format!("{remedy}; {commands}"))
+            .without_commands(Join::Sentence, remedy);
+        KeyError { key: "account", problem: full }.into()
     })
 }

@@ -3,6 +3,7 @@
 //!
 //! [`super::twins`] finds those that certainly do the same; a script has to confirm them. This is only a hint.
 
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::policy;
 
 use crate::chain::index::Publication;
@@ -23,7 +24,7 @@ pub(crate) async fn warnings(
     others: &[Publication],
     nearby: &Nearby,
     already: &[u64],
-) -> Vec<String> {
+) -> Vec<Diagnostic> {
     let own = policy::read(&wanted.policy).ok();
     let purpose = Purpose::of(&wanted.workflow, &wanted.code, own.as_ref());
     // The same code for another recipient was published on purpose.
@@ -48,17 +49,25 @@ pub(crate) async fn warnings(
     messages
 }
 
-fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> String {
+fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> Diagnostic {
     let (last, others) = shared.split_last().map_or(("", &[][..]), |(last, others)| (*last, others));
     let shared = if others.is_empty() { last.to_owned() } else { format!("{} and {last}", others.join(", ")) };
     let (named, position) = match name {
         Some(name) => (format!(" ({name})"), format!("under the name `{name}`")),
         None => (String::new(), "under its name".to_owned()),
     };
-    format!(
+    let message = format!(
         "workflow {id}{named} of this account still runs, and may do the same: it {shared}. If this is its next version, both \
-         will pay: publish this one {position}, or run `ditto-operator workflow cancel {id}{flags}`"
-    )
+         will pay"
+    );
+    Code::Duplicate
+        .warning(message)
+        .with("workflow", id)
+        .command(
+            Join::Colon,
+            format!("publish this one {position}, or run `ditto-operator workflow cancel {id}{flags}`"),
+        )
+        .without_commands(Join::Colon, format!("publish this one {position}, or cancel the other"))
 }
 
 #[cfg(test)]
@@ -67,7 +76,7 @@ mod tests {
 
     #[test]
     fn the_hint_names_the_similarities_and_the_fix() {
-        let text = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "");
+        let text = words(5, Some("salary"), &["allows the same calls", "names the same addresses"], "").to_string();
         assert!(text.contains("workflow 5 (salary)") && text.contains("under the name `salary`"), "{text}");
         assert!(text.contains("it allows the same calls and names the same addresses"), "{text}");
     }

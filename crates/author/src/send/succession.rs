@@ -3,7 +3,7 @@
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
-use ditto_evaluator::internal::waits_long;
+use ditto_evaluator::internal::{Code, Diagnostic, Join, waits_long};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
 use ditto_workflow::registry::Workflow;
@@ -24,13 +24,11 @@ pub(crate) async fn takeover(
     old: &Earlier,
     new: &WorkflowRegistry::Workflow,
     known: &Decoder,
-) -> anyhow::Result<(Option<Takeover>, Option<String>)> {
+) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
     let id = old.id;
     let Some(pace) = network.pace() else {
-        return Ok((
-            None,
-            Some(format!("without [network] in workflow.toml, any run that workflow {id} still owes is dropped")),
-        ));
+        let message = format!("without [network] in workflow.toml, any run that workflow {id} still owes is dropped");
+        return Ok((None, Some(drops(id, message))));
     };
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
     let status = inspect::at(network, found, 1, known).await?;
@@ -39,7 +37,7 @@ pub(crate) async fn takeover(
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
     let has_events = old.events().next().is_some() && old.is_serial(network.block.rules.edition);
     let dropped = |why: &str| {
-        has_events.then(|| format!("this drops any events that still wait for workflow {id}, because {why}"))
+        has_events.then(|| drops(id, format!("this drops any events that still wait for workflow {id}, because {why}")))
     };
     match status.state {
         State::Expired => return Ok((None, dropped("it has expired"))),
@@ -61,28 +59,27 @@ pub(crate) async fn takeover(
     }
     let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
     if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
-        let warning = format!(
-            "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes. \
-             To keep them, publish with an `--rpc` that has older logs"
+        let message = format!(
+            "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes"
         );
-        return Ok((takeover, Some(warning)));
+        let remedy = "To keep them, publish with an `--rpc` that has older logs";
+        return Ok((takeover, Some(drops(id, message).command(Join::Sentence, remedy))));
     }
     if has_events && new.valid_after > now {
         return Ok((takeover, dropped("the new version's `valid_after` is later")));
     }
-    let prevent = format!("To prevent that, `workflow cancel {id}` first");
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
     if takeover.is_some_and(|takeover| takeover.events_since.is_some()) && (is_done || has_other_events) {
         let mut warning = format!(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
-             the last handled one, within `late_hours`. {prevent}"
+             the last handled one, within `late_hours`"
         );
         if has_other_events && !(rules.cursors && logs_cursors(network).await) {
             warning.push_str(
                 ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
             );
         }
-        return Ok((takeover, Some(warning)));
+        return Ok((takeover, Some(takes_over(id, warning))));
     }
     let open = if is_done { None } else { open_run(network, &status, old.published_at).await };
     let warning = open.map(|due| {
@@ -95,10 +92,10 @@ pub(crate) async fn takeover(
             false => "the network is not in its third edition",
         };
         match takeover {
-            Some(_) => format!("the new version takes over {owed}, and acts within a few slots. {prevent}"),
-            None => format!(
-                "this edit drops {owed}, because {reason}. Make up for it with `workflow account send`, or with a \
-                 workflow that has `count = 1`"
+            Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
+            None => drops(id, format!("this edit drops {owed}, because {reason}")).command(
+                Join::Sentence,
+                "Make up for it with `workflow account send`, or with a workflow that has `count = 1`",
             ),
         }
     });
@@ -106,19 +103,34 @@ pub(crate) async fn takeover(
     Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
 }
 
+fn drops(id: WorkflowId, message: String) -> Diagnostic {
+    Code::EditDropsWork.warning(message).with("workflow", id)
+}
+
+fn takes_over(id: WorkflowId, message: String) -> Diagnostic {
+    let remedy = format!("To prevent that, `workflow cancel {id}` first");
+    Code::EditTakesOver.warning(message).with("workflow", id).command(Join::Sentence, remedy)
+}
+
 /// The takeover of a list that is in progress. A version that began it again would pay its first items twice.
 fn continuing(
     id: WorkflowId,
     due: u64,
     takeover: Option<Takeover>,
-) -> anyhow::Result<(Option<Takeover>, Option<String>)> {
+) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
     let run = format!("workflow {id} has not finished the run that was due at {}", date(due));
-    anyhow::ensure!(
-        takeover.and_then(|takeover| takeover.due_since).is_some_and(|since| since <= due),
-        "{run}, and a version with these triggers cannot continue it. Publish this when the run has ended, or end it with \
-         `workflow cancel {id}`; `workflow status {id} --csv FILE` lists what it has paid"
-    );
-    Ok((takeover, Some(format!("{run}. The new version continues it, and leaves out the keys that are handled"))))
+    if takeover.and_then(|takeover| takeover.due_since).is_none_or(|since| since > due) {
+        let remedy = "Publish this when the run has ended";
+        let commands =
+            format!("end it with `workflow cancel {id}`; `workflow status {id} --csv FILE` lists what it has paid");
+        let refused = Code::EditDropsWork
+            .error(format!("{run}, and a version with these triggers cannot continue it"))
+            .command(Join::Sentence, format!("{remedy}, or {commands}"))
+            .without_commands(Join::Sentence, remedy);
+        return Err(refused.into());
+    }
+    let message = format!("{run}. The new version continues it, and leaves out the keys that are handled");
+    Ok((takeover, Some(Code::EditTakesOver.warning(message).with("workflow", id))))
 }
 
 /// The time up to which the old version's events have expired, if they wait for more than the network.

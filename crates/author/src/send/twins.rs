@@ -2,6 +2,7 @@
 //! author who copies a directory or renames a workflow would pay twice.
 
 use alloy::primitives::{Address, U256};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::options::for_script;
 use serde_json::Value;
@@ -31,7 +32,7 @@ pub(crate) async fn warnings(
     wanted: &Target,
     others: &[Publication],
     nearby: &Nearby,
-) -> Vec<(u64, String)> {
+) -> Vec<(u64, Diagnostic)> {
     let parties = parties_of_calls(&wanted.code);
     let mut messages = Vec::new();
     let candidates = others.iter().rev().filter_map(|other| {
@@ -94,17 +95,19 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     Some(reduced.collect())
 }
 
-fn words(network: &Network, nearby: &Nearby, status: &WorkflowStatus, how: Alike) -> String {
+fn words(network: &Network, nearby: &Nearby, status: &WorkflowStatus, how: Alike) -> Diagnostic {
     let (id, flags) = (status.found.id, &network.flags);
     let name = nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
     let same = match how {
         Alike::Wholly => "does the same",
         Alike::InParties => "does the same with other amounts",
     };
-    format!(
-        "workflow {id}{name} of this account {same}, and still runs: both will act. To replace it, run \
-         `ditto-operator workflow cancel {id}{flags}`, or publish under its name"
-    )
+    let command = format!("To replace it, run `ditto-operator workflow cancel {id}{flags}`, or publish under its name");
+    Code::Duplicate
+        .warning(format!("workflow {id}{name} of this account {same}, and still runs: both will act"))
+        .with("workflow", id)
+        .command(Join::Sentence, command)
+        .without_commands(Join::Sentence, "To replace it, cancel it, or publish under its name")
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use alloy::primitives::keccak256;
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
-use ditto_evaluator::internal::Owed;
+use ditto_evaluator::internal::{Code, Diagnostic, Owed, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::Workflow;
@@ -20,7 +20,6 @@ use serde_json::json;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::following;
 use crate::chain::history::Chains;
-use crate::chain::holding::Holding;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
@@ -33,6 +32,7 @@ use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
+use crate::trial::dry_run::{DryRun, plain};
 use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
 use crate::trial::report::RunReport;
@@ -49,10 +49,19 @@ pub async fn attempt(
     nodes: &[RpcFlag],
     slot: Option<Slot>,
 ) -> anyhow::Result<Attempt> {
-    Ok(of_owed(network, found, code, nodes, slot, None).await?.0)
+    Ok(of_owed(network, found, code, nodes, slot, None).await?.attempt)
 }
 
-/// As [`attempt`], with the events and items of a due run. Also returns whether only today's spending prevents the run.
+/// An attempt, with its diagnostics.
+pub(crate) struct Attempted {
+    pub attempt: Attempt,
+    pub problems: Vec<Diagnostic>,
+    pub warnings: Vec<Diagnostic>,
+    /// Whether only today's spending prevents the run.
+    pub renews: bool,
+}
+
+/// As [`attempt`], with the events and items of a due run.
 pub(super) async fn of_owed(
     network: &Network,
     found: &Found,
@@ -60,7 +69,7 @@ pub(super) async fn of_owed(
     nodes: &[RpcFlag],
     slot: Option<Slot>,
     owed: Option<Owed>,
-) -> anyhow::Result<(Attempt, bool)> {
+) -> anyhow::Result<Attempted> {
     let mut project = project(network, found, code)?;
     if keccak256(code) != found.workflow.codeHash {
         project.manifest.follow = follow(network, found).await?;
@@ -80,7 +89,9 @@ pub(super) async fn of_owed(
     let workflow = Workflow { published_at: network.block.timestamp, ..found.for_operators() };
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
     let published = Some(Published { sdk, subject, is_owed });
-    let mut report = simulate_with(&project, &options, &Notes::default(), published).await?;
+    let run = simulate_with(&project, &options, &Notes::default(), published).await?;
+    let mut problems = run.problems();
+    let DryRun { mut report, mut warnings, .. } = run;
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
@@ -91,21 +102,31 @@ pub(super) async fn of_owed(
         _ => true,
     });
     for (trigger, held) in triggers.iter().zip(&report.triggers) {
-        if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken()) {
-            report.warnings.push(held.as_warning());
+        if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken) {
+            warnings.push(held.as_warning());
         } else if let Trigger::Condition(condition) = trigger {
             let verdict = if held.holds == Some(true) { "holds" } else { "does not hold" };
             report.watching.push(format!("its condition on {} {verdict}: {}", condition.target, held.detail));
         }
     }
     let refused = of_session(network, found, &project.code, &report).await.unwrap_or_default();
-    let mut attempt = summarize(report, conclusive, network.rpc.chain());
-    // The current value may be handled already.
-    attempt.tells = (attempt.tells || is_owed) && found.options().feed_triggers.is_empty();
-    let renews = attempt.works && refused.today.is_some() && refused.on_any_day.is_none();
-    attempt.works &= refused.today.is_none();
-    attempt.problems.extend(refused.today);
-    Ok((attempt, renews))
+    let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
+    let code = if refused.on_any_day.is_some() { Code::OutOfLimits } else { Code::BudgetSpent };
+    problems.extend(refused.today.map(|message| code.error(message)));
+    let target = report.blocks.iter().find(|of| of.chain == network.rpc.chain());
+    let attempt = Attempt {
+        block: target.map_or(0, |of| of.block.number),
+        outcome: report.outcome,
+        calls: report.calls.iter().map(crate::trial::report::in_words).collect(),
+        works: report.good() && problems.is_empty(),
+        problems: rendered(&problems),
+        // A feed's current value may be handled already.
+        tells: (conclusive || is_owed) && found.options().feed_triggers.is_empty(),
+        warnings: rendered(&warnings),
+        watching: report.watching.iter().map(|line| plain(line)).collect(),
+        has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
+    };
+    Ok(Attempted { attempt, problems, warnings, renews })
 }
 
 /// What operators would attempt now, if that depends on waiting events or on an unfinished run.
@@ -137,35 +158,6 @@ async fn of_session(network: &Network, found: &Found, code: &str, report: &RunRe
         Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
     let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
     Some(permissions.refusal(&network.block, found, calls, report.trial.as_ref().and_then(|trial| trial.gas)))
-}
-
-fn summarize(report: RunReport, conclusive: bool, chain: u64) -> Attempt {
-    let works = report.good();
-    let failed = report.problem.map(|problem| match problem.line {
-        Some(line) => format!("a run fails in line {line}: {}", problem.message),
-        None => format!("a run fails: {}", problem.message),
-    });
-    let breach = report.policy.and_then(|verdict| verdict.breach);
-    let refused = breach.map(|breach| {
-        format!("the policy refuses a run's calls: {breach}\nCorrect [policy] in workflow.toml, and publish")
-    });
-    let reverts = report.trial.filter(|trial| trial.works == Some(false)).map(|trial| trial.explanation);
-    Attempt {
-        block: report.blocks.iter().find(|of| of.chain == chain).map_or(0, |of| of.block.number),
-        outcome: report.outcome,
-        calls: report.calls.iter().map(crate::trial::report::in_words).collect(),
-        works,
-        problems: failed.into_iter().chain(refused).chain(reverts).map(|problem| plain(&problem)).collect(),
-        tells: conclusive,
-        warnings: report.warnings,
-        watching: report.watching.iter().map(|line| plain(line)).collect(),
-        has_broken_condition: report.triggers.iter().any(Holding::is_broken),
-    }
-}
-
-/// Removes control characters except line breaks: the workflow is untrusted, and its errors are printed to a terminal.
-fn plain(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
 }
 
 /// The manifest that the author's directory would contain.
@@ -211,14 +203,4 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
         unjoined: None,
         declared,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_error_s_text_does_not_control_the_terminal() {
-        assert_eq!(plain("no \u{1b}[2Jprice\nso"), "no \u{fffd}[2Jprice\nso");
-    }
 }

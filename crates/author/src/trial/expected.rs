@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
 use ditto_core::terminal::with_causes;
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_workflow::policy::account;
 
 use crate::chain::block::Block;
@@ -14,9 +15,10 @@ use crate::chain::rehearsal::Change;
 use crate::chain::sponsor::Sponsor;
 use crate::model::project::Project;
 use crate::model::tokens::Unit;
+use crate::trial::dry_run::DryRun;
 use crate::trial::notes::Notes;
 use crate::trial::simulation::RunOptions;
-use crate::trial::{hazards, judgement};
+use crate::trial::{call_check, hazards};
 
 /// The expected result of a run.
 pub(crate) struct Expected {
@@ -31,7 +33,7 @@ pub(crate) struct Expected {
     /// The units of tokens whose spending is limited, if they were fetched.
     pub units: BTreeMap<Address, Unit>,
     /// Its probable mistakes.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Diagnostic>,
     /// Whether the script ended with an error.
     pub threw: bool,
     /// How operators watch it while it is idle.
@@ -45,23 +47,22 @@ pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, reset
     let (mut threw, mut watching) = (false, Vec::new());
     let (cost, changes, warnings) = match crate::trial::simulation::simulate(project, &options, &Notes::default()).await
     {
-        Ok(report) => {
+        Ok(DryRun { report, mut warnings, refusal }) => {
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
-            let mut warnings = report.warnings;
-            warnings.extend(report.triggers.iter().filter(|held| held.is_broken()).map(Holding::as_warning));
-            let (problem, judged) =
+            warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
+            let (problem, checked) =
                 (report.problem.map(|problem| problem.message), report.policy.as_ref().zip(report.trial.as_ref()));
-            warnings.extend(judgement::refusal(&project.manifest, problem, judged));
+            warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked));
             (report.cost, report.changes, warnings)
         }
         Err(error) => {
-            let mut warnings = vec![format!(
+            let mut warnings = vec![Code::NotTried.warning(format!(
                 "the result of a run is unknown, because no dry run was possible: {}",
                 with_causes(&error)
-            )];
+            ))];
             let declared = project.declared.as_ref().map(|declared| hazards::approvals::unlimited(&declared.calls));
-            warnings.extend(declared.unwrap_or_default());
+            warnings.extend(Code::ApprovalRemains.warnings(declared.unwrap_or_default()));
             (None, Vec::new(), warnings)
         }
     };

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, B256};
+use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::REVERTS;
 use serde::Serialize;
@@ -11,12 +12,13 @@ use crate::chain::index::published;
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::published::{Found, is_failing, times};
+use crate::chain::published::{Found, times};
 use crate::model::describe;
 use crate::model::due_dates::DueDates;
 use crate::model::session::ENDS_SOON;
 use crate::model::state::State;
-use crate::trial::outlook::Outlook;
+use crate::trial::health;
+use crate::trial::summary::Summary;
 
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
 pub(crate) const SHOWN_AFTER_END: u64 = 86_400;
@@ -57,9 +59,11 @@ pub struct Line {
 /// A [`Line`], and what only its text form needs.
 pub(crate) struct Entry {
     pub line: Line,
+    /// The line's hindrances, and findings that prevent nothing.
+    pub diagnostics: Vec<Diagnostic>,
     pub dates: DueDates,
     /// `None` for most that have ended.
-    pub outlook: Option<Outlook>,
+    pub summary: Option<Summary>,
 }
 
 /// What a listing includes besides the health check.
@@ -110,21 +114,28 @@ pub(crate) async fn entries(
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
     let mut entries = Vec::with_capacity(statuses.len());
     for mut status in statuses {
-        let mut outlook = Outlook::examine(network, &mut status, &nearby.known).await;
+        let health = health::check(network, &mut status, &nearby.known).await;
+        match &health {
+            #[cfg(unix)]
+            Some(health) if view == View::DryRun => {
+                if status.state == State::Active && !health.is_refused {
+                    let problems = crate::trial::next_attempt::problems(network, &status).await;
+                    status.add_hindrances(problems);
+                }
+            }
+            Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
+            None => {}
+        }
+        let mut summary = health.map(|health| health.summary);
         let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
         if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
-            outlook = Some(Outlook::of(network, &status, &nearby.known).await);
+            summary = Some(Summary::of(network, &status, &nearby.known).await);
         }
-        #[cfg(unix)]
-        if view == View::DryRun
-            && status.state == State::Active
-            && !outlook.as_ref().is_some_and(|outlook| outlook.is_refused)
-        {
-            let problems = crate::trial::diagnosis::dry_run(network, &status).await;
-            status.hindrances.extend(problems);
-        }
-        let (session_left_open, dates) = (left_open.contains(&status.found.id), status.found.due_dates());
-        entries.push(Entry { line: Line { session_left_open, ..line(network, status, nearby) }, dates, outlook });
+        let session_left_open = left_open.contains(&status.found.id);
+        let dates = status.found.due_dates();
+        let diagnostics = status.diagnostics.clone();
+        let line = Line { session_left_open, ..line(network, status, nearby) };
+        entries.push(Entry { line, diagnostics, dates, summary });
     }
     Ok(entries)
 }
@@ -149,7 +160,8 @@ pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -
         State::Expired => Some(status.found.window().1),
         _ => None,
     };
-    let WorkflowStatus { found, state, executed, executed_earlier, hindrances: blockers, .. } = status;
+    let failing = status.is_failing();
+    let WorkflowStatus { found, state, executed, executed_earlier, hindrances, .. } = status;
     Line {
         workflow: found.id,
         name: nearby.name(&found),
@@ -161,8 +173,8 @@ pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -
         executed,
         executed_earlier,
         ended,
-        failing: is_failing(state, &blockers),
-        hindrances: blockers,
+        failing,
+        hindrances,
         session_left_open: false,
     }
 }

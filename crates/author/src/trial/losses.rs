@@ -1,6 +1,6 @@
 //! Finds what a workflow has skipped or given up lately: items, events and due times.
 
-use ditto_evaluator::internal::{History, Owed, Progress, pace};
+use ditto_evaluator::internal::{Code, Diagnostic, History, Join, Owed, Progress, pace};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
@@ -133,6 +133,20 @@ impl Losses {
         losses
     }
 
+    pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
+        let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|of_run| {
+            let due = of_run[0].due;
+            let message =
+                format!("it skipped {} in the run that was due at {}", counted(of_run.len(), "item"), date(due));
+            let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", of_run.len());
+            skipped.command(Join::Semicolon, "`workflow retry` pays them")
+        });
+        let given_up = |loss: &Loss| {
+            Code::GivenUp.warning(&loss.text).with("what", loss.code).with("count", loss.count).with("from", loss.from)
+        };
+        skipped.chain(self.given_up.iter().map(given_up)).collect()
+    }
+
     fn add_runs(&mut self, chains: &Chains<'_>, status: &WorkflowStatus, runs: &Runs, known: &Decoder) {
         self.is_incomplete |= runs.searched_from.is_some();
         let is_finished = |run: &Run| status.unfinished.is_none_or(|unfinished| unfinished.first != run.first);
@@ -220,10 +234,13 @@ async fn is_ignored(
     events: &[Event],
 ) -> bool {
     let (first, rest) = next_run(events);
+    if !rest.is_empty() {
+        return false;
+    }
     let progress = network.block.rules.edition.rules().parts.then(|| Progress::default().into());
     let owed = Owed { logs: first.into(), progress, ..Owed::default() };
     let tried = attempt::of_owed(network, &status.found, code, nodes, None, Some(owed)).await;
-    rest.is_empty() && tried.is_ok_and(|(attempt, _)| attempt.outcome == "nothing_to_do")
+    tried.is_ok_and(|tried| tried.attempt.outcome == "nothing_to_do")
 }
 
 /// The due times without a run, between the operation before a slot and that slot.

@@ -5,15 +5,15 @@
 
 use std::collections::BTreeMap;
 
+use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::declared_calls;
 
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::published;
 use crate::model::outcome::Attempt;
-use crate::model::units::date;
 use crate::trial::attempt;
-use crate::trial::overdue::{OverdueCheck, due_at};
+use crate::trial::overdue::{self, OverdueCheck, due_at};
 
 /// The results of earlier checks, by workflow.
 #[derive(Debug, Default)]
@@ -22,7 +22,7 @@ pub struct Memory(BTreeMap<WorkflowId, Seen>);
 #[derive(Clone, Debug, Default)]
 struct Seen {
     /// The due time that was checked last, and the result.
-    tried: Option<(u64, Option<String>)>,
+    tried: Option<(u64, Option<Diagnostic>)>,
     /// The time since which a chain has made it due.
     since: Option<u64>,
 }
@@ -30,6 +30,10 @@ struct Seen {
 impl Memory {
     /// The missed run, if there is one.
     pub async fn missed(&mut self, look: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<String> {
+        self.overdue(look, status).await.map(|missed| missed.to_string())
+    }
+
+    pub(crate) async fn overdue(&mut self, look: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<Diagnostic> {
         let seen = self.0.entry(status.found.id).or_default();
         let date = due_at(look, status, &mut seen.since).await?;
         if let Some((_, text)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
@@ -42,7 +46,7 @@ impl Memory {
 }
 
 /// The calls of a run at that time, if it returns any.
-pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<String> {
+pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
     let OverdueCheck { network, nodes, .. } = look;
     let found = &status.found;
     let code = published::code(network, found).await.ok()?;
@@ -52,8 +56,8 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
         return None;
     }
     if let Some(owed) = attempt::owed(network, status, nodes).await {
-        let (tried, _) = attempt::of_owed(network, found, &code, nodes, None, Some(owed)).await.ok()?;
-        return describe_missed(&tried, &status.hindrances, second, status.unfinished.is_some());
+        let tried = attempt::of_owed(network, found, &code, nodes, None, Some(owed)).await.ok()?;
+        return describe_missed(&tried.attempt, &status.hindrances, second, status.unfinished.is_some());
     }
     let pace = network.pace()?;
     let slot = match found.for_operators().events().next() {
@@ -70,19 +74,9 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
     describe_missed(&tried, &status.hindrances, second, false)
 }
 
-fn describe_missed(tried: &Attempt, blockers: &[String], second: u64, has_begun: bool) -> Option<String> {
-    if tried.outcome == "nothing_to_do" {
-        return None;
-    }
-    let mut why: Vec<&str> = blockers.iter().chain(&tried.problems).map(String::as_str).collect();
-    if why.is_empty() {
-        why.push("the chain shows no reason; an operator may know it (`workflow status --operator URL`)");
-    }
-    let why = why.join("; ").replace('\n', "; ");
-    if has_begun {
-        return Some(format!("has not continued its run since {}: {why}", date(second)));
-    }
-    Some(format!("was due at {} but did not run: {why}. A later attempt may still make the run", date(second)))
+fn describe_missed(tried: &Attempt, hindrances: &[String], second: u64, has_begun: bool) -> Option<Diagnostic> {
+    let causes = [hindrances, &tried.problems].concat();
+    (tried.outcome != "nothing_to_do").then(|| overdue::diagnostic(second, has_begun, &causes))
 }
 
 #[cfg(test)]
@@ -105,11 +99,12 @@ mod tests {
         assert_eq!(describe_missed(&tried("nothing_to_do", &[]), &["it has no money".into()], 0, false), None);
         let refused =
             describe_missed(&tried("calls", &["the policy refuses it"]), &["its fee cap is low".into()], 0, false)
+                .map(|missed| missed.to_string())
                 .unwrap_or_default();
         assert!(refused.contains("its fee cap is low; the policy refuses it"), "{refused}");
         assert!(
             describe_missed(&tried("calls", &[]), &[], 0, false)
-                .is_some_and(|text| text.contains("an operator may know"))
+                .is_some_and(|missed| missed.to_string().contains("an operator may know"))
         );
     }
 }

@@ -1,14 +1,13 @@
-//! Dry runs of workflows, and the checks and diagnoses that rest on them.
+//! Dry runs of workflows, and the checks that rest on them.
 
 #[cfg(unix)]
 pub(crate) mod attempt;
+pub(crate) mod call_check;
 #[cfg(unix)]
 pub(crate) mod compile;
 #[cfg(unix)]
-pub(crate) mod diagnosis;
+pub(crate) mod dry_run;
 pub(crate) mod evaluation;
-#[cfg(unix)]
-pub(crate) mod examination;
 #[cfg(unix)]
 pub(crate) mod expected;
 #[cfg(unix)]
@@ -16,13 +15,15 @@ pub(crate) mod explain;
 #[cfg(unix)]
 pub(crate) mod failure;
 pub(crate) mod hazards;
-pub(crate) mod judgement;
+pub(crate) mod health;
 pub(crate) mod listing;
 pub(crate) mod location;
 #[cfg(unix)]
 pub(crate) mod losses;
 #[cfg(unix)]
 pub(crate) mod missed;
+#[cfg(unix)]
+pub(crate) mod next_attempt;
 pub(crate) mod next_run;
 #[cfg(unix)]
 pub(crate) mod no_address;
@@ -30,10 +31,9 @@ pub(crate) mod no_address;
 pub(crate) mod notes;
 pub(crate) mod open_run;
 pub(crate) mod operation;
-pub(crate) mod outlook;
 pub(crate) mod overdue;
+pub(crate) mod policy_check;
 pub(crate) mod recorder;
-mod refusal;
 pub(crate) mod report;
 #[cfg(unix)]
 pub(crate) mod returned;
@@ -48,9 +48,11 @@ pub(crate) mod sleep;
 #[cfg(unix)]
 pub(crate) mod sources;
 #[cfg(unix)]
+pub(crate) mod status;
+pub(crate) mod summary;
+#[cfg(unix)]
 pub(crate) mod typecheck;
 #[cfg(unix)]
 pub(crate) mod unread;
 #[cfg(unix)]
 pub(crate) mod vaults;
-pub(crate) mod verdict;

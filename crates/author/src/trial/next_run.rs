@@ -30,7 +30,8 @@ pub(super) async fn is_expected(network: &Network, status: &WorkflowStatus) -> b
         return is_due(network, status).await;
     }
     for (_, condition) in workflow.conditions() {
-        if condition.chain_id != rpc.chain() || holding::compared(rpc, block, condition, None).await.0 != Some(true) {
+        if condition.chain_id != rpc.chain() || holding::compared(rpc, block, condition, None).await.holds != Some(true)
+        {
             return false;
         }
     }

@@ -7,6 +7,7 @@ use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_evaluator::internal::{Code, may_return_false};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
 use serde_json::json;
@@ -14,7 +15,7 @@ use serde_json::json;
 use crate::chain::rehearsal::{self, Change, Log, SentCall};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::erc20::{allowanceCall, approveCall, transferCall, transferFromCall};
+use crate::model::erc20::{allowanceCall, approveCall};
 use crate::model::grant::Grant;
 use crate::model::units::grouped;
 use crate::trial::report::Trial;
@@ -43,6 +44,8 @@ pub(crate) struct TrialContext<'a> {
 pub(crate) struct Tried {
     /// Whether the calls succeed.
     pub trial: Trial,
+    /// The cause, if they fail.
+    pub code: Code,
     /// Logs that the calls emitted.
     pub logs: Vec<Log>,
     /// The account's balance changes.
@@ -52,7 +55,7 @@ pub(crate) struct Tried {
 impl Tried {
     fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
         let trial = Trial { works, gas, explanation: explanation.into(), failure: Vec::new() };
-        Self { trial, logs: Vec::new(), changes: Vec::new() }
+        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new() }
     }
 }
 
@@ -69,7 +72,7 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
     match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([account, at(*block)]))).await {
         Ok(has) if has < sum => {
             let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
-            Tried::without_effects(Some(false), None, explanation)
+            Tried { code: Code::LacksFunds, ..Tried::without_effects(Some(false), None, explanation) }
         }
         _ => tried,
     }
@@ -182,13 +185,12 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
             format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
         Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
     });
-    Tried { trial, logs, changes }
+    Tried { trial, code: Code::Reverts, logs, changes }
 }
 
 /// Whether a token reports a failure by returning `false`, which ERC-20 allows in place of a revert.
 fn returns_false(call: &Call, returned: &[u8]) -> bool {
-    let selectors = [transferCall::SELECTOR, transferFromCall::SELECTOR, approveCall::SELECTOR];
-    returned == [0; 32] && selectors.iter().any(|selector| call.data.starts_with(selector))
+    returned == [0; 32] && may_return_false(call)
 }
 
 fn returned_false(index: usize, call: &Call) -> Tried {
@@ -197,7 +199,7 @@ fn returned_false(index: usize, call: &Call) -> Tried {
              a success. Check the account's balance and allowance",
         Address::from(call.to)
     );
-    Tried::without_effects(Some(false), None, explanation)
+    Tried { code: Code::ReturnsFalse, ..Tried::without_effects(Some(false), None, explanation) }
 }
 
 /// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
@@ -214,7 +216,7 @@ async fn without_simulation(
         return returned_false(0, first);
     }
     if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
-        return Tried { trial, logs: Vec::new(), changes: Vec::new() };
+        return Tried { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new() };
     }
     for (index, call) in calls.iter().enumerate() {
         match call_alone(context, call).await {
@@ -274,6 +276,7 @@ async fn approval_hint(context: &TrialContext<'_>, calls: &[Call]) -> Option<Str
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::model::erc20::transferCall;
 
     #[test]
     fn only_false_from_a_token_s_function_is_a_failure() {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use ditto_chain::Rpc;
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
 
@@ -13,6 +14,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::recent::time_of;
 use crate::model::due;
+use crate::model::units::date;
 
 /// The default time from due to executed: this many slots, plus this many seconds.
 const DEFAULT_GRACE: (u64, u64) = (10, 60);
@@ -93,7 +95,7 @@ pub(super) async fn due_at(
             // Only the target chain's endpoint is always known. Events of other chains are found by the
             // workflow's own runs.
             Trigger::Condition(condition) if condition.chain_id == network.rpc.chain() => {
-                holds &= holding::compared(&network.rpc, &network.block, condition, None).await.0 == Some(true);
+                holds &= holding::compared(&network.rpc, &network.block, condition, None).await.holds == Some(true);
             }
             Trigger::Condition(_) => holds = false,
             _ => {}
@@ -104,6 +106,20 @@ pub(super) async fn due_at(
         dates.push((*holds_since)?);
     }
     dates.into_iter().max().filter(|date| *date <= latest)
+}
+
+/// Reports a run that is owed since this time. The message lacks its subject, because views name the workflow differently.
+pub(super) fn diagnostic(since: u64, has_begun: bool, causes: &[String]) -> Diagnostic {
+    let (lead, later) = match has_begun {
+        true => (format!("has not continued its run since {}", date(since)), ""),
+        false => (format!("was due at {} but did not run", date(since)), ". A later attempt may still make the run"),
+    };
+    let overdue = |why: &str| Code::Overdue.error(format!("{lead}: {why}")).with("since", since);
+    if causes.is_empty() {
+        let remedy = format!("an operator may know it (`workflow status --operator URL`){later}");
+        return overdue("the chain shows no reason").command(Join::Semicolon, remedy);
+    }
+    overdue(&(causes.join("; ").replace('\n', "; ") + later))
 }
 
 /// Whether all triggers have fired since the last execution.

@@ -8,7 +8,9 @@ use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::{Batcher, Rpc};
-use ditto_evaluator::internal::{LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, waits_long};
+use ditto_evaluator::internal::{
+    Code, Diagnostic, LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, rendered, waits_long,
+};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::{Pin, hash_pins};
@@ -33,10 +35,11 @@ use crate::model::manifest::Manifest;
 use crate::model::project::{EDITION, Project};
 use crate::model::tokens::Units;
 use crate::model::{limits, publication};
+use crate::trial::call_check::RunContext;
+use crate::trial::dry_run::DryRun;
 use crate::trial::evaluation::{self, Subject};
 use crate::trial::explain::{Facts, explain};
-use crate::trial::hazards::{self, Severity};
-use crate::trial::judgement::RunContext;
+use crate::trial::hazards;
 use crate::trial::notes::Notes;
 use crate::trial::recorder::Recorder;
 use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
@@ -81,7 +84,7 @@ pub struct RunOptions {
 ///
 /// # Errors
 /// When there was no run.
-pub(crate) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<RunReport> {
+pub(crate) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<DryRun> {
     simulate_with(project, options, notes, None).await
 }
 
@@ -99,7 +102,7 @@ pub(crate) async fn simulate_with(
     options: &RunOptions,
     notes: &Notes,
     published: Option<Published>,
-) -> anyhow::Result<RunReport> {
+) -> anyhow::Result<DryRun> {
     let manifest = &project.manifest;
     let mut known = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_so_far(manifest)?;
@@ -111,7 +114,8 @@ pub(crate) async fn simulate_with(
         && project.code.len() <= limits.code_bytes as usize
         && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
     {
-        return Ok(described(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits));
+        let report = described(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits);
+        return Ok(DryRun { report, warnings: Vec::new(), refusal: Code::ScriptFails });
     }
     let chains = nodes::connect(manifest).await?;
     let target = target(manifest.network, manifest, options.slot)?;
@@ -144,7 +148,8 @@ pub(crate) async fn simulate_with(
     let evaluated = match &subject {
         Some(subject) if made.report.outcome != Outcome::NothingToDo => {
             let run = (&script, made.report.outcome.clone());
-            evaluation::evaluate(manifest, subject, &policy, &context, run, project.declared.is_some()).await
+            let network = (manifest.contracts(), manifest.network);
+            evaluation::evaluate(network, subject, &policy, &context, run, project.declared.is_some()).await
         }
         _ => None,
     };
@@ -164,19 +169,22 @@ pub(crate) async fn simulate_with(
     described.watching =
         crate::trial::sleep::in_words(manifest, (&made.report, made.observed), &batchers, &blocks).await;
     described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
-    (described.discards, described.state) = (discards, state);
-    refuse_discards(project, edition, &mut described);
-    add_written_mistakes(project, &mut described);
-    described.warnings.extend(hazards::chain::of_project(project, rpc, block).await);
-    described.warnings.extend(sdk::warning(&project.code, sdk, edition));
-    described.warnings.extend(hazards::events::of(manifest, &chains, &blocks).await);
+    described.discards = discards;
+    described.state = state;
+    let mut refusal = Code::ScriptFails;
+    let mut warnings = Vec::from_iter(refuse_discards(project, edition, &mut described));
+    warnings.extend(written_mistakes(project));
+    warnings.extend(hazards::chain::of_project(project, rpc, block).await);
+    warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, edition)));
+    warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, &chains, &blocks).await));
     if let Some(account) = manifest.account {
-        described.warnings.extend(hazards::chain::of_account(rpc, block, account).await);
+        warnings.extend(hazards::chain::of_account(rpc, block, account).await);
     }
     if let Outcome::Calls(calls) = &made.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
-        let judged = evaluation::judge(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
-        let own = hazards::echo::own(manifest, calls, &judged.events, &known);
+        let checked =
+            evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
+        let own = hazards::echo::own(manifest, calls, &checked.events, &known);
         let goes_on = match &project.declared {
             _ if own.is_empty() => false,
             Some(_) => true,
@@ -189,15 +197,21 @@ pub(crate) async fn simulate_with(
                 matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
             }
         };
-        described.warnings.extend(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on));
+        warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on)));
         if project.declared.is_none() {
-            described.warnings.extend(hazards::swaps::of_calls(calls, &made.reads, &known));
+            warnings.extend(Code::SwapWithoutMinimum.warnings(hazards::swaps::of_calls(calls, &made.reads, &known)));
         }
-        described.warnings.extend(judged.warnings);
-        (described.policy, described.trial, described.cost) = (Some(judged.policy), Some(judged.trial), judged.cost);
-        (described.events, described.changes) = (judged.events, judged.changes);
+        warnings.extend(checked.warnings);
+        refusal = checked.refusal;
+        described.policy = Some(checked.policy);
+        described.trial = Some(checked.trial);
+        described.cost = checked.cost;
+        described.events = checked.events;
+        described.changes = checked.changes;
     }
-    Ok(described)
+    described.warnings = rendered(&warnings);
+    described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
+    Ok(DryRun { report: described, warnings, refusal })
 }
 
 /// The workflow that the evaluator judges, and the events that its script receives.
@@ -257,33 +271,28 @@ fn longest_wait(subject: &Subject, edition: Edition) -> Option<String> {
 }
 
 /// Reports `return "discard"` on a network that does not know it.
-fn refuse_discards(project: &Project, edition: Edition, described: &mut RunReport) {
-    let discards = described.discards;
-    if !edition.rules().discards && (discards || sdk::may_discard(&project.code)) {
-        let problem =
-            "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
-        described.warnings.push(problem.into());
-        if discards {
-            let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
-            described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
-            (described.outcome, described.discards) = ("bad_output", false);
-        }
+fn refuse_discards(project: &Project, edition: Edition, described: &mut RunReport) -> Option<Diagnostic> {
+    if edition.rules().discards || !(described.discards || sdk::may_discard(&project.code)) {
+        return None;
     }
+    let problem = "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
+    if described.discards {
+        let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
+        described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
+        described.outcome = "bad_output";
+        described.discards = false;
+    }
+    Some(Code::NeedsEdition.warning(problem))
 }
 
-/// Adds the problems that the manifest and the code show without a run.
-fn add_written_mistakes(project: &Project, described: &mut RunReport) {
+/// The problems that the manifest and the code show without a run.
+fn written_mistakes(project: &Project) -> Vec<Diagnostic> {
     let manifest = &project.manifest;
     // Without a trigger that can be read, the report has no line about any.
     let triggers = publication::triggers(manifest).and_then(|_| publication::crossing_option(manifest));
-    described.warnings.extend(triggers.err().map(|error| error.to_string()));
-    for hazard in hazards::of(project) {
-        let words = hazard.in_words(project);
-        if hazard.severity == Severity::Wrong {
-            described.mistakes.push(words.clone());
-        }
-        described.warnings.push(words);
-    }
+    let mut found = Code::InvalidTrigger.warnings(triggers.err().map(|error| error.to_string()));
+    found.extend(hazards::of(project).iter().map(|hazard| hazard.diagnostic(project)));
+    found
 }
 
 /// Fetches the units of the tokens that are called, read, compared or limited.

@@ -108,7 +108,8 @@ pub(super) fn payer_of(call: &Call) -> Option<Address> {
 }
 
 /// Whether a call is of a function that ERC-20 allows to fail by returning `false`.
-pub(super) fn may_return_false(call: &Call) -> bool {
+#[must_use]
+pub fn may_return_false(call: &Call) -> bool {
     let selectors = [transferCall::SELECTOR, transferFromCall::SELECTOR, approveCall::SELECTOR];
     selectors.iter().any(|selector| call.data.starts_with(selector))
 }

@@ -42,7 +42,7 @@ fn events(count: u64) -> Vec<Event> {
 
 fn refusal(evaluation: &Evaluation) -> Option<&'static str> {
     let Evaluation::Refused(refusal) = evaluation else { return None };
-    Some(refusal.code())
+    Some(refusal.code().name())
 }
 
 #[test]

@@ -9,6 +9,7 @@ use alloy::primitives::Bytes;
 use alloy::primitives::utils::parse_units;
 use anyhow::{Context, bail};
 use clap::Args;
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_workflow::feeds::pyth::Price;
 use ditto_workflow::feeds::{self, Content, Feed, Missing, Source, Value, signed};
 use ditto_workflow::registry::Workflow;
@@ -157,8 +158,8 @@ impl FeedStatus {
     }
 
     /// A missing value is a problem only when a run is due, which the operator's report shows.
-    pub(crate) fn problem(&self) -> Option<String> {
-        (self.state == "conflict").then(|| format!("feed `{}`: {}", self.name, self.detail))
+    pub(crate) fn problem(&self) -> Option<Diagnostic> {
+        (self.state == "conflict").then(|| Code::FeedConflict.error(format!("feed `{}`: {}", self.name, self.detail)))
     }
 }
 

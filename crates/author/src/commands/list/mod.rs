@@ -10,6 +10,7 @@ use anstream::{eprintln, println};
 use anyhow::Context;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
@@ -18,6 +19,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::commands::addresses::address;
+use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
 use crate::trial::listing::{Entry, Line, View, entries, executed};
 use crate::trial::sources::Sources;
@@ -149,8 +151,11 @@ impl Listed {
 
     #[must_use]
     pub fn as_json(&self) -> Value {
+        let with_diagnostics =
+            |Entry { line, diagnostics, .. }: &Entry| json!(WithDiagnostics { report: line, diagnostics });
+        let workflows: Vec<Value> = self.entries.iter().map(with_diagnostics).collect();
         json!({
-            "account": self.account, "workflows": self.lines(), "hidden": self.hidden, "sessions_left_open": self.left_open,
+            "account": self.account, "workflows": workflows, "hidden": self.hidden, "sessions_left_open": self.left_open,
         })
     }
 
@@ -195,7 +200,7 @@ fn heading(line: &Line) -> String {
     format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.label(line.failing))
 }
 
-fn show(Entry { line, dates, .. }: &Entry) {
+fn show(Entry { line, dates, diagnostics, .. }: &Entry) {
     println!("\n  {}", heading(line));
     println!("         {}", hanging(&line.triggers.join(", and "), 9));
     if let Some(next) = line.next {
@@ -214,6 +219,9 @@ fn show(Entry { line, dates, .. }: &Entry) {
     // For an ended workflow, the state is the reason.
     for blocker in line.hindrances.iter().filter(|_| !line.state.is_over()) {
         println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
+    }
+    for note in diagnostics.iter().filter(|found| found.code == Code::ScriptNotRun) {
+        println!("         {DIM}{note}{DIM:#}");
     }
 }
 

@@ -3,6 +3,7 @@
 use alloy::primitives::U256;
 use anstream::println;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::Code;
 
 use crate::chain::published::times;
 use crate::model::amount::{Amount, ether};
@@ -138,6 +139,8 @@ fn affordable(workflow: &VaultWorkflow) -> Option<String> {
             let what = if workflow.unpaid_token.is_some() { "few tokens" } else { "little ether" };
             Some(format!("{BAD}the vault will have too {what} for that, after its other payments{BAD:#}"))
         }
+        // The warning says that the last run fails.
+        _ if workflow.diagnostics.iter().any(|found| found.code == Code::CallGas) => None,
         (left, None) if left == planned => Some("the vault can pay for all of that".to_owned()),
         (left, None) => Some(format!("the vault can pay for the next {} such runs", grouped(left))),
         (1, Some(due)) => Some(format!("the vault can pay for 1 such run, and not for the one of {}", date(due))),

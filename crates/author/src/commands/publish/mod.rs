@@ -15,6 +15,7 @@ use anyhow::{Context, bail};
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::rendered;
 use ditto_tx::sender::Sender;
 
 use crate::chain::block::Block;
@@ -49,7 +50,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if !options.json {
         summary::show(&project, (&plan, &steps), permits.as_ref(), &watching, &payer, balance);
         for warning in &warnings {
-            println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
+            println!("  {WARNING}mind{WARNING:#}  {}", hanging(&warning.to_string(), 8));
         }
     }
     if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
@@ -92,7 +93,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if !asks && !options.beside && adds_workflow(&network, &plan, &found) && !twins.is_empty() {
         bail!(
             "{}\nNothing was sent: `--yes` does not stand for a second workflow that does the same. To have both, add `--beside`",
-            twins.join("\n")
+            rendered(&twins).join("\n")
         );
     }
     if asks && sender.is_some() && !confirmed()? {

@@ -3,6 +3,7 @@
 use alloy::primitives::{B256, U256};
 use anstream::println;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::{Diagnostic, rendered};
 use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
 use serde_json::{Value, json};
 
@@ -122,7 +123,7 @@ fn text(value: &Value) -> &str {
 pub(crate) fn report(
     (plan, steps): (&Plan, &Steps),
     permits: Option<&Permits>,
-    warnings: &[String],
+    warnings: &[Diagnostic],
     transactions: &[(String, B256)],
     id: Option<u64>,
 ) -> Value {
@@ -144,7 +145,8 @@ pub(crate) fn report(
         "account_pays_wei": steps.account_pays().to_string(),
         "transactions": transactions,
         "workflow": id,
-        "warnings": warnings,
+        "warnings": rendered(warnings),
+        "diagnostics": warnings,
     });
     if let Some(follows) = &plan.wanted.follows {
         output["follows"] = json!(follows);

@@ -7,6 +7,7 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use crate::chain::{following, nodes};
+use crate::model::outcome::WithDiagnostics;
 use crate::model::project::Project;
 use crate::trial::notes::Notes;
 use crate::trial::simulation::{RunOptions, simulate};
@@ -31,11 +32,12 @@ pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
     if let Some(account) = options.account {
         project.manifest.account = Some(account);
     }
-    let report = simulate(&project, &options, &notes).await?;
+    let run = simulate(&project, &options, &notes).await?;
     if options.json {
-        println!("{}", serde_json::to_string_pretty(&report)?);
+        let output = WithDiagnostics { report: &run.report, diagnostics: &run.diagnostics() };
+        println!("{}", serde_json::to_string_pretty(&output)?);
     } else {
-        show::run(&project, &report);
+        show::run(&project, &run.report);
     }
-    Ok(report.good())
+    Ok(run.report.good())
 }

@@ -156,7 +156,7 @@ fn exceeded_limits_are_reported() {
 
     let known = crate::model::decoder::Decoder::gather(&manifest, "");
     let policy = publication::policy(&manifest).unwrap();
-    let verdict = crate::trial::verdict::policy(&manifest, &policy, &[transfer(0x13, 1)], &known);
+    let verdict = crate::trial::policy_check::policy(&manifest, &policy, &[transfer(0x13, 1)], &known);
     assert!(!verdict.allowed && verdict.breach.unwrap().contains("session's limits"));
 }
 

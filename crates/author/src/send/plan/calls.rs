@@ -6,6 +6,7 @@ use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
+use ditto_evaluator::internal::{Code, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::RunOptions;
@@ -42,8 +43,12 @@ impl Plan {
         self.resets_state = options.reset_state || self.starts_fresh(inputs);
         if !options.reset_state && self.publishes.is_some() {
             self.warnings.push(match self.resets_state {
-                true => format!("the cancelled version's state {saved} is cleared; `--keep-state` keeps it"),
-                false => format!("it continues with the saved state {saved}; `--reset-state` clears it"),
+                true => Code::SavedState
+                    .warning(format!("the cancelled version's state {saved} is cleared"))
+                    .command(Join::Semicolon, "`--keep-state` keeps it"),
+                false => Code::SavedState
+                    .warning(format!("it continues with the saved state {saved}"))
+                    .command(Join::Semicolon, "`--reset-state` clears it"),
             });
         }
         Ok(self.resets_state.then(|| store.save(Default::default())))
@@ -56,8 +61,8 @@ impl Plan {
             (&self.wanted, network.contracts.validator_module, inputs.options.keep_earlier);
         let (mut calls, mut parts) = (Vec::new(), Vec::new());
         if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
-            self.warnings
-                .extend(numbering::keep(network, (wanted.account, wanted.session_key), current, limits).await?);
+            let inexact = numbering::keep(network, (wanted.account, wanted.session_key), current, limits).await?;
+            self.warnings.extend(Code::SessionLimits.warnings(inexact));
         }
         let revoke = |key| call_to(module, revokeSessionCall { sessionKey: key }.abi_encode());
         if found.session.is_none()
@@ -181,16 +186,16 @@ impl Plan {
             let old = self::options(&old.workflow.args);
             // A success that is only counted from now on may be later than that slot.
             options.armed_from = fresh.or(old.armed_from.filter(|_| old.earlier == options.earlier));
-            let remedy = match (network.block.rules.edition.rules().fresh_starts, &self.resumed) {
-                (true, Some(_)) => "leave out `--keep-state`",
-                (true, None) => "cancel that version first",
-                (false, _) => "cancel that version and use another `name`",
-            };
-            self.warnings.push(match fresh {
-                Some(_) => "it starts armed, even if the cancelled version has fired; `--keep-state` prevents that".into(),
-                None => format!(
-                    "if an earlier version has fired, this one acts only after the value has returned; to start armed, {remedy}"
-                ),
+            let waits = Code::SavedState
+                .warning("if an earlier version has fired, this one acts only after the value has returned");
+            let to_arm = |remedy: &str| format!("to start armed, {remedy}");
+            self.warnings.push(match (fresh, network.block.rules.edition.rules().fresh_starts, &self.resumed) {
+                (Some(_), ..) => Code::SavedState
+                    .warning("it starts armed, even if the cancelled version has fired")
+                    .command(Join::Semicolon, "`--keep-state` prevents that"),
+                (None, true, Some(_)) => waits.command(Join::Semicolon, to_arm("leave out `--keep-state`")),
+                (None, true, None) => waits.remedy(Join::Semicolon, to_arm("cancel that version first")),
+                (None, false, _) => waits.remedy(Join::Semicolon, to_arm("cancel that version and use another `name`")),
             });
         }
         if let Some(old) = self.replaced.last() {

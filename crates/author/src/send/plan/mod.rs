@@ -7,6 +7,7 @@ use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::internal::Intent;
+use ditto_evaluator::internal::Diagnostic;
 use ditto_sandbox_api::Call;
 
 pub(crate) use self::calls::is_same;
@@ -74,7 +75,7 @@ pub(crate) struct Plan {
     /// The session's limits.
     pub enforced: Enforced,
     /// Consequences that the author may not expect.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Diagnostic>,
 }
 
 impl Plan {

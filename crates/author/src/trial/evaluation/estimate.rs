@@ -1,6 +1,19 @@
-//! Estimates the operations and gas of a list that does not fit one operation.
+//! Estimates the gas that an operation is charged for, and the operations and gas of a list that needs several.
 
 use ditto_evaluator::internal::Built;
+
+/// The gas of a dry run's `handleOps` that the EntryPoint does not measure, and that `preVerificationGas` pays for.
+const UNMEASURED_GAS: u64 = 20_000;
+/// EntryPoint v0.7 charges this percentage of an operation's unused call gas.
+const PENALTY_PERCENT: u64 = 10;
+
+/// The gas that an operation's payer is charged for, without a surcharge.
+pub(super) fn charged_gas(built: &Built) -> u64 {
+    let operation = &built.task.op;
+    let measured = built.gas_used.saturating_sub(UNMEASURED_GAS).max(built.call_gas_used);
+    let penalty = operation.call_gas.saturating_sub(built.call_gas_used) * PENALTY_PERCENT / 100;
+    measured + penalty + operation.pre_verification_gas
+}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Estimate {
@@ -15,8 +28,7 @@ impl Estimate {
     pub(super) fn of(open: u64, samples: &[&Built]) -> Option<Self> {
         let sample = |built: &&Built| {
             let items = built.trailer.part.as_ref()?.keys().count() as u64;
-            let gas = built.gas_used.max(built.call_gas_used) + built.task.op.pre_verification_gas;
-            (items > 0).then_some((items, gas))
+            (items > 0).then_some((items, charged_gas(built)))
         };
         Self::of_samples(open, &Vec::from_iter(samples.iter().filter_map(sample)))
     }

@@ -7,10 +7,11 @@ mod report;
 use std::sync::Arc;
 
 use alloy::primitives::B256;
+use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::internal::{
-    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Run, Script,
+    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
@@ -24,14 +25,14 @@ use ditto_workflow::registry::triggers::PublishedTrigger;
 
 use self::estimate::Estimate;
 use self::later_items::Failing;
-pub(crate) use self::report::judge;
+pub(crate) use self::report::{check_calls, in_words};
 use crate::chain::block::Block;
 use crate::chain::cost;
 use crate::chain::simulator::{self, Assumed};
 use crate::model::limits::enforced;
 use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
-use crate::trial::judgement::RunContext;
+use crate::trial::call_check::RunContext;
 
 /// Stands in for a network's slots if the manifest has none. They only number the operation and end its validity.
 const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 12 };
@@ -109,7 +110,7 @@ pub(crate) struct Evaluated {
 
 /// Builds the operation for a script's outcome. `None` without the network's contracts, or if the endpoint cannot try it.
 pub(crate) async fn evaluate(
-    manifest: &Manifest,
+    (contracts, schedule): (Option<ContractsConfig>, Option<SlotSchedule>),
     subject: &Subject,
     policy: &Policy,
     context: &RunContext<'_>,
@@ -118,8 +119,8 @@ pub(crate) async fn evaluate(
 ) -> Option<Evaluated> {
     let RunContext { rpc, block, .. } = *context;
     let Subject { workflow, limits, owed } = subject;
-    let contracts = manifest.contracts()?;
-    let network = block.rules.network(manifest.network.unwrap_or(USUAL_SLOTS))?;
+    let contracts = contracts?;
+    let network = block.rules.network(schedule.unwrap_or(USUAL_SLOTS))?;
     let keys = (workflow.account, workflow.session_key);
     let session = simulator::open_session(rpc, block.hash, contracts.validator_module, keys, limits).await.ok()?;
     let chain = Assumed { rpc, block, contracts, policy: Arc::new(policy.clone()), limits: limits.clone(), session };
@@ -191,6 +192,15 @@ pub(crate) async fn evaluate(
         later,
         skips_failures: RunOptions::of(workflow).skip_failures,
     })
+}
+
+impl Evaluated {
+    pub(crate) fn refusal(&self) -> Option<&Refusal> {
+        match &self.evaluation {
+            Evaluation::Refused(refusal) => Some(refusal),
+            _ => None,
+        }
+    }
 }
 
 #[cfg(unix)]

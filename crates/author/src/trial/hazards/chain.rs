@@ -4,6 +4,7 @@
 use alloy::primitives::utils::format_units;
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::{Request, Rpc, at};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::registry::triggers::Trigger;
 use serde_json::{Value, json};
 
@@ -13,7 +14,7 @@ use crate::model::amount::Amount;
 use crate::model::manifest::{Manifest, PolicyTable};
 use crate::model::project::Project;
 use crate::model::{due, limits, publication};
-use crate::trial::hazards::{payments, written};
+use crate::trial::hazards::{interval, payments, written};
 
 /// A fee cap above this multiple of the current fee is a mistake.
 const TOO_HIGH: u128 = 100;
@@ -25,7 +26,7 @@ const PRECOMPILED: u32 = 0x1_0000;
 
 /// [`of_network`] for a workflow's directory.
 #[cfg(unix)]
-pub(crate) async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<String> {
+pub(crate) async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
         Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
         None => None,
@@ -41,24 +42,24 @@ pub(crate) async fn of_network(
     rpc: &Rpc,
     block: &Block,
     announced: Option<&[u64]>,
-) -> Vec<String> {
-    let mut messages: Vec<String> = fee_cap(&manifest.policy, block).into_iter().collect();
-    messages.extend(daily_fees(manifest, block));
-    messages.extend(crate::trial::hazards::interval::warning(manifest, Some(block.rules.edition), block.timestamp));
-    messages.extend(budget_units(manifest, written, rpc, block).await);
-    messages.extend(payments::wrong_decimals(manifest, rpc, block).await);
+) -> Vec<Diagnostic> {
+    let mut messages = Code::FeeLimit.warnings(fee_cap(&manifest.policy, block));
+    messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
+    messages.extend(Code::Schedule.warnings(interval::warning(manifest, Some(block.rules.edition), block.timestamp)));
+    messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
+    messages.extend(Code::ManifestMistake.warnings(payments::wrong_decimals(manifest, rpc, block).await));
     if manifest.contracts().is_none() {
         return messages;
     }
     let limits = limits::of(manifest).ok().flatten();
-    messages.extend(limits.and_then(|limits| limits.doubt(block.rules.validation_room())));
+    messages
+        .extend(Code::SessionLimits.warnings(limits.and_then(|limits| limits.doubt(block.rules.validation_room()))));
     let Some(announced) = announced else { return messages };
     if manifest.any_event && !block.rules.edition.rules().one_in_flight {
-        messages.push(
+        messages.push(Code::NeedsEdition.warning(
             "`any_event` needs the protocol's second edition, which the network does not follow yet. Until then, all \
-             events must occur in one slot"
-                .into(),
-        );
+             events must occur in one slot",
+        ));
     }
     if announced.is_empty() {
         return messages;
@@ -75,10 +76,11 @@ pub(crate) async fn of_network(
     wanted.dedup();
     let known = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
     messages.extend(wanted.into_iter().map(|chain| {
-        format!(
+        let message = format!(
             "chain {chain} is not one that the network follows: its announcement names {known}. A run that reads it ends with \
              `unsupported_chain`, and a trigger there never fires"
-        )
+        );
+        Code::WrongNetwork.warning(message).with("chain", chain)
     }));
     messages
 }
@@ -130,7 +132,11 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
 }
 
 /// Finds targets without code: a call to them succeeds and does nothing.
-pub(crate) async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoIterator<Item = Address>) -> Vec<String> {
+pub(crate) async fn of_targets(
+    rpc: &Rpc,
+    block: &Block,
+    targets: impl IntoIterator<Item = Address>,
+) -> Vec<Diagnostic> {
     let mut targets: Vec<Address> = targets.into_iter().filter(|target| !is_precompiled(*target)).collect();
     targets.sort_unstable();
     targets.dedup();
@@ -142,13 +148,16 @@ pub(crate) async fn of_targets(rpc: &Rpc, block: &Block, targets: impl IntoItera
     });
     let chain = rpc.chain();
     let messages = empty.map(|(target, _)| {
-        format!("there is no contract at {target} on chain {chain}: calling it costs gas and does nothing, and it emits no events. Is a digit wrong?")
+        let message = format!(
+            "there is no contract at {target} on chain {chain}: calling it costs gas and does nothing, and it emits no events"
+        );
+        Code::NoContract.warning(message).with("target", target.to_string()).remedy(Join::Sentence, "Is a digit wrong?")
     });
     messages.collect()
 }
 
 /// Finds out whether the account is a smart account: only a contract can act for its owner.
-pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<String> {
+pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<Diagnostic> {
     let wallet = wallet::Wallet::of(rpc, account, block.hash).await.ok()?;
     let problem = match wallet.delegate {
         _ if !wallet.has_code => format!("there is no smart account at {account} on chain {}", rpc.chain()),
@@ -157,10 +166,10 @@ pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Op
         None if wallet.maker == wallet::Maker::Safe => format!("{account} is a Safe without the ERC-7579 adapter"),
         None => return None,
     };
-    Some(format!(
-        "`account`: {problem}, so operators could do nothing for it, and `publish` refuses it. `ditto-operator workflow \
-         account prepare` prepares an ordinary wallet or a Safe, and `workflow account new` creates a smart account"
-    ))
+    let message = format!("`account`: {problem}, so operators could do nothing for it, and `publish` refuses it");
+    let remedy = "`ditto-operator workflow account prepare` prepares an ordinary wallet or a Safe, and `workflow account new` \
+                  creates a smart account";
+    Some(Code::AccountUnusable.warning(message).command(Join::Sentence, remedy))
 }
 
 fn is_precompiled(address: Address) -> bool {

@@ -10,6 +10,8 @@ use oxc::parser::Parser;
 use oxc::semantic::{Reference, SemanticBuilder};
 use oxc::span::{GetSpan, SourceType, Span};
 
+use ditto_evaluator::internal::Code;
+
 use crate::model::foreign_packages;
 use crate::trial::hazards::{Hazard, Severity, first_event, mistyped, unawaited};
 use crate::trial::location;
@@ -36,7 +38,7 @@ const ELSEWHERE: [(&str, &str); 6] = [
     ),
     ("secrets", "everybody can see a workflow's input, so it has no secrets"),
     ("userArgs", "they are `ctx.args`"),
-    ("gelatoArgs", "the chain's id is in `ctx.args`, as `workflow new` writes it"),
+    ("gelatoArgs", "write the chain's id into the arguments, and read it from `ctx.args`"),
     ("multiChainProvider", "read with `ctx.chain(id)`"),
     ("provider", "read with `ctx.chain(id)`"),
 ];
@@ -98,7 +100,7 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
         let instead = habit.or(usual).unwrap_or_default();
         let instead = if instead.is_empty() { "a run has JavaScript, @ditto/workflow and viem" } else { instead };
         let (severity, effect) =
-            if PLATFORM.contains(&name) { (Severity::Doubtful, "may") } else { (Severity::Wrong, "will") };
+            if PLATFORM.contains(&name) { (Severity::Warning, "may") } else { (Severity::Error, "will") };
         let problem = format!("`{name}` does not exist in a run, so this line {effect} throw: {instead}");
         found.push(at(code, nodes.kind(first.node_id()).span(), severity, problem));
     }
@@ -106,23 +108,23 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
         match node.kind() {
             AstKind::StringLiteral(literal) => {
                 let problem = mistyped(&literal.value);
-                found.extend(problem.map(|problem| at(code, literal.span, Severity::Wrong, problem)));
+                found.extend(problem.map(|problem| at(code, literal.span, Severity::Error, problem)));
             }
             AstKind::NumericLiteral(literal) => {
                 let raw = literal.raw.map_or("", |raw| raw.as_str()).replace('_', "");
                 if raw.parse::<u128>().is_ok_and(|exact| exact != literal.value as u128) {
                     let problem = format!("{raw} is beyond 2^53 and becomes {}: write {raw}n", literal.value as u128);
-                    found.push(at(code, literal.span, Severity::Wrong, problem));
+                    found.push(at(code, literal.span, Severity::Error, problem));
                 }
             }
             AstKind::CallExpression(call) if call.arguments.len() > 1 && formats_by_locale(&call.callee) => {
                 let (severity, problem) = match code.contains("timeZone") {
                     true => (
-                        Severity::Wrong,
+                        Severity::Error,
                         "a run ignores `timeZone`, and has only UTC: compute with the UTC methods of `Date`",
                     ),
                     false => (
-                        Severity::Doubtful,
+                        Severity::Warning,
                         "a run ignores the locale and the options of this function: format the value by hand",
                     ),
                 };
@@ -137,14 +139,14 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
                 let missing = ELSEWHERE.iter().find(|(known, _)| of_run && *known == name);
                 found.extend(missing.map(|(_, instead)| {
                     let problem = format!("`{name}` does not exist in a run: {instead}");
-                    at(code, member.property.span, Severity::Doubtful, problem)
+                    at(code, member.property.span, Severity::Warning, problem)
                 }));
             }
             _ => {}
         }
     }
     let first = first_event::alone(&semantic);
-    found.extend(first.map(|span| at(code, span, Severity::Doubtful, first_event::PROBLEM.to_owned())));
+    found.extend(first.map(|span| at(code, span, Severity::Warning, first_event::PROBLEM.to_owned())));
     let unawaited = unawaited::of(&semantic).into_iter();
     found.extend(unawaited.map(|(span, severity, problem)| at(code, span, severity, problem)));
     found.extend(milliseconds(code));
@@ -152,7 +154,7 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
     found.extend(missing_in_libraries.into_iter().map(|name| {
         let problem =
             format!("a library refers to `{name}`, which does not exist in a run: test the functions that you use");
-        Hazard::new(Severity::Doubtful, problem)
+        Hazard::new(Severity::Warning, Code::CodeMistake, problem)
     }));
     found.sort_by_key(|hazard| (hazard.line, hazard.problem.clone()));
     found
@@ -185,7 +187,7 @@ fn milliseconds(code: &str) -> Vec<Hazard> {
             let span = Span::new(from, from + "BigInt(ctx.timestamp".len() as u32);
             let problem =
                 "`ctx.timestamp` is in milliseconds, but contracts use seconds: write BigInt(ctx.timestamp / 1000)";
-            found.push(at(code, span, Severity::Doubtful, problem.to_owned()));
+            found.push(at(code, span, Severity::Warning, problem.to_owned()));
         }
         start += line.len() as u32;
     }
@@ -194,7 +196,7 @@ fn milliseconds(code: &str) -> Vec<Hazard> {
 
 fn at(code: &str, span: Span, severity: Severity, problem: String) -> Hazard {
     let (line, columns) = location::of_span(code, span);
-    Hazard { severity, problem, line, columns: Some(columns) }
+    Hazard { severity, code: Code::CodeMistake, problem, line, columns: Some(columns) }
 }
 
 #[cfg(test)]
@@ -248,11 +250,11 @@ mod tests {
         ] {
             let found = of(code);
             assert!(
-                matches!(&found[..], [one] if one.severity == Severity::Wrong && one.problem.contains("`timeZone`")),
+                matches!(&found[..], [one] if one.severity == Severity::Error && one.problem.contains("`timeZone`")),
                 "{found:?}"
             );
         }
-        assert_eq!(of("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Doubtful);
+        assert_eq!(of("(1.5).toLocaleString('de', { minimumFractionDigits: 2 });")[0].severity, Severity::Warning);
         assert_eq!(of("new Date().toLocaleString();"), []);
     }
 

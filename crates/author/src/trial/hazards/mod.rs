@@ -3,7 +3,7 @@
 //!
 //! [`written`] and [`code`] check only the files, [`chain`] queries the chain and the network's contracts, and
 //! [`swaps`], [`approvals`] and [`echo`] check a run's calls and their events. A definite mistake is
-//! [`Severity::Wrong`] and blocks publishing; the rest are warnings.
+//! [`Severity::Error`] and blocks publishing; the rest are warnings.
 
 pub(crate) mod approvals;
 pub(crate) mod chain;
@@ -20,23 +20,18 @@ pub(crate) mod written;
 
 use std::ops::Range;
 
+pub(crate) use ditto_evaluator::internal::Severity;
+use ditto_evaluator::internal::{Code, Diagnostic};
+
 use crate::model::bundle::check_nesting;
 use crate::model::manifest::AllowTable;
 use crate::model::project::Project;
-
-/// How certain the mistake is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Severity {
-    /// Certainly a mistake.
-    Wrong,
-    /// Possibly intended.
-    Doubtful,
-}
 
 /// One probable mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Hazard {
     pub severity: Severity,
+    pub code: Code,
     /// The problem and its fix.
     pub problem: String,
     /// Line in the code, from 1.
@@ -46,16 +41,17 @@ pub(crate) struct Hazard {
 }
 
 impl Hazard {
-    fn new(severity: Severity, problem: impl Into<String>) -> Self {
-        Self { severity, problem: problem.into(), line: None, columns: None }
+    fn new(severity: Severity, code: Code, problem: impl Into<String>) -> Self {
+        Self { severity, code, problem: problem.into(), line: None, columns: None }
     }
 
     /// The problem with its location, for output that does not show the code.
     #[must_use]
-    pub(crate) fn in_words(&self, project: &Project) -> String {
+    pub(crate) fn diagnostic(&self, project: &Project) -> Diagnostic {
+        let found = Diagnostic::new(self.severity, self.code, &self.problem);
         match self.line {
-            Some(line) => format!("{}: {}", project.place(line), self.problem),
-            None => self.problem.clone(),
+            Some(line) => found.prefixed(&format!("{}: ", project.place(line))).with("line", line),
+            None => found,
         }
     }
 }
@@ -74,17 +70,17 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
     if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
         let problem =
             "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";
-        found.push(Hazard::new(Severity::Doubtful, problem));
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
     if !project.manifest.state && project.code.contains("ctx.state") {
         let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
-        found.push(Hazard::new(Severity::Doubtful, problem));
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
     let is_redemption = |allow: &AllowTable| allow.call.as_ref().is_some_and(|call| call.contains("redeemDelegations"));
     if project.manifest.grant.is_none() && project.manifest.policy.allow.iter().any(is_redemption) {
         let problem = "no limit can look into `redeemDelegations`, so a quorum of operators may be able to send the wallet's \
                        funds anywhere: use [grant], which checks the permission";
-        found.push(Hazard::new(Severity::Doubtful, problem));
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
     found.extend(written::compared_by_case(&project.manifest, &project.code));
     match &project.declared {

@@ -1,6 +1,7 @@
 //! What the author of a `[payments]` list must know before publishing it.
 
 use ditto_chain::Rpc;
+use ditto_evaluator::internal::Code;
 
 use crate::chain::block::Block;
 use crate::model::erc20::decimalsCall;
@@ -14,7 +15,7 @@ pub(crate) fn publicity(manifest: &Manifest) -> Option<Hazard> {
         "`payments`: {summary}. Publishing makes these addresses and amounts public for ever, but not the file's other \
          columns"
     );
-    Some(Hazard::new(Severity::Doubtful, problem))
+    Some(Hazard::new(Severity::Warning, Code::ListIsPublic, problem))
 }
 
 /// Reports `decimals` that are not the token's.

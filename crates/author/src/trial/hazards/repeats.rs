@@ -1,5 +1,6 @@
 //! Finds workflows that run again and again, because a condition alone decides when they are due.
 
+use ditto_evaluator::internal::Code;
 use ditto_workflow::registry::triggers::KIND_CONDITION;
 
 use crate::model::manifest::Manifest;
@@ -20,7 +21,7 @@ pub(crate) fn of(manifest: &Manifest) -> Option<Hazard> {
          in the trigger",
         describe::triggers(manifest).join(" and ")
     );
-    Some(Hazard::new(Severity::Doubtful, problem))
+    Some(Hazard::new(Severity::Warning, Code::Repeats, problem))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use alloy::dyn_abi::DynSolValue;
 use alloy::json_abi::Param;
+use ditto_evaluator::internal::Code;
 use ditto_sandbox_api::Call;
 use serde_json::Value;
 
@@ -20,7 +21,10 @@ const OF_PRICES: [&str; 7] =
 /// Checks declared calls.
 pub(crate) fn of_steps(manifest: &Manifest, calls: &[Call]) -> Vec<Hazard> {
     let known = Decoder::gather(manifest, "");
-    of_calls(calls, &[], &known).into_iter().map(|problem| Hazard::new(Severity::Doubtful, problem)).collect()
+    of_calls(calls, &[], &known)
+        .into_iter()
+        .map(|problem| Hazard::new(Severity::Warning, Code::SwapWithoutMinimum, problem))
+        .collect()
 }
 
 /// Checks the calls of a run against its earlier reads.

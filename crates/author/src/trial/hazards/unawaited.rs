@@ -145,7 +145,7 @@ impl<'a> Uses<'_, 'a> {
         if is_wrong {
             // A text is usually a log line.
             let is_text = matches!(nodes.kind(parent), AstKind::TemplateLiteral(_));
-            self.first = Some((span, if is_text { Severity::Doubtful } else { Severity::Wrong }));
+            self.first = Some((span, if is_text { Severity::Warning } else { Severity::Error }));
         }
     }
 
@@ -169,7 +169,7 @@ impl<'a> Uses<'_, 'a> {
         let semantic = self.semantic;
         let BindingPattern::BindingIdentifier(name) = pattern else {
             // `const { timestamp } = chain.getBlock()` is undefined.
-            self.first = Some((pattern.span(), Severity::Wrong));
+            self.first = Some((pattern.span(), Severity::Error));
             return;
         };
         // `price = await price` may come in between.
@@ -214,10 +214,10 @@ mod tests {
             ("const now = rate(chain);\nif (now > 5n) return [];", "now"),
             ("const least = minimumFromPool(chain, {});\nif (least > 5n) return [];", "least"),
         ] {
-            assert_eq!(marked(body), Some((position.to_owned(), Severity::Wrong)), "{body}");
+            assert_eq!(marked(body), Some((position.to_owned(), Severity::Error)), "{body}");
         }
         let logged = "const price = chain.readContract({ abi });\nctx.log(`it is ${price}`);";
-        assert_eq!(marked(logged), Some(("price".to_owned(), Severity::Doubtful)));
+        assert_eq!(marked(logged), Some(("price".to_owned(), Severity::Warning)));
     }
 
     #[test]

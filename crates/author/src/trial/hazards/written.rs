@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use alloy::primitives::{Address, U256, address};
+use ditto_evaluator::internal::Code;
 use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;
@@ -48,18 +49,21 @@ pub(crate) fn unnamed_results(manifest: &Manifest) -> impl Iterator<Item = Manif
 /// Checks the values as they are written, and the arguments after overrides.
 pub(crate) fn of(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
     let mistyped = mistyped_addresses(written).into_iter();
-    let mut found: Vec<Hazard> = mistyped.map(|error| Hazard::new(Severity::Wrong, error.to_string())).collect();
+    let mut found: Vec<Hazard> =
+        mistyped.map(|error| Hazard::new(Severity::Error, Code::ManifestMistake, error.to_string())).collect();
     found.extend(arguments(&Value::Object(manifest.args.clone())));
     found.extend(stand_in(manifest));
-    found.extend(unnamed_results(manifest).map(|error| Hazard::new(Severity::Doubtful, error.to_string())));
-    found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Doubtful, problem)));
+    found.extend(
+        unnamed_results(manifest).map(|error| Hazard::new(Severity::Warning, Code::ManifestMistake, error.to_string())),
+    );
+    found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Warning, Code::Expired, problem)));
     let of_grant = grant_too_short(manifest, due::now()).into_iter().chain(grant_too_small(manifest, due::now()));
-    found.extend(of_grant.map(|problem| Hazard::new(Severity::Doubtful, problem)));
+    found.extend(of_grant.map(|problem| Hazard::new(Severity::Warning, Code::GrantTooSmall, problem)));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);
-        found.push(Hazard::new(Severity::Doubtful, problem));
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
-    found.extend(cheap(manifest).map(|problem| Hazard::new(Severity::Doubtful, problem)));
+    found.extend(cheap(manifest).map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)));
     found
 }
 
@@ -79,7 +83,7 @@ pub(crate) fn compared_by_case(manifest: &Manifest, code: &str) -> Option<Hazard
         "`{}` has no checksum, and `ctx.account` has one, so they differ as text: compare addresses with viem's `isAddressEqual`",
         without_checksum.filter(|_| compares)?
     );
-    Some(Hazard::new(Severity::Doubtful, problem))
+    Some(Hazard::new(Severity::Warning, Code::ManifestMistake, problem))
 }
 
 /// Reports a fee without a unit: a bare number means wei, and no chain's fee is that low.
@@ -134,12 +138,12 @@ fn grant_too_small(manifest: &Manifest, now: u64) -> Option<String> {
 /// Reports that ether may go to the template's placeholder address. On a local chain this is fine.
 fn stand_in(manifest: &Manifest) -> Option<Hazard> {
     let pays = |allow: &AllowTable| allow.target == STAND_IN && allow.call.is_none() && !allow.max_value.0.is_zero();
-    let severity = if manifest.target_chain == DEVNET { Severity::Doubtful } else { Severity::Wrong };
+    let severity = if manifest.target_chain == DEVNET { Severity::Warning } else { Severity::Error };
     let problem = format!(
         "the policy allows ether to {STAND_IN}, the template's placeholder: nobody has its key, so ether sent there \
          is lost. Write your own address under [args] and in [[policy.allow]]"
     );
-    manifest.policy.allow.iter().any(pays).then(|| Hazard::new(severity, problem))
+    manifest.policy.allow.iter().any(pays).then(|| Hazard::new(severity, Code::ManifestMistake, problem))
 }
 
 /// Finds numbers that change when a script reads them.
@@ -147,7 +151,9 @@ pub(crate) fn arguments(args: &Value) -> Vec<Hazard> {
     let mut found = Vec::new();
     walk("args", args, &mut |key, value| {
         let problem = value.as_str().and_then(miscounted);
-        found.extend(problem.map(|problem| Hazard::new(Severity::Doubtful, format!("`{key}`: {problem}"))));
+        found.extend(
+            problem.map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, format!("`{key}`: {problem}"))),
+        );
         let Value::Number(number) = value else { return };
         let whole = number.as_u64().or_else(|| number.as_i64().map(i64::unsigned_abs));
         let large = match whole {
@@ -159,7 +165,7 @@ pub(crate) fn arguments(args: &Value) -> Vec<Hazard> {
                 "`{key}`: {number} is beyond 2^53, where JavaScript's numbers lose digits: write it as text, {key} = \
                  \"{number}\", and read it with BigInt(…)"
             );
-            found.push(Hazard::new(Severity::Wrong, problem));
+            found.push(Hazard::new(Severity::Error, Code::ManifestMistake, problem));
         }
     });
     found

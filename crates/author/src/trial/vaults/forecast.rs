@@ -5,21 +5,25 @@ use alloy::sol;
 use alloy::sol_types::SolError;
 use anyhow::Context;
 use ditto_chain::{Batcher, Head, RpcError};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Severity};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{
     DittoEntryPoint_NotRunnable as NotRunnable, DittoEntryPoint_PrefundTooLow as PrefundTooLow, executorAtCall,
     runsOfCall,
 };
 use ditto_executor::contracts::Workflow;
+use ditto_executor::contracts::fees::ProtocolFees::{announcedTermsCall, announcedTermsReturn};
+use ditto_executor::internal::{Decision, decide, unprofitable_terms};
 use ditto_executor::node::{Node, decoded};
 use ditto_executor::prices;
 use ditto_executor::situation::Situation;
-use ditto_executor::trial::{Forecast, forecast};
 use ditto_settlement::tx::Fees;
+use serde_json::Value;
 
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::units::{counted, grouped};
+use crate::model::units::{counted, date, grouped};
+use crate::trial::vaults::last_run::Simulation;
 use crate::trial::vaults::{State, VaultRegistry, VaultWorkflow};
 
 sol! {
@@ -37,6 +41,8 @@ pub(crate) struct Executors {
     node: Node,
     now: Situation,
     fees: Fees,
+    /// Governance's announcement of higher fees.
+    increase: Option<Diagnostic>,
 }
 
 impl Executors {
@@ -52,14 +58,16 @@ impl Executors {
         let head = Head { number: block.number, hash: block.hash, parent, timestamp: block.timestamp, base_fee };
         let now = Situation::read(&node, head).await?;
         let fees = prices::asked(&now, &ExecutorConfig::default()).context("the chain's base fee is out of range")?;
-        Ok(Self { node, now, fees })
+        let announced = registry.rpc.call(node.fees, &announcedTermsCall {}, block.hash).await?;
+        let increase = increase(&now, &announced);
+        Ok(Self { node, now, fees, increase })
     }
 
     /// Determines the cost of the next run, or the problem that prevents it.
     ///
     /// # Errors
     /// When the endpoint does not respond.
-    pub(crate) async fn judge(
+    pub(crate) async fn forecast(
         &self,
         registry: &VaultRegistry,
         (vault, balance): (Address, U256),
@@ -76,56 +84,108 @@ impl Executors {
         if rests_until > next_block {
             workflow.state = State::Resting;
         }
+        self.increase.iter().for_each(|increase| workflow.add(increase.clone()));
         let Some((block, signer)) = self.on_duty(next_block.max(rests_until)).await? else {
-            workflow.hindrance = Some("no executor is on duty at this DittoEntryPoint, so nothing runs there".into());
+            workflow
+                .add(Code::NoExecutor.error("no executor is on duty at this DittoEntryPoint, so nothing runs there"));
             return Ok(());
         };
         let mut then = self.now.clone();
         then.head.number = block - 1;
-        let due = workflow.next.as_ref().map_or(0, |next| next.next);
-        then.head.timestamp = then.head.timestamp.max(due.saturating_sub(1));
+        then.head.timestamp = then.head.timestamp.max(workflow.next.as_ref().map_or(0, |next| next.next));
         let node = Node { signer, ..self.node.clone() };
         let one = Workflow { vaultAddress: vault, workflowId: id };
-        let refused = match forecast(&node, &then, self.fees, one).await {
-            Ok(Forecast::Succeeds(paid)) => {
-                let costs = paid.saturating_add(sent);
-                workflow.run_wei = Some(paid);
-                workflow.needs_wei = workflow.needs_wei.max(costs);
-                workflow.runs_left = balance.checked_div(costs);
+        let decision = match decide(&node, &then, self.fees, one.clone(), Value::Null).await {
+            Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
+            decision => decision,
+        };
+        let refused = match &decision {
+            Ok(decision) => self.refusal(decision, balance, workflow, known),
+            // Executors have better endpoints.
+            Err(error) => Some(Code::NotTried.error(format!("unknown, because the endpoint cannot try it: {error}"))),
+        };
+        // A higher limit may help against these.
+        let may_lack_gas =
+            refused.as_ref().is_none_or(|refused| matches!(refused.code, Code::Reverts | Code::Unprofitable));
+        let simulation = Simulation { node: &node, then: &then, fees: self.fees, workflow: &one };
+        let needed = match workflow.next.as_ref().filter(|_| may_lack_gas) {
+            Some(next) => simulation.missing_limit(next).await.map(|needed| (next.gas_limit, needed)),
+            None => None,
+        };
+        let refused = match (refused, needed) {
+            (Some(refused), Some(limits)) => Some(low_limit(&format!("{refused}. Its"), limits)),
+            (None, Some(limits)) => {
+                workflow.add(low_limit("its", limits).with_severity(Severity::Warning));
                 None
             }
-            Ok(Forecast::Fails(reason)) => {
-                let messages = missing_prefund(&reason).map(|needed| needed.saturating_add(sent));
-                // A call that sends more than the balance fails without a reason.
-                let is_short = balance < workflow.needs_wei && GasPriceTooHigh::abi_decode(&reason).is_err();
-                if let Some(needed) = messages.or(is_short.then_some(workflow.needs_wei)) {
-                    workflow.runs_left = Some(U256::ZERO);
-                    workflow.needs_wei = workflow.needs_wei.max(needed);
-                    let has = if balance.is_zero() { "no ether".to_owned() } else { Amount(balance).to_string() };
-                    let needed = Amount(needed).rounded();
-                    Some(format!("the vault has {has}, and a run needs {needed} at its beginning: send it ether"))
-                } else {
-                    // With a known gas limit, it is known that the vault has enough.
-                    let sends = !sent.is_zero() && prefund.is_zero();
-                    let hint = "Does the vault have the ether that the call sends, besides the run's cost?";
-                    let why = explained(&reason, known);
-                    if sends && reason.is_empty() { why.map(|why| format!("{why}. {hint}")) } else { why }
-                }
-            }
-            Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
-            // Executors have better endpoints.
-            Err(error) => Some(format!("unknown, because the endpoint cannot try it: {error}")),
+            (refused, None) => refused,
         };
         let rests = (workflow.state == State::Resting).then(|| {
-            let failures = noted.failures.saturating_to::<usize>();
-            let (failures, until) = (counted(failures, "failure"), grouped(rests_until));
-            format!("after {failures} in a row it is suspended until block {until}")
+            let failures = counted(noted.failures.saturating_to::<usize>(), "failure");
+            format!("after {failures} in a row it is suspended until block {}", grouped(rests_until))
         });
-        workflow.hindrance = match (rests, refused) {
-            (Some(rests), Some(refused)) => Some(format!("{rests}. Then it would fail again: {refused}")),
-            (rests, refused) => rests.or(refused),
-        };
+        match (rests, refused) {
+            (Some(rests), Some(refused)) => {
+                workflow.add(refused.prefixed(&format!("{rests}. Then it would fail again: ")))
+            }
+            (Some(rests), None) => workflow.add(Code::Suspended.error(rests).with("until_block", rests_until)),
+            (None, Some(refused)) => workflow.add(refused),
+            (None, None) => {}
+        }
         Ok(())
+    }
+
+    /// Why executors do not make a run. Also notes what the run costs.
+    fn refusal(
+        &self,
+        decision: &Decision,
+        balance: U256,
+        workflow: &mut VaultWorkflow,
+        known: &Decoder,
+    ) -> Option<Diagnostic> {
+        let sent = workflow.next.as_ref().map_or(U256::ZERO, |next| next.value_wei);
+        let reason = match decision {
+            Decision::Runs { paid } | Decision::Unprofitable { paid } => {
+                let costs = paid.saturating_add(sent);
+                workflow.run_wei = Some(*paid);
+                workflow.needs_wei = workflow.needs_wei.max(costs);
+                workflow.runs_left = balance.checked_div(costs);
+                return self.unaccepted_price().or_else(|| {
+                    let message = "at the present price of gas, a run costs its executor more than it pays";
+                    matches!(decision, Decision::Unprofitable { .. }).then(|| Code::Unprofitable.error(message))
+                });
+            }
+            Decision::Fails(reason) => reason,
+        };
+        let named = missing_prefund(reason).map(|needed| needed.saturating_add(sent));
+        // A call that sends more than the balance fails without a reason.
+        let is_short = balance < workflow.needs_wei && GasPriceTooHigh::abi_decode(reason).is_err();
+        if let Some(needed) = named.or(is_short.then_some(workflow.needs_wei)) {
+            workflow.runs_left = Some(U256::ZERO);
+            workflow.needs_wei = workflow.needs_wei.max(needed);
+            let has = if balance.is_zero() { "no ether".to_owned() } else { Amount(balance).to_string() };
+            let message = format!("the vault has {has}, and a run needs {} at its beginning", Amount(needed).rounded());
+            let unfunded = Code::NoGasFunds.error(message).with("has_wei", balance.to_string());
+            return Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Colon, "send it ether"));
+        }
+        let why = explained(reason, known)?;
+        // With a known gas limit, it is known that the vault has enough.
+        let may_lack_ether = !sent.is_zero() && workflow.next.as_ref().is_none_or(|next| next.gas_limit == 0);
+        let hint = "Does the vault have the ether that the call sends, besides the run's cost?";
+        Some(if may_lack_ether && reason.is_empty() { why.remedy(Join::Sentence, hint) } else { why })
+    }
+
+    /// Reports a price of gas at which executors with the default settings run nothing.
+    fn unaccepted_price(&self) -> Option<Diagnostic> {
+        let most = ExecutorConfig::default().max_fee_wei;
+        let too_dear = (self.fees.max > most).then(|| {
+            let [price, most] = [self.fees.max, most].map(|wei| Amount(U256::from(wei)));
+            format!(
+                "a transaction must offer {price} for a unit of gas now, and executors offer at most {most} by default"
+            )
+        });
+        let message = unprofitable_terms(&self.now, &self.fees).or(too_dear)?;
+        Some(Code::FeeCap.error(message).with("needed_wei", self.fees.max.to_string()))
     }
 
     /// The prefund that a vault sends the entry point for this gas limit, at the executors' price. 0 for an unknown
@@ -166,20 +226,54 @@ fn missing_prefund(reason: &[u8]) -> Option<U256> {
         .filter(|wei| !wei.is_zero())
 }
 
+/// Reports a gas limit below the one that the last run needs. `its` begins the sentence.
+fn low_limit(its: &str, (limit, needed): (u64, u64)) -> Diagnostic {
+    let message = format!(
+        "{its} gas limit of {} is too low: its last run also ends the workflow, and needs {}",
+        grouped(limit),
+        grouped(needed)
+    );
+    let too_low = Code::CallGas.error(message).with("limit", limit).with("needed", needed);
+    too_low.remedy(Join::Sentence, "Cancel it, and schedule the remaining runs with that limit")
+}
+
+/// Reports terms that governance has announced, which are worse for vaults than the present ones.
+fn increase(now: &Situation, announced: &announcedTermsReturn) -> Option<Diagnostic> {
+    let from = Some(announced.from.saturating_to::<u64>()).filter(|from| *from != 0)?;
+    let (old, new) = (&now.terms, &announced.terms);
+    let fee = (new.fixedFee > old.fixedFee).then(|| {
+        let [old, new] = [old.fixedFee, new.fixedFee].map(|wei| Amount(U256::from(wei)));
+        format!("a run's fixed fee rises from {old} to {new}")
+    });
+    let tip = (new.maxPriorityFee > old.maxPriorityFee)
+        .then(|| format!("vaults pay tips of up to {}", Amount(U256::from(new.maxPriorityFee))));
+    let pays_more_gas = new.fixedGas > old.fixedGas
+        || new.uncompensatedGas < old.uncompensatedGas
+        || new.failureShare > old.failureShare;
+    let gas = pays_more_gas.then(|| "vaults pay for more of a run's gas".to_owned());
+    let changes = Vec::from_iter([fee, tip, gas].into_iter().flatten()).join(", and ");
+    let message = format!("governance announced that from {}, {changes}", date(from));
+    Some(Code::GovernanceChange.warning(message).with("from", from).with("fixed_fee_wei", new.fixedFee.to_string()))
+}
+
 /// Why a run would not succeed; `None` if the workflow only waits.
-fn explained(reason: &[u8], known: &Decoder) -> Option<String> {
+fn explained(reason: &[u8], known: &Decoder) -> Option<Diagnostic> {
     if NotDue::abi_decode(reason).is_ok() {
         return None;
     }
     Some(if let Ok(GasPriceTooHigh { gasPrice, maxGasPrice }) = GasPriceTooHigh::abi_decode(reason) {
-        let (price, most) = (Amount(gasPrice), Amount(maxGasPrice));
-        format!("executors offer up to {price} for a unit of gas now, and its limit is {most}")
+        let message = format!(
+            "executors offer up to {} for a unit of gas now, and its limit is {}",
+            Amount(gasPrice),
+            Amount(maxGasPrice)
+        );
+        Code::FeeCap.error(message).with("cap_wei", maxGasPrice.to_string()).with("needed_wei", gasPrice.to_string())
     } else if PrefundTooLow::abi_decode(reason).is_ok() {
-        "the vault refuses to pay, and does not say why".to_owned()
+        Code::NoGasFunds.error("the vault refuses to pay, and does not say why")
     } else if NotRunnable::abi_decode(reason).is_ok() {
-        "it has run in this block already".to_owned()
+        Code::InFlight.error("it has run in this block already")
     } else {
-        format!("the run reverts: {}", known.revert(reason))
+        Code::Reverts.error(format!("the run reverts: {}", known.revert(reason)))
     })
 }
 
@@ -191,7 +285,9 @@ mod tests {
 
     #[test]
     fn vault_errors_are_explained() {
-        let result_of = |reason: Vec<u8>| explained(&reason, &Decoder::standard()).unwrap_or_default();
+        let result_of = |reason: Vec<u8>| {
+            explained(&reason, &Decoder::standard()).map(|found| found.to_string()).unwrap_or_default()
+        };
         let wei = U256::from(5);
         assert_eq!(result_of(NotDue { workflowId: wei }.abi_encode()), "", "it waits");
         assert_eq!(missing_prefund(&PrefundFailed { amount: wei }.abi_encode()), Some(wei));

@@ -5,6 +5,7 @@
 //! [`problems`] finds the problems that `workflow watch` reports. Everything is read from the chain, at one block.
 
 mod forecast;
+mod last_run;
 pub(crate) mod next;
 pub(crate) mod owned;
 pub(crate) mod payments;
@@ -17,7 +18,9 @@ use std::sync::Arc;
 use alloy::primitives::{Address, Bytes, U64, U256};
 use anyhow::Context;
 use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_evm::Step;
+use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
@@ -102,6 +105,8 @@ pub(crate) struct VaultWorkflow {
     pub needs_wei: U256,
     /// The problem that prevents its next run.
     pub hindrance: Option<String>,
+    /// The hindrance and the warnings, as types.
+    pub diagnostics: Vec<Diagnostic>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -124,6 +129,16 @@ pub(crate) struct Vaults {
 }
 
 impl VaultWorkflow {
+    /// Adds a finding. The first error is its hindrance.
+    fn add(&mut self, found: Diagnostic) {
+        if found.is_error() {
+            self.hindrance.get_or_insert_with(|| found.to_string());
+        } else {
+            self.warnings.push(found.to_string());
+        }
+        self.diagnostics.push(found);
+    }
+
     /// Reports the tokens that are missing for the next run. The dry run only returns the token contract's error.
     fn name_missing_tokens(&mut self, tokens: &[Tokens]) {
         let Some(pays) = self.next.as_ref().and_then(|next| next.pays.as_ref()) else { return };
@@ -131,8 +146,22 @@ impl VaultWorkflow {
         if let Some((has, why)) = has.zip(self.hindrance.as_mut()) {
             let (has, pays) = (&has.in_words, &pays.in_words);
             *why = format!("{why}. The vault has {has}, and a payment takes {pays}: send it tokens");
+            self.diagnostics.push(
+                Code::LacksFunds
+                    .error(format!("the vault has {has}, and a payment takes {pays}"))
+                    .remedy(Join::Colon, "send it tokens"),
+            );
         }
     }
+}
+
+/// Reports an entry beyond those that executors follow by default.
+fn not_followed(place: usize) -> Option<Diagnostic> {
+    let followed = ExecutorConfig::default().max_workflows;
+    let message =
+        format!("it is entry {} of the DittoEntryPoint, and executors follow only the first {followed}", place + 1);
+    let remedy = "it runs once earlier entries end, or executors raise `executor.max_workflows`";
+    (place >= followed).then(|| Code::NotFollowed.error(message).with("entry", place + 1).remedy(Join::Colon, remedy))
 }
 
 impl VaultRegistry {
@@ -178,10 +207,13 @@ impl VaultRegistry {
         let mut found = Vec::with_capacity(vaults.len());
         let words = &*known;
         for vault in vaults {
-            let mut ids: BTreeMap<U256, bool> = history.ids(*vault).map(|id| (id, false)).collect();
-            ids.extend(active.iter().filter(|(of, _)| of == vault).map(|(_, id)| (*id, true)));
+            // Each active workflow has its place in the entry point's list.
+            let mut ids: BTreeMap<U256, Option<usize>> = history.ids(*vault).map(|id| (id, None)).collect();
+            let own = active.iter().enumerate().filter(|(_, (of, _))| of == vault);
+            ids.extend(own.map(|(place, (_, id))| (*id, Some(place))));
             let (balance_wei, credit_wei) = self.money(*vault).await?;
-            let look = |(id, is_active): (U256, bool)| {
+            let look = |(id, place): (U256, Option<usize>)| {
+                let is_active = place.is_some();
                 let (executors, history) = (&executors, &history);
                 async move {
                     let (runs, paid) = history.of(*vault, id);
@@ -200,11 +232,17 @@ impl VaultRegistry {
                         unpaid_token: None,
                         needs_wei: U256::ZERO,
                         hindrance: None,
+                        diagnostics: Vec::new(),
                     };
                     if is_active {
                         workflow.next = next::read(self, *vault, id).await;
-                        workflow.warnings = workflow.next.as_ref().map(Next::doubts).unwrap_or_default();
-                        executors.judge(self, (*vault, balance_wei), &mut workflow, words).await?;
+                        let doubts = workflow.next.as_ref().map(Next::doubts).unwrap_or_default();
+                        for found in
+                            Code::ManifestMistake.warnings(doubts).into_iter().chain(place.and_then(not_followed))
+                        {
+                            workflow.add(found);
+                        }
+                        executors.forecast(self, (*vault, balance_wei), &mut workflow, words).await?;
                     } else if let Some(registration) = history.registration(*vault, id) {
                         workflow.scheduled = next::scheduled(self, registration).await;
                     }

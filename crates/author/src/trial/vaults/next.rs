@@ -64,6 +64,9 @@ pub(crate) struct Next {
     /// The maximum gas of a run; 0 if it is unknown.
     #[serde(skip)]
     pub gas_limit: u64,
+    /// The `AccountWorkflows` that stores it, if the vault is an account.
+    #[serde(skip)]
+    pub module: Option<Address>,
 }
 
 impl From<RecurringCall> for Next {
@@ -82,6 +85,7 @@ impl From<RecurringCall> for Next {
             every_seconds: call.every,
             left: call.left,
             gas_limit: 0,
+            module: None,
         }
     }
 }
@@ -141,7 +145,11 @@ pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> 
     let module = module(registry, vault, id).await?;
     let request = AccountWorkflows::workflowOfCall { account: vault, workflowId: id };
     let item = rpc.call(module, &request, block).await.ok()?;
-    (item.maxGasLimit != 0).then(|| Next { gas_limit: item.maxGasLimit, ..Next::from(item.call_) })
+    (item.maxGasLimit != 0).then(|| Next {
+        gas_limit: item.maxGasLimit,
+        module: Some(module),
+        ..Next::from(item.call_)
+    })
 }
 
 /// The call as scheduled, decoded from the scheduling transaction, because vaults delete ended workflows. `None` if the

@@ -27,7 +27,7 @@ const PAGE: u64 = 500;
 ///
 /// # Errors
 /// When the endpoint does not respond.
-pub(crate) async fn active(registry: &VaultRegistry) -> anyhow::Result<BTreeSet<(Address, U256)>> {
+pub(crate) async fn active(registry: &VaultRegistry) -> anyhow::Result<Vec<(Address, U256)>> {
     let VaultRegistry { rpc, entry_point, block, .. } = registry;
     let count: u64 = rpc.call(*entry_point, &getAmountActiveWorkflowsCall {}, block.hash).await?.saturating_to();
     let step = usize::try_from(PAGE)?;
@@ -35,7 +35,7 @@ pub(crate) async fn active(registry: &VaultRegistry) -> anyhow::Result<BTreeSet<
         let page = getActiveWorkflowsCall { from: U256::from(from), to: U256::from(from + PAGE) };
         Request::call(*entry_point, &page.abi_encode(), block.hash)
     });
-    let mut found = BTreeSet::new();
+    let mut found = Vec::new();
     for answer in rpc.ask_all(pages.collect()).await {
         let page: Bytes = serde_json::from_str(answer?.get())?;
         let page = getActiveWorkflowsCall::abi_decode_returns(&page)?;

@@ -181,6 +181,7 @@ pub(crate) mod tests {
             every_seconds: every,
             left,
             gas_limit: 1,
+            module: None,
         };
         VaultWorkflow {
             workflow: U256::from(id),
@@ -195,6 +196,7 @@ pub(crate) mod tests {
             unpaid_token: None,
             scheduled: None,
             warnings: Vec::new(),
+            diagnostics: Vec::new(),
             needs_wei: U256::from(wei + 3),
             hindrance: None,
         }

@@ -1,6 +1,7 @@
 //! Finds the problems of a vault's workflow, for `workflow watch`.
 
 use alloy::primitives::U256;
+use ditto_evaluator::internal::Code;
 
 use crate::model::trouble::Kind;
 use crate::model::units::date;
@@ -18,6 +19,8 @@ pub(crate) fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u
         Some(why) => found.push((Kind::Missed, format!("will not run when it is due: {why}"))),
         None => found.extend(shortage(workflow, low).map(|text| (Kind::Low, text))),
     }
+    let last_run = workflow.diagnostics.iter().find(|found| found.code == Code::CallGas && !found.is_error());
+    found.extend(last_run.map(|why| (Kind::Failed, format!("will not make its last run: {why}"))));
     let due = workflow.next.as_ref().map(|next| next.next).filter(|due| due.saturating_add(patience) < now);
     if let Some(due) = due.filter(|_| workflow.hindrance.is_none()) {
         found.push((Kind::Missed, format!("was missed: it is due since {}, and no executor has run it", date(due))));

@@ -21,13 +21,13 @@ use crate::model::sentence::{self, Payments};
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::tokens::Units;
-use crate::trial::{next_run, refusal};
+use crate::trial::next_run;
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub(crate) const REPEATED: usize = 2;
 
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Outlook {
+pub(crate) struct Summary {
     /// What it does, and when.
     pub sentence: String,
     /// What its wallet has granted, and what is left of that.
@@ -42,36 +42,18 @@ pub(crate) struct Outlook {
     pub shortfall: Option<String>,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
-    /// Whether [`Self::examine`] found why its runs fail. A dry run would only repeat that.
-    pub is_refused: bool,
     /// The end of its pause, in Unix seconds.
     pub resumes: Option<u64>,
 }
 
-impl Outlook {
-    /// Completes a workflow's hindrances, for every view. The result is `None` for a workflow that has ended.
-    pub(crate) async fn examine(network: &Network, status: &mut WorkflowStatus, known: &Decoder) -> Option<Self> {
-        status.hindrances.extend(last_revert(status));
-        if status.state.is_over() {
-            return None;
-        }
-        let is_expected = next_run::is_expected(network, status).await;
-        let (outlook, steps, known) = Self::with_steps(network, status, known, is_expected).await;
-        let refusal = refusal::of(network, status, &steps, is_expected && outlook.shortfall.is_none(), &known).await;
-        let problems =
-            Vec::from_iter(refusal.into_iter().chain(outlook.shortfall.clone().filter(|_| outlook.is_certain)));
-        let is_refused = !problems.is_empty();
-        status.hindrances.extend(problems);
-        Some(Self { is_refused, ..outlook })
-    }
-
+impl Summary {
     /// Leaves out what the endpoint does not return.
     pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
         Self::with_steps(network, status, known, next_run::is_expected(network, status).await).await.0
     }
 
     /// Also returns the declared calls, and a decoder that knows the workflow's functions and tokens.
-    async fn with_steps(
+    pub(super) async fn with_steps(
         network: &Network,
         status: &WorkflowStatus,
         known: &Decoder,
@@ -122,7 +104,7 @@ impl Outlook {
         };
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
-        let outlook = Self {
+        let summary = Self {
             sentence: sentence::of(&workflow, steps, slot_seconds, &known),
             grant: status.grant.as_ref().map(|grant| grant.in_words.clone()),
             last,
@@ -130,21 +112,13 @@ impl Outlook {
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),
-            is_refused: false,
             resumes: match found.opening(block.timestamp) {
                 Some(Opening::Paused(end)) if status.state == State::Paused => end,
                 _ => None,
             },
         };
-        (outlook, declared.map(|declared| declared.calls).unwrap_or_default(), known)
+        (summary, declared.map(|declared| declared.calls).unwrap_or_default(), known)
     }
-}
-
-/// Reports that the latest execution reverted.
-fn last_revert(status: &WorkflowStatus) -> Option<String> {
-    let last =
-        status.executions.first().filter(|last| status.state == State::Active && last.ended == Ended::Reverted)?;
-    Some(format!("its last execution reverted: {}", last.reason.as_deref().unwrap_or("without saying why")))
 }
 
 /// The first payment that the account cannot make, and what it has. `for_gas` is the ether that an operation takes from

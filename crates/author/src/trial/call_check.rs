@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::Rpc;
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::with_margin;
@@ -21,7 +22,7 @@ use crate::model::manifest::Manifest;
 use crate::model::sentence::Payments;
 use crate::model::tokens::Units;
 use crate::trial::report::{self, Cost, EventReport, Trial, Verdict};
-use crate::trial::{hazards, operation, outlook, verdict};
+use crate::trial::{hazards, operation, policy_check, summary};
 
 /// Where and when the calls are made.
 pub(crate) struct RunContext<'a> {
@@ -31,23 +32,26 @@ pub(crate) struct RunContext<'a> {
     pub seconds: u64,
 }
 
-pub(crate) struct Judgement {
+pub(crate) struct CheckedCalls {
     pub policy: Verdict,
     pub trial: Trial,
+    /// Why operators would refuse the calls, if the policy or the trial fails.
+    pub refusal: Code,
     pub events: Vec<EventReport>,
     pub changes: Vec<Change>,
     pub cost: Option<Cost>,
     /// Approvals that remain, and targets without code.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Diagnostic>,
 }
 
-impl Judgement {
+impl CheckedCalls {
     /// For an operation that only records its run's progress.
     pub(crate) fn without_calls() -> Self {
         let explanation = "the first operation makes no calls".to_owned();
         Self {
             policy: Verdict { allowed: true, breach: None, fix: None },
             trial: Trial { works: Some(true), gas: None, explanation, failure: Vec::new() },
+            refusal: Code::Reverts,
             events: Vec::new(),
             changes: Vec::new(),
             cost: None,
@@ -62,12 +66,13 @@ pub(crate) async fn of(
     policy: &Policy,
     known: &mut Decoder,
     context: &RunContext<'_>,
-) -> Judgement {
+) -> CheckedCalls {
     let RunContext { rpc, block, .. } = *context;
     let explanation = "`account` is not set in workflow.toml".to_owned();
-    let mut judged = Judgement {
-        policy: verdict::policy(manifest, policy, calls, known),
+    let mut checked = CheckedCalls {
+        policy: policy_check::policy(manifest, policy, calls, known),
         trial: Trial { works: None, gas: None, explanation, failure: Vec::new() },
+        refusal: Code::Reverts,
         events: Vec::new(),
         changes: Vec::new(),
         cost: None,
@@ -83,41 +88,52 @@ pub(crate) async fn of(
             contracts: manifest.contracts(),
             account,
         };
-        let operation::Tried { mut trial, logs, changes } = operation::trial(&at, calls, known).await;
+        let operation::Tried { mut trial, code, logs, changes } = operation::trial(&at, calls, known).await;
+        checked.refusal = code;
         let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
         if trial.works != Some(true) {
-            explain_funds(&mut trial, context, account, calls).await;
+            checked.refusal = explain_funds(&mut trial, context, account, calls).await.unwrap_or(code);
         }
         if trial.works != Some(false)
             && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
         {
-            (trial.works, trial.explanation) = (Some(false), explanation);
+            trial.works = Some(false);
+            trial.explanation = explanation;
+            checked.refusal = Code::PaymasterRefuses;
         }
         known.units.learn(rpc, block.hash, logs.iter().map(|log| log.address)).await;
-        (judged.trial, judged.events, judged.changes) = (trial, report::events(&logs, known), changes);
-        judged.cost = costs(manifest, context, account, paid, calls).await;
-        judged.warnings = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
+        checked.trial = trial;
+        checked.events = report::events(&logs, known);
+        checked.changes = changes;
+        checked.cost = costs(manifest, context, account, paid, calls).await;
+        let approvals = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
+        checked.warnings = Code::ApprovalRemains.warnings(approvals);
     }
-    verdict::caps(&mut judged.policy, policy, judged.trial.gas.map(with_margin), cost::least_fee(block));
+    policy_check::caps(&mut checked.policy, policy, checked.trial.gas.map(with_margin), cost::least_fee(block));
+    if !checked.policy.allowed {
+        checked.refusal = Code::Policy;
+    }
     let called = calls.iter().filter(|call| !call.data.is_empty()).map(|call| call.to.into());
-    judged.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
-    judged
+    checked.warnings.extend(hazards::chain::of_targets(rpc, block, called).await);
+    checked
 }
 
 /// Why operators would not execute the run, as a warning before publishing.
 pub(crate) fn refusal(
     manifest: &Manifest,
+    code: Code,
     problem: Option<String>,
-    judged: Option<(&Verdict, &Trial)>,
-) -> Option<String> {
-    let judged = judged.and_then(|(verdict, trial)| {
+    checked: Option<(&Verdict, &Trial)>,
+) -> Option<Diagnostic> {
+    let checked = checked.and_then(|(verdict, trial)| {
         verdict.breach.clone().or_else(|| (trial.works == Some(false)).then(|| trial.explanation.clone()))
     });
     let lead = match manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
         true => "a dry run with the last event, which may be handled already, fails",
         false => "operators would execute nothing now",
     };
-    Some(format!("{lead}: {}\n`ditto-operator workflow run` shows more", problem.or(judged)?))
+    let message = format!("{lead}: {}", problem.or(checked)?);
+    Some(code.warning(message).command(Join::Line, "`ditto-operator workflow run` shows more"))
 }
 
 /// The last second at which an operation of a slot that starts then may execute.
@@ -128,13 +144,14 @@ fn latest(manifest: &Manifest, start: u64) -> u64 {
     start.saturating_add(manifest.network.map_or(12, |schedule| VALIDITY.saturating_mul(schedule.slot_seconds)))
 }
 
-/// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together.
-async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call]) {
+/// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together. Returns
+/// the cause, if they show it.
+async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call]) -> Option<Code> {
     let (rpc, block) = (context.rpc, context.block.hash);
     let grant = match calls.iter().find_map(Grant::redeemed_by) {
         Some(redeemed) => match GrantStatus::read(rpc, block, redeemed).await {
             Ok(grant) => Some(grant),
-            Err(_) => return,
+            Err(_) => return None,
         },
         None => None,
     };
@@ -142,11 +159,15 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
     {
         // A new permission begins at the wallet's time, which is after the latest block's.
         trial.works = (*state != GrantState::Waiting).then_some(false);
-        trial.explanation = state.problem().map_or_else(|| format!("its grant allows {in_words}"), str::to_owned);
-    } else if let Some(lack) = lack(context, account, calls, grant.as_ref()).await {
-        let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
-        (trial.works, trial.explanation) = (Some(false), format!("its next payment needs {lack}{revert}"));
+        trial.explanation =
+            state.problem().map_or_else(|| format!("its grant allows {in_words}"), |problem| problem.to_string());
+        return Some(Code::GrantUnusable);
     }
+    let lack = lack(context, account, calls, grant.as_ref()).await?;
+    let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
+    trial.works = Some(false);
+    trial.explanation = format!("its next payment needs {lack}{revert}");
+    Some(Code::LacksFunds)
 }
 
 /// What the account lacks for these calls, if they are plain payments from its own funds.
@@ -168,7 +189,7 @@ async fn lack(
     // People read this sentence, also where the calls are reported in raw units.
     let mut units = Units::on(rpc.chain());
     units.learn(rpc, block, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
-    outlook::shortfall((rpc, block), (account, U256::ZERO), grant, &payments, &units).await
+    summary::shortfall((rpc, block), (account, U256::ZERO), grant, &payments, &units).await
 }
 
 /// The cost of a run, and how many runs the account or its paymaster can pay for.

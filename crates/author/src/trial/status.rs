@@ -2,6 +2,7 @@
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_evaluator::internal::{Code, Diagnostic, Severity, rendered};
 use ditto_protocol::task::WorkflowId;
 use ditto_settlement::block_space::BlockSpace;
 use ditto_workflow::history::recent::Run;
@@ -28,9 +29,11 @@ use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
+use crate::trial::attempt::Attempted;
+use crate::trial::health::{self, Health};
 use crate::trial::losses::Losses;
-use crate::trial::outlook::Outlook;
-use crate::trial::{attempt, diagnosis};
+use crate::trial::summary::Summary;
+use crate::trial::{attempt, next_attempt};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
 const TRIED: usize = 3;
@@ -125,19 +128,6 @@ pub struct Status {
     pub runs_left: Option<U256>,
 }
 
-impl Status {
-    pub(crate) fn add_report(&mut self, report: operator::Report) {
-        if self.state == State::Active {
-            self.hindrances.extend(report.problems());
-        }
-        (self.runs, self.failing_checks) = (report.runs, report.failing_checks);
-    }
-
-    pub(crate) fn is_failing(&self) -> bool {
-        is_failing(self.state, &self.hindrances) || (self.state == State::Active && self.missed.is_some())
-    }
-}
-
 /// Reads a workflow. If endpoints besides the network's own are given, it also makes a dry run.
 ///
 /// # Errors
@@ -149,76 +139,148 @@ pub async fn look(
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
 ) -> anyhow::Result<Status> {
-    Ok(with_details(network, id, last, nearby, nodes).await?.0)
+    Ok(FullStatus::read(network, id, last, nearby, nodes, false).await?.status)
 }
 
-/// What reports need besides a [`Status`].
-pub(crate) struct Details {
+/// A [`Status`], with what views need besides its released fields.
+pub(crate) struct FullStatus {
+    pub status: Status,
+    /// All of its findings.
+    pub diagnostics: Vec<Diagnostic>,
     /// The names that the workflow's code contains.
     pub known: Decoder,
     pub grant: Option<GrantStatus>,
     pub dates: DueDates,
     pub losses: Losses,
+    /// Whether the dry run fails only because of a budget that renews before the next run.
+    pub budget_renews: bool,
+    /// `None` for a workflow that has ended.
+    pub summary: Option<Summary>,
 }
 
-/// Like [`look`], with the details.
-pub(crate) async fn with_details(
-    network: &Network,
-    id: WorkflowId,
-    last: usize,
-    nearby: &Nearby,
-    nodes: Option<&Vec<RpcFlag>>,
-) -> anyhow::Result<(Status, Details)> {
-    let found = published::find(network, id).await?;
-    let code = published::code(network, &found).await;
-    let mut known = nearby.known.clone();
-    if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
-        known.learn_code(text);
+impl FullStatus {
+    /// Like [`look`]. Skipped and expired work is searched only `with_losses`.
+    pub(crate) async fn read(
+        network: &Network,
+        id: WorkflowId,
+        last: usize,
+        nearby: &Nearby,
+        nodes: Option<&Vec<RpcFlag>>,
+        with_losses: bool,
+    ) -> anyhow::Result<Self> {
+        let found = published::find(network, id).await?;
+        let code = published::code(network, &found).await;
+        let mut known = nearby.known.clone();
+        if let Some(text) = code.as_ref().ok().and_then(|code| std::str::from_utf8(code).ok()) {
+            known.learn_code(text);
+        }
+        let saved = saved_state(network, &found).await;
+        let mut follows = Following::of_workflow(network, &found).await;
+        let mut status = inspect::at(network, found, last, &known).await?;
+        status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
+        let health = health::check(network, &mut status, &known).await;
+        let nodes = nodes.filter(|_| !status.state.is_over());
+        for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
+            let Some(nodes) = nodes else { break };
+            match later(network, &status.found, next.from, nodes).await {
+                Ok(attempt) => next.attempt = Some(attempt),
+                Err(error) => next.not_tried = Some(format!("{error:#}")),
+            }
+        }
+        let tried = match (nodes, &code) {
+            (Some(nodes), Ok(code)) => Some(next_attempt::current_attempt(network, &status, code, nodes).await),
+            (Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
+            (None, _) => None,
+        };
+        let missed = match (nodes, &health) {
+            (Some(nodes), _) => next_attempt::missed(network, &status, nodes).await,
+            (None, Some(health)) => health::overdue_without_script(network, &mut status, &health.summary).await,
+            (None, None) => None,
+        };
+        let losses = match with_losses {
+            true => Losses::of(network, &status, nodes.map(Vec::as_slice), &known).await,
+            false => Losses::default(),
+        };
+        let (feeds, mut warnings) = outside_data(network, &status).await;
+        status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
+        status.diagnostics.extend(warnings.iter().cloned());
+        let Health { summary, is_refused } = health.unwrap_or_default();
+        warnings.extend(Code::LacksFunds.warnings(summary.shortfall.clone().filter(|_| !summary.is_certain)));
+        let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
+        let congestion = space.ok().and_then(|space| space.congestion());
+        let budget_renews = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
+        let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, is_refused)));
+
+        let mut diagnostics = std::mem::take(&mut status.diagnostics);
+        diagnostics.extend(missed.clone().map(|missed| missed.prefixed("it ")));
+        diagnostics.extend(losses.diagnostics());
+        diagnostics.extend(Code::Congestion.warnings(congestion.clone()));
+        if let Some(Err(error)) = &attempt {
+            diagnostics.push(Code::NotTried.note(format!("a dry run was not possible: {error:#}")));
+        }
+        let grant = status.grant.take();
+        let dates = status.found.due_dates();
+        let summary = (!status.state.is_over()).then_some(summary);
+        let status = Status {
+            saved_state: saved.unwrap_or_default(),
+            feeds,
+            follows,
+            missed: missed.map(|missed| missed.to_string()),
+            congestion,
+            warnings: rendered(&warnings),
+            ..assemble(network, status, &known, nearby, attempt)
+        };
+        Ok(Self { status, diagnostics, known, grant, dates, losses, budget_renews, summary })
     }
-    let saved = saved_state(network, &found).await;
-    let mut follows = Following::of_workflow(network, &found).await;
-    let mut status = inspect::at(network, found, last, &known).await?;
-    status.hindrances.extend(saved.as_ref().err().map(ToString::to_string));
-    let outlook = Outlook::examine(network, &mut status, &known).await.unwrap_or_default();
-    let nodes = nodes.filter(|_| !status.state.is_over());
-    for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
-        let Some(nodes) = nodes else { break };
-        match later(network, &status.found, next.from, nodes).await {
-            Ok(attempt) => next.attempt = Some(attempt),
-            Err(error) => next.not_tried = Some(format!("{error:#}")),
+
+    pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
+        for problem in problems.into_iter().filter(|_| self.status.state == State::Active) {
+            self.status.hindrances.push(problem.to_string());
+            self.diagnostics.push(problem);
         }
     }
-    let attempt = match (nodes, &code) {
-        (Some(nodes), Ok(code)) => Some(diagnosis::current_attempt(network, &status, code, nodes).await),
-        (Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
-        (None, _) => None,
-    };
-    let missed = match nodes {
-        Some(nodes) => diagnosis::missed(network, &status, nodes).await,
-        None => None,
-    };
-    let losses = Losses::of(network, &status, nodes.map(Vec::as_slice), &known).await;
-    let feeds = match status.state.is_over() {
-        true => Vec::new(),
-        false => FeedStatus::of(&status.found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await,
-    };
-    status.hindrances.extend(feeds.iter().filter_map(FeedStatus::problem));
+
+    pub(crate) fn add_warnings(&mut self, warnings: Vec<Diagnostic>) {
+        self.status.warnings.extend(rendered(&warnings));
+        self.diagnostics.extend(warnings);
+    }
+
+    pub(crate) fn add_report(&mut self, report: operator::Report) {
+        self.add_hindrances(report.problems());
+        self.status.runs = report.runs;
+        self.status.failing_checks = report.failing_checks;
+    }
+
+    pub(crate) fn is_failing(&self) -> bool {
+        is_failing(self.status.state, &self.diagnostics)
+    }
+}
+
+/// Adds a dry run's findings. Its problems are hindrances if they predict the next run, unless that is known to fail.
+fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool) -> Attempt {
+    let Attempted { attempt, problems, warnings, renews } = tried;
+    let as_severity = |severity| move |found| Diagnostic::with_severity(found, severity);
+    if !attempt.tells {
+        let severity = if renews { Severity::Note } else { Severity::Warning };
+        status.diagnostics.extend(problems.into_iter().map(as_severity(severity)));
+    } else if !is_refused {
+        status.add_hindrances(problems);
+    }
+    // A mistake that would prevent a publication does not stop a published workflow.
+    status.diagnostics.extend(warnings.into_iter().map(as_severity(Severity::Warning)));
+    attempt
+}
+
+/// The states of its feeds, and warnings about outside data that has changed.
+async fn outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedStatus>, Vec<Diagnostic>) {
+    if status.state.is_over() {
+        return Default::default();
+    }
+    let found = &status.found;
+    let feeds = FeedStatus::of(&found.for_operators(), network.rpc.chain(), network.operator.as_deref()).await;
     let at = (network.block.hash, network.block.timestamp);
-    let mut warnings = match status.state.is_over() {
-        true => Vec::new(),
-        false => outdated::warnings(&network.rpc, at, &status.found.workflow.triggers, &status.found.options()).await,
-    };
-    warnings.extend(outlook.shortfall.filter(|_| !outlook.is_certain));
-    let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
-    let congestion = space.ok().and_then(|space| space.congestion());
-    let (saved_state, grant, dates) = (saved.unwrap_or_default(), status.grant.take(), status.found.due_dates());
-    let told = attempt.iter().flatten().filter(|attempt| attempt.tells && !outlook.is_refused);
-    status.hindrances.extend(told.flat_map(|attempt| attempt.problems.clone()));
-    let status = assemble(network, status, &known, nearby, attempt);
-    Ok((
-        Status { saved_state, feeds, follows, missed, congestion, warnings, ..status },
-        Details { known, grant, dates, losses },
-    ))
+    let outdated = outdated::warnings(&network.rpc, at, &found.workflow.triggers, &found.options()).await;
+    (feeds, Code::Outdated.warnings(outdated))
 }
 
 async fn saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {

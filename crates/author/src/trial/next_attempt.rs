@@ -1,0 +1,88 @@
+//! Runs a published workflow's script, to find out whether its next run works and whether it has missed one.
+
+use ditto_evaluator::internal::Diagnostic;
+use ditto_workflow::registry::declared_calls;
+use ditto_workflow::registry::triggers::Trigger;
+
+use crate::chain::executions::Ended;
+use crate::chain::grant::GrantState;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
+use crate::chain::published;
+use crate::model::state::State;
+use crate::trial::attempt::Attempted;
+use crate::trial::missed::Memory;
+use crate::trial::overdue::{OverdueCheck, is_due, patience};
+use crate::trial::{attempt, next_run};
+
+/// Dry-runs the workflow now. If no run is due, the script receives the last event as an example.
+pub(crate) async fn current_attempt(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+    nodes: &[RpcFlag],
+) -> anyhow::Result<Attempted> {
+    let owed = attempt::owed(network, status, nodes).await;
+    let is_owed = owed.is_some();
+    let mut tried = attempt::of_owed(network, &status.found, code, nodes, None, owed).await?;
+    if !is_owed {
+        tried.attempt.tells = predicts_next_run(network, status, code, &tried).await?;
+    }
+    // The grant's state gives the reason, and the allowance may renew before the next run.
+    let is_granted = status.grant.as_ref().is_none_or(|grant| grant.state == GrantState::Active);
+    tried.attempt.tells &= tried.attempt.works || is_granted;
+    Ok(tried)
+}
+
+/// Whether the next due run would end like this one, which is not due.
+async fn predicts_next_run(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+    tried: &Attempted,
+) -> anyhow::Result<bool> {
+    let works = tried.attempt.works;
+    let mut triggers = status.found.triggers().unwrap_or_default();
+    triggers.retain(|trigger| !matches!(trigger, Trigger::Limit(_)));
+    if triggers.iter().any(|trigger| matches!(trigger, Trigger::Event(_)))
+        && let Some(published) = published::publication_time(network, &status.found).await
+    {
+        let is_due = is_due(network, status, published).await;
+        let is_only_trigger = matches!(&triggers[..], [Trigger::Event(event)] if event.chain_id == network.rpc.chain());
+        let has_succeeded = status.latest().is_some_and(|last| last.ended == Ended::Succeeded);
+        let is_replay = is_only_trigger && has_succeeded && !is_due;
+        anyhow::ensure!(works || !is_replay, "no new event is due since its last execution");
+        return Ok(is_due);
+    }
+    let steps = declared_calls(code).and_then(Result::ok);
+    let may_recover = !works && steps.is_some_and(|steps| next_run::may_recover(status, &steps));
+    let budget_renews = tried.renews && status.waits_for_another_day(network);
+    let is_disarmed = status.is_armed() == Some(false);
+    Ok(tried.attempt.tells
+        && !(may_recover || budget_renews || is_disarmed)
+        && !next_run::is_past_last_run(network, status).await)
+}
+
+/// The problems of a run now, or else the last missed run.
+pub(crate) async fn problems(network: &Network, status: &WorkflowStatus) -> Vec<Diagnostic> {
+    if let Ok(code) = published::code(network, &status.found).await
+        && let Ok(tried) = current_attempt(network, status, &code, &[]).await
+        && tried.attempt.tells
+        && !tried.problems.is_empty()
+    {
+        return tried.problems;
+    }
+    missed(network, status, &[]).await.map(|missed| missed.prefixed("it ")).into_iter().collect()
+}
+
+/// The last run that was due and would have acted, if nothing has executed since.
+pub(crate) async fn missed(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Option<Diagnostic> {
+    // A paused or ended workflow is not expected to run.
+    if !matches!(status.state, State::Active | State::Resting) {
+        return None;
+    }
+    let published = crate::chain::published::publication_time(network, &status.found).await?;
+    let check = OverdueCheck { network, nodes, patience: patience(network), published };
+    Memory::default().overdue(&check, status).await
+}

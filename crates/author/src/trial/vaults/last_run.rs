@@ -1,0 +1,102 @@
+//! Finds the gas limit that a recurring call needs for its last run, which also ends the workflow.
+//!
+//! State overrides make the next run the last one, and try other limits. They use the storage layouts of `RecurringVault`
+//! and `AccountWorkflows`, whose bytecode is frozen.
+
+use alloy::primitives::{Address, B256, U256, keccak256};
+use alloy::sol_types::SolValue;
+use ditto_chain::{Request, at};
+use ditto_executor::contracts::Workflow;
+use ditto_executor::internal::{Decision, decide};
+use ditto_executor::node::Node;
+use ditto_executor::situation::Situation;
+use ditto_settlement::tx::Fees;
+use serde_json::json;
+
+use crate::trial::vaults::next::Next;
+
+/// The storage slots of `RecurringVault`'s mappings `_limits` and `calls`, and of `AccountWorkflows`' `_items`.
+const LIMITS: u8 = 0;
+const CALLS: u8 = 2;
+const ITEMS: u8 = 0;
+/// The first bits of `every` and `left`, in the word that begins with `next`.
+const EVERY_BIT: usize = 40;
+const LEFT_BIT: usize = 72;
+/// The entry point's highest limit.
+const MOST_GAS: u64 = 10_000_000;
+/// The result is a multiple of this.
+const STEP: u64 = 10_000;
+
+/// A workflow at its next due time.
+pub(super) struct Simulation<'a> {
+    pub node: &'a Node,
+    pub then: &'a Situation,
+    pub fees: Fees,
+    pub workflow: &'a Workflow,
+}
+
+/// Where a contract stores a workflow's limits and schedule.
+struct Storage {
+    contract: Address,
+    limits_slot: U256,
+    limits: U256,
+    schedule_slot: U256,
+}
+
+impl Simulation<'_> {
+    /// The lowest limit with which executors make the last run, if its own is too low. `None` also if no limit helps.
+    pub(super) async fn missing_limit(&self, next: &Next) -> Option<u64> {
+        let storage = self.storage(next).await?;
+        if self.runs(&storage, next, next.gas_limit).await? || !self.runs(&storage, next, MOST_GAS).await? {
+            return None;
+        }
+        let mut fails = next.gas_limit / STEP;
+        let mut works = MOST_GAS / STEP;
+        while fails + 1 < works {
+            // Most workflows lack little, so the limit doubles before the range is halved.
+            let steps = fails.midpoint(works).min(2 * fails + 8);
+            if self.runs(&storage, next, steps * STEP).await? { works = steps } else { fails = steps }
+        }
+        Some(works * STEP)
+    }
+
+    /// `None` unless the contract has the expected values there.
+    async fn storage(&self, next: &Next) -> Option<Storage> {
+        let Workflow { vaultAddress: vault, workflowId: id } = *self.workflow;
+        let entry = |key: B256, mapping: U256| U256::from_be_bytes(keccak256((key, mapping).abi_encode()).0);
+        let (limits_slot, schedule_slot) = match next.module {
+            Some(_) => {
+                let item = entry(id.into(), entry(vault.into_word(), U256::from(ITEMS)));
+                (item, item + U256::from(2))
+            }
+            None => (entry(id.into(), U256::from(LIMITS)), entry(id.into(), U256::from(CALLS)) + U256::ONE),
+        };
+        let contract = next.module.unwrap_or(vault);
+        let read = |slot: U256| {
+            let request =
+                Request::new("eth_getStorageAt", &json!([contract, B256::from(slot), at(self.then.head.hash)]));
+            self.node.chain.rpc().ask_for::<U256>(request)
+        };
+        let (limits, stored) = futures::try_join!(read(limits_slot), read(schedule_slot)).ok()?;
+        let is_known = limits.wrapping_to::<u64>() == next.gas_limit && stored == schedule(next, next.left);
+        is_known.then_some(Storage { contract, limits_slot, limits, schedule_slot })
+    }
+
+    /// Whether executors make the last run with this limit, if the vault has enough ether.
+    async fn runs(&self, storage: &Storage, next: &Next, limit: u64) -> Option<bool> {
+        let limits = (storage.limits >> 64 << 64) | U256::from(limit);
+        let changed = json!({
+            B256::from(storage.limits_slot).to_string(): B256::from(limits),
+            B256::from(storage.schedule_slot).to_string(): B256::from(schedule(next, 1)),
+        });
+        let mut overrides = json!({ storage.contract.to_string(): { "stateDiff": changed } });
+        overrides[self.workflow.vaultAddress.to_string()]["balance"] = json!(U256::from(u128::MAX));
+        let decision = decide(self.node, self.then, self.fees, self.workflow.clone(), overrides).await.ok()?;
+        Some(matches!(decision, Decision::Runs { .. }))
+    }
+}
+
+/// The word of a call's due time, period and remaining runs.
+fn schedule(next: &Next, left: u32) -> U256 {
+    U256::from(next.next) | (U256::from(next.every_seconds) << EVERY_BIT) | (U256::from(left) << LEFT_BIT)
+}

@@ -1,0 +1,174 @@
+//! The stable codes of diagnostics. `docs/reference/diagnostics.md` is generated from their comments.
+
+/// A code keeps its name and meaning in later releases.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[cfg_attr(test, derive(strum::EnumIter, strum::EnumMessage))]
+#[strum(serialize_all = "snake_case")]
+pub enum Code {
+    /// `account` is no smart account that operators can act for. `workflow account prepare` prepares a wallet or a Safe.
+    AccountUnusable,
+    /// An allowance remains after a run, and neither cancelling nor revoking ends it. Approve only what the run spends.
+    ApprovalRemains,
+    /// The session's budget or fee limit for the day is spent. It renews at 00:00 UTC.
+    BudgetSpent,
+    /// The calls need more gas than `policy.max_call_gas`, or than a vault's gas limit, allows. Raise the limit.
+    CallGas,
+    /// The account has cancelled or replaced the workflow.
+    Cancelled,
+    /// A check of the script's source has found a probable mistake. The message names the line.
+    CodeMistake,
+    /// Blocks have too little room, so due runs may wait.
+    Congestion,
+    /// The curator that the workflow follows has announced or withdrawn a version, or can change it with little notice.
+    Curator,
+    /// The workflow has executed as often as its `count` allows.
+    Done,
+    /// Another workflow of the account does the same, or may do so. Both would pay, so cancel one or reuse its name.
+    Duplicate,
+    /// An edit drops a run or events that the old version still owes. Make up for them, or edit later.
+    EditDropsWork,
+    /// An edit takes over a run or events that the old version still owes, and acts at once.
+    EditTakesOver,
+    /// The endpoint lacks old logs or a method, so the report may be incomplete. Use another endpoint.
+    EndpointIncomplete,
+    /// `valid_until` has passed.
+    Expired,
+    /// The chain, or the executors, ask more for a unit of gas than the workflow's cap. It runs when the fee falls.
+    FeeCap,
+    /// A fee cap or a daily fee limit is so high that it protects nothing, or so low that runs are left out.
+    FeeLimit,
+    /// A feed has conflicting values, so runs are deferred.
+    FeedConflict,
+    /// Events, items or due times were given up without a run. The message says which; pay them by hand if they are still owed.
+    GivenUp,
+    /// Governance has announced a change of operators, contracts or fees. Owners can leave before it applies.
+    GovernanceChange,
+    /// The wallet's grant ends or is used up before a run that needs it. Grant a new one.
+    GrantTooSmall,
+    /// The wallet's grant cannot be redeemed now. The value `state` says why.
+    GrantUnusable,
+    /// An operation of an earlier version may still execute once.
+    InFlight,
+    /// The workflow waits for its `interval`.
+    IntervalWait,
+    /// A trigger cannot be read or evaluated, or never matches the contract's events. Correct it.
+    InvalidTrigger,
+    /// A run that began with `items` got plain calls from the script. Return `items` until the run ends.
+    ItemsExpected,
+    /// Items were skipped, or would be. `workflow status --csv` lists them, and `workflow retry` pays them.
+    ItemsSkipped,
+    /// The keys of a list changed during a run. A key must not depend on the slot or the time.
+    KeysChanged,
+    /// The account or vault lacks the tokens or ether that its calls pay. The run waits for them.
+    LacksFunds,
+    /// The last execution reverted on the chain.
+    LastRunReverted,
+    /// A list's keys, recipients or amounts become public on the chain.
+    ListIsPublic,
+    /// A value in the manifest is probably not what was meant. The message names the key.
+    ManifestMistake,
+    /// The workflow needs a later edition of the protocol or of the SDK.
+    NeedsEdition,
+    /// The triggers never fire together, or not within a year.
+    NeverDue,
+    /// A target or an event's emitter has no code, so calling it does nothing.
+    NoContract,
+    /// No executor is on duty at the vault's `DittoEntryPoint`.
+    NoExecutor,
+    /// The account, its paymaster or the vault cannot pay for a run's gas. Send it ether.
+    NoGasFunds,
+    /// The account has no open session for the workflow. Publishing opens one.
+    NoSession,
+    /// `valid_after` has not come yet.
+    NotBegun,
+    /// The vault's entry lies beyond the number that executors follow by default, so it does not run.
+    NotFollowed,
+    /// A part of the check was not possible, so the result of a run is unknown.
+    NotTried,
+    /// The operator that was asked is not ready, has refused the last run, or saw none reach a block.
+    OperatorReport,
+    /// The session's limits on the chain do not allow a call's arguments or amount.
+    OutOfLimits,
+    /// A time zone's rules, Pyth's signers or the SDK have changed since the publication. Publish again.
+    Outdated,
+    /// A run is owed and has not executed in time. The message has the cause, if it is known.
+    Overdue,
+    /// The owner has paused the workflow.
+    Paused,
+    /// The paymaster would not pay for the operation.
+    PaymasterRefuses,
+    /// The policy does not allow a call, its value or the paymaster, or cannot be read. Correct it, and publish.
+    Policy,
+    /// The workflow runs again and again, because a condition or its own events make it due. Set a limit or a filter.
+    Repeats,
+    /// Publishing ends a workflow of the same name that had other recipients or arguments.
+    Replaces,
+    /// A token returns `false` instead of reverting, and moves nothing.
+    ReturnsFalse,
+    /// A call reverts in the dry run.
+    Reverts,
+    /// All operations of a run together would exceed `per_run` or `max_value`.
+    RunLimit,
+    /// The saved state or a crossing is kept, cleared or cannot be read.
+    SavedState,
+    /// A schedule or an `interval` leaves out times that were probably meant.
+    Schedule,
+    /// The script throws, exceeds a limit of the sandbox, or returns something invalid.
+    ScriptFails,
+    /// This view does not run scripts, so it cannot tell whether a due run acts or fails. `workflow status` does.
+    ScriptNotRun,
+    /// The session is paused, or ends before an operation would.
+    SessionClosed,
+    /// The chain enforces no limits for the session, or cannot enforce them as written.
+    SessionLimits,
+    /// A session stays open after its workflow ends, or the account has no room for another one.
+    SessionOpen,
+    /// Several runs in a row have reverted, so the workflow is suspended. Remove the cause, and publish again.
+    Suspended,
+    /// A swap has no minimum output, or takes it from a price that anybody can move.
+    SwapWithoutMinimum,
+    /// The token refuses every transfer of the account. It may be paused.
+    TokenStopped,
+    /// The calls do not fit one operation. Return them as `items`.
+    TooLarge,
+    /// The run has handled the most items that one run may.
+    TooManyItems,
+    /// The vault's run would cost its executor more than the fee pays, so executors leave it out.
+    Unprofitable,
+    /// The account's validation or the EntryPoint refuses the operation.
+    Validation,
+    /// The wallet no longer delegates to code with Ditto's module.
+    WalletDetached,
+    /// The network does not follow a chain that the workflow reads, does not serve the account, or has outdated contracts.
+    WrongNetwork,
+}
+
+impl Code {
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use strum::{EnumMessage, IntoEnumIterator};
+
+    use super::*;
+
+    const REFERENCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/diagnostics.md");
+    const TABLE: &str = "| Code | Meaning |\n|---|---|\n";
+
+    #[test]
+    fn the_reference_explains_every_code() {
+        let row = |code: Code| format!("| `{}` | {} |\n", code.name(), code.get_documentation().unwrap());
+        let page = std::fs::read_to_string(REFERENCE).unwrap();
+        let (introduction, rows) = page.split_once(TABLE).unwrap();
+        let expected: String = Code::iter().map(row).collect();
+        if std::env::var_os("UPDATE_SCHEMAS").is_some() {
+            return std::fs::write(REFERENCE, [introduction, TABLE, &expected].concat()).unwrap();
+        }
+        assert_eq!(rows, expected, "run this test with UPDATE_SCHEMAS=1");
+    }
+}
