@@ -18,11 +18,25 @@ pub struct Layout {
     pub(crate) l1_chain: Option<u64>,
     /// One contract that was deployed by other means.
     existing: Option<(Kind, Address)>,
+    /// Whether the DittoEntryPoint is a second one, beside that of an earlier release.
+    has_revised_entry_point: bool,
 }
 
 impl Layout {
     pub(crate) fn new(founder: Address, name: &str, target_chain: u64, l1_chain: Option<u64>) -> Self {
-        Self { founder, salt: keccak256(name), target_chain, l1_chain, existing: None }
+        Self { founder, salt: keccak256(name), target_chain, l1_chain, existing: None, has_revised_entry_point: false }
+    }
+
+    pub(crate) fn with_revised_entry_point(self, has_revised_entry_point: bool) -> Self {
+        Self { has_revised_entry_point, ..self }
+    }
+
+    /// The name from which the NetworkDeployer derives a contract's address.
+    pub(crate) fn deployed_name(&self, kind: Kind) -> &'static str {
+        match kind {
+            Kind::DittoEntryPoint if self.has_revised_entry_point => "DittoEntryPoint 2",
+            _ => kind.name(),
+        }
     }
 
     pub(crate) fn around(self, kind: Kind, address: Address) -> Self {
@@ -40,7 +54,7 @@ impl Layout {
         }
         let creator = match kind {
             Kind::Account => self.address(Kind::AccountFactory),
-            _ => self.address(Kind::Deployer).create2_from_code(keccak256(kind.name()), creator_code()),
+            _ => self.address(Kind::Deployer).create2_from_code(keccak256(self.deployed_name(kind)), creator_code()),
         };
         creator.create(1)
     }

@@ -86,7 +86,15 @@ impl Pending {
 
 pub fn list(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Pending>> {
     let mut all = Vec::new();
-    for contract in deployment.all() {
+    let mut contracts: Vec<Contract> = deployment.all().collect();
+    // Vaults keep their DittoEntryPoint and its fees, whichever one governance announces.
+    if let Some(fees) = deployment.layout.map(|layout| layout.contract(Kind::Fees))
+        && contracts.iter().all(|known| known.address != fees.address)
+        && planner.exists(fees)?
+    {
+        contracts.push(fees);
+    }
+    for contract in contracts {
         let now = planner.head(contract.chain)?.timestamp;
         let mut scan = Scan { planner, deployment, contract, now, found: Vec::new() };
         scan.ownership()?;

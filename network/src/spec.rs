@@ -47,6 +47,10 @@ tables! {
         pub task_definitions: BTreeMap<u16, TaskDefinition>,
         pub gas_terms: Option<GasTerms>,
         pub vaults: Option<Vaults>,
+        /// In a network that an earlier release founded: deploys the revised DittoEntryPoint beside the first one, and
+        /// announces it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub revised_entry_point: bool,
         pub stake: Option<Stake>,
         pub rewards: Option<Rewards>,
         pub challenges: Option<Challenges>,
@@ -204,6 +208,7 @@ impl Spec {
     pub fn layout(&self) -> Layout {
         let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
         let layout = Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain);
+        let layout = layout.with_revised_entry_point(self.revised_entry_point);
         self.predecessor
             .as_ref()
             .map_or(layout, |predecessor| layout.around(crate::contracts::Kind::Registry, predecessor.registry))

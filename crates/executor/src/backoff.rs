@@ -1,65 +1,104 @@
-//! Back-off for workflows that passed the simulation, but whose vault then refused to pay on chain.
+//! Remembers the vaults that passed a simulation, and then behaved differently.
 //!
-//! A refusal costs the vault nothing, and the executor up to 150,000 gas. Usually an earlier transaction spent the
-//! vault's funds. A vault can also refuse on purpose, since it can distinguish a simulation from a real block. The
-//! workflow's delay therefore doubles with each refusal.
+//! A vault can tell a simulation from a real block. A refusal costs it nothing, and a failure only a part of the gas; the
+//! executor bears the rest. So the whole vault waits afterwards, for longer with more gas and with each repetition. Usually
+//! the cause is harmless, such as an earlier transaction that spent the vault's funds, and the wait is short.
 
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::Address;
 use ditto_runtime::backoff::Exponential;
 use parking_lot::Mutex;
 
 use crate::contracts::Workflow;
 
-/// Maximum number of tracked workflows. At the limit, expired entries are dropped, and then all entries if necessary:
-/// a hostile vault must pay to register each workflow.
+/// Maximum number of vaults in each record. At the limit, some are forgotten: each vault had to pay a deposit.
 const MAX_ENTRIES: usize = 4_096;
-/// The delay, in blocks.
-const DELAY: Exponential = Exponential { first: 8, longest: 8_192 };
+/// The shortest and the longest wait, in blocks.
+const LEAST_BLOCKS: u64 = 8;
+const MOST_BLOCKS: u64 = 65_536;
+/// A failure waits one block for this much gas: a swap that missed its price some 20, and a whole limit 1,000.
+const GAS_PER_BLOCK: u64 = 10_000;
+/// Incidents are forgotten after this many times the last wait, so that a rare one never adds up to a long wait.
+const FORGOTTEN_AFTER_WAITS: u64 = 16;
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 struct Entry {
-    refusals: u32,
+    incidents: u32,
     until: u64,
+    forgotten_at: u64,
 }
 
-/// Back-off state per workflow, shared by the `send` and `choose` stages. Cheap to clone.
+#[derive(Debug, Default)]
+struct Records {
+    waiting: HashMap<Address, Entry>,
+    /// The block since which a vault's workflows have been crowded out by those before them in a transaction.
+    left_out: HashMap<Address, u64>,
+}
+
+/// The records by vault, shared by the `send` and `choose` stages. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub struct RefusalBackoff(Arc<Mutex<HashMap<(Address, U256), Entry>>>);
+pub struct RefusalBackoff(Arc<Mutex<Records>>);
 
 impl RefusalBackoff {
     /// Records that the workflow's vault refused in this block.
     pub fn refused(&self, workflow: &Workflow, block: u64) {
-        let mut backoff = self.0.lock();
-        if backoff.len() >= MAX_ENTRIES {
-            backoff.retain(|_, entry| entry.until > block);
-        }
-        if backoff.len() >= MAX_ENTRIES {
-            let mut keep = ditto_runtime::eviction::keep_most();
-            backoff.retain(|_, _| keep());
-        }
-        let entry = backoff.entry(key(workflow)).or_insert(Entry { refusals: 0, until: 0 });
-        entry.until = block + DELAY.delay(entry.refusals);
-        entry.refusals = entry.refusals.saturating_add(1);
+        self.incident(workflow.vaultAddress, 0, block);
     }
 
-    /// Clears the back-off after a run, successful or not.
+    /// Forgets the incidents of the workflow's vault.
     pub fn ran(&self, workflow: &Workflow) {
-        self.0.lock().remove(&key(workflow));
+        self.0.lock().waiting.remove(&workflow.vaultAddress);
     }
 
-    /// Whether the workflow is still backing off at this block.
+    /// Whether the workflow's vault is still backing off at this block.
     #[must_use]
     pub fn waits(&self, workflow: &Workflow, block: u64) -> bool {
-        let backoff = self.0.lock();
-        backoff.get(&key(workflow)).is_some_and(|entry| entry.until > block)
+        self.0.lock().waiting.get(&workflow.vaultAddress).is_some_and(|entry| entry.until > block)
+    }
+
+    /// Records that a vault has wasted this much of the executor's gas.
+    pub(crate) fn incident(&self, vault: Address, gas: u64, block: u64) {
+        let Records { waiting, left_out } = &mut *self.0.lock();
+        left_out.remove(&vault);
+        if waiting.len() >= MAX_ENTRIES {
+            waiting.retain(|_, entry| entry.forgotten_at > block);
+        }
+        make_room(waiting);
+        let earlier = waiting.get(&vault).filter(|entry| entry.forgotten_at > block).copied().unwrap_or_default();
+        let delay = Exponential { first: (gas / GAS_PER_BLOCK).max(LEAST_BLOCKS), longest: MOST_BLOCKS };
+        let wait = delay.delay(earlier.incidents);
+        let entry = Entry {
+            incidents: earlier.incidents.saturating_add(1),
+            until: earlier.until.max(block + wait),
+            forgotten_at: earlier.forgotten_at.max(block + FORGOTTEN_AFTER_WAITS * wait),
+        };
+        waiting.insert(vault, entry);
+    }
+
+    /// Records that a workflow of this vault did not run, which may be the fault of those before it.
+    pub(crate) fn leave_out(&self, vault: Address, block: u64) {
+        let left_out = &mut self.0.lock().left_out;
+        make_room(left_out);
+        left_out.entry(vault).or_insert(block);
+    }
+
+    /// Records that a workflow of this vault has succeeded on the chain.
+    pub(crate) fn served(&self, vault: Address) {
+        self.0.lock().left_out.remove(&vault);
+    }
+
+    pub(crate) fn left_out_since(&self, vault: Address) -> Option<u64> {
+        self.0.lock().left_out.get(&vault).copied()
     }
 }
 
-fn key(workflow: &Workflow) -> (Address, U256) {
-    (workflow.vaultAddress, workflow.workflowId)
+fn make_room<V>(records: &mut HashMap<Address, V>) {
+    if records.len() >= MAX_ENTRIES {
+        let mut keep = ditto_runtime::eviction::keep_most();
+        records.retain(|_, _| keep());
+    }
 }
 
 // Released names.
@@ -68,33 +107,41 @@ pub use RefusalBackoff as Doubts;
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::U256;
+
     use super::*;
 
-    fn workflow(id: usize) -> Workflow {
-        Workflow { vaultAddress: Address::ZERO, workflowId: U256::from(id) }
+    fn workflow(vault: usize, id: u64) -> Workflow {
+        Workflow { vaultAddress: Address::from_word(U256::from(vault).into()), workflowId: U256::from(id) }
     }
 
     #[test]
-    fn each_refusal_doubles_the_wait_and_a_run_ends_it() {
+    fn each_refusal_doubles_the_whole_vaults_wait_until_it_is_forgotten() {
         let backoff = RefusalBackoff::default();
-        backoff.refused(&workflow(1), 100);
-        assert!(
-            backoff.waits(&workflow(1), 107) && !backoff.waits(&workflow(1), 108) && !backoff.waits(&workflow(2), 100)
-        );
-        backoff.refused(&workflow(1), 108);
-        assert!(backoff.waits(&workflow(1), 123) && !backoff.waits(&workflow(1), 124));
-        backoff.ran(&workflow(1));
-        backoff.refused(&workflow(1), 200);
-        assert!(!backoff.waits(&workflow(1), 208));
+        let ends = |from| (from..).find(|block| !backoff.waits(&workflow(1, 2), *block));
+        backoff.refused(&workflow(1, 1), 100);
+        assert_eq!(ends(100), Some(108));
+        assert!(!backoff.waits(&workflow(2, 1), 100));
+        backoff.refused(&workflow(1, 1), 108);
+        assert_eq!(ends(108), Some(124));
+        backoff.refused(&workflow(1, 1), 1_000);
+        assert_eq!(ends(1_000), Some(1_008));
+        backoff.incident(workflow(1, 1).vaultAddress, 10_000_000, 1_008);
+        assert_eq!(ends(1_008), Some(3_008));
     }
 
     #[test]
     fn memory_is_bounded() {
         let backoff = RefusalBackoff::default();
-        for id in 0..3 * MAX_ENTRIES {
-            backoff.refused(&workflow(id), 100);
+        for vault in 0..3 * MAX_ENTRIES {
+            backoff.refused(&workflow(vault, 1), 100);
+            backoff.leave_out(workflow(vault, 1).vaultAddress, 100);
         }
-        assert!(backoff.0.lock().len() <= MAX_ENTRIES);
-        assert!(backoff.waits(&workflow(3 * MAX_ENTRIES - 1), 100));
+        let (waiting, left_out) = {
+            let records = backoff.0.lock();
+            (records.waiting.len(), records.left_out.len())
+        };
+        assert!(waiting <= MAX_ENTRIES && left_out <= MAX_ENTRIES);
+        assert!(backoff.waits(&workflow(3 * MAX_ENTRIES - 1, 1), 100));
     }
 }

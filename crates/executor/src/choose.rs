@@ -3,34 +3,37 @@
 use std::sync::Arc;
 
 use alloy::primitives::U256;
-use alloy::sol_types::SolCall;
 use ditto_chain::{Heads, RpcError};
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
-
 use ditto_tx::Fees;
+use parking_lot::Mutex;
 
 use crate::backoff::RefusalBackoff;
+use crate::batch::Batch;
 use crate::budget::SimulationBudget;
 use crate::config::ExecutorConfig;
-use crate::contracts::DittoEntryPoint::runMultipleWorkflowsCall;
-use crate::contracts::Workflow;
 use crate::flight::{InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
 use crate::observe::ObservedBlock;
 use crate::order::Order;
-use crate::packing::{MOST_GAS, Packed, affordable, pack, smallest};
+use crate::packing::{MOST_GAS, Success, affordable, needed, smallest};
 use crate::prices::{asked, earns, rule};
+use crate::selection::Selection;
 use crate::situation::{Role, Situation};
 use crate::skip_reason::SkipReason;
-use crate::trial::{check, search};
+use crate::takeover::Overdue;
+use crate::trial::{check_batch, search};
 use crate::turn::Turn;
 use crate::workflows::Workflows;
 
 /// The search stops once the workflows found use this much gas. It is twice a transaction's limit, because some
 /// workflows fail the final simulation.
 const ENOUGH: u64 = 2 * MOST_GAS;
-/// Maximum number of times that a list is simulated again after removing its failing workflows.
-const ROUNDS: usize = 4;
+/// Sending takes about a third of the round trips that reading and simulating a block have taken.
+const SENDING_PART: u64 = 3;
+
+/// The newest situation that this stage has not begun. On a fast chain, several pass while it handles one.
+pub(crate) type Newest = Arc<Mutex<Option<Arc<Situation>>>>;
 
 pub struct Choose {
     pub node: Node,
@@ -44,6 +47,8 @@ pub struct Choose {
     pub turn: Turn,
     /// The stage that checks other executors' turns, if enabled.
     pub observe: Option<Outbox<ObservedBlock>>,
+    pub(crate) newest: Newest,
+    pub(crate) overdue: Overdue,
 }
 
 impl Actor for Choose {
@@ -61,9 +66,7 @@ impl Actor for Choose {
     ];
 
     async fn handle(&mut self, now: Arc<Situation>, _deadline: Deadline) -> Outcome {
-        if self.heads.latest().is_some_and(|latest| latest.number > now.head.number) {
-            return "overtaken";
-        }
+        let now = self.newest.lock().take().unwrap_or(now);
         // Sync the list even while off duty, so that it is ready when the turn begins.
         if let Err(error) = self.workflows.follow(&self.node, &self.heads, &now, self.config.max_workflows).await {
             tracing::warn!(%error, "cannot read the active workflows");
@@ -74,11 +77,12 @@ impl Actor for Choose {
             let workflows = self.workflows.from_place(now.head.number);
             observe.offer_now(ObservedBlock { now: now.clone(), workflows }, Deadline::NONE);
         }
-        if now.role != Role::OnDuty {
+        if now.role != Role::OnDuty && !(now.may_take_over() && now.head.number + 1 < now.next_slot().last) {
             return "not_on_duty";
         }
         let Some(fees) = asked(&now, &self.config).filter(|fees| earns(&now, fees)) else {
-            // No executor runs anything at this fee, so the turn does not count as missed.
+            // No executor runs anything at this fee, so the turn does not count as missed. The first stage warns.
+            self.turn.searched();
             tracing::info!(base_fee = now.head.base_fee, "base fee too high: no run is profitable");
             return "no_pay";
         };
@@ -91,7 +95,12 @@ impl Actor for Choose {
             },
         };
         let most = self.config.max_fee_wei;
-        match self.find(&now, fees).await {
+        let found = self.find(&now, fees).await;
+        if found.is_ok() && self.is_too_late(&now) {
+            return "overtaken";
+        }
+        self.turn.searched();
+        match found {
             Ok(Some(_)) if fees.max > most => {
                 tracing::warn!(
                     max_fee_wei = fees.max,
@@ -101,15 +110,21 @@ impl Actor for Choose {
                 self.turn.hindered(SkipReason::TooDear { asked: fees.max, most });
                 "too_dear"
             }
-            Ok(Some(packed)) => {
+            Ok(Some(batch)) => {
                 self.turn.wanted();
-                tracing::info!(block = now.head.number, workflows = packed.workflows.len(), gas = packed.gas, "due");
-                let call = runMultipleWorkflowsCall { workflows: packed.workflows };
+                let takes_over = now.may_take_over();
+                tracing::info!(
+                    block = now.head.number,
+                    workflows = batch.runs.len(),
+                    gas = batch.gas,
+                    takes_over,
+                    "due"
+                );
                 let payload = Payload {
                     purpose: Purpose::Run,
                     to: self.node.entry_point,
-                    data: call.abi_encode().into(),
-                    gas: packed.gas,
+                    data: batch.call_data(),
+                    gas: batch.gas,
                 };
                 drop(self.send.send(Order::Run(now, payload, fees), Deadline::NONE).await);
                 "found"
@@ -139,42 +154,39 @@ enum NotFound {
 }
 
 impl Choose {
-    async fn find(&self, now: &Situation, fees: Fees) -> Result<Option<Packed>, NotFound> {
-        let mut all = self.workflows.from_place(now.head.number);
-        all.retain(|workflow| !self.doubts.waits(workflow, now.head.number));
+    async fn find(&mut self, now: &Situation, fees: Fees) -> Result<Option<Batch>, NotFound> {
+        let block = now.head.number;
+        let mut all = self.workflows.from_place(block);
+        all.retain(|workflow| !self.doubts.waits(workflow, block));
+        all.sort_by_cached_key(|workflow| self.doubts.left_out_since(workflow.vaultAddress).unwrap_or(u64::MAX));
         let found = search(&self.node, now, fees, all, ENOUGH, &self.budget).await.map_err(NotFound::Rpc)?;
-        // The call lists each workflow in two words.
-        let data_gas = ditto_tx::internal::offered_data_gas(self.node.chain.rpc().chain(), 64 * found.len(), fees);
+        if now.may_take_over() && !self.overdue.has_waited(now.next_slot(), block, &found) {
+            return Ok(None);
+        }
+        // The call lists each workflow in three words.
+        let data_gas = ditto_tx::internal::offered_data_gas(self.node.chain.rpc().chain(), 96 * found.len(), fees);
         let reserved = U256::from(data_gas).saturating_mul(U256::from(fees.max));
-        let mut packed = pack(&found, affordable(now.balance.saturating_sub(reserved), fees.max));
-        if packed.workflows.is_empty() && !found.is_empty() {
-            let needed = U256::from(smallest(&found)).saturating_mul(U256::from(fees.max)).saturating_add(reserved);
-            return Err(NotFound::Funds { needed });
+        let gas = affordable(now.balance.saturating_sub(reserved), fees.max);
+        let balance_for = |gas: u64| U256::from(gas).saturating_mul(U256::from(fees.max)).saturating_add(reserved);
+        if !found.is_empty() && smallest(&found) > gas {
+            return Err(NotFound::Funds { needed: balance_for(smallest(&found)) });
         }
-        for _ in 0..ROUNDS {
-            if packed.workflows.is_empty() {
-                return Ok(None);
-            }
-            match check(&self.node, now, fees, &packed.workflows, packed.gas).await {
-                // Send exactly the simulated list, in the same order.
-                Ok(done) if done.len() == packed.workflows.len() && done.iter().all(|done| *done) => {
-                    return Ok(Some(packed));
-                }
-                Ok(done) => packed.workflows = kept(packed.workflows, &done),
-                Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => {
-                    return Err(NotFound::Rpc(error));
-                }
-                Err(error) => {
-                    tracing::warn!(workflows = packed.workflows.len(), %error, "a list fails as a whole; trying half of it");
-                    packed.workflows.truncate(packed.workflows.len() / 2);
-                }
-            }
-        }
-        Ok(None)
+        let largest = found.iter().map(|run: &Success| needed(&[run])).max().filter(|needed| *needed > gas);
+        let signer = self.node.signer;
+        self.turn.leaves_out(largest.map(|gas| SkipReason::NoFunds {
+            signer,
+            balance: now.balance,
+            needed: balance_for(gas),
+        }));
+        let selection = Selection { records: &self.doubts, block, method: now.method, gas };
+        selection.select(found, |batch| check_batch(&self.node, now, fees, batch)).await.map_err(NotFound::Rpc)
     }
-}
 
-/// The workflows that succeeded.
-fn kept(workflows: Vec<Workflow>, done: &[bool]) -> Vec<Workflow> {
-    workflows.into_iter().zip(done).filter_map(|(workflow, done)| done.then_some(workflow)).collect()
+    /// Whether a transaction that is sent now would arrive after this executor's duty, and revert.
+    fn is_too_late(&self, now: &Situation) -> bool {
+        let latest = self.heads.latest().map_or(0, |head| head.number).max(now.head.number);
+        let arrives = latest + 1 + (latest - now.head.number) / SENDING_PART;
+        let is_known_own = now.role == Role::OnDuty && arrives <= now.head.number + 2;
+        arrives > now.next_slot().last && !is_known_own && !self.turn.is_coming(arrives)
+    }
 }

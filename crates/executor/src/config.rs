@@ -12,6 +12,11 @@ pub struct ExecutorConfig {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<String>")]
     pub entry_point: Option<Address>,
+    /// A second `DittoEntryPoint`, whose vaults the same signer also runs while their owners move to `entry_point`.
+    /// Default: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<String>")]
+    pub earlier_entry_point: Option<Address>,
     /// Maximum fee, in wei per gas. Nothing is sent while the chain requires more.
     pub max_fee_wei: u64,
     /// Minimum tip, in wei per gas. A transaction offers the node's suggestion, up to the reimbursement limit.
@@ -43,6 +48,7 @@ impl Default for ExecutorConfig {
     fn default() -> Self {
         Self {
             entry_point: None,
+            earlier_entry_point: None,
             max_fee_wei: 500_000_000_000,
             min_priority_fee_wei: 1,
             patience_blocks: 2,

@@ -9,12 +9,14 @@ use ditto_chain::{Head, Heads, RpcError, Still};
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use metrics::gauge;
 
+use crate::choose::Newest;
 use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::{DittoEntryPointErrors as Errors, activateExecutorCall};
 use crate::epochs::{self, Progress};
 use crate::flight::{InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
 use crate::order::Order;
+use crate::prices::{asked, unprofitable_terms};
 use crate::schedule;
 use crate::situation::{Role, Situation};
 use crate::skip_reason::SkipReason;
@@ -41,6 +43,7 @@ pub struct Duty {
     pub tally: Tally,
     pub choose: Outbox<Arc<Situation>>,
     pub send: Outbox<Order>,
+    pub(crate) newest: Newest,
 }
 
 impl Actor for Duty {
@@ -67,10 +70,17 @@ impl Actor for Duty {
             }
         };
         self.blind = false;
-        if let Some(before) = self.last.replace(now.clone()) {
-            self.catch_up(&before, &now).await;
+        let before = self.last.replace(now.clone());
+        if let Some(before) = &before {
+            self.credit_last_run(before, &now).await;
+            self.catch_up(before, &now).await;
         }
         self.log_role(&now);
+        if before.is_none() {
+            // The turn in which the executor starts may be nearly over.
+            self.turn.searched();
+        }
+        self.turn.warn(asked(&now, &self.config).and_then(|fees| unprofitable_terms(&now, &fees)));
         drop(self.send.send(Order::Look(now.clone()), Deadline::NONE).await);
         let activation = self.activation(&now).await;
         match &activation {
@@ -99,7 +109,10 @@ impl Actor for Duty {
             self.turn.expect(Vec::new());
             self.ahead = None;
         } else {
-            drop(self.choose.send(now.clone(), Deadline::NONE).await);
+            let is_announced = self.newest.lock().replace(now.clone()).is_some();
+            if !is_announced {
+                drop(self.choose.send(now.clone(), Deadline::NONE).await);
+            }
             self.look_ahead(&now).await;
         }
         match role {
@@ -112,6 +125,26 @@ impl Actor for Duty {
 }
 
 impl Duty {
+    /// Credits a turn that is ending with the run in flight, whose receipt the last stage has not seen yet.
+    async fn credit_last_run(&self, before: &Situation, now: &Situation) {
+        let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
+        let is_ending = !is_on_duty || before.slot() != now.slot();
+        let flight = self.flying.get().filter(|flight| flight.payload.purpose == Purpose::Run);
+        let Some(flight) = flight.filter(|_| is_ending && self.turn.lacks_run()) else { return };
+        let has_run = if now.nonce > flight.nonce() {
+            let hashes = flight.submission.hashes();
+            let receipts = ditto_tx::receipts(self.node.chain.rpc(), &hashes).await.unwrap_or_default();
+            receipts.iter().flatten().all(|receipt| receipt.status != 0)
+        } else {
+            // It has just been sent, and can land in this executor's next turn.
+            let is_first = flight.submission.signed.len() == 1;
+            is_on_duty && is_first && now.head.number < flight.since + self.config.patience_blocks
+        };
+        if has_run {
+            self.turn.sent();
+        }
+    }
+
     /// Counts the turns in which no block was seen: the node was frozen or down, or this machine slept.
     async fn catch_up(&self, before: &Situation, now: &Situation) {
         let unseen = match schedule::unseen(&self.node, before, now).await {
@@ -161,10 +194,13 @@ impl Duty {
     fn log_role(&mut self, now: &Situation) {
         let slot = now.slot();
         let on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
-        self.end(self.turn.at(on_duty.then_some((now.epoch.number, slot))));
+        self.end(self.turn.begin(on_duty.then_some((now.epoch.number, slot))));
         if self.said != Some((now.role, slot)) {
             self.said = Some((now.role, slot));
             tracing::info!(block = now.head.number, epoch = now.epoch.number, slot, "{}", now.role.said());
+        }
+        if self.turn.is_second() {
+            return;
         }
         gauge!("ditto_executor_on_duty").set(u8::from(on_duty));
         gauge!("ditto_executor_epoch").set(now.epoch.number);

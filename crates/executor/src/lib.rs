@@ -11,17 +11,20 @@
 //!   transaction may have run the same workflows.
 //!
 //! Modules, in the order of the flow: [`situation`] (the executor's state at a block), [`epochs`] (arranging the next
-//! epoch), [`workflows`] (the active list), [`trial`] (simulation), [`packing`] (filling a transaction), [`choose`],
+//! epoch), [`workflows`] (the active list), [`trial`] (simulation), [`packing`] (filling a transaction), `selection` (keeping
+//! vaults from crowding each other out), `takeover`, [`choose`],
 //! [`send`] and [`receipt`] (results). [`observe`] and [`checks`] record other executors' turns, and [`verdict`] judges
 //! them. [`turn`] detects missed turns, and [`skip_reason`] lists the causes. [`schedule`] tracks the turns that pass
 //! while no block arrives.
 
 pub mod backoff;
+mod batch;
 pub mod budget;
 pub mod checks;
 pub mod choose;
 pub mod config;
 pub mod contracts;
+mod decision;
 pub mod duty;
 pub mod epochs;
 pub mod flight;
@@ -35,16 +38,25 @@ pub mod prices;
 pub mod receipt;
 mod released;
 pub mod schedule;
+mod selection;
 pub mod send;
 pub mod service;
 pub mod situation;
 pub mod skip_reason;
 pub mod status;
+mod takeover;
 pub mod tally;
 pub mod trial;
 pub mod turn;
 pub mod verdict;
 pub mod workflows;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::decision::{Decision, decide, probe};
+    pub use crate::prices::unprofitable_terms;
+}
 
 // Released names.
 #[doc(hidden)]

@@ -15,7 +15,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_executor_turns_total",
-        "This executor's turns, by result: ran (it sent a transaction), nothing_due, or missed (a workflow was due or unknown, and nothing was sent)."
+        "This executor's turns, by result: ran (a transaction landed), nothing_due, or missed (a workflow was due or no search finished, and nothing landed)."
     );
     describe_gauge!(
         "ditto_executor_hindered",

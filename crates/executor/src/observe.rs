@@ -7,6 +7,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 
+use crate::batch::Method;
 use crate::budget::SimulationBudget;
 use crate::checks::{Check, Checks};
 use crate::contracts::DittoEntryPoint::{executorAtCall, getAssignedOperatorCall};
@@ -63,6 +64,7 @@ impl Observe {
         let due = match expected(&now) {
             Some(fees) => {
                 let node = Node { signer: executor, ..self.node.clone() };
+                let now = Situation { method: Method::Uncapped, ..(*now).clone() };
                 let found = search(&node, &now, fees, workflows, u64::MAX, &self.budget).await?;
                 found.into_iter().map(|success| success.workflow).collect()
             }

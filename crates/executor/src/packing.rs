@@ -3,7 +3,7 @@
 //! The entry point starts a workflow only if enough gas remains for its whole limit plus a reserve. Unused gas is free,
 //! but the signer's balance must cover the full limit, which EIP-7825 also caps. A transaction therefore requests the
 //! gas used in the simulation plus the limit of the running workflow, not the sum of all limits. Workflows with the
-//! highest limits run first, while the most gas remains.
+//! lowest limits run first, so that one with a high limit cannot use up their gas.
 //!
 //! `eth_estimateGas` does not work here: a run that is skipped for lack of gas does not revert, so the estimate would
 //! be a limit at which no workflow runs.
@@ -18,8 +18,10 @@ pub const MOST_GAS: u64 = ditto_protocol::network::NetworkConfig::TRANSACTION_GA
 /// Gas of a transaction without workflows, and of paying the executor.
 const BASE: u64 = 60_000;
 /// Gas that the entry point reserves for the work after a run, and gas that it requires before calling a vault.
-const RESERVE: u64 = 120_000;
-const TO_BEGIN: u64 = 230_000;
+const RESERVE: u64 = 300_000;
+const TO_BEGIN: u64 = 410_000;
+/// The most gas of a run besides its limit: the prefund, the refund and the entry point's own work.
+const AROUND_RUN: u64 = 150_000;
 /// The least gas with which a transaction runs anything.
 pub const LEAST_GAS: u64 = BASE + TO_BEGIN;
 /// Margin over the simulated gas usage, in percent.
@@ -57,25 +59,36 @@ pub fn smallest(found: &[Success]) -> u64 {
 /// Takes as many workflows, in their order, as fit into this much gas.
 #[must_use]
 pub fn pack(found: &[Success], most: u64) -> Packed {
-    let mut taken: Vec<&Success> = Vec::new();
-    for success in found {
-        taken.push(success);
-        if needed(&sorted(&taken)) > most {
-            taken.pop();
-        }
-    }
-    let taken = sorted(&taken);
+    let taken = take(&[], found, most);
     Packed { gas: needed(&taken), workflows: taken.iter().map(|success| success.workflow.clone()).collect() }
 }
 
-fn sorted<'a>(taken: &[&'a Success]) -> Vec<&'a Success> {
-    let mut taken = taken.to_vec();
-    taken.sort_by_key(|success| std::cmp::Reverse(success.gas_limit));
+/// Adds as many of the `others`, in their order, as fit behind the `first`. They run in the order of their limits.
+pub(crate) fn take<'a>(
+    first: &[&'a Success],
+    others: impl IntoIterator<Item = &'a Success>,
+    most: u64,
+) -> Vec<&'a Success> {
+    let mut taken = first.to_vec();
+    for success in others {
+        let place = first.len() + taken[first.len()..].partition_point(|other| other.gas_limit <= success.gas_limit);
+        taken.insert(place, success);
+        if needed(&taken) > most {
+            taken.remove(place);
+        }
+    }
     taken
 }
 
+/// The gas limit at which every workflow can start, even if all use their whole limits.
+pub(crate) fn at_most(taken: &[&Success]) -> u64 {
+    let runs: u64 = taken.iter().map(|success| success.gas_limit + AROUND_RUN).sum();
+    let all = BASE + runs + RESERVE;
+    all + all / 63
+}
+
 /// The gas limit at which every workflow can start, even if the last one uses its whole limit.
-fn needed(taken: &[&Success]) -> u64 {
+pub(crate) fn needed(taken: &[&Success]) -> u64 {
     let mut used = BASE;
     let mut most = 0;
     for success in taken {
@@ -132,7 +145,7 @@ mod tests {
     #[test]
     fn an_oversized_workflow_does_not_block_others() {
         let all = [found(1, 60_000, 200_000), found(2, 60_000, 10_000_000), found(3, 60_000, 300_000)];
-        assert_eq!(ids(&pack(&all, 2_000_000)), [3, 1]);
-        assert_eq!(ids(&pack(&all, MOST_GAS)), [2, 3, 1], "the highest limit runs first");
+        assert_eq!(ids(&pack(&all, 2_000_000)), [1, 3]);
+        assert_eq!(ids(&pack(&all, MOST_GAS)), [1, 3, 2], "the highest limit runs last");
     }
 }

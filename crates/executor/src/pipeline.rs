@@ -12,11 +12,12 @@
 //! ```
 //!
 //! - **duty** reads this executor's state at the block: its role in the next blocks, its nonce and balance;
-//! - **choose** tracks the active workflows, simulates the next block, and checks the exact transaction;
+//! - **choose** tracks the active workflows, simulates the next block, and checks the exact transaction. It also
+//!   does that in the second half of an unused turn that this executor may take over;
 //! - **send** keeps one transaction in flight, replaces or cancels it, and records its results;
 //! - **observe** (not shown) gets the list from *choose* while off duty, and records the workflows that would succeed.
 //!
-//! Each stage handles one block at a time, and skips a block once a later one has arrived.
+//! Each stage finishes one block at a time, and then continues with the newest one.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -30,13 +31,14 @@ use tokio_util::sync::CancellationToken;
 use crate::backoff::RefusalBackoff;
 use crate::budget::SimulationBudget;
 use crate::checks::Checks;
-use crate::choose::Choose;
+use crate::choose::{Choose, Newest};
 use crate::config::ExecutorConfig;
 use crate::duty::Duty;
 use crate::flight::InFlight;
 use crate::node::Node;
 use crate::observe::Observe;
 use crate::send::Transactions;
+use crate::takeover::Overdue;
 use crate::tally::Tally;
 use crate::turn::Turn;
 use crate::workflows::Workflows;
@@ -75,6 +77,7 @@ pub struct Parts {
 pub fn start(parts: Parts) -> Pipeline {
     let Parts { config, node, heads, account, fills_gaps, broadcast, turn, tally, flying, checks } = parts;
     let backoff = RefusalBackoff::default();
+    let newest = Newest::default();
     let mut pipeline = Pipeline::new("executor", DRAIN);
 
     let (duty, to_duty) = pipeline.queue("executor_duty", &ONE);
@@ -107,13 +110,14 @@ pub fn start(parts: Parts) -> Pipeline {
             tally: tally.clone(),
             choose,
             send: send.clone(),
+            newest: newest.clone(),
         },
     );
     pipeline.actor(
         to_choose,
         Choose {
             node: node.clone(),
-            heads,
+            heads: heads.clone(),
             config: config.clone(),
             workflows: Workflows::default(),
             doubts: backoff.clone(),
@@ -122,6 +126,8 @@ pub fn start(parts: Parts) -> Pipeline {
             send,
             turn: turn.clone(),
             observe,
+            newest,
+            overdue: Overdue::default(),
         },
     );
     let send = Transactions {
@@ -137,6 +143,9 @@ pub fn start(parts: Parts) -> Pipeline {
         landed: Vec::new(),
         mined: Vec::new(),
         landed_at: 0,
+        landed_nonce: None,
+        heads,
+        behind: Vec::new(),
     };
     pipeline.actor(to_send, send);
     pipeline

@@ -5,10 +5,12 @@ use alloy::sol_types::SolEvent;
 use ditto_tx::Receipt;
 
 use crate::contracts::DittoEntryPoint::{
-    DittoEntryPointExecutorPaid as Paid, DittoEntryPointPrefundRefused as Refused,
-    DittoEntryPointWorkflowFailed as Failed, DittoEntryPointWorkflowSuccess as Succeeded,
+    DittoEntryPointCredited as Credited, DittoEntryPointExecutorPaid as Paid, DittoEntryPointGasUnpaid as Unpaid,
+    DittoEntryPointPrefundRefused as Refused, DittoEntryPointWorkflowFailed as Failed,
+    DittoEntryPointWorkflowSuccess as Succeeded,
 };
 use crate::contracts::Workflow;
+use crate::selection::Mined;
 
 /// The result of a transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,6 +48,30 @@ impl TxOutcome {
         }
         outcome
     }
+}
+
+/// What a transaction shows about its vaults.
+pub(crate) fn of_vaults(receipt: &Receipt, entry_point: Address) -> Mined {
+    let outcome = TxOutcome::read(receipt, entry_point);
+    // A vault may refuse its refund, or use more gas than it pays for, as long as the fees cover that.
+    let is_loss = outcome.earned < U256::from(receipt.gas_used) * U256::from(receipt.effective_gas_price);
+    let mut mined = Mined { succeeded: outcome.succeeded, ..Mined::default() };
+    for log in receipt.logs.iter().filter(|log| log.address == entry_point) {
+        let data = LogData::new_unchecked(log.topics.clone(), log.data.clone());
+        let (vault, gas) = if let Ok(event) = Failed::decode_log_data(&data) {
+            (event.vault, event.gasUsed)
+        } else if let Ok(event) = Refused::decode_log_data(&data) {
+            (event.vault, U256::ZERO)
+        } else if let Some(event) = Unpaid::decode_log_data(&data).ok().filter(|_| is_loss) {
+            (event.vault, event.gas)
+        } else if let Some(event) = Credited::decode_log_data(&data).ok().filter(|_| is_loss) {
+            (event.account, U256::ZERO)
+        } else {
+            continue;
+        };
+        *mined.incidents.entry(vault).or_default() += gas.saturating_to::<u64>();
+    }
+    mined
 }
 
 // Released names.

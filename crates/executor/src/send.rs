@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, Bytes, U256};
+use ditto_chain::Heads;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 use ditto_tx::internal::{Private, release_nonce};
@@ -13,12 +14,13 @@ use ditto_tx::{Account, Broadcast, Call, Fees, NodeReply, Poll, Receipt, Status,
 use metrics::counter;
 
 use crate::backoff::RefusalBackoff;
+use crate::batch::workflows_in;
 use crate::config::ExecutorConfig;
 use crate::flight::{Flight, InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
 use crate::order::Order;
 use crate::prices::{fees, rule};
-use crate::receipt::TxOutcome;
+use crate::receipt::{self, TxOutcome};
 use crate::situation::{Role, Situation};
 use crate::skip_reason::SkipReason;
 use crate::tally::Tally;
@@ -48,6 +50,11 @@ pub struct Transactions {
     /// The block at which the last transaction was seen as mined. Earlier simulations are stale: sending them would run
     /// the same workflows again.
     pub landed_at: u64,
+    /// That transaction's nonce.
+    pub(crate) landed_nonce: Option<u64>,
+    pub(crate) heads: Heads,
+    /// The flights that wait for a gap to be filled, the lowest nonce last. Each gap adds at most one.
+    pub(crate) behind: Vec<Flight>,
 }
 
 impl Actor for Transactions {
@@ -74,6 +81,14 @@ impl Transactions {
     /// Sends a payload that was simulated at a block, unless an earlier transaction was mined since.
     async fn order(&mut self, now: &Situation, payload: Payload, fees: Fees) -> Outcome {
         if now.head.number < self.landed_at {
+            return "overtaken";
+        }
+        // After a reorganisation, that transaction may return and run the same workflows. If not, its nonce is filled first.
+        if self.landed_nonce >= Some(now.nonce) {
+            return "in_flight";
+        }
+        // The last receipt may have arrived during the simulation.
+        if workflows_in(&payload.data).iter().any(|workflow| self.doubts.waits(workflow, now.head.number)) {
             return "overtaken";
         }
         if self.turn.has_twin() {
@@ -138,6 +153,8 @@ impl Transactions {
         let outcome = match reply {
             // After a timeout the node may have the transaction. An underpriced one sets the next one's minimum.
             NodeReply::Yes | NodeReply::No | NodeReply::Underpriced => {
+                // On a fast chain, several blocks have passed since the simulation.
+                flight.since = self.heads.latest().map_or(0, |head| head.number).max(flight.since);
                 self.flying.set(Some(flight));
                 "sent"
             }
@@ -150,7 +167,8 @@ impl Transactions {
     fn note(&self, now: &Situation, reply: NodeReply, gas: u64, fees: Fees) {
         let signer = self.node.signer;
         match reply {
-            NodeReply::Yes | NodeReply::Underpriced => self.turn.sent(),
+            // It counts once it has landed.
+            NodeReply::Yes | NodeReply::Underpriced => {}
             NodeReply::NoFunds => {
                 let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
                 self.turn.hindered(SkipReason::NoFunds { signer, balance: now.balance, needed });
@@ -163,11 +181,16 @@ impl Transactions {
     }
 
     async fn poll(&mut self, now: &Situation) {
+        while let Some(flight) = self.flying.get().filter(|flight| now.nonce > flight.nonce()) {
+            self.land(now, flight);
+        }
         match self.flying.get() {
-            Some(flight) if now.nonce > flight.nonce() => self.land(now, flight),
             _ if self.turn.has_twin() => {}
             Some(flight) => self.wait_on(now, flight).await,
-            None => self.fill_gap(now).await,
+            None => {}
+        }
+        if !self.turn.has_twin() {
+            self.fill_gap(now).await;
         }
         self.find_receipts(now).await;
         self.confirm(now).await;
@@ -180,14 +203,19 @@ impl Transactions {
         }
         let rpc = self.node.chain.rpc();
         let gaps = self.account.gaps_to_fill(rpc, now.nonce, now.head, SystemClock.now_ms(), MAX_HEAD_AGE).await;
-        let Some(nonce) = gaps.first().copied() else { return };
+        let is_first = |gap: &u64| self.flying.get().is_none_or(|flight| *gap < flight.nonce());
+        let Some(nonce) = gaps.first().copied().filter(is_first) else { return };
         let Some(fees) = fees(now, &self.config) else { return };
         tracing::warn!(nonce, "a transaction of this account is gone; using up its nonce");
         let payload = self.nothing();
         let flight = Flight::new(nonce, payload.clone(), now.head.number);
-        if self.push(now, flight, payload, fees).await.0 == "sent" {
-            self.account.used(nonce);
+        let waiting = self.flying.get();
+        if self.push(now, flight, payload, fees).await.0 != "sent" {
+            return;
         }
+        self.account.used(nonce);
+        // The lower nonce is watched first, because the other cannot be mined before it.
+        self.behind.extend(waiting);
     }
 
     /// An empty transfer to itself.
@@ -198,7 +226,7 @@ impl Transactions {
     /// A transaction that is not mined yet. A run that would be mined after the turn is cancelled, because it would revert,
     /// and until then keep the nonce.
     async fn wait_on(&mut self, now: &Situation, flight: Flight) {
-        let over = !matches!(now.role, Role::OnDuty | Role::Ending);
+        let over = !matches!(now.role, Role::OnDuty | Role::Ending) && !now.may_take_over();
         let Some(last) = flight.submission.signed.last() else { return };
         // A bundle is valid for one block, so it needs no cancellation. Runs that are still due are found again.
         if let Some(block) = self.broadcast.block_of(last) {
@@ -233,8 +261,9 @@ impl Transactions {
 
     /// The flight's nonce is used. The next transaction need not wait for the receipt.
     fn land(&mut self, now: &Situation, flight: Flight) {
-        self.flying.set(None);
+        self.flying.set(self.behind.pop());
         self.account.settled(flight.nonce());
+        self.landed_nonce = Some(flight.nonce());
         self.landed_at = now.head.number;
         if self.landed.len() == UNCONFIRMED {
             self.landed.remove(0);
@@ -254,9 +283,8 @@ impl Transactions {
             let nonce = flight.nonce();
             match tracker.status(rpc, &poll, &flight.submission).await {
                 Status::Mined(receipt) => {
-                    // A late receipt may belong to an earlier turn.
-                    if flight.payload.purpose == Purpose::Run && now.head.number == self.landed_at {
-                        self.turn.sent();
+                    if flight.payload.purpose == Purpose::Run && receipt.status != 0 {
+                        self.note_runs(now, &flight, receipt);
                     }
                     if self.mined.len() == UNCONFIRMED {
                         self.mined.remove(0);
@@ -272,6 +300,17 @@ impl Transactions {
                 Status::NoReceipt => tracing::warn!(nonce, "the nonce is used, but the endpoint returns no receipt"),
             }
         }
+    }
+
+    fn note_runs(&self, now: &Situation, flight: &Flight, receipt: &Receipt) {
+        // A late receipt may belong to an earlier turn.
+        if receipt.block_number >= now.next_slot().first {
+            self.turn.sent();
+        }
+        // If a transaction was mined that had been replaced, its list is not known.
+        let is_last = receipt.transaction_hash == flight.submission.last_hash();
+        let sent = if is_last { workflows_in(&flight.payload.data) } else { Vec::new() };
+        receipt::of_vaults(receipt, self.node.entry_point).note(&self.doubts, &sent, now.head.number);
     }
 
     /// Counts the transactions with enough confirmations. A transaction that a reorganisation removed is not counted.
@@ -293,12 +332,6 @@ impl Transactions {
 
     fn count(&self, receipt: &Receipt) {
         let outcome = TxOutcome::read(receipt, self.node.entry_point);
-        for workflow in &outcome.refused {
-            self.doubts.refused(workflow, receipt.block_number);
-        }
-        for workflow in outcome.succeeded.iter().chain(&outcome.failed) {
-            self.doubts.ran(workflow);
-        }
         self.tally.add(&outcome, receipt.block_number);
         for (result, workflows) in
             [("succeeded", &outcome.succeeded), ("failed", &outcome.failed), ("refused", &outcome.refused)]

@@ -1,6 +1,6 @@
 //! The executor service: chain client, pipeline, and deactivation at shutdown.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -10,8 +10,10 @@ use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc, RpcConfigError, Rpc
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
+use ditto_runtime::store::StoreError;
 use ditto_tx::internal::Private;
 use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError, Signer};
+use futures::future::OptionFuture;
 use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
@@ -97,6 +99,8 @@ pub struct Executor {
     broadcast: Broadcast,
     config: ExecutorConfig,
     flying: InFlight,
+    /// The executor at `executor.earlier_entry_point`.
+    earlier: Option<Box<Executor>>,
     /// Stops the resources that it does not share.
     _stop: DropGuard,
 }
@@ -135,6 +139,31 @@ impl Executor {
     /// # Errors
     /// When the node does not answer, or another contract has this address.
     pub async fn start(shared: Shared, entry_point: Address, config: ExecutorConfig) -> Result<Self, StartError> {
+        let second = Shared { directory: None, turn: shared.turn.second(), ..shared.clone() };
+        let mut executor = Self::at(shared, entry_point, config.clone(), None).await?;
+        if let Some(earlier) = config.earlier_entry_point.filter(|earlier| *earlier != entry_point) {
+            let turn = second.turn.clone();
+            match Self::at(second, earlier, config, Some(executor.tally.clone())).await {
+                Ok(earlier) => executor.earlier = Some(Box::new(earlier)),
+                Err(StartError::Node(RpcError::Reverted(_) | RpcError::Shape { .. })) => {
+                    turn.blind(SkipReason::NoEntryPoint(earlier));
+                }
+                Err(error) => {
+                    executor.shutdown(false).await;
+                    return Err(error);
+                }
+            }
+        }
+        Ok(executor)
+    }
+
+    /// Starts the pipeline for one entry point. It counts in `shared_tally`, if that is given.
+    async fn at(
+        shared: Shared,
+        entry_point: Address,
+        config: ExecutorConfig,
+        shared_tally: Option<Tally>,
+    ) -> Result<Self, StartError> {
         let Shared { chain, heads, account, fills_gaps, directory, turn, records } = shared;
         let builders = config.builders.iter().map(|url| url.expose().to_owned()).collect();
         let route = ditto_protocol::internal::Route { builders, public_after_blocks: config.public_after_blocks };
@@ -143,7 +172,12 @@ impl Executor {
         let node = Node::connect(chain, entry_point, account.address()).await?;
         let checks = directory.and_then(|directory| {
             let (chain, signer) = (node.chain.rpc().chain(), node.signer);
-            let opened = Checks::open(&directory, chain, entry_point, signer, config.checks_bytes);
+            let open = |directory: &Path| Checks::open(directory, chain, entry_point, signer, config.checks_bytes);
+            let opened = match open(&directory) {
+                // The file is of the entry point that this executor served before.
+                Err(StoreError::Foreign { .. }) => open(&directory.join(entry_point.to_string())),
+                opened => opened,
+            };
             // Running workflows matters more than recording checks, so continue without them.
             opened
                 .inspect_err(|error| tracing::error!(%error, "checks of other executors' turns are not persisted"))
@@ -153,7 +187,8 @@ impl Executor {
             tracing::warn!(%error, "cannot load the saved totals; earnings are counted from now on");
             None
         });
-        let (tally, flying) = (tally.unwrap_or_default(), InFlight::default());
+        let tally = tally.or(shared_tally).unwrap_or_default();
+        let flying = InFlight::default();
         let checks = checks.filter(|_| config.checks_bytes > 0);
         if let Some(checks) = &checks {
             records.show(checks);
@@ -173,7 +208,7 @@ impl Executor {
             checks,
         });
         let _stop = CancellationToken::new().drop_guard();
-        Ok(Self { tally, turn, heads, pipeline, node, account, broadcast, config, flying, _stop })
+        Ok(Self { tally, turn, heads, pipeline, node, account, broadcast, config, flying, earlier: None, _stop })
     }
 
     /// The source of its status report.
@@ -210,13 +245,24 @@ impl Executor {
 
     /// Waits until a part of the pipeline ends, which is a fault.
     pub async fn fault(&self) -> &'static str {
-        self.pipeline.first_to_end().await
+        let Some(earlier) = &self.earlier else { return self.pipeline.first_to_end().await };
+        tokio::select! {
+            ended = self.pipeline.first_to_end() => ended,
+            ended = earlier.pipeline.first_to_end() => ended,
+        }
     }
 
     /// Drains the pipeline. With `deactivates`, also deactivates the executor, so that its slots do not stay idle.
     /// Pass `false` if another process continues with the same keys.
-    pub async fn shutdown(self, deactivates: bool) {
-        let Self { pipeline, node, account, broadcast, config, heads, flying, tally, turn, _stop } = self;
+    pub async fn shutdown(mut self, deactivates: bool) {
+        let earlier = self.earlier.take().map(|earlier| earlier.stop(deactivates));
+        // The main one's connections serve both.
+        let _connections = std::mem::replace(&mut self._stop, CancellationToken::new().drop_guard());
+        tokio::join!(self.stop(deactivates), OptionFuture::from(earlier));
+    }
+
+    async fn stop(self, deactivates: bool) {
+        let Self { pipeline, node, account, broadcast, config, heads, flying, tally, turn, .. } = self;
         pipeline.shutdown().await;
         // A hanging disk must not block the shutdown.
         tokio::time::timeout(PAUSE, tally.keep()).await.ok();

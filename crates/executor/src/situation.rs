@@ -4,9 +4,10 @@ use alloy::primitives::{U64, U256};
 use ditto_chain::{Head, Request, RpcError};
 use serde_json::json;
 
+use crate::batch::Method;
 use crate::contracts::DittoEntryPoint::{
     Epoch, currentEpochCall, getAmountActiveWorkflowsCall, getAmountExecutorsCall, isActiveExecutorCall,
-    isExecutorCall, isValidExecutorCall, nextEpochCall,
+    isExecutorCall, isValidExecutorCall, nextEpochCall, takeoverAtCall,
 };
 use crate::contracts::fees::ProtocolFees::{ExecutionTerms, executionTermsCall};
 use crate::node::{Node, decoded, read};
@@ -65,9 +66,16 @@ pub struct Situation {
     pub epoch: Epoch,
     /// The next epoch, if it is arranged.
     pub next: Epoch,
+    /// How this executor can run workflows in the next block.
+    pub(crate) method: Method,
 }
 
 impl Situation {
+    /// Whether this executor may take over the next block's turn.
+    pub(crate) fn may_take_over(&self) -> bool {
+        matches!(self.method, Method::Takeover(_))
+    }
+
     /// The next block's slot, counted from the epoch's start.
     #[must_use]
     pub fn slot(&self) -> u64 {
@@ -104,6 +112,7 @@ impl Situation {
             node.call(dep, &getAmountActiveWorkflowsCall {}, block),
             node.call(dep, &getAmountExecutorsCall {}, block),
             node.call(node.fees, &executionTermsCall {}, block),
+            node.call(dep, &takeoverAtCall { blockNumber: U256::from(head.number + 1) }, block),
             node.account("eth_getTransactionCount", block),
             node.account("eth_getBalance", block),
             Request::new("eth_maxPriorityFeePerGas", &json!([])),
@@ -128,6 +137,15 @@ impl Situation {
             workflows: decoded::<getAmountActiveWorkflowsCall>(chain, next())?.saturating_to(),
             executors: decoded::<getAmountExecutorsCall>(chain, next())?.saturating_to(),
             terms: decoded::<executionTermsCall>(chain, next())?,
+            method: match decoded::<takeoverAtCall>(chain, next()) {
+                Ok(takeover) if takeover.signer == node.signer && !node.signer.is_zero() => {
+                    Method::Takeover(takeover.absent)
+                }
+                Ok(_) => Method::Capped,
+                // The entry point of release 0.4 lacks the function.
+                Err(RpcError::Reverted(_)) => Method::Uncapped,
+                Err(error) => return Err(error),
+            },
             nonce: read::<U64>(chain, next())?.to(),
             balance: read(chain, next())?,
             // Some nodes lack the method. Then the configured tip applies.

@@ -30,7 +30,7 @@ pub enum SkipReason {
     NoEntryPoint(Address),
     /// Another process runs with its key.
     Twin,
-    /// The due workflows were found too late to be sent.
+    /// No search finished in time, or the transaction was not mined.
     Late,
 }
 
@@ -99,7 +99,7 @@ impl SkipReason {
             Self::NotTaken { signer } => format!("the node rejects the transactions of {signer}"),
             Self::NoEntryPoint(at) => format!("there is no DittoEntryPoint at {at} on the target chain"),
             Self::Twin => "another process runs with the same key, and two would run the same workflows".into(),
-            Self::Late => "the turn ended before the due workflows could be sent".into(),
+            Self::Late => "the turn ended before the due workflows could be sent and mined".into(),
         }
     }
 
@@ -113,7 +113,7 @@ impl SkipReason {
                 format!("send {} ether to {signer}", trimmed(format_ether(enough)))
             }
             Self::TooDear { .. } => "raise the limit if vaults pay such prices, or wait".into(),
-            Self::Silent(_) => "check the node, or add another one to its chain's `rpc`".into(),
+            Self::Silent(_) => "check the node, or use another one".into(),
             Self::NotSimulated(_) => {
                 "use a node that answers `eth_call` with state and block overrides, and in time".into()
             }
@@ -124,7 +124,7 @@ impl SkipReason {
             Self::Inactive(_) => "the executor then resumes automatically".into(),
             Self::NoEntryPoint(_) => "correct `executor.entry_point`, and restart".into(),
             Self::Twin => "stop one of the two processes".into(),
-            Self::Late => "use a closer or faster node".into(),
+            Self::Late => "use a closer or faster node, whose transactions reach the chain".into(),
         }
     }
 }

@@ -8,10 +8,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
 use ditto_chain::{Anchor, Request, RpcError, at};
+use ditto_protocol::internal::Chain;
 use ditto_tx::Fees;
 use futures::{StreamExt, TryStreamExt};
 use serde_json::{Value, json};
 
+use crate::batch::{Batch, Method};
 use crate::budget::SimulationBudget;
 use crate::contracts::DittoEntryPoint::{DittoEntryPoint_NotEnoughGas as NotEnoughGas, runMultipleWorkflowsCall};
 use crate::contracts::Workflow;
@@ -85,15 +87,21 @@ async fn try_group(
 ) -> Result<Vec<Success>, RpcError> {
     let mut found = Vec::new();
     let mut left = vec![group];
+    let mut can_simulate = false;
     while let Some(mut group) = left.pop() {
         group.retain(|workflow| search.budget.allows(workflow));
         if group.is_empty() || search.is_over() {
             continue;
         }
-        let tried = match measure(node, now, fees, &group).await {
+        let tried = match measure(node, now, fees, &group, Value::Null).await {
             Ok(tried) => tried,
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error),
+            // If an empty list fails too, no workflow is to blame.
+            Err(error) if !can_simulate && measure(node, now, fees, &[], Value::Null).await.is_err() => {
+                return Err(error);
+            }
             Err(error) if group.len() > 1 => {
+                can_simulate = true;
                 tracing::debug!(workflows = group.len(), %error, "a simulation failed; trying its halves");
                 let (first, second) = group.split_at(group.len() / 2);
                 left.extend([second.to_vec(), first.to_vec()]);
@@ -124,7 +132,7 @@ async fn try_group(
 }
 
 /// A successful run, and the wei that it pays.
-fn success(workflow: &Workflow, one: &RunMeter::Tried) -> Option<(Success, U256)> {
+pub(crate) fn success(workflow: &Workflow, one: &RunMeter::Tried) -> Option<(Success, U256)> {
     if !one.ok {
         tracing::trace!(?workflow, reason = %one.result, "would not run");
         return None;
@@ -148,7 +156,7 @@ pub enum Forecast {
 /// # Errors
 /// When the node does not answer, or cannot try it.
 pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workflow) -> Result<Forecast, RpcError> {
-    let tried = measure(node, now, fees, &[workflow]).await?;
+    let tried = measure(node, now, fees, &[workflow], Value::Null).await?;
     let one = tried.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
     Ok(match <(U256, U256)>::abi_decode(&one.result) {
         Ok((_gas_limit, paid)) if one.ok => Forecast::Succeeds(paid),
@@ -156,21 +164,26 @@ pub async fn forecast(node: &Node, now: &Situation, fees: Fees, workflow: Workfl
     })
 }
 
-/// Simulates the workflows with the `RunMeter`, placed at the signer's address.
-async fn measure(
+/// Simulates the workflows with the `RunMeter`, placed at the signer's address. `state` has further overrides, or is null.
+pub(crate) async fn measure(
     node: &Node,
     now: &Situation,
     fees: Fees,
     group: &[Workflow],
+    mut state: Value,
 ) -> Result<Vec<RunMeter::Tried>, RpcError> {
     let workflows =
         group.iter().map(|one| RunMeter::Workflow { vaultAddress: one.vaultAddress, workflowId: one.workflowId });
-    let call = RunMeter::tryRunsCall { entryPoint: node.entry_point, workflows: workflows.collect() };
-    let state = json!({
-        node.signer.to_string(): { "code": RunMeter::DEPLOYED_BYTECODE },
-        CALLER.to_string(): { "balance": PLENTY },
-    });
-    let request = next_block(now, fees, CALLER, node.signer, call.abi_encode(), MOST_GAS, &state);
+    let workflows = workflows.collect();
+    let data = match now.method {
+        Method::Takeover(absent) => {
+            RunMeter::tryTakeoverCall { entryPoint: node.entry_point, absent, workflows }.abi_encode()
+        }
+        _ => RunMeter::tryRunsCall { entryPoint: node.entry_point, workflows }.abi_encode(),
+    };
+    state[node.signer.to_string()] = json!({ "code": RunMeter::DEPLOYED_BYTECODE });
+    state[CALLER.to_string()] = json!({ "balance": PLENTY });
+    let request = next_block(node, now, fees, (CALLER, node.signer), data, MOST_GAS, &state);
     decoded::<RunMeter::tryRunsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
@@ -185,21 +198,29 @@ pub async fn check(
     workflows: &[Workflow],
     gas: u64,
 ) -> Result<Vec<bool>, RpcError> {
-    let call = runMultipleWorkflowsCall { workflows: workflows.to_vec() };
+    check_call(node, now, fees, runMultipleWorkflowsCall { workflows: workflows.to_vec() }.abi_encode(), gas).await
+}
+
+/// As [`check`], for a batch.
+pub(crate) async fn check_batch(node: &Node, now: &Situation, fees: Fees, batch: Batch) -> Result<Vec<bool>, RpcError> {
+    check_call(node, now, fees, batch.call_data().to_vec(), batch.gas).await
+}
+
+/// All functions that run a list return the same.
+async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas: u64) -> Result<Vec<bool>, RpcError> {
     let state = json!({ node.signer.to_string(): { "balance": PLENTY } });
-    let data = call.abi_encode();
     let gas = gas.saturating_add(ditto_tx::internal::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
-    let request = next_block(now, fees, node.signer, node.entry_point, data, gas, &state);
+    let request = next_block(node, now, fees, (node.signer, node.entry_point), data, gas, &state);
     decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
 /// A call on this state, as part of the next block, at the highest price that the transaction may be mined with: a vault
 /// that accepts this one accepts every lower one.
 fn next_block(
+    node: &Node,
     now: &Situation,
     fees: Fees,
-    from: Address,
-    to: Address,
+    (from, to): (Address, Address),
     data: Vec<u8>,
     gas: u64,
     state: &Value,
@@ -207,9 +228,11 @@ fn next_block(
     let call = json!({
         "from": from, "to": to, "data": Bytes::from(data), "gas": U256::from(gas), "gasPrice": U256::from(fees.max),
     });
+    // Where several blocks share a second, a payment that is due in the next one would be refused.
+    let has_later_time = Chain::of(node.chain.rpc().chain()).is_none_or(Chain::has_unique_times);
     let block = json!({
         "number": U256::from(now.head.number + 1),
-        "time": U256::from(now.head.timestamp + 1),
+        "time": U256::from(now.head.timestamp + u64::from(has_later_time)),
         "baseFeePerGas": U256::from(fees.max - fees.priority),
     });
     let hash = now.head.hash;

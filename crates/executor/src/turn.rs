@@ -24,6 +24,8 @@ pub struct Turn(Arc<Inner>);
 
 struct Inner {
     check: Check,
+    /// The executor of the main entry point, if this one serves a second one. It reports for both.
+    main: Option<Turn>,
     /// Fails while another process runs with the same key.
     alone: Check,
     signer: Address,
@@ -47,6 +49,18 @@ struct State {
     missed: Option<(u32, SkipReason)>,
     /// The cause that the metric shows.
     shown: Option<&'static str>,
+    /// Why no executor runs anything.
+    warning: Option<String>,
+    /// Why due workflows were left out at the last search, although others could run.
+    left_out: Option<SkipReason>,
+    /// The problem at the second entry point.
+    second: Option<Problem>,
+}
+
+#[derive(Clone, Debug)]
+enum Problem {
+    Warning(String),
+    Failure(String),
 }
 
 #[derive(Clone, Debug)]
@@ -54,6 +68,9 @@ struct CurrentTurn {
     /// Its epoch, and the slot in it.
     slot: (u32, u64),
     wanted: bool,
+    /// Whether a search has finished in time.
+    is_searched: bool,
+    /// Whether a run has landed.
     sent: bool,
     /// The reason why the last attempt failed.
     skip_reason: Option<SkipReason>,
@@ -83,20 +100,47 @@ impl Turn {
         for name in SkipReason::NAMES {
             gauge!(HINDERED, "reason" => name, "signer" => signer.to_string()).set(0.0);
         }
-        Self(Arc::new(Inner { check, alone, signer, state: Mutex::default() }))
+        Self(Arc::new(Inner { check, main: None, alone, signer, state: Mutex::default() }))
+    }
+
+    /// The turns of the same signer at a second entry point.
+    pub(crate) fn second(&self) -> Self {
+        let Inner { check, alone, signer, .. } = &*self.0;
+        let main = Some(self.clone());
+        Self(Arc::new(Inner {
+            check: check.clone(),
+            main,
+            alone: alone.clone(),
+            signer: *signer,
+            state: Mutex::default(),
+        }))
+    }
+
+    pub(crate) fn is_second(&self) -> bool {
+        self.0.main.is_some()
     }
 
     /// Handles a block. `own` is its epoch and slot if this executor is on duty. Returns the turn that ended, if any.
     pub fn at(&self, own: Option<(u32, u64)>) -> Option<Ended> {
+        let ended = self.begin(own);
+        self.searched();
+        ended
+    }
+
+    /// As [`Self::at`], but a turn counts as missed unless a search finishes in it.
+    pub(crate) fn begin(&self, own: Option<(u32, u64)>) -> Option<Ended> {
         let mut state = self.0.state.lock();
         if state.seen.as_ref().map(|seen| seen.slot) == own {
             return None;
         }
-        let next = own.map(|slot| CurrentTurn { slot, wanted: false, sent: false, skip_reason: None });
+        let next =
+            own.map(|slot| CurrentTurn { slot, wanted: false, is_searched: false, sent: false, skip_reason: None });
         let ended = std::mem::replace(&mut state.seen, next)?;
         let (result, missed) = match ended {
             CurrentTurn { sent: true, .. } => ("ran", None),
-            CurrentTurn { wanted: true, skip_reason, .. } => ("missed", Some(skip_reason.unwrap_or(SkipReason::Late))),
+            CurrentTurn { wanted: true, skip_reason, .. } | CurrentTurn { is_searched: false, skip_reason, .. } => {
+                ("missed", Some(skip_reason.unwrap_or(SkipReason::Late)))
+            }
             _ => ("nothing_due", None),
         };
         counter!("ditto_executor_turns_total", "result" => result).increment(1);
@@ -142,6 +186,33 @@ impl Turn {
         state.by_clock.clone().zip(state.node.clone())
     }
 
+    /// Whether a block is in one of the known upcoming turns.
+    pub(crate) fn is_coming(&self, block: u64) -> bool {
+        self.0.state.lock().coming.iter().any(|own| (own.first..=own.last).contains(&block))
+    }
+
+    /// Records that a search has finished in time.
+    pub(crate) fn searched(&self) {
+        if let Some(seen) = self.0.state.lock().seen.as_mut() {
+            seen.is_searched = true;
+        }
+    }
+
+    /// Whether a turn is in progress, in which no run has landed.
+    pub(crate) fn lacks_run(&self) -> bool {
+        self.0.state.lock().seen.as_ref().is_some_and(|seen| !seen.sent)
+    }
+
+    /// Records why no executor runs anything, if that is so. It is reported with the next block.
+    pub(crate) fn warn(&self, why: Option<String>) {
+        self.0.state.lock().warning = why;
+    }
+
+    /// Records why the last search left out a due workflow, if it did.
+    pub(crate) fn leaves_out(&self, why: Option<SkipReason>) {
+        self.0.state.lock().left_out = why;
+    }
+
     /// Records that a workflow is due.
     pub fn wanted(&self) {
         if let Some(seen) = self.0.state.lock().seen.as_mut() {
@@ -156,7 +227,7 @@ impl Turn {
         }
     }
 
-    /// Records that a node accepted a transaction that runs workflows.
+    /// Records that a transaction with runs has landed.
     pub fn sent(&self) {
         if let Some(seen) = self.0.state.lock().seen.as_mut() {
             seen.sent = true;
@@ -173,7 +244,7 @@ impl Turn {
     /// Records that the operator has left: there are no more turns, and nothing to fix.
     pub fn left(&self, why: String) {
         let mut state = self.0.state.lock();
-        *state = State { left: Some(why), shown: state.shown, ..State::default() };
+        *state = State { left: Some(why), shown: state.shown, second: state.second.take(), ..State::default() };
         self.report(&mut state);
     }
 
@@ -204,20 +275,34 @@ impl Turn {
     }
 
     fn report(&self, state: &mut State) {
-        let Inner { check, signer, .. } = &*self.0;
+        let Inner { check, main, signer, .. } = &*self.0;
         let now = state.node.as_ref().or(state.foreseen.as_ref());
-        match (now, &state.missed) {
+        let problem = match (now, &state.missed) {
             // The fee limit is deliberate, and vaults may not pay such prices anyway.
-            (Some(why @ SkipReason::TooDear { .. }), None) => check.warn(why.to_string()),
-            (Some(why), _) => check.not_ready(why.to_string()),
-            (None, Some((1, why))) => check.warn(format!("the last turn was missed: {why}")),
-            (None, Some((count, why))) => check.not_ready(format!("the last {count} turns were missed: {why}")),
-            (None, None) => match &state.left {
-                Some(why) => check.warn(why.clone()),
-                None => check.ready(),
-            },
+            (Some(why @ SkipReason::TooDear { .. }), None) => Some(Problem::Warning(why.to_string())),
+            (Some(why), _) => Some(Problem::Failure(why.to_string())),
+            (None, Some((1, why))) => Some(Problem::Warning(format!("the last turn was missed: {why}"))),
+            (None, Some((count, why))) => Some(Problem::Failure(format!("the last {count} turns were missed: {why}"))),
+            (None, None) => {
+                let left_out = state.left_out.as_ref().map(|why| format!("a due workflow is left out: {why}"));
+                state.left.clone().or(state.warning.clone()).or(left_out).map(Problem::Warning)
+            }
+        };
+        if let Some(main) = main {
+            let mut state = main.0.state.lock();
+            state.second = problem;
+            return main.report(&mut state);
         }
-        let name = now.or(state.missed.as_ref().map(|(_, why)| why)).map(SkipReason::name);
+        let at_second = |why: &str| format!("at `executor.earlier_entry_point`, {why}");
+        match (problem, &state.second) {
+            (Some(Problem::Failure(why)), _) => check.not_ready(why),
+            (_, Some(Problem::Failure(why))) => check.not_ready(at_second(why)),
+            (Some(Problem::Warning(why)), _) => check.warn(why),
+            (None, Some(Problem::Warning(why))) => check.warn(at_second(why)),
+            (None, None) => check.ready(),
+        }
+        let missed = state.missed.as_ref().map(|(_, why)| why);
+        let name = now.or(missed).or(state.left_out.as_ref()).map(SkipReason::name);
         if name != state.shown {
             let show = |name, value| gauge!(HINDERED, "reason" => name, "signer" => signer.to_string()).set(value);
             if let Some(before) = std::mem::replace(&mut state.shown, name) {

@@ -33,7 +33,8 @@ impl<S> Setup<'_, S> {
         let (name, code) = (kind.name(), kind.artifact().bytecode.clone());
         if !self.planner.exists(contract)? {
             let shown = decode::creation(kind, &arguments);
-            let data = NetworkDeployer::deployCall { name: name.into(), code, arguments: arguments.into() }
+            let deployed_name = self.layout.deployed_name(kind).into();
+            let data = NetworkDeployer::deployCall { name: deployed_name, code, arguments: arguments.into() }
                 .abi_encode()
                 .into();
             let message = Message { from: self.governance(kind)?, to: deployer.address, data, ..Message::default() };

@@ -7,13 +7,14 @@ use alloy::sol_types::SolValue;
 use super::deploy::Setup;
 use crate::bindings::{DittoEntryPoint, ProtocolFees};
 use crate::contracts::{Contract, Kind};
-use crate::error::Result;
+use crate::error::{Result, require};
 use crate::planner::Planner;
 use crate::spec::ExecutionTerms;
 use crate::units::date;
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
     let Some(vaults) = &setup.spec.vaults else { return setup.absent("vaults", Kind::DittoEntryPoint) };
+    check_revision(setup)?;
     let owner = setup.governance(Kind::Fees)?;
     let [obls, curators, registry] =
         [Kind::Obls, Kind::Curators, Kind::Registry].map(|kind| setup.layout.address(kind));
@@ -55,7 +56,33 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
         entry_point,
         DittoEntryPoint::setEntryDepositCall { deposit: vaults.entry_deposit_wei },
     )?;
+    if let Some(limit) = vaults.terms.fixed_fee_wei.checked_div(vaults.terms.uncompensated_gas.into()) {
+        planner.note(format!(
+            "with `vaults.terms`, no vault runs at a gas price of {limit} wei or more; `uncompensated_gas = 0` removes that limit"
+        ));
+    }
     terms(planner, fees, encode(&vaults.terms))
+}
+
+/// Only a DittoEntryPoint of an earlier release needs a second one, and a network cannot return from that.
+fn check_revision(setup: &mut Setup) -> Result<()> {
+    const KEY: &str = "revised_entry_point";
+    let [first, second] =
+        [false, true].map(|is| setup.layout.with_revised_entry_point(is).contract(Kind::DittoEntryPoint));
+    let planner = &mut *setup.planner;
+    let takeover = DittoEntryPoint::takeoverAtCall { blockNumber: U256::ZERO };
+    let is_outdated = planner.exists(first)? && planner.try_read(first, takeover)?.is_none();
+    if setup.spec.revised_entry_point {
+        require!(is_outdated, KEY, "this network has no DittoEntryPoint of an earlier release; remove the key");
+        planner.note(format!(
+            "executors keep running the earlier vaults with `executor.earlier_entry_point = \"{}\"`",
+            first.address
+        ));
+    } else if is_outdated {
+        require!(!planner.exists(second)?, KEY, "the revision is deployed; restore `{KEY} = true`");
+        planner.note(format!("the DittoEntryPoint is not safe under Glamsterdam; `{KEY} = true` deploys its revision"));
+    }
+    Ok(())
 }
 
 fn terms(planner: &mut Planner, fees: Contract, terms: ProtocolFees::ExecutionTerms) -> Result<()> {

@@ -8,5 +8,6 @@ mod founding;
 mod governing;
 mod guide;
 mod notice;
+mod revision;
 mod safe;
 mod stake;

@@ -4,10 +4,12 @@ use std::sync::Arc;
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
-use ditto_chain::{Head, Rpc};
+use ditto_chain::{Head, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_executor::config::ExecutorConfig;
+use ditto_executor::internal::{probe, unprofitable_terms};
+use ditto_executor::prices::asked;
 use ditto_executor::situation::{Role, Situation};
 use ditto_executor::skip_reason::SkipReason;
 use ditto_executor::standing::operator_of;
@@ -35,13 +37,21 @@ pub async fn examine(
         let node = target.connect(Arc::new(rpc), signer).await?;
         let now = Situation::read(&node, *head).await.map_err(NotConnected::Node)?;
         let operator = operator_of(&node, head).await.map_err(NotConnected::Node)?;
-        Ok::<_, NotConnected>((now, operator))
+        let simulated = match asked(&now, config) {
+            Some(fees) => probe(&node, &now, fees).await,
+            None => Ok(()),
+        };
+        Ok::<_, NotConnected>((now, operator, simulated))
     };
     match read.await {
-        Ok((now, operator)) => {
+        Ok((now, operator, simulated)) => {
             let detail =
                 format!("at {entry_point}, with {} active executors and {} workflows", now.executors, now.workflows);
             findings.ok(SECTION, "DittoEntryPoint", detail);
+            simulation(findings, simulated);
+            if let Some(why) = asked(&now, config).and_then(|fees| unprofitable_terms(&now, &fees)) {
+                findings.warn(SECTION, "terms", why, "Nothing to fix here: tell the network's governance.");
+            }
             if operator.is_none()
                 && counted.is_some_and(|counted| counted.took_part() && counted.executor == signer.to_string())
             {
@@ -59,6 +69,17 @@ pub async fn examine(
             findings.fail(SECTION, "DittoEntryPoint", why.cause(), sentence(&why.remedy()));
         }
         Err(error) => findings.skip(SECTION, "DittoEntryPoint", error.to_string()),
+    }
+}
+
+fn simulation(findings: &mut Findings, simulated: Result<(), RpcError>) {
+    const WHAT: &str = "simulation";
+    match simulated {
+        Ok(()) => findings.ok(SECTION, WHAT, "the node simulates the next block"),
+        Err(error) => {
+            let why = SkipReason::NotSimulated(error.to_string());
+            findings.fail(SECTION, WHAT, why.cause(), sentence(&why.remedy()));
+        }
     }
 }
 

@@ -2,6 +2,8 @@
 //! exactly the simulated workflows, simulates with a gas price, and does not repeat runs while a transaction is late.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+mod revision;
+
 use alloy::primitives::{Address, B256, U256};
 use ditto_core::telemetry::measured;
 use ditto_executor::checks::{Check, Records};
@@ -129,6 +131,24 @@ async fn a_late_transaction_is_replaced() {
         .await;
     assert_eq!(fixture.anvil.balance(PAYEE).await, U256::from(3), "each ran once");
     assert_eq!(fixture.anvil.nonce(fixture.signers[0].address()).await, nonce + 1, "in one transaction");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_run_that_a_reorganisation_drops_is_made_again() {
+    let fixture = Fixture::new(1).await;
+    let _executor = on_duty(&fixture).await;
+    fixture.vault_that_pays(2, PAYEE, 0, 100 * GWEI).await;
+    let before = fixture.anvil.number().await;
+    let is_paid = async || fixture.anvil.balance(PAYEE).await == U256::ONE;
+    fixture.mine_until("it has run", is_paid).await;
+    let mined = fixture.anvil.number().await + 2;
+    fixture.mine_until("the executor has seen that", async || fixture.anvil.number().await >= mined).await;
+    fixture.anvil.ask::<serde_json::Value>("anvil_rollback", serde_json::json!([mined - before])).await;
+    assert_eq!(fixture.anvil.balance(PAYEE).await, U256::ZERO);
+    fixture.mine_until("it has run again", is_paid).await;
+    let later = fixture.anvil.number().await + 5;
+    fixture.mine_until("some blocks have passed", async || fixture.anvil.number().await >= later).await;
+    assert!(is_paid().await);
 }
 
 /// Registers workflows of a vault that answers each call with this code.
@@ -345,10 +365,11 @@ async fn an_off_duty_executor_records_due_workflows() {
     }
 }
 
-/// A registered executor that does nothing gets an idle verdict once another executor has done its work.
+/// A registered executor that does nothing gets an idle verdict once another executor has done its work. The earlier entry
+/// point has no takeover, which would end the turn without a verdict.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_idle_executor_is_detected() {
-    let fixture = Fixture::new(2).await;
+    let fixture = Fixture::before_the_revision(2).await;
     let directory = tempfile::tempdir().unwrap();
     fixture.vault(PAYEE, LATER, 100 * GWEI).await;
     let working = fixture.executor_that_keeps(0, Some(directory.path())).await;

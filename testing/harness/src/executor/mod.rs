@@ -104,36 +104,53 @@ pub struct Fixture {
 impl Fixture {
     /// Deploys everything, with this many executors of equal stake.
     pub async fn new(executors: u8) -> Self {
+        Self::with(executors, entry_point::entry_point(OWNER, RESTAKING)).await
+    }
+
+    /// The same with the `DittoEntryPoint` as it was before its revision.
+    pub async fn before_the_revision(executors: u8) -> Self {
+        Self::with(executors, entry_point::earlier_entry_point(OWNER, RESTAKING)).await
+    }
+
+    /// Deploys the revision for the same executors, and returns the earlier entry point.
+    pub async fn revise(&mut self) -> Address {
+        let earlier = self.dep;
+        self.add_entry_point(entry_point::entry_point(OWNER, RESTAKING)).await;
+        earlier
+    }
+
+    async fn with(executors: u8, creation: Bytes) -> Self {
         let anvil = Anvil::start();
         anvil.set_balance(OWNER, U256::from(GWEI) * U256::from(GWEI) * U256::from(1_000_000)).await;
         // Answers `operatorSaltIsSpent` with false, and every other question with [1e18]: one strategy with one share.
         let code = "0x5f3560e01c63374823b514156020025f526001602052670de0b6b3a764000060405260605ff3";
         anvil.ask::<Value>("anvil_setCode", json!([RESTAKING, code])).await;
-        let mut fixture = Self { anvil, dep: Address::ZERO, signers: Vec::new() };
-        let fees = fixture.deploy(entry_point::protocol_fees(OWNER)).await;
-        fixture.dep = fixture.deploy(entry_point::entry_point(OWNER, RESTAKING)).await;
-        fixture.call(OWNER, fixture.dep, entry_point::initialize(OWNER, fees)).await;
-        fixture.call(OWNER, fixture.dep, entry_point::start(SLOT, 10, RESTAKING, RESTAKING)).await;
-        for index in 0..executors {
-            let (operator, signer) = (Address::repeat_byte(0xb0 + index), PrivateKeySigner::random());
+        let signers = (0..executors).map(|_| PrivateKeySigner::random()).collect();
+        let mut fixture = Self { anvil, dep: Address::ZERO, signers };
+        fixture.add_entry_point(creation).await;
+        fixture
+    }
+
+    async fn add_entry_point(&mut self, creation: Bytes) {
+        let fees = self.deploy(entry_point::protocol_fees(OWNER)).await;
+        self.dep = self.deploy(creation).await;
+        self.call(OWNER, self.dep, entry_point::initialize(OWNER, fees)).await;
+        self.call(OWNER, self.dep, entry_point::start(SLOT, 10, RESTAKING, RESTAKING)).await;
+        for (byte, signer) in (0xb0..).zip(&self.signers) {
+            let operator = Address::repeat_byte(byte);
             for account in [operator, signer.address()] {
-                fixture.anvil.set_balance(account, U256::from(GWEI) * U256::from(GWEI)).await;
+                self.anvil.set_balance(account, U256::from(GWEI) * U256::from(GWEI)).await;
             }
             let signature = Dep::SignatureWithSaltAndExpiry {
                 signature: Bytes::new(),
                 salt: Default::default(),
                 expiry: U256::ZERO,
             };
-            fixture
-                .send(operator, fixture.dep, Dep::registerOperatorToAVSCall { operator, operatorSignature: signature })
+            self.send(operator, self.dep, Dep::registerOperatorToAVSCall { operator, operatorSignature: signature })
                 .await;
-            fixture
-                .send(operator, fixture.dep, Dep::setDelegatedSignerCall { newDelegatedSigner: signer.address() })
-                .await;
-            fixture.send(signer.address(), fixture.dep, Dep::activateExecutorCall {}).await;
-            fixture.signers.push(signer);
+            self.send(operator, self.dep, Dep::setDelegatedSignerCall { newDelegatedSigner: signer.address() }).await;
+            self.send(signer.address(), self.dep, Dep::activateExecutorCall {}).await;
         }
-        fixture
     }
 
     async fn transact(&self, call: Value) -> Value {

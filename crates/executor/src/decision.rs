@@ -1,0 +1,50 @@
+//! Whether executors run one workflow. The owners' tools and `doctor` ask this, so they agree with executors.
+
+use alloy::primitives::{Bytes, U256};
+use ditto_chain::RpcError;
+use ditto_tx::Fees;
+use serde_json::Value;
+
+use crate::contracts::Workflow;
+use crate::node::Node;
+use crate::prices::covers_its_gas;
+use crate::situation::Situation;
+use crate::trial::{measure, success};
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Decision {
+    /// Its vault would pay so many wei.
+    Runs { paid: U256 },
+    /// It would succeed, but its limit and the fixed fee do not cover its executor's gas at this price.
+    Unprofitable { paid: U256 },
+    /// It would not begin, or fail, with this reason.
+    Fails(Bytes),
+}
+
+/// Simulates a workflow in the next block, from the signer on duty. `overrides` change the state as in `eth_call`.
+///
+/// # Errors
+/// When the node does not answer, or cannot try it.
+pub async fn decide(
+    node: &Node,
+    now: &Situation,
+    fees: Fees,
+    workflow: Workflow,
+    overrides: Value,
+) -> Result<Decision, RpcError> {
+    let tried = measure(node, now, fees, std::slice::from_ref(&workflow), overrides).await?;
+    let one = tried.into_iter().next().ok_or_else(|| RpcError::shape(node.chain.rpc().chain(), "nothing was tried"))?;
+    Ok(match success(&workflow, &one) {
+        Some((run, paid)) if covers_its_gas(now, &fees, &run, paid, true) => Decision::Runs { paid },
+        Some((_, paid)) => Decision::Unprofitable { paid },
+        None => Decision::Fails(one.result),
+    })
+}
+
+/// Simulates an empty list, which needs everything of an endpoint that a search needs.
+///
+/// # Errors
+/// When the endpoint cannot simulate the next block.
+pub async fn probe(node: &Node, now: &Situation, fees: Fees) -> Result<(), RpcError> {
+    measure(node, now, fees, &[], Value::Null).await.map(drop)
+}
