@@ -16,4 +16,5 @@ pub mod status;
 pub mod top;
 pub mod trace;
 pub(crate) mod verify;
+mod verify_position;
 pub mod worker;

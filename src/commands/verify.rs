@@ -1,6 +1,7 @@
 //! `ditto-operator workflow verify`: checks executions without a key or a stake.
 
 use std::net::SocketAddr;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -21,6 +22,7 @@ use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
+use super::verify_position::Position;
 use crate::config::OperatorConfig;
 use crate::observe::checks::rules::Rules;
 use crate::verification::{Batch, Finding, Location, Verifier};
@@ -48,9 +50,12 @@ pub struct VerifyOptions {
     /// Check every batch from this block on
     #[arg(long, value_name = "NUMBER")]
     from_block: Option<u64>,
-    /// Keep checking new batches
+    /// Keep checking new batches. Without --from-block, it continues where it stopped
     #[arg(long)]
     follow: bool,
+    /// Directory for the last checked block. Default: ditto-verifier in $XDG_STATE_HOME or ~/.local/state
+    #[arg(long, value_name = "DIRECTORY", requires = "follow")]
+    state_dir: Option<PathBuf>,
     /// Serve metrics at this address, such as 127.0.0.1:9402
     #[arg(long, value_name = "ADDRESS", requires = "follow")]
     listen: Option<SocketAddr>,
@@ -159,11 +164,24 @@ impl<'a> Session<'a> {
             None => None,
         };
         let end = read_head(&self.rpc, Request::latest_block()).await?.number;
-        let (mut next, mut pager) = (from_block.unwrap_or(end), LogPager::default());
+        let directory = self.options.state_dir.as_deref();
+        let mut position = follow.then(|| Position::new(directory, self.rpc.chain(), self.center));
+        // A later block is of a local chain that was started again.
+        let resumed = position.as_ref().and_then(Position::next_block).filter(|next| *next <= end + 1);
+        let mut next = from_block.or(resumed).unwrap_or(end);
+        let mut pager = LogPager::default();
+        if let Some(position) = &mut position {
+            position.save(next);
+        }
         ensure!(follow || next <= end, "`--from-block`: the latest block is {end}");
         while follow || next <= end {
             match self.page(&mut pager, next, (!follow).then_some(end)).await {
-                Ok(Some(last)) => next = last + 1,
+                Ok(Some(last)) => {
+                    next = last + 1;
+                    if let Some(position) = &mut position {
+                        position.save(next);
+                    }
+                }
                 Ok(None) => tokio::time::sleep(PAUSE).await,
                 Err(error) if follow => {
                     eprintln!("cannot read block {next}: {}", with_causes(&error));

@@ -53,7 +53,9 @@ impl Plan {
 
     async fn dispatch_part(&self, mut due: Vec<Candidate>, context: &Arc<SlotContext>) {
         let (slot, pin) = (context.slot, (&context.head, context.edition));
-        let hashes: HashSet<_> = due.iter().map(|candidate| candidate.workflow.code_hash).collect();
+        // A check that used up the slot has reported that. Its code is not late.
+        let needs_code = |candidate: &&Candidate| candidate.evidence.is_ok() || !context.end.expired();
+        let hashes: HashSet<_> = due.iter().filter(needs_code).map(|candidate| candidate.workflow.code_hash).collect();
         let codes = self.registry.lock().await.running(&self.target, hashes, pin, context.end).await;
         let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
         if let Some((hash, error)) = failed.next() {

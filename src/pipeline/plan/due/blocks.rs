@@ -2,14 +2,16 @@
 //!
 //! Ancestors are read by number, anchored at the pin: only an endpoint with the pin in its chain answers. The
 //! position of an earlier result is tried first. A recent result is checked again for every pin, so a reorganisation
-//! leaves no stale data.
+//! leaves no stale data. A search that outlasts its slot continues between the blocks that it has seen.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::primitives::B256;
 use alloy::serde::quantity;
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
+use parking_lot::Mutex;
 use serde::Deserialize;
 
 use super::Unknown;
@@ -24,6 +26,8 @@ const FINAL_DEPTH: u64 = 8 * REORG_DEPTH;
 const MAX_CACHED_BLOCKS: usize = 100_000;
 /// Most remembered pins. Every slot adds one, and retries need only the recent ones.
 const MAX_PINS: usize = 1_024;
+/// Most blocks that searches remember as starting points. A search adds at most a few dozen.
+const MAX_SEEN_BLOCKS: usize = 4_096;
 
 #[derive(Clone, Copy, Deserialize)]
 struct Block {
@@ -36,11 +40,20 @@ struct Block {
 
 /// Searches for the last ancestor of a block at or before `seconds`, or that block itself. Each request is a round
 /// trip, so the search interpolates: a few requests find any block of a chain with an even block time.
-async fn last_at<F>(top: Block, seconds: u64, block: impl Fn(u64) -> F) -> Result<Option<Block>, Unknown>
+///
+/// `before` is an ancestor at or before that time, if one is known.
+async fn last_at<F>(
+    top: Block,
+    before: Option<Block>,
+    seconds: u64,
+    block: impl Fn(u64) -> F,
+) -> Result<Option<Block>, Unknown>
 where
     F: Future<Output = Result<Block, Unknown>>,
 {
-    let (mut early, mut late, mut step) = (top, top, 1u64);
+    let mut early = before.filter(|_| top.timestamp > seconds).unwrap_or(top);
+    let mut late = top;
+    let mut step = 1u64;
     while early.timestamp > seconds {
         late = early;
         if late.number == 0 {
@@ -77,6 +90,8 @@ pub(super) struct Blocks {
     cache: Cache<(u64, u64), CachedBlock, MAX_CACHED_BLOCKS>,
     /// The same for the times of slots' pins, which would fill that cache with entries that are soon useless.
     pins: Cache<(u64, u64), CachedBlock, MAX_PINS>,
+    /// The blocks that searches have read, by chain, time and number. They may have been replaced since.
+    seen: Mutex<BTreeMap<(u64, u64, u64), Block>>,
 }
 
 #[derive(Clone, Copy)]
@@ -89,7 +104,7 @@ struct CachedBlock {
 
 impl Blocks {
     pub(super) fn new(reads: Arc<ReadCache>) -> Self {
-        Self { reads, cache: Cache::default(), pins: Cache::default() }
+        Self { reads, cache: Cache::default(), pins: Cache::default(), seen: Mutex::default() }
     }
 
     /// Remembers the position of the last block at a time.
@@ -110,7 +125,7 @@ impl Blocks {
         let likely = cached.map(|cached| cached.block.number);
         let found = match self.around(pin, likely, seconds).await? {
             Some(found) => Some(found),
-            None => last_at(self.block(pin, pin.number).await?, seconds, |number| self.block(pin, number)).await?,
+            None => Box::pin(self.search(pin, seconds)).await?,
         };
         let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
         if let Some(block) = found {
@@ -119,6 +134,47 @@ impl Blocks {
             if of_slot.is_some() { self.pins.insert(key, checked) } else { self.cache.insert(key, checked) }
         }
         Ok(found)
+    }
+
+    /// Searches between the nearest blocks that earlier searches have read, and checks the result at the pin.
+    async fn search(&self, pin: Pin, seconds: u64) -> Result<Option<Block>, Unknown> {
+        let top = self.block(pin, pin.number).await?;
+        let read = |number| self.read_and_remember(pin, number);
+        let (before, after) = self.nearest_seen(pin, seconds);
+        if top.timestamp > seconds && (before.is_some() || after.is_some()) {
+            let likely = last_at(after.unwrap_or(top), before, seconds, read).await?;
+            if let Some(found) = self.around(pin, likely.map(|block| block.number), seconds).await? {
+                return Ok(Some(found));
+            }
+            // No reorganisation replaces the first block.
+            if likely.is_none() {
+                return Ok(None);
+            }
+            self.seen.lock().retain(|(chain, ..), _| *chain != pin.chain_id);
+        }
+        last_at(top, None, seconds, read).await
+    }
+
+    /// The last remembered block at or before a time, and the first one after it.
+    fn nearest_seen(&self, pin: Pin, seconds: u64) -> (Option<Block>, Option<Block>) {
+        let seen = self.seen.lock();
+        let chain = pin.chain_id;
+        let split = (chain, seconds, u64::MAX);
+        let before = seen.range((chain, 0, 0)..=split).next_back().map(|(_, block)| *block);
+        let after = seen.range(split..=(chain, u64::MAX, u64::MAX)).next().map(|(_, block)| *block);
+        let after = after.filter(|block| block.number <= pin.number);
+        let end = after.map_or(pin.number, |block| block.number);
+        (before.filter(|block| block.number < end), after)
+    }
+
+    async fn read_and_remember(&self, pin: Pin, number: u64) -> Result<Block, Unknown> {
+        let block = self.block(pin, number).await?;
+        let mut seen = self.seen.lock();
+        if seen.len() >= MAX_SEEN_BLOCKS {
+            seen.clear();
+        }
+        seen.insert((pin.chain_id, block.timestamp, block.number), block);
+        Ok(block)
     }
 
     /// The block at the remembered position, if it is still the right one.
@@ -167,7 +223,7 @@ mod tests {
             asked.set(asked.get() + 1);
             std::future::ready(Ok(block(number)))
         };
-        let found = last_at(block(times.len() as u64 - 1), seconds, ask).now_or_never().unwrap().unwrap();
+        let found = last_at(block(times.len() as u64 - 1), None, seconds, ask).now_or_never().unwrap().unwrap();
         (found.map(|block| block.number), asked.get())
     }
 

@@ -46,16 +46,14 @@ async fn a_lying_quorum_is_reported_with_its_signers() {
     let published = workflow(&["publish", dir, "--yes", "--key", key.to_str().unwrap()]).output().unwrap();
     assert!(published.status.success(), "{}", text(&published));
 
-    let flags = ["--node-url", node, "--contract-addr", center, "--listen", &listen];
-    let mut following = Command::new("timeout");
-    following.arg("120").arg(built("ditto-operator")).args([
-        "workflow",
-        "verify",
-        "--follow",
-        "--from-block=0",
-        "--json",
-    ]);
-    let mut follower = following.args(flags).stdout(Stdio::piped()).spawn().unwrap();
+    let state = devnet.dir.path().join("verifier");
+    let follow = |more: &[&str]| {
+        let mut command = Command::new("timeout");
+        command.arg("120").arg(built("ditto-operator")).args(["workflow", "verify", "--follow", "--json"]);
+        command.args(["--node-url", node, "--contract-addr", center]).args(more).env("XDG_STATE_HOME", &state);
+        command.stdout(Stdio::piped()).spawn().unwrap()
+    };
+    let mut follower = follow(&["--from-block=0", "--listen", &listen]);
     let mut lines = BufReader::new(follower.stdout.take().unwrap()).lines().map(Result::unwrap);
     let honest: Value = serde_json::from_str(&lines.next().unwrap()).unwrap();
     let wrong: Value = serde_json::from_str(&lines.find(|line| line.contains(r#""different""#)).unwrap()).unwrap();
@@ -64,6 +62,18 @@ async fn a_lying_quorum_is_reported_with_its_signers() {
     while !metrics().await.contains(moved) || metrics().await.contains("ditto_verifier_block 0\n") {
         tokio::time::sleep(std::time::Duration::from_millis(100)).await;
     }
+    Command::new("kill").arg(follower.id().to_string()).status().unwrap();
+    follower.wait().unwrap();
+
+    // The position is behind the first batch. Moved back, it makes the next process begin with the wrong one.
+    let position = std::fs::read_dir(state.join("ditto-verifier")).unwrap().map(|entry| entry.unwrap().path());
+    let position = position.max().unwrap();
+    let next: u64 = std::fs::read_to_string(&position).unwrap().trim().parse().unwrap();
+    assert!(next > honest["block"].as_u64().unwrap());
+    std::fs::write(&position, wrong["block"].to_string()).unwrap();
+    let mut follower = follow(&[]);
+    let resumed = BufReader::new(follower.stdout.as_mut().unwrap()).lines().next().unwrap().unwrap();
+    assert_eq!(serde_json::from_str::<Value>(&resumed).unwrap()["block"], wrong["block"]);
     Command::new("kill").arg(follower.id().to_string()).status().unwrap();
     follower.wait().unwrap();
 

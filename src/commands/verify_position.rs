@@ -1,0 +1,59 @@
+//! The block at which `workflow verify --follow` continues after a restart.
+//!
+//! The file holds that block's number in decimal. Verification goes on without it, with a warning.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
+
+use alloy::primitives::Address;
+use ditto_core::keystore;
+use ditto_core::terminal::with_causes;
+
+pub(super) struct Position {
+    /// `None` without a home directory.
+    file: Option<PathBuf>,
+    /// Whether the last write failed, so that a lasting failure is reported once.
+    is_failing: bool,
+}
+
+impl Position {
+    pub(super) fn new(directory: Option<&Path>, chain: u64, center: Address) -> Self {
+        let directory = directory.map(Path::to_owned).or_else(default_directory);
+        if directory.is_none() {
+            eprintln!("warning: without `--state-dir`, a restart begins at the latest block");
+        }
+        Self { file: directory.map(|directory| directory.join(format!("{chain}-{center}.next"))), is_failing: false }
+    }
+
+    /// The first block that an earlier process has not checked.
+    pub(super) fn next_block(&self) -> Option<u64> {
+        let file = self.file.as_ref()?;
+        let next = match fs::read_to_string(file) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return None,
+            read => read.ok().and_then(|text| text.trim().parse().ok()),
+        };
+        if next.is_none() {
+            eprintln!(
+                "warning: cannot read a block number from {}; `--from-block` checks earlier blocks",
+                file.display()
+            );
+        }
+        next
+    }
+
+    pub(super) fn save(&mut self, next: u64) {
+        let Some(file) = &self.file else { return };
+        let written = keystore::replace(file, format!("{next}\n").as_bytes());
+        let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
+        if let (Err(error), false) = (written, was_failing) {
+            eprintln!("warning: a restart will not continue at block {next}: {}", with_causes(&error.into()));
+        }
+    }
+}
+
+fn default_directory() -> Option<PathBuf> {
+    let configured = env::var_os("XDG_STATE_HOME").map(PathBuf::from);
+    let home = env::home_dir().map(|home| home.join(".local/state"));
+    configured.into_iter().chain(home).find(|base| base.is_absolute()).map(|base| base.join("ditto-verifier"))
+}
