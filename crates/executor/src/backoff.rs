@@ -35,6 +35,8 @@ struct Records {
     waiting: HashMap<Address, Entry>,
     /// The block since which a vault's workflows have been crowded out by those before them in a transaction.
     left_out: HashMap<Address, u64>,
+    /// The vaults that ran in a transaction whose gas did not last. One of them used more than in the simulation.
+    overrunning: HashMap<Address, Entry>,
 }
 
 /// The records by vault, shared by the `send` and `choose` stages. Cheap to clone.
@@ -60,21 +62,19 @@ impl RefusalBackoff {
 
     /// Records that a vault has wasted this much of the executor's gas.
     pub(crate) fn incident(&self, vault: Address, gas: u64, block: u64) {
-        let Records { waiting, left_out } = &mut *self.0.lock();
-        left_out.remove(&vault);
-        if waiting.len() >= MAX_ENTRIES {
-            waiting.retain(|_, entry| entry.forgotten_at > block);
-        }
-        make_room(waiting);
-        let earlier = waiting.get(&vault).filter(|entry| entry.forgotten_at > block).copied().unwrap_or_default();
-        let delay = Exponential { first: (gas / GAS_PER_BLOCK).max(LEAST_BLOCKS), longest: MOST_BLOCKS };
-        let wait = delay.delay(earlier.incidents);
-        let entry = Entry {
-            incidents: earlier.incidents.saturating_add(1),
-            until: earlier.until.max(block + wait),
-            forgotten_at: earlier.forgotten_at.max(block + FORGOTTEN_AFTER_WAITS * wait),
-        };
-        waiting.insert(vault, entry);
+        let mut records = self.0.lock();
+        records.left_out.remove(&vault);
+        extend(&mut records.waiting, vault, gas, block);
+    }
+
+    /// Records that this vault may have used up the gas of later workflows, whose attempts wasted this much.
+    pub(crate) fn overran(&self, vault: Address, gas: u64, block: u64) {
+        extend(&mut self.0.lock().overrunning, vault, gas, block);
+    }
+
+    /// Whether a transaction must expect this vault to use its whole limit.
+    pub(crate) fn may_overrun(&self, vault: Address, block: u64) -> bool {
+        self.0.lock().overrunning.get(&vault).is_some_and(|entry| entry.until > block)
     }
 
     /// Records that a workflow of this vault did not run, which may be the fault of those before it.
@@ -92,6 +92,23 @@ impl RefusalBackoff {
     pub(crate) fn left_out_since(&self, vault: Address) -> Option<u64> {
         self.0.lock().left_out.get(&vault).copied()
     }
+}
+
+/// Adds an incident that wasted this much gas to a vault's entry.
+fn extend(entries: &mut HashMap<Address, Entry>, vault: Address, gas: u64, block: u64) {
+    if entries.len() >= MAX_ENTRIES {
+        entries.retain(|_, entry| entry.forgotten_at > block);
+    }
+    make_room(entries);
+    let earlier = entries.get(&vault).filter(|entry| entry.forgotten_at > block).copied().unwrap_or_default();
+    let delay = Exponential { first: (gas / GAS_PER_BLOCK).max(LEAST_BLOCKS), longest: MOST_BLOCKS };
+    let wait = delay.delay(earlier.incidents);
+    let entry = Entry {
+        incidents: earlier.incidents.saturating_add(1),
+        until: earlier.until.max(block + wait),
+        forgotten_at: earlier.forgotten_at.max(block + FORGOTTEN_AFTER_WAITS * wait),
+    };
+    entries.insert(vault, entry);
 }
 
 fn make_room<V>(records: &mut HashMap<Address, V>) {

@@ -21,7 +21,7 @@ const BASE: u64 = 60_000;
 const RESERVE: u64 = 300_000;
 const TO_BEGIN: u64 = 410_000;
 /// The most gas of a run besides its limit: the prefund, the refund and the entry point's own work.
-const AROUND_RUN: u64 = 150_000;
+pub(crate) const AROUND_RUN: u64 = 150_000;
 /// The least gas with which a transaction runs anything.
 pub const LEAST_GAS: u64 = BASE + TO_BEGIN;
 /// Margin over the simulated gas usage, in percent.
@@ -94,7 +94,7 @@ pub(crate) fn needed(taken: &[&Success]) -> u64 {
     for success in taken {
         // EIP-150 withholds 1/64 of the remaining gas.
         let run = success.gas_limit.saturating_add(RESERVE);
-        let run = success.gas_used.saturating_add(run + run / 63);
+        let run = success.gas_used.min(AROUND_RUN).saturating_add(run + run / 63);
         most = most.max(used.saturating_add(run.max(TO_BEGIN)));
         used = used.saturating_add(success.gas_used + success.gas_used * MARGIN / 100);
     }

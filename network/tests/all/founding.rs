@@ -25,7 +25,7 @@ fn mistakes_are_refused_before_anything_is_sent() {
     founder.refused(&format!("{APPLY} --entry-point-artifact none"), "npm install");
     founder.refuses_edit("approve = [2, 3]", "approve = [1, 3]", "`task_definitions.1`");
     founder.refuses_edit("slot_blocks = 8", "slot_blocks = 2", "`slot_blocks`");
-    founder.refuses_edit("fixed_gas = 80000", "fixed_gas = 900000", "`vaults.ceilings`");
+    founder.refuses_edit("fixed_gas = 120000", "fixed_gas = 900000", "`vaults.ceilings`");
     founder.refused("apply --key founder.json", "`--yes`");
     founder.key("stranger");
     founder.refused("apply --key stranger --yes", &format!("only {}", founder.address));

@@ -43,7 +43,7 @@ fn a_safe_takes_over_and_governs() {
     by_safe(&format!("release {bob}"));
 
     founder.edit("max_attesters = 0", "max_attesters = 16");
-    founder.edit("fixed_gas = 80000", "fixed_gas = 90000");
+    founder.edit("fixed_gas = 120000", "fixed_gas = 130000");
     assert_eq!(column(&by_safe("apply")["steps"], "delay_seconds"), ["604800", "604800"]);
     founder.assert_converged();
     by_safe("pending --withdraw AttestationCenter.task_definition.1");
@@ -57,8 +57,8 @@ fn a_safe_takes_over_and_governs() {
     founder.edit("max_attesters = 0", "max_attesters = 16");
     by_safe("apply");
     chain.skip_days(7);
-    founder.edit("fixed_gas = 90000", "fixed_gas = 95000");
-    by_safe("call ProtocolFees.setExecutionTerms (10000000000000,95000,500,8000,2000000000)");
+    founder.edit("fixed_gas = 130000", "fixed_gas = 135000");
+    by_safe("call ProtocolFees.setExecutionTerms (10000000000000,135000,0,8000,2000000000)");
     assert_eq!(column(&by_safe(&format!("power {alice}=99"))["steps"], "delay_seconds"), ["0", "604800"]);
     assert_eq!(
         column(&by_safe("pending --apply --withdraw")["steps"], "what"),

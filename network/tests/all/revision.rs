@@ -31,6 +31,8 @@ fn the_revision_is_deployed_beside_the_earlier_entry_point() {
     let center = founder.contract("AttestationCenter");
     let earlier = founder.contract("DittoEntryPoint");
     downgrade(&founder, earlier);
+    // That code keeps the deposit in another slot.
+    founder.send("apply");
     founder.assert_converged();
     assert!(founder.run("plan").to_string().contains("`revised_entry_point = true` deploys its revision"));
 

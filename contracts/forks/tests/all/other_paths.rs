@@ -82,9 +82,11 @@ fn an_operation_that_clears_new_storage_does_not_affect_its_neighbours() {
         events.iter().map(|words| (words[1] == U256::ONE, words[3])).collect()
     };
     let usual = outcomes(0);
+    assert!(usual.iter().all(|(has_succeeded, _)| *has_succeeded));
     for slots in 0..=4 {
         let outcomes = outcomes(slots);
-        println!("{slots} slots cleared: {outcomes:?}");
+        let (has_succeeded, gas) = outcomes[1];
+        assert!(has_succeeded && gas < usual[1].1 + U256::from(1_000), "{slots} slots: {outcomes:?}");
         assert_eq!([outcomes[0], outcomes[2]], [usual[0], usual[2]], "{slots} slots");
     }
 }

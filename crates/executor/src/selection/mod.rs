@@ -2,10 +2,11 @@
 //!
 //! - Low gas limits run first, so a vault that uses more than in the simulation takes gas only from those with higher limits.
 //! - Where the entry point caps each limit, the transaction has gas for all limits, as far as that is possible.
+//! - After a transaction whose gas did not last, the vaults that ran in it count with their whole limits for a while.
 //! - A vault that was crowded out goes first in the next transaction. If the first one does not run, that is its own fault,
 //!   and it has to [wait](crate::backoff).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
@@ -13,7 +14,7 @@ use ditto_chain::RpcError;
 use crate::backoff::RefusalBackoff;
 use crate::batch::{Batch, Method};
 use crate::contracts::Workflow;
-use crate::packing::{Success, at_most, needed, take};
+use crate::packing::{AROUND_RUN, Success, at_most, needed, take};
 
 /// Maximum number of simulations of the exact transaction at one block.
 const ROUNDS: usize = 4;
@@ -36,6 +37,9 @@ impl Selection<'_> {
         mut found: Vec<Success>,
         check: impl Fn(Batch) -> F,
     ) -> Result<Option<Batch>, RpcError> {
+        for run in found.iter_mut().filter(|run| self.records.may_overrun(run.workflow.vaultAddress, self.block)) {
+            run.gas_used = run.gas_used.max(run.gas_limit);
+        }
         let mut batch = self.pack(&found);
         for rounds_left in (0..ROUNDS).rev() {
             let count = batch.runs.len();
@@ -54,20 +58,33 @@ impl Selection<'_> {
             };
             // Exactly the simulated list is sent, in the same order.
             if !done.contains(&false) {
+                self.note_unpacked(&found, &batch);
                 return Ok(Some(batch));
             }
             let vaults: Vec<Address> = batch.runs.iter().map(|run| run.workflow.vaultAddress).collect();
             note_left_out(self.records, &vaults, &done, self.block);
-            let starved = done.iter().rev().take_while(|done| !**done).count();
-            if starved > 1 && rounds_left > 1 {
-                // The first of them may have used up the gas of the others.
-                found.retain(|run| run.workflow.vaultAddress != vaults[count - starved]);
-                batch = self.pack(&found);
-            } else {
+            if done[0] {
                 batch.runs = batch.runs.into_iter().zip(done).filter_map(|(run, done)| done.then_some(run)).collect();
+            } else {
+                // It may have used up the gas of the others.
+                found.retain(|run| run.workflow.vaultAddress != vaults[0]);
+                batch = self.pack(&found);
+            }
+            if rounds_left == 1 {
+                // The first one is now either sent or has to wait, so it cannot keep its place.
+                batch.runs.truncate(1);
             }
         }
         Ok(None)
+    }
+
+    /// Records the vaults that the transaction has no room for.
+    fn note_unpacked(&self, found: &[Success], batch: &Batch) {
+        let vault = |run: &Success| run.workflow.vaultAddress;
+        let packed: BTreeSet<Address> = batch.runs.iter().map(vault).collect();
+        for unpacked in found.iter().map(vault).filter(|vault| !packed.contains(vault)) {
+            self.records.leave_out(unpacked, self.block);
+        }
     }
 
     fn pack(&self, found: &[Success]) -> Batch {
@@ -110,7 +127,13 @@ impl Mined {
         let is_explained = |workflow: &Workflow| {
             self.succeeded.contains(workflow) || self.incidents.contains_key(&workflow.vaultAddress)
         };
-        note_left_out(records, &vaults, &Vec::from_iter(sent.iter().map(is_explained)), block);
+        let explained = Vec::from_iter(sent.iter().map(is_explained));
+        note_left_out(records, &vaults, &explained, block);
+        let starved = explained.iter().filter(|is_explained| !**is_explained).count() as u64;
+        if starved > 0 {
+            let ran: BTreeSet<Address> = self.succeeded.iter().map(|workflow| workflow.vaultAddress).collect();
+            ran.into_iter().for_each(|vault| records.overran(vault, starved * AROUND_RUN, block));
+        }
         self.succeeded.iter().for_each(|workflow| records.served(workflow.vaultAddress));
         self.incidents.iter().for_each(|(vault, gas)| records.incident(*vault, *gas, block));
     }
