@@ -28,7 +28,8 @@ abstract contract Turns is Epochs {
         uint256 point;
     }
 
-    UsedTurn private _used;
+    /// It starts as nonzero, so that the first run does not pay for a new storage slot.
+    UsedTurn private _used = UsedTurn(0, 1, address(0));
 
     /// @inheritdoc IDittoEntryPoint
     function isValidExecutor(uint256 blockNumber, address executor) external view returns (bool) {

@@ -22,6 +22,8 @@ const MOST_BLOCKS: u64 = 65_536;
 const GAS_PER_BLOCK: u64 = 10_000;
 /// Incidents are forgotten after this many times the last wait, so that a rare one never adds up to a long wait.
 const FORGOTTEN_AFTER_WAITS: u64 = 16;
+/// Lists stay short for this many blocks after a revert, in which the vault that caused it comes up again.
+const SHORTENED_BLOCKS: u64 = 64;
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Entry {
@@ -37,6 +39,8 @@ struct Records {
     left_out: HashMap<Address, u64>,
     /// The vaults that ran in a transaction whose gas did not last. One of them used more than in the simulation.
     overrunning: HashMap<Address, Entry>,
+    /// After a whole transaction reverted: the most workflows of the next ones, and the block at which that ends.
+    shortened: Option<(usize, u64)>,
 }
 
 /// The records by vault, shared by the `send` and `choose` stages. Cheap to clone.
@@ -70,6 +74,21 @@ impl RefusalBackoff {
     /// Records that this vault may have used up the gas of later workflows, whose attempts wasted this much.
     pub(crate) fn overran(&self, vault: Address, gas: u64, block: u64) {
         extend(&mut self.0.lock().overrunning, vault, gas, block);
+    }
+
+    /// Records that one of these vaults made a whole transaction revert. Lists are halved until that vault is alone.
+    pub(crate) fn reverted(&self, vaults: &[Address], gas: u64, block: u64) {
+        let Some(first) = vaults.first() else { return };
+        let is_alone = vaults.iter().all(|vault| vault == first);
+        if is_alone {
+            self.incident(*first, gas, block);
+        }
+        self.0.lock().shortened = (!is_alone).then_some((vaults.len() / 2, block + SHORTENED_BLOCKS));
+    }
+
+    /// The most workflows of a transaction at this block.
+    pub(crate) fn longest_list(&self, block: u64) -> usize {
+        self.0.lock().shortened.filter(|(_, until)| block < *until).map_or(usize::MAX, |(length, _)| length)
     }
 
     /// Whether a transaction must expect this vault to use its whole limit.
@@ -145,6 +164,17 @@ mod tests {
         assert_eq!(ends(1_000), Some(1_008));
         backoff.incident(workflow(1, 1).vaultAddress, 10_000_000, 1_008);
         assert_eq!(ends(1_008), Some(3_008));
+    }
+
+    #[test]
+    fn reverts_halve_the_list_until_one_vault_is_left() {
+        let backoff = RefusalBackoff::default();
+        let vaults: Vec<Address> = (0..4).map(|vault| workflow(vault, 1).vaultAddress).collect();
+        backoff.reverted(&vaults, 10_000_000, 100);
+        assert_eq!((backoff.longest_list(101), backoff.longest_list(100 + SHORTENED_BLOCKS)), (2, usize::MAX));
+        assert!(!backoff.waits(&workflow(3, 1), 101));
+        backoff.reverted(&[vaults[3]; 2], 10_000_000, 102);
+        assert!(backoff.waits(&workflow(3, 1), 1_000) && backoff.longest_list(103) == usize::MAX);
     }
 
     #[test]

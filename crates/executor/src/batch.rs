@@ -57,3 +57,7 @@ pub(crate) fn workflows_in(data: &[u8]) -> Vec<Workflow> {
         _ => Vec::new(),
     }
 }
+
+pub(crate) fn is_takeover(data: &[u8]) -> bool {
+    data.starts_with(&takeOverCall::SELECTOR)
+}

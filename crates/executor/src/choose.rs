@@ -187,6 +187,8 @@ impl Choose {
         let latest = self.heads.latest().map_or(0, |head| head.number).max(now.head.number);
         let arrives = latest + 1 + (latest - now.head.number) / SENDING_PART;
         let is_known_own = now.role == Role::OnDuty && arrives <= now.head.number + 2;
-        arrives > now.next_slot().last && !is_known_own && !self.turn.is_coming(arrives)
+        // A takeover reverts in any later turn.
+        let is_own = is_known_own || (!now.may_take_over() && self.turn.is_coming(arrives));
+        arrives > now.next_slot().last && !is_own
     }
 }

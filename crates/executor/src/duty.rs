@@ -128,7 +128,7 @@ impl Duty {
     /// Credits a turn that is ending with the run in flight, whose receipt the last stage has not seen yet.
     async fn credit_last_run(&self, before: &Situation, now: &Situation) {
         let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
-        let is_ending = !is_on_duty || before.slot() != now.slot();
+        let is_ending = !is_on_duty || before.turn() != now.turn();
         let flight = self.flying.get().filter(|flight| flight.payload.purpose == Purpose::Run);
         let Some(flight) = flight.filter(|_| is_ending && self.turn.lacks_run()) else { return };
         let has_run = if now.nonce > flight.nonce() {
@@ -137,7 +137,7 @@ impl Duty {
             receipts.iter().flatten().all(|receipt| receipt.status != 0)
         } else {
             // It has just been sent, and can land in this executor's next turn.
-            let is_first = flight.submission.signed.len() == 1;
+            let is_first = flight.submission.signed.len() == 1 && !self.turn.is_hindered();
             is_on_duty && is_first && now.head.number < flight.since + self.config.patience_blocks
         };
         if has_run {
@@ -192,12 +192,12 @@ impl Duty {
 
     /// Logs the role once per slot, and whenever it changes. Waiting is not an error and needs no retry.
     fn log_role(&mut self, now: &Situation) {
-        let slot = now.slot();
+        let (epoch, slot) = now.turn();
         let on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
-        self.end(self.turn.begin(on_duty.then_some((now.epoch.number, slot))));
+        self.end(self.turn.begin(on_duty.then_some((epoch, slot))));
         if self.said != Some((now.role, slot)) {
             self.said = Some((now.role, slot));
-            tracing::info!(block = now.head.number, epoch = now.epoch.number, slot, "{}", now.role.said());
+            tracing::info!(block = now.head.number, epoch, slot, "{}", now.role.said());
         }
         if self.turn.is_second() {
             return;

@@ -14,7 +14,7 @@ use ditto_tx::{Account, Broadcast, Call, Fees, NodeReply, Poll, Receipt, Status,
 use metrics::counter;
 
 use crate::backoff::RefusalBackoff;
-use crate::batch::workflows_in;
+use crate::batch::{is_takeover, workflows_in};
 use crate::config::ExecutorConfig;
 use crate::flight::{Flight, InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
@@ -30,6 +30,9 @@ use crate::turn::Turn;
 const MAX_HEAD_AGE: u64 = 60;
 /// Maximum number of transactions awaiting confirmation. A slot has only a few.
 const UNCONFIRMED: usize = 64;
+/// The most gas of a transaction that reverts before any run, because its turn is over: once, and for each listed workflow.
+const MISSED_TURN_GAS: u64 = 80_000;
+const LISTED_GAS: u64 = 6_200;
 
 pub struct Transactions {
     pub node: Node,
@@ -226,11 +229,15 @@ impl Transactions {
     /// A transaction that is not mined yet. A run that would be mined after the turn is cancelled, because it would revert,
     /// and until then keep the nonce.
     async fn wait_on(&mut self, now: &Situation, flight: Flight) {
-        let over = !matches!(now.role, Role::OnDuty | Role::Ending) && !now.may_take_over();
+        let is_on_duty = matches!(now.role, Role::OnDuty | Role::Ending);
+        let over = !now.may_take_over() && (!is_on_duty || is_takeover(&flight.payload.data));
         let Some(last) = flight.submission.signed.last() else { return };
         // A bundle is valid for one block, so it needs no cancellation. Runs that are still due are found again.
         if let Some(block) = self.broadcast.block_of(last) {
             if block <= now.head.number {
+                if flight.payload.purpose == Purpose::Run {
+                    self.turn.hindered(SkipReason::Late);
+                }
                 self.flying.set(None);
                 release_nonce(&self.account, flight.nonce());
             }
@@ -283,7 +290,7 @@ impl Transactions {
             let nonce = flight.nonce();
             match tracker.status(rpc, &poll, &flight.submission).await {
                 Status::Mined(receipt) => {
-                    if flight.payload.purpose == Purpose::Run && receipt.status != 0 {
+                    if flight.payload.purpose == Purpose::Run {
                         self.note_runs(now, &flight, receipt);
                     }
                     if self.mined.len() == UNCONFIRMED {
@@ -303,13 +310,20 @@ impl Transactions {
     }
 
     fn note_runs(&self, now: &Situation, flight: &Flight, receipt: &Receipt) {
+        // If a transaction was mined that had been replaced, its list is not known.
+        let is_last = receipt.transaction_hash == flight.submission.last_hash();
+        let sent = if is_last { workflows_in(&flight.payload.data) } else { Vec::new() };
+        if receipt.status == 0 {
+            if receipt.gas_used > MISSED_TURN_GAS + LISTED_GAS * sent.len() as u64 {
+                let vaults: Vec<_> = sent.iter().map(|workflow| workflow.vaultAddress).collect();
+                self.doubts.reverted(&vaults, receipt.gas_used, now.head.number);
+            }
+            return;
+        }
         // A late receipt may belong to an earlier turn.
         if receipt.block_number >= now.next_slot().first {
             self.turn.sent();
         }
-        // If a transaction was mined that had been replaced, its list is not known.
-        let is_last = receipt.transaction_hash == flight.submission.last_hash();
-        let sent = if is_last { workflows_in(&flight.payload.data) } else { Vec::new() };
         receipt::of_vaults(receipt, self.node.entry_point).note(&self.doubts, &sent, now.head.number);
     }
 

@@ -83,6 +83,12 @@ impl Situation {
         (self.head.number + 1).saturating_sub(self.epoch.startBlock.to()) / size
     }
 
+    /// The next block's epoch, and its slot in that epoch.
+    pub(crate) fn turn(&self) -> (u32, u64) {
+        let epoch = self.next_slot().epoch;
+        (epoch, if epoch == self.epoch.number { self.slot() } else { 0 })
+    }
+
     /// The slot of the next block, which may be the first one of the next epoch.
     #[must_use]
     pub fn next_slot(&self) -> Slot {

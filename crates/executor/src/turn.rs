@@ -203,6 +203,11 @@ impl Turn {
         self.0.state.lock().seen.as_ref().is_some_and(|seen| !seen.sent)
     }
 
+    /// Whether an attempt in the current turn has failed.
+    pub(crate) fn is_hindered(&self) -> bool {
+        self.0.state.lock().seen.as_ref().is_some_and(|seen| seen.skip_reason.is_some())
+    }
+
     /// Records why no executor runs anything, if that is so. It is reported with the next block.
     pub(crate) fn warn(&self, why: Option<String>) {
         self.0.state.lock().warning = why;

@@ -49,10 +49,16 @@ impl Selection<'_> {
             let done = match check(batch.clone()).await {
                 Ok(done) if done.len() == count => done,
                 Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error),
-                Err(error) if count == 1 && rounds_left == ROUNDS - 1 && found.len() == 1 => return Err(error),
+                failed if count == 1 => {
+                    // With no other workflow, the endpoint is the likelier cause.
+                    if found.len() > 1 {
+                        self.records.incident(batch.runs[0].workflow.vaultAddress, 0, self.block);
+                    }
+                    return failed.map(|_| None);
+                }
                 failed => {
-                    tracing::warn!(workflows = count, error = ?failed.err(), "a list fails as a whole; trying half of it");
-                    batch.runs.truncate(count / 2);
+                    tracing::warn!(workflows = count, error = ?failed.err(), "a list fails as a whole; trying a part");
+                    batch.runs.truncate(if rounds_left == 1 { 1 } else { count / 2 });
                     continue;
                 }
             };
@@ -102,7 +108,8 @@ impl Selection<'_> {
             }
         }
         let others = found.iter().filter(|run| !first.contains(run));
-        let runs = take(&first, others, self.gas);
+        let mut runs = take(&first, others, self.gas);
+        runs.truncate(self.records.longest_list(self.block));
         let gas = match self.method {
             // More gas would let a vault burn more.
             Method::Uncapped => needed(&runs),
