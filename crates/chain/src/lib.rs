@@ -126,6 +126,7 @@ pub mod internal {
     #[cfg(unix)]
     pub use crate::{
         heads::{read_head, subscribe_heads, unconfirmed_pin},
+        log_reader::{LastLog, last_log},
         registration::registration,
         released_code::released,
     };

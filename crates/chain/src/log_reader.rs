@@ -142,6 +142,53 @@ impl LogPager {
     }
 }
 
+/// The result of a search backwards.
+pub enum LastLog<T> {
+    Found(T),
+    /// The endpoint returned no such log. It may have pruned one without saying so.
+    NotReturned,
+    /// The requests ran out before the first block.
+    Abandoned,
+}
+
+/// As [`Rpc::find_last_log`], but says whether the search was complete.
+///
+/// # Errors
+/// The same.
+pub async fn last_log<T>(
+    rpc: &Rpc,
+    anchor: BlockNumHash,
+    filter: &LogFilter,
+    requests: usize,
+    mut select: impl FnMut(&Log) -> Option<T>,
+) -> Result<LastLog<T>, RpcError> {
+    let (reader, usual) = (Reader::new(rpc, anchor), rpc.limits().log_blocks);
+    let (mut to, mut blocks, mut growth) = (filter.to, usual, 2);
+    for _ in 0..requests {
+        let from = filter.from.max(to.saturating_sub(blocks - 1));
+        match reader.read(LogFilter { from, to, ..filter.clone() }).await {
+            Ok(logs) => {
+                if let Some(found) = logs.iter().rev().find_map(&mut select) {
+                    return Ok(LastLog::Found(found));
+                }
+                if from == filter.from {
+                    return Ok(LastLog::NotReturned);
+                }
+                (to, blocks) = (from - 1, blocks.saturating_mul(growth));
+            }
+            Err(error) => {
+                // A long page may just time out.
+                let is_refusal = blocks > usual || matches!(error, RpcError::Node { .. } | RpcError::TooLarge { .. });
+                if !is_refusal || from >= to {
+                    return Err(error);
+                }
+                (blocks, growth) = ((to - from).div_ceil(2), 1);
+            }
+        }
+    }
+    Ok(LastLog::Abandoned)
+}
+
 impl Rpc {
     /// The logs of a filter on the chain that ends in `anchor`, by block and index.
     ///
@@ -167,32 +214,12 @@ impl Rpc {
         anchor: BlockNumHash,
         filter: &LogFilter,
         requests: usize,
-        mut select: impl FnMut(&Log) -> Option<T>,
+        select: impl FnMut(&Log) -> Option<T>,
     ) -> Result<Option<T>, RpcError> {
-        let (reader, usual) = (Reader::new(self, anchor), self.limits().log_blocks);
-        let (mut to, mut blocks, mut growth) = (filter.to, usual, 2);
-        for _ in 0..requests {
-            let from = filter.from.max(to.saturating_sub(blocks - 1));
-            match reader.read(LogFilter { from, to, ..filter.clone() }).await {
-                Ok(logs) => {
-                    let found = logs.iter().rev().find_map(&mut select);
-                    if found.is_some() || from == filter.from {
-                        return Ok(found);
-                    }
-                    (to, blocks) = (from - 1, blocks.saturating_mul(growth));
-                }
-                Err(error) => {
-                    // A long page may just time out.
-                    let is_refusal =
-                        blocks > usual || matches!(error, RpcError::Node { .. } | RpcError::TooLarge { .. });
-                    if !is_refusal || from >= to {
-                        return Err(error);
-                    }
-                    (blocks, growth) = ((to - from).div_ceil(2), 1);
-                }
-            }
-        }
-        Ok(None)
+        Ok(match last_log(self, anchor, filter, requests, select).await? {
+            LastLog::Found(found) => Some(found),
+            LastLog::NotReturned | LastLog::Abandoned => None,
+        })
     }
 
     /// The endpoint's block at this number, as an anchor for callers that have no pin. The headers before it are

@@ -12,6 +12,7 @@ mod follow;
 pub(crate) mod guarded;
 mod last_good;
 mod notice;
+mod past;
 pub(crate) mod pending;
 mod validation;
 
@@ -76,6 +77,10 @@ pub struct Announcement {
     text: Option<String>,
     broken: Option<String>,
     notice: Option<Notice>,
+    /// The end of the notice, if the text before this one was not found.
+    unexplained_until: Option<u64>,
+    /// The changes that apply if the text would alter past slots, and the Unix time of the text.
+    corrected: Option<(Changes, u64)>,
     /// The announced registry in force, if it does not have a release's code.
     foreign_registry: Option<Address>,
 }
@@ -123,7 +128,10 @@ impl Announcement {
     /// Adds what follows from earlier texts, with at most `requests` requests for each, and checks the registry's code.
     async fn in_force(self, rpc: &Rpc, block: B256, requests: usize) -> Result<Self, RpcError> {
         let mut announcement = self.or_last_good(rpc, block).await?;
-        let notice = announcement.find_notice(rpc, block, requests).await?;
+        let mut recent = Vec::new();
+        let notice = announcement.find_notice(rpc, block, requests, &mut recent).await?;
+        announcement.corrected = past::corrected(&recent).zip(recent.first().map(|newest| newest.time));
+        announcement.unexplained_until = notice.as_ref().filter(|it| it.settled.is_none()).map(|it| it.ends);
         // Only a node needs the earlier text to be safe.
         announcement.notice = notice.filter(|notice| notice.settled.is_some() || requests == NODE_SEARCH);
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&announcement.registry_key()));
@@ -159,8 +167,19 @@ impl Announcement {
             (of_chain("entry_point"), json!(entry_point)),
         ];
         let schedule = SlotSchedule { genesis_seconds: genesis, slot_seconds: slot_seconds.into() };
-        let (text, broken, notice, foreign_registry) = (Some(text), None, None, None);
-        Ok(Self { chain, contract, obls, facts, schedule, text, broken, notice, foreign_registry })
+        Ok(Self {
+            chain,
+            contract,
+            obls,
+            facts,
+            schedule,
+            text: Some(text),
+            broken: None,
+            notice: None,
+            unexplained_until: None,
+            corrected: None,
+            foreign_registry: None,
+        })
     }
 
     /// The text in force.
@@ -234,7 +253,11 @@ impl Announcement {
 
     /// The editions and changes for a node with these rules.
     fn rules_for(&self, network: &NetworkConfig) -> Result<(Later, Changes), ConfigError> {
-        let (applied, changes) = (self.announced()?, self.extensions(self.text()).changes);
+        let applied = self.announced()?;
+        let changes = match &self.corrected {
+            Some((changes, _)) => changes.clone(),
+            None => self.extensions(self.text()).changes,
+        };
         let Some(notice) = &self.notice else { return Ok((applied.later(), changes)) };
         let mut current = Layers::new();
         current.announced(self.contract, self.text())?;
@@ -427,6 +450,8 @@ mod tests {
             text,
             broken,
             notice,
+            unexplained_until: None,
+            corrected: None,
             foreign_registry,
         }
     }

@@ -44,7 +44,8 @@ impl Network {
         self.text.replace(&old, &registry.to_string())
     }
 
-    fn used(&self) -> Result<Used, String> {
+    /// The configuration and the rules of a node without a file that starts now.
+    fn started(&self) -> Result<(Value, NetworkConfig), String> {
         let chain = &self.founder.chain;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let announcement =
@@ -54,9 +55,18 @@ impl Network {
         let config: Value = layers.load().unwrap().value;
         let network: NetworkConfig = serde_json::from_value(config["network"].clone()).unwrap();
         announcement.adopt(&network);
-        let head: Value = chain.request("eth_getBlockByNumber", json!(["latest", false]));
+        Ok((config, network))
+    }
+
+    fn slot(&self, network: &NetworkConfig) -> u64 {
+        let head: Value = self.founder.chain.request("eth_getBlockByNumber", json!(["latest", false]));
         let now = u64::from_str_radix(&head["timestamp"].as_str().unwrap()[2..], 16).unwrap();
-        let slot = network.schedule().slot_at_ms(now * 1_000).unwrap();
+        network.schedule().slot_at_ms(now * 1_000).unwrap()
+    }
+
+    fn used(&self) -> Result<Used, String> {
+        let (config, network) = self.started()?;
+        let slot = self.slot(&network);
         let registry = serde_json::from_value(config["chains"]["1"]["contracts"]["registry"].clone()).unwrap();
         let edition = network.edition(slot);
         Ok(Used { registry, tip: network.at(slot).terms(edition).priority_fee_wei, edition })
@@ -93,6 +103,29 @@ fn a_registry_a_fee_and_an_older_edition_wait_seven_days() {
 
     network.announce(&hostile.replace("45000000000", "7"));
     assert_eq!(network.used().unwrap().tip, 7, "a lower fee needs no notice");
+}
+
+#[test]
+fn a_history_that_is_too_long_to_read_stays_reported() {
+    let network = Network::found();
+    let hostile = format!("{}#: changes.0.priority_fee_wei = 45000000000\n", network.text);
+    for _ in 0..257 {
+        network.announce(&hostile);
+    }
+    assert_eq!(network.founder.pending(), ["AttestationCenter.announcement"]);
+    assert!(network.used().unwrap_err().contains("does not return the one before it"));
+}
+
+#[test]
+fn a_rule_for_past_slots_applies_only_to_later_ones() {
+    let network = Network::found();
+    network.founder.chain.skip_days(1);
+    network.announce(&format!("{}#: changes.1.event_catch_up_slots = 77\n", network.text));
+    assert_eq!(network.founder.pending(), ["AttestationCenter.announcement"]);
+    let (_, rules) = network.started().unwrap();
+    let is_changed = |slot| rules.at(slot).event_catch_up_slots == 77;
+    let now = network.slot(&rules);
+    assert!(!is_changed(1) && !is_changed(now) && is_changed(now + 10));
 }
 
 #[test]

@@ -7,8 +7,9 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{B256, U64};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent};
-use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, announcedAtCall};
+use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, OwnershipTransferred, announcedAtCall};
 use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::internal::{LastLog, last_log};
 use ditto_chain::{Anchor, LogFilter, Request, Rpc, RpcError};
 use ditto_protocol::clock::Slot;
 use serde::Deserialize;
@@ -16,6 +17,7 @@ use serde_json::json;
 
 use super::Announcement;
 use super::guarded::{self, NOTICE_SECONDS};
+use super::past::Text;
 use super::validation::parse;
 
 /// Requests for one text's log. A node's cover four years of Ethereum, or three months of Base, in pages of 2,000 blocks.
@@ -64,8 +66,15 @@ pub(super) async fn optional<C: SolCall>(
 }
 
 impl Announcement {
-    /// The notice of this text at a block; `None` if it has ended, or the network gives none.
-    pub(super) async fn find_notice(&self, rpc: &Rpc, hash: B256, requests: usize) -> Result<Option<Notice>, RpcError> {
+    /// The notice of this text at a block; `None` if it has ended, or the network gives none. `recent` receives the
+    /// complete texts that were read for that, the newest first.
+    pub(super) async fn find_notice(
+        &self,
+        rpc: &Rpc,
+        hash: B256,
+        requests: usize,
+        recent: &mut Vec<Text>,
+    ) -> Result<Option<Notice>, RpcError> {
         let parse = |text: &str| parse(self.contract, text, self.chain, self.schedule).ok();
         // Where sets do not wait, governance needs no announcement to take control.
         let waits = optional(rpc, self.obls, OBLS::settleSecondsCall {}, hash).await?.unwrap_or_default() != 0;
@@ -88,10 +97,10 @@ impl Announcement {
         for count in 0..MAX_TEXTS {
             let is_unknown = count == 0 && is_recent.is_none();
             let (text, block, time) = match texts.previous(first, founded).await {
-                Ok(Some(found)) => found,
-                Ok(None) | Err(RpcError::Node { .. }) if is_unknown => return Ok(None),
-                Ok(None) if count > 0 => return Ok(Some(Notice { settled: Some(String::new()), ..notice })),
-                Ok(None) | Err(RpcError::Node { .. }) => break,
+                Ok(Previous::Text { text, block, time }) => (text, block, time),
+                Ok(_) | Err(RpcError::Node { .. }) if is_unknown => return Ok(None),
+                Ok(Previous::None) if count > 0 => return Ok(Some(Notice { settled: Some(String::new()), ..notice })),
+                Ok(_) | Err(RpcError::Node { .. }) => break,
                 Err(error) => return Err(error),
             };
             first = 0;
@@ -100,6 +109,9 @@ impl Announcement {
                 continue;
             };
             let (own, rules) = (guarded::of(&parsed.announced), parsed.announced.network.later());
+            if parsed.missing.is_none() {
+                recent.push(Text { time, announced: parsed.announced });
+            }
             if own != values {
                 (values, replaced, is_current) = (own, later, false);
             }
@@ -115,8 +127,22 @@ impl Announcement {
             }
             later = time;
         }
-        Ok(Some(notice))
+        // The last text may have changed anything.
+        let ends = announced_at.map_or(notice.ends, |time| time.saturating_to::<u64>() + NOTICE_SECONDS);
+        Ok(Some(Notice { ends, ..notice }))
     }
+}
+
+/// What precedes an announcement.
+enum Previous {
+    Text {
+        text: String,
+        block: u64,
+        time: u64,
+    },
+    /// The search has reached the log of the contract's creation, so no log was pruned.
+    None,
+    Unknown,
 }
 
 /// Reads a contract's announcements, the newest first.
@@ -130,25 +156,35 @@ struct Texts<'a> {
 }
 
 impl Texts<'_> {
-    /// The next text from block `first` on, with its block and time. `founded` is the block of the first operator set.
-    async fn previous(&mut self, first: u64, founded: u64) -> Result<Option<(String, u64, u64)>, RpcError> {
+    /// The next text from block `first` on. `founded` is the block of the first operator set.
+    async fn previous(&mut self, first: u64, founded: u64) -> Result<Previous, RpcError> {
         let before = self.before;
         let earlier = |log: &Log| {
             let position = log.block_number.zip(log.log_index).filter(|position| *position < before)?;
+            // Only the constructor transfers the ownership from nobody.
+            if log.topics().starts_with(&[OwnershipTransferred::SIGNATURE_HASH, B256::ZERO]) {
+                return Some(None);
+            }
             // The decoder replaces bytes that are no UTF-8, as it does for the stored text.
-            Some((Announced::decode_log_data(log.data()).ok()?.text, position))
+            Some(Some((Announced::decode_log_data(log.data()).ok()?.text, position)))
         };
+        let topics = vec![vec![Announced::SIGNATURE_HASH, OwnershipTransferred::SIGNATURE_HASH]];
         let ranges = [(founded.max(first), before.0, self.requests), (first, founded.min(before.0), QUICK_SEARCH)];
+        let mut has_gap = false;
         for (from, to, requests) in ranges.into_iter().filter(|(from, to, _)| from <= to) {
-            let filter =
-                LogFilter { address: vec![self.contract], topics: vec![vec![Announced::SIGNATURE_HASH]], from, to };
-            if let Some((text, position)) = self.rpc.find_last_log(self.anchor, &filter, requests, earlier).await? {
-                self.before = position;
-                let block: Block = self.rpc.ask_for(Request::block(position.0)).await?;
-                return Ok(Some((text, position.0, block.timestamp.to())));
+            let filter = LogFilter { address: vec![self.contract], topics: topics.clone(), from, to };
+            match last_log(self.rpc, self.anchor, &filter, requests, earlier).await? {
+                LastLog::Found(Some((text, position))) => {
+                    self.before = position;
+                    let block: Block = self.rpc.ask_for(Request::block(position.0)).await?;
+                    return Ok(Previous::Text { text, block: position.0, time: block.timestamp.to() });
+                }
+                LastLog::Found(None) if !has_gap => return Ok(Previous::None),
+                LastLog::Found(None) | LastLog::NotReturned => {}
+                LastLog::Abandoned => has_gap = true,
             }
         }
-        Ok(None)
+        Ok(Previous::Unknown)
     }
 }
 

@@ -23,8 +23,19 @@ alloy::sol! {
 }
 
 /// The values of [`Noticed::kind`].
-pub const NOTICED_KINDS: [&str; 10] =
-    ["registry", "fees", "pin_lag", "stake", "grace", "power_source", "rescue", "challenges", "stake_terms", "slasher"];
+pub const NOTICED_KINDS: [&str; 11] = [
+    "registry",
+    "fees",
+    "pin_lag",
+    "stake",
+    "grace",
+    "power_source",
+    "rescue",
+    "challenges",
+    "stake_terms",
+    "slasher",
+    "announcement",
+];
 /// OBLS's `_source`, whose low 64 bits are the `maxSetLifetime` that its power source has claimed.
 const SOURCE_SLOT: B256 = B256::with_last_byte(4);
 const FOREIGN_MANAGER: &str = ", which is NOT this network's ChallengeManager, and may choose the set";
@@ -225,6 +236,13 @@ impl Announcement {
         let parse = |text: &str| parse(self.contract, text, self.chain, self.schedule).ok();
         let Some(current) = parse(self.text()).map(|parsed| parsed.announced) else { return Vec::new() };
         let mut all = Vec::new();
+        if let Some(from) = self.unexplained_until {
+            let detail = "the announcement was replaced, and the earlier one was not found, so the registry and the fees may change";
+            all.push(Noticed { kind: "announcement", detail: detail.to_owned(), from });
+        } else if let Some((_, time)) = self.corrected {
+            let detail = "the announcement changes rules of past slots; nodes apply those rules only to later slots";
+            all.push(Noticed { kind: "announcement", detail: detail.to_owned(), from: time + NOTICE_SECONDS });
+        }
         let settled = self.settled().and_then(parse).filter(|parsed| parsed.missing.is_none());
         if let Some((old, notice)) = settled.as_ref().map(|parsed| &parsed.announced).zip(self.notice.as_ref()) {
             let mut add = |kind, detail| all.push(Noticed { kind, detail, from: notice.ends });
