@@ -42,6 +42,10 @@ fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings)
         let Contract { kind, chain, address } = contract;
         if kind == Kind::Registry && is_inherited(planner, deployment, contract)? {
             findings.ok("code", kind.name(), format!("{address} is a release's, and serves the preceding network too"));
+        } else if deployment.is_earlier_entry_point(planner, contract)? {
+            let detail =
+                format!("{address} is of release 0.4: under Glamsterdam, a vault can revert an executor's transaction");
+            findings.warn("code", kind.name(), detail, "deploy the revision with `revised_entry_point = true`");
         } else if !matches_template(&planner.fork(chain)?.code(address)?, &kind.artifact().deployed_bytecode) {
             let fix = "run `check` of the release that deployed it; if that fails too, do not use this network";
             findings.fail("code", kind.name(), format!("{address} does not have this release's code"), fix);

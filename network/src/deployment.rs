@@ -2,18 +2,22 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, keccak256};
+use alloy::primitives::{Address, B256, b256, keccak256};
 use alloy::sol_types::SolValue;
 use ditto_core::onchain_config::{Announced, validate};
 use ditto_protocol::clock::SlotSchedule;
 
 use crate::announcement;
+use crate::bindings::NetworkDeployer::{recordOfCall, recordOfReturn};
 use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
 use crate::layout::Layout;
 use crate::planner::Planner;
 use crate::spec::Spec;
+
+/// The hash of the DittoEntryPoint's creation code in release 0.4.
+const EARLIER_ENTRY_POINT: B256 = b256!("0x7492a03e317e5ec7c24c05ad2a635c1c562c005c2d292a0c894067f0b36e3218");
 
 /// The getters through which contracts refer to each other, in an order that reaches them all.
 pub const LINKS: &[(Kind, &str, Kind)] = &[
@@ -166,20 +170,35 @@ impl Deployment {
     /// The constructor's arguments, if the contract was provably created from this release's code.
     pub(crate) fn origin(&self, planner: &mut Planner, contract: Contract) -> Result<Option<Vec<u8>>> {
         let kind = contract.kind;
-        let Some(layout) = self.layout.filter(|layout| layout.address(kind) == contract.address) else {
-            return Ok(None);
-        };
+        let Some(layout) = self.layout_of(contract) else { return Ok(None) };
         // A CREATE2 address commits to the code. The factory passes its argument on to the account.
         if let Some((_, arguments)) = layout.create2(if kind == Kind::Account { Kind::AccountFactory } else { kind }) {
             return Ok(planner.exists(contract)?.then_some(arguments));
         }
-        let deployer = Contract { chain: contract.chain, ..layout.contract(Kind::Deployer) };
-        let record = planner
-            .try_read(deployer, crate::bindings::NetworkDeployer::recordOfCall { deployed: contract.address })?;
+        let record = record_of(planner, layout, contract)?;
         Ok(record
             .filter(|record| record.codeHash == keccak256(&kind.artifact().bytecode))
             .map(|record| record.arguments.into()))
     }
+
+    /// Whether the network has deployed this contract with the code that the DittoEntryPoint had in release 0.4.
+    pub(crate) fn is_earlier_entry_point(&self, planner: &mut Planner, contract: Contract) -> Result<bool> {
+        let layout = self.layout_of(contract).filter(|_| contract.kind == Kind::DittoEntryPoint);
+        let Some(layout) = layout else { return Ok(false) };
+        Ok(record_of(planner, layout, contract)?.is_some_and(|record| record.codeHash == EARLIER_ENTRY_POINT))
+    }
+
+    /// The network's layout, if the contract has its address from it. A DittoEntryPoint may be the first or the second.
+    fn layout_of(&self, contract: Contract) -> Option<Layout> {
+        let layout = self.layout?;
+        let layouts = [false, true].map(|is_revised| layout.with_revised_entry_point(is_revised));
+        layouts.into_iter().find(|layout| layout.address(contract.kind) == contract.address)
+    }
+}
+
+fn record_of(planner: &mut Planner, layout: Layout, contract: Contract) -> Result<Option<recordOfReturn>> {
+    let deployer = Contract { chain: contract.chain, ..layout.contract(Kind::Deployer) };
+    planner.try_read(deployer, recordOfCall { deployed: contract.address })
 }
 
 /// The power source, if it is an InternalTaskHandler and not a key or a Safe.

@@ -1,8 +1,9 @@
 //! Deploys the revised DittoEntryPoint into a network of an earlier release.
 
-use alloy::primitives::{Address, Bytes};
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::sol_types::SolValue;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use crate::chain::Chain;
 use crate::founder::Founder;
@@ -14,7 +15,14 @@ const WITH_KEY: &str = "revised_entry_point = true\n[network]\n";
 fn downgrade(founder: &Founder, entry_point: Address) {
     let creation = ditto_testing::entry_point::earlier_entry_point(founder.address, founder.contract("OblsRestaking"));
     let code: Bytes = founder.chain.request("eth_call", json!([{ "data": creation }, "latest"]));
-    founder.chain.request::<Value>("anvil_setCode", json!([entry_point, code]));
+    founder.chain.control("anvil_setCode", json!([entry_point, code]));
+    let deployer = founder.contract("NetworkDeployer");
+    let record = |slot: u64| keccak256((entry_point, U256::from(slot)).abi_encode());
+    let is_set =
+        |slot: &B256| !founder.chain.request::<B256>("eth_getStorageAt", json!([deployer, slot, "latest"])).is_zero();
+    let slot = (0..3).map(record).find(is_set).unwrap();
+    let hash = keccak256(ditto_testing::released::earlier_entry_point());
+    founder.chain.control("anvil_setStorageAt", json!([deployer, slot, hash]));
 }
 
 fn announces(chain: &Chain, center: Address, entry_point: Address) -> bool {
@@ -35,11 +43,15 @@ fn the_revision_is_deployed_beside_the_earlier_entry_point() {
     founder.send("apply");
     founder.assert_converged();
     assert!(founder.run("plan").to_string().contains("`revised_entry_point = true` deploys its revision"));
+    founder.send(&format!("power {}=1", founder.register(1)));
+    let check = format!("check --file none --contract-addr {center}");
+    assert!(founder.run(&check).to_string().contains("is of release 0.4"), "a warning, so the command succeeds");
 
     founder.edit(WITHOUT_KEY, WITH_KEY);
     assert!(founder.send("apply").to_string().contains("executor.earlier_entry_point"));
     founder.assert_converged();
     let revised = founder.contract("DittoEntryPoint");
     assert!(revised != earlier && announces(&founder.chain, center, revised));
+    assert!(!founder.run(&check).to_string().contains("is of release 0.4"));
     founder.refuses_edit(WITH_KEY, WITHOUT_KEY, "the revision is deployed");
 }
