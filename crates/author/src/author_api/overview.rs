@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
-use ditto_evaluator::internal::rendered;
+use ditto_evaluator::internal::{Code, rendered};
 use ditto_workflow::history::recent::Recent;
 use maud::{Markup, html};
 
@@ -168,11 +168,12 @@ fn of_account(Account { address, kind, entries, has_sessions }: &Account) -> Mar
     }
 }
 
-fn card(Entry { line, summary, .. }: &Entry) -> Markup {
+fn card(Entry { line, summary, diagnostics, .. }: &Entry) -> Markup {
     html! {
         div {
             h3 { (name(line)) " " (badge(line.state, line.failing)) }
             (layout::summary(summary.as_ref(), line.executed + line.executed_earlier))
+            @for note in diagnostics.iter().filter(|found| found.code == Code::ScriptNotRun) { p { small { (prose(&note.message)) } } }
         }
     }
 }

@@ -1,14 +1,13 @@
 //! Detects an account's type, and whether operators can act for it.
 
 use alloy::primitives::{Address, B256, Bytes, U256, address};
-use anyhow::{bail, ensure};
 use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::edition::Edition;
 use serde_json::json;
 
 use crate::chain::owners::optional;
-use crate::model::manifest::ManifestError;
+use crate::model::manifest::KeyError;
 
 /// The start of the code of a wallet that delegates (EIP-7702). The delegate's address follows.
 const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
@@ -85,10 +84,10 @@ impl Wallet {
 
     /// Refuses accounts for which operators cannot act, even with the module installed.
     pub(crate) fn check(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
-        self.refusal(entry_point, edition).map_err(|problem| ManifestError::new("account", problem.to_string()).into())
+        self.refusal(entry_point, edition).map_or(Ok(()), |problem| Err(KeyError { key: "account", problem }.into()))
     }
 
-    fn refusal(&self, entry_point: Address, edition: Edition) -> anyhow::Result<()> {
+    fn refusal(&self, entry_point: Address, edition: Edition) -> Option<Diagnostic> {
         let Self { address, id, .. } = self;
         if let Some(other) = self.entry_point.filter(|other| *other != entry_point) {
             let version = ENTRY_POINTS.iter().find(|(known, _)| *known == other).map_or("", |(_, version)| version);
@@ -96,29 +95,29 @@ impl Wallet {
                 "v0.9" => "v0.9 accepts no operations from contracts, and Ditto's hook is one",
                 _ => "an account accepts operations only from its own EntryPoint",
             };
-            bail!(
-                "{address} uses EntryPoint {}, and this network uses v0.7 at {entry_point}: {reason}. {}. In an \
-                 account of your own that is built with OpenZeppelin, override `entryPoint()`",
-                format!("{version} at {other}").trim_start(),
-                self.alternative()
+            let other = format!("{version} at {other}");
+            let problem = format!(
+                "{address} uses EntryPoint {}, and this network uses v0.7 at {entry_point}: {reason}",
+                other.trim_start()
             );
+            let own = "In an account of your own that is built with OpenZeppelin, override `entryPoint()`";
+            let problem = Code::AccountUnusable.error(problem).remedy(Join::Sentence, own);
+            return Some(problem.command(Join::Sentence, format!("{}. {own}", self.alternative())));
         }
-        if self.maker == Maker::Kernel {
-            // 3.0 cannot allow `execute` for a validator when it installs one.
-            let is_supported = id.strip_prefix("kernel.advanced.v0.3.").is_some_and(|minor| !minor.starts_with('0'));
-            ensure!(
-                is_supported,
-                self.unsupported(format!("{address} is {id}, and operators serve Kernel 3 from 3.1 on"))
-            );
-            ensure!(
-                edition.rules().kernel_accounts,
-                self.unsupported(format!(
-                    "{address} is a Kernel, which operators serve from the protocol's third edition on, and this \
-                 network follows an earlier one"
-                ))
-            );
+        if self.maker != Maker::Kernel {
+            return None;
         }
-        Ok(())
+        // 3.0 cannot allow `execute` for a validator when it installs one.
+        let is_supported = id.strip_prefix("kernel.advanced.v0.3.").is_some_and(|minor| !minor.starts_with('0'));
+        if !is_supported {
+            return Some(self.unsupported(format!("{address} is {id}, and operators serve Kernel 3 from 3.1 on")));
+        }
+        (!edition.rules().kernel_accounts).then(|| {
+            self.unsupported(format!(
+                "{address} is a Kernel, which operators serve from the protocol's third edition on, and this network \
+                 follows an earlier one"
+            ))
+        })
     }
 
     fn unsupported(&self, problem: String) -> Diagnostic {

@@ -47,6 +47,16 @@ impl Memory {
 
 /// The calls of a run at that time, if it returns any.
 pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
+    let has_begun = status.unfinished.is_some();
+    match attempt_at(look, status, second).await {
+        Some(tried) => describe_missed(&tried, &status.hindrances, second, has_begun),
+        // A run that has begun is owed, whatever its script would do.
+        None => has_begun.then(|| overdue::diagnostic(second, true, &status.hindrances)),
+    }
+}
+
+/// A dry run of the run that was due at that time, if one is possible.
+async fn attempt_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Attempt> {
     let OverdueCheck { network, nodes, .. } = look;
     let found = &status.found;
     let code = published::code(network, found).await.ok()?;
@@ -57,7 +67,7 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
     }
     if let Some(owed) = attempt::owed(network, status, nodes).await {
         let tried = attempt::of_owed(network, found, &code, nodes, None, Some(owed)).await.ok()?;
-        return describe_missed(&tried.attempt, &status.hindrances, second, status.unfinished.is_some());
+        return Some(tried.attempt);
     }
     let pace = network.pace()?;
     let slot = match found.for_operators().events().next() {
@@ -67,11 +77,10 @@ pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, 
     };
     let then = attempt::attempt(network, found, &code, nodes, slot).await;
     // The endpoint may no longer have that block's state.
-    let tried = match then.ok().filter(|attempt| attempt.outcome != "read_failed") {
-        Some(attempt) => attempt,
-        None => attempt::attempt(network, found, &code, nodes, None).await.ok()?,
-    };
-    describe_missed(&tried, &status.hindrances, second, false)
+    match then.ok().filter(|attempt| attempt.outcome != "read_failed") {
+        Some(attempt) => Some(attempt),
+        None => attempt::attempt(network, found, &code, nodes, None).await.ok(),
+    }
 }
 
 fn describe_missed(tried: &Attempt, hindrances: &[String], second: u64, has_begun: bool) -> Option<Diagnostic> {

@@ -32,7 +32,7 @@ use crate::model::units::{digits, maybe_digits};
 use crate::trial::attempt::Attempted;
 use crate::trial::health::{self, Health};
 use crate::trial::losses::Losses;
-use crate::trial::summary::Summary;
+use crate::trial::summary::{REPEATED, Summary};
 use crate::trial::{attempt, next_attempt};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
@@ -176,7 +176,7 @@ impl FullStatus {
         }
         let saved = saved_state(network, &found).await;
         let mut follows = Following::of_workflow(network, &found).await;
-        let mut status = inspect::at(network, found, last, &known).await?;
+        let mut status = inspect::at(network, found, last.max(REPEATED), &known).await?;
         status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
         let health = health::check(network, &mut status, &known).await;
         let nodes = nodes.filter(|_| !status.state.is_over());
@@ -208,8 +208,12 @@ impl FullStatus {
         warnings.extend(Code::LacksFunds.warnings(summary.shortfall.clone().filter(|_| !summary.is_certain)));
         let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
         let congestion = space.ok().and_then(|space| space.congestion());
-        let budget_renews = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
-        let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, is_refused)));
+        let is_spent_today = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
+        let budget_renews = is_spent_today && status.waits_for_another_day(network);
+        let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, is_refused, budget_renews)));
+        // Health needs the latest executions, also if none is shown.
+        status.executions.truncate(last);
+        status.earlier.truncate(last);
 
         let mut diagnostics = std::mem::take(&mut status.diagnostics);
         diagnostics.extend(missed.clone().map(|missed| missed.prefixed("it ")));
@@ -257,8 +261,8 @@ impl FullStatus {
 }
 
 /// Adds a dry run's findings. Its problems are hindrances if they predict the next run, unless that is known to fail.
-fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool) -> Attempt {
-    let Attempted { attempt, problems, warnings, renews } = tried;
+fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool, renews: bool) -> Attempt {
+    let Attempted { attempt, problems, warnings, .. } = tried;
     let as_severity = |severity| move |found| Diagnostic::with_severity(found, severity);
     if !attempt.tells {
         let severity = if renews { Severity::Note } else { Severity::Warning };
