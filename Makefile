@@ -102,7 +102,7 @@ npm: setup-browser setup-rust programs
 .PHONY: sim
 sim: programs
 	target/debug/ditto-sim --seeds 200
-	target/debug/ditto-sim --overload --fourth-edition
+	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
 
 # The commands of docs/founders-guide.md.
@@ -114,6 +114,7 @@ guide: programs
 .PHONY: jobs
 jobs: programs
 	tests/jobs/main.py
+	tests/jobs/vaults.py
 
 .PHONY: small-jobs
 small-jobs: programs

@@ -15,6 +15,7 @@ from typing import Any
 
 from chain import CHAIN_ID
 from evm import CAST, Failure, Sender, Token, fund
+from safe import Safe
 from system import ROOT, run
 
 from network import SLOT_SECONDS, Network
@@ -132,6 +133,15 @@ class Job(ABC):
 
     def publish_project(self, owner: Owner, project: Path) -> None:
         self.workflows[owner.account] = int(self.json_command("publish", project, "--key", owner.key)["workflow"])
+
+    def sign(self, safe: Safe, *command: str | Path) -> None:
+        file = self.directory / f"{safe.address}-{command[0]}.json"
+        self.command(*command, "--safe-file", file, "--yes")
+        safe.execute(file)
+
+    def only_workflow_of(self, account: str) -> int:
+        (workflow,) = self.json_command("list", "--account", account, "--no-run")["workflows"]
+        return int(workflow["workflow"])
 
     def wait_until(self, due: datetime) -> None:
         self.network.pause(max(0, due.timestamp() - time.time()))

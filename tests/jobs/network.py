@@ -3,7 +3,6 @@
 Its chain begins six days ago. Jobs publish then, and the nodes start today, so events can be days old without a changed clock.
 """
 
-import contextlib
 import functools
 import json
 import os
@@ -11,18 +10,16 @@ import re
 import shutil
 import signal
 import subprocess
-import threading
 import time
 import tomllib
-from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar
 
 from chain import CHAIN_ID, HTTP, Chain
 from delay import Delay
-from evm import ANVIL, CAST, Failure, block
+from evm import ANVIL, CAST, block
 from nodes import children, status
-from system import ROOT, run
+from processes import START_SECONDS, Processes
+from system import run
 
 HOUR = 3600
 DAY = 24 * HOUR
@@ -36,11 +33,6 @@ OTHER_FINALITY_SECONDS = 30
 NOTICE_SLOTS = 10
 # A chain's time passes in blocks of this distance. The nodes verify logs by the newest headers, and search for older ones.
 PAST_BLOCK_SECONDS = 1500
-START_SECONDS = 300
-COMMAND_SECONDS = 600
-STOP_SECONDS = 20
-
-Found = TypeVar("Found")
 
 
 def start_of_second() -> None:
@@ -48,7 +40,7 @@ def start_of_second() -> None:
     time.sleep(1.01 - time.time() % 1)
 
 
-class Network:
+class Network(Processes):
     chain: Chain
     # The network only reads this one.
     other_chain: Chain
@@ -57,16 +49,12 @@ class Network:
     last_past_block: int
 
     def __init__(self, binaries: Path, directory: Path, operators: int, latency_ms: int) -> None:
+        super().__init__(directory)
         self.binaries = binaries
-        self.directory = directory
         self.latency_ms = latency_ms
         self.files = directory / "network"
         self.file = self.files / "network.toml"
         self.operators = [f"operator-{index}" for index in range(operators)]
-        self.processes: dict[str, subprocess.Popen[bytes]] = {}
-        self.stopping = threading.Event()
-        # The user's own settings and proxies must not reach the programs. anvil writes old states below HOME.
-        self.environment = {"PATH": os.environ["PATH"], "HOME": str(directory / "home"), "NO_COLOR": "1"}
 
     def found(self) -> None:
         """Lets the devnet set up contracts and keys, stops its nodes, and returns its chain to the day of the founding."""
@@ -178,52 +166,4 @@ class Network:
 
     def workflow(self, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
         """Runs an author's command, at a priority that leaves the nodes their time."""
-        self.pause(0)
-        return subprocess.run(
-            ["nice", self.binaries / "ditto-operator", "workflow", *arguments],
-            cwd=self.directory,
-            env=self.environment,
-            stdin=subprocess.DEVNULL,
-            capture_output=True,
-            text=True,
-            timeout=COMMAND_SECONDS,
-            check=False,
-        )
-
-    def start(self, name: str, *command: str | Path) -> None:
-        with (self.directory / f"{name}.log").open("w") as log:
-            self.processes[name] = subprocess.Popen(
-                command, cwd=ROOT, env=self.environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, process_group=0
-            )
-
-    def log(self, name: str) -> str:
-        return (self.directory / f"{name}.log").read_text(errors="replace")
-
-    def pause(self, seconds: float) -> None:
-        """Sleeps, and fails if the network has ended, so that no job waits in vain."""
-        if self.stopping.wait(seconds):
-            raise Failure("the run was interrupted")
-        for name, process in self.processes.items():
-            if process.poll() is not None:
-                raise Failure(f"{name} ended with {process.returncode}:\n{self.log(name)[-2000:]}")
-
-    def wait_for(self, what: str, look: Callable[[], Found | None]) -> Found:
-        deadline = time.monotonic() + START_SECONDS
-        while not (found := look()):
-            if time.monotonic() > deadline:
-                raise Failure(f"waited {START_SECONDS} s in vain for {what}")
-            self.pause(0.2)
-        return found
-
-    def stop(self) -> None:
-        self.stopping.set()
-        for process in self.processes.values():
-            process.terminate()
-        for process in self.processes.values():
-            with contextlib.suppress(subprocess.TimeoutExpired):
-                process.wait(STOP_SECONDS)
-            # Each process leads a group, which has any children that it left behind.
-            with contextlib.suppress(ProcessLookupError):
-                os.killpg(process.pid, signal.SIGKILL)
-            process.wait()
-        shutil.rmtree(self.directory / "home", ignore_errors=True)
+        return self.attempt("nice", self.binaries / "ditto-operator", "workflow", *arguments)

@@ -23,13 +23,13 @@ class Payroll(Job):
         fund(self.network.chain, self.safe.address)
         # Enough to pay everybody twice.
         self.token.mint([self.safe.address], 3 * self.total)
-        self.sign("account", "prepare", "--account", self.safe.address, "--adapter", self.safe.adapter)
+        self.sign(self.safe, "account", "prepare", "--account", self.safe.address, "--adapter", self.safe.adapter)
 
     def publish(self, due: datetime) -> None:
         self.due = due
         options = ("--token", self.token.address, "--cron", monthly(due))
         project = self.import_project(self.safe.address, "payroll", self.save_spreadsheet(), *options)
-        self.sign("publish", project, "--payer-key", self.new_key("payer"))
+        self.sign(self.safe, "publish", project, "--payer-key", self.new_key("payer"))
         self.workflows[self.safe.address] = self.only_workflow_of(self.safe.address)
 
     def run(self) -> None:
@@ -37,15 +37,6 @@ class Payroll(Job):
         self.wait_until(self.due)
         self.expect(self.token, expected, "after payday")
         self.expect_no_change(self.token, expected)
-
-    def sign(self, *command: str | Path) -> None:
-        file = self.directory / f"{command[0]}.json"
-        self.command(*command, "--safe-file", file, "--yes")
-        self.safe.execute(file)
-
-    def only_workflow_of(self, account: str) -> int:
-        (workflow,) = self.json_command("list", "--account", account, "--no-run")["workflows"]
-        return int(workflow["workflow"])
 
     def save_spreadsheet(self) -> Path:
         """Writes the file as a German Excel saves "CSV UTF-8"."""

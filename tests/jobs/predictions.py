@@ -7,17 +7,23 @@ import re
 import shutil
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 from chain import CHAIN_ID
-from evm import Failure, Token, addresses
-from job import Job, Owner
+from evm import Failure, Token, addresses, fund, words
+from job import Job
+from report import operation_logs
+from safe import Safe
 
 from network import AGE_DAYS, OTHER_CHAIN_ID
 
 SEED = int(os.environ.get("SEED", "1"))
 SCRIPT = Path(__file__).with_suffix(".ts")
-# Warnings with which the commands say that a run would not finish.
-PROBLEMS = ("operators would execute nothing", "the run would stop", "cannot pay for gas", "no dry run")
+# The codes with which the commands say that a run would not finish.
+PROBLEMS = {"call_gas", "fee_cap", "lacks_funds", "no_gas_funds", "out_of_limits", "policy", "reverts", "run_limit", "too_large"}
+PROBLEMS |= {"not_tried", "script_fails", "validation"}
+# How far a price may be from the one that `publish` showed.
+PRICE_TOLERANCE = 0.1
 
 
 @dataclass(frozen=True)
@@ -35,6 +41,7 @@ class Case:
     # The index of a recipient that the token refuses.
     refused: int | None = None
     skips: bool = False
+    is_safe: bool = False
 
 
 def draw(rng: random.Random) -> list[Case]:
@@ -54,6 +61,8 @@ def draw(rng: random.Random) -> list[Case]:
         replace(few, funds_short=1),
         replace(few, has_gas_money=False),
         replace(few, max_fee="1 wei"),
+        replace(few, per_run_short=0, is_safe=True),
+        replace(few, per_run_short=1, is_safe=True),
         Case("atomic", rng.randint(90, 120), per_run_short=0),
         Case("atomic", rng.randint(400, 450), max_call_gas=30_000_000),
         replace(listed, per_run_short=0),
@@ -70,12 +79,14 @@ def draw(rng: random.Random) -> list[Case]:
 @dataclass
 class Published:
     case: Case
-    owner: Owner
+    account: str
     project: Path
     shop: str
     recipients: list[str]
     # Whether each command has reported no problem.
     predicted: dict[str, bool]
+    # The prices that `publish` showed.
+    prices: dict[str, str]
 
     def owed(self) -> list[str]:
         skipped = self.case.refused if self.case.skips else None
@@ -113,43 +124,76 @@ class Predictions(Job):
             wrong += [f"`{name}` is wrong, it {outcome}: {one.case}" for name, good in one.predicted.items() if good != is_paid]
         if paid < len(self.published) // 3:
             wrong.append(f"only {paid} of {len(self.published)} cases were paid")
+        wrong += self.wrong_prices()
         if wrong:
             raise Failure("\n".join(wrong))
+
+    def wrong_prices(self) -> list[str]:
+        """Publishes at today's fee, one workflow at a time. Each must pay between the prices alone and in a full batch."""
+        wrong = []
+        for index, count in enumerate((1, 60), len(self.published)):
+            one = self.publish_case(index, Case("atomic", count))
+            self.expect(self.token, dict.fromkeys(one.recipients, 1), "after a publication")
+            logs = operation_logs(self.network)
+            # The publication is an operation too.
+            *_, log = [log for log in logs if int(log["topics"][2], 16) == int(one.account, 16)]
+            is_alone = sum(other["transactionHash"] == log["transactionHash"] for other in logs) == 1
+            paid = words(log["data"])[2]
+            most = int(one.prices["usual_wei"])
+            least = most if is_alone else int(one.prices["busy_wei"])
+            print(f"{count} calls paid {paid / most:.0%} of the price shown, {'alone' if is_alone else 'in a shared batch'}")
+            if not least / (1 + PRICE_TOLERANCE) <= paid <= most / (1 - PRICE_TOLERANCE):
+                wrong.append(f"`publish` showed {least} to {most} wei, and it paid {paid}: {one.case}")
+        return wrong
 
     def unserved_account(self) -> None:
         return None
 
     def publish_case(self, index: int, case: Case) -> Published:
-        owner = self.new_owner(f"owner-{index}")
+        safe = Safe(self.sender) if case.is_safe else None
+        if safe:
+            key = self.new_key(f"payer-{index}")
+            account = safe.address
+            fund(self.network.chain, account)
+            self.sign(safe, "account", "prepare", "--account", account, "--adapter", safe.adapter)
+        else:
+            owner = self.new_owner(f"owner-{index}")
+            key = owner.key
+            account = owner.account
         if not case.has_gas_money:
-            self.network.chain.ask("anvil_setBalance", owner.account, "0x0")
+            self.network.chain.ask("anvil_setBalance", account, "0x0")
         recipients = addresses(f"predictions {index}", case.count)
-        self.token.mint([owner.account], case.count - case.funds_short)
+        self.token.mint([account], case.count - case.funds_short)
         if case.refused is not None:
             self.sender.send(self.token.address, "refuse(address)", recipients[case.refused])
         shop = self.sender.deploy("Shop") if case.form == "events" else ""
         project = self.directory / str(index)
-        self.command("new", project, "--account", owner.account)
+        self.command("new", project, "--account", account)
         shutil.copy(SCRIPT, project / "workflow.ts")
         file = project / "workflow.toml"
         # `new` writes the network's tables last.
         tables = file.read_text()[file.read_text().index(f"\n[chains.{CHAIN_ID}]") :]
         # The other chain is younger than the target chain's present block, so no dry run could read it.
         tables = re.sub(rf"\[chains\.{OTHER_CHAIN_ID}\].*?(?=\n\[)", "", tables, flags=re.DOTALL)
-        file.write_text(self.manifest(case, owner.account, shop, recipients[0]) + tables)
+        file.write_text(self.manifest(case, account, shop, recipients[0]) + tables)
         is_clean = self.run_is_clean(project)
-        report = json.loads(self.network.workflow("publish", project, "--key", owner.key, "--json").stdout or "{}")
-        if report.get("workflow"):
-            self.workflows[owner.account] = int(report["workflow"])
-        predicted = {"run": is_clean, "publish": owner.account in self.workflows and not has_problem(report["warnings"])}
-        return Published(case, owner, project, shop, recipients, predicted)
+        safe_file = self.directory / f"{index}.json"
+        signing = ("--safe-file", safe_file, "--payer-key", key, "--yes") if safe else ("--key", key)
+        result = self.network.workflow("publish", project, *signing, "--json")
+        report = json.loads(result.stdout or "{}")
+        if safe and not result.returncode:
+            safe.execute(safe_file)
+        if not result.returncode:
+            self.workflows[account] = self.only_workflow_of(account) if safe else int(report["workflow"])
+        predicted = {"run": is_clean, "publish": not result.returncode and not has_problem(report["diagnostics"])}
+        return Published(case, account, project, shop, recipients, predicted, report.get("run", {}))
 
     def run_is_clean(self, project: Path) -> bool:
         result = self.network.workflow("run", project, "--json")
         if result.returncode:
             return False
         report = json.loads(result.stdout)
-        return not has_problem(report["warnings"]) and (report["cost"] or {}).get("runs") != "0"
+        return not has_problem(report["diagnostics"]) and (report["cost"] or {}).get("runs") != "0"
 
     def manifest(self, case: Case, account: str, shop: str, first: str) -> str:
         order = "Order(uint256 indexed id, address seller, uint256 amount)"
@@ -182,5 +226,5 @@ call = "transfer(address to, uint256 amount)"
 """
 
 
-def has_problem(warnings: list[str]) -> bool:
-    return any(problem in warning for problem in PROBLEMS for warning in warnings)
+def has_problem(diagnostics: list[Any]) -> bool:
+    return any(found["code"] in PROBLEMS for found in diagnostics)

@@ -4,6 +4,7 @@ import math
 import textwrap
 from collections import defaultdict
 from collections.abc import Sequence
+from typing import Any
 
 from chain import address
 from evm import keccak, words
@@ -15,12 +16,17 @@ USER_OPERATION_EVENT = "UserOperationEvent(bytes32,address,address,uint256,bool,
 ROW = "{:<20}{:>8}{:>12}{:>8}{:>14}   {}"
 
 
-def operations(network: Network) -> dict[str, list[int]]:
-    """The gas of each operation since the nodes started, by account."""
+def operation_logs(network: Network) -> list[Any]:
+    """The events of all operations since the nodes started."""
     topic = f"0x{keccak(USER_OPERATION_EVENT).hex()}"
     search = {"address": network.entry_point, "topics": [topic], "fromBlock": hex(network.last_past_block)}
+    return list(network.chain.ask("eth_getLogs", search))
+
+
+def operations(network: Network) -> dict[str, list[int]]:
+    """The gas of each operation since the nodes started, by account."""
     gas = defaultdict(list)
-    for log in network.chain.ask("eth_getLogs", search):
+    for log in operation_logs(network):
         _nonce, _success, _cost, used = words(log["data"])
         gas[address(int(log["topics"][2], 16))].append(used)
     return gas

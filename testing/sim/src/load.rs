@@ -101,5 +101,5 @@ fn due(workflows: u64) -> f64 {
 /// The settings of a run under load: no faults, and machines with a limited capacity.
 #[must_use]
 pub fn setting(seed: u64, workflows: u64, slower: u64) -> Setting {
-    Setting { workflows, slots: 18, slower: vec![1, 1, 1, slower], ..Setting::calm(seed) }
+    Setting { workflows, slots: 22, slower: vec![1, 1, 1, slower], ..Setting::calm(seed) }
 }
