@@ -16,7 +16,7 @@ from pathlib import Path
 
 from chain import CHAIN_ID, HTTP, Chain
 from delay import Delay
-from evm import ANVIL, CAST, block
+from evm import ANVIL, CAST, block, fund
 from nodes import children, status
 from processes import START_SECONDS, Processes
 from system import run
@@ -72,6 +72,11 @@ class Network(Processes):
         self.stop_devnet_nodes()
         self.rewind()
         self.announce_other_chain(target["contracts"]["attestation_center"], settings["network"]["genesis_seconds"])
+        # The devnet's own workflow would share every batch.
+        key = self.files / "owner.key"
+        fund(self.chain, run(CAST, "wallet", "address", key.read_text().strip()).strip())
+        owner = ("--network", self.file, "--key", key)
+        self.output_of(self.binaries / "ditto-operator", "workflow", "cancel", "1", *owner, "--yes")
         self.add_other_chain(self.file)
 
     def start_other_chain(self) -> None:

@@ -88,6 +88,8 @@ pub(crate) async fn open_session(
     Ok(Some(json!({
         module.to_string(): { "stateDiff": storage },
         LIMITS_STORE.to_string(): { "code": stored },
+        // Creating its account would count as the operation's gas.
+        BENEFICIARY.to_string(): { "balance": U256::ONE },
         account.to_string(): { "balance": U256::from(u128::MAX) },
     })))
 }

@@ -117,11 +117,11 @@ pub(crate) async fn entries(
         let health = health::check(network, &mut status, &nearby.known).await;
         match &health {
             #[cfg(unix)]
-            Some(health) if view == View::DryRun => {
-                if status.state == State::Active && !health.is_refused {
-                    let problems = crate::trial::next_attempt::problems(network, &status).await;
-                    status.add_hindrances(problems);
-                }
+            Some(health) if view == View::DryRun && (status.state != State::Active || health.is_refused) => {}
+            #[cfg(unix)]
+            Some(_) if view == View::DryRun => {
+                let problems = crate::trial::next_attempt::problems(network, &status).await;
+                status.add_hindrances(problems);
             }
             Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
             None => {}

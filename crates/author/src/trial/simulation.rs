@@ -173,13 +173,7 @@ pub(crate) async fn simulate_with(
     described.state = state;
     let mut refusal = Code::ScriptFails;
     let mut warnings = Vec::from_iter(refuse_discards(project, edition, &mut described));
-    warnings.extend(written_mistakes(project));
-    warnings.extend(hazards::chain::of_project(project, rpc, block).await);
-    warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, edition)));
-    warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, &chains, &blocks).await));
-    if let Some(account) = manifest.account {
-        warnings.extend(hazards::chain::of_account(rpc, block, account).await);
-    }
+    warnings.extend(static_warnings(project, sdk, &chains, &blocks).await);
     if let Outcome::Calls(calls) = &made.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
         let checked =
@@ -212,6 +206,26 @@ pub(crate) async fn simulate_with(
     described.warnings = rendered(&warnings);
     described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
     Ok(DryRun { report: described, warnings, refusal })
+}
+
+/// The warnings that do not depend on what a run returns.
+async fn static_warnings(
+    project: &Project,
+    sdk: Sdk,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+) -> Vec<Diagnostic> {
+    let manifest = &project.manifest;
+    let rpc = &chains[&manifest.target_chain];
+    let block = &blocks[&manifest.target_chain];
+    let mut warnings = written_mistakes(project);
+    warnings.extend(hazards::chain::of_project(project, rpc, block).await);
+    warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, block.rules.edition)));
+    warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, chains, blocks).await));
+    if let Some(account) = manifest.account {
+        warnings.extend(hazards::chain::of_account(rpc, block, account).await);
+    }
+    warnings
 }
 
 /// The workflow that the evaluator judges, and the events that its script receives.

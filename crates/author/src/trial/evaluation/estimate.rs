@@ -3,7 +3,8 @@
 use ditto_evaluator::internal::Built;
 
 /// The gas of a dry run's `handleOps` that the EntryPoint does not measure, and that `preVerificationGas` pays for.
-const UNMEASURED_GAS: u64 = 20_000;
+/// The job `predictions` compares the result with what accounts pay.
+const UNMEASURED_GAS: u64 = 45_000;
 /// EntryPoint v0.7 charges this percentage of an operation's unused call gas.
 const PENALTY_PERCENT: u64 = 10;
 

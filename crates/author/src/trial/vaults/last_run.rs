@@ -91,6 +91,10 @@ impl Simulation<'_> {
         });
         let mut overrides = json!({ storage.contract.to_string(): { "stateDiff": changed } });
         overrides[self.workflow.vaultAddress.to_string()]["balance"] = json!(U256::from(u128::MAX));
+        if next.left > 1 && next.data.is_empty() && !next.value_wei.is_zero() {
+            // An earlier payment will have created the payee's account, which costs gas only once.
+            overrides[next.target.to_string()]["nonce"] = json!("0x1");
+        }
         let decision = decide(self.node, self.then, self.fees, self.workflow.clone(), overrides).await.ok()?;
         Some(matches!(decision, Decision::Runs { .. }))
     }
