@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::contracts::Workflow;
 use crate::node::Node;
-use crate::prices::covers_its_gas;
+use crate::prices::{covers_its_gas, earns};
 use crate::situation::Situation;
 use crate::trial::{measure, success};
 
@@ -47,4 +47,20 @@ pub async fn decide(
 /// When the endpoint cannot simulate the next block.
 pub async fn probe(node: &Node, now: &Situation, fees: Fees) -> Result<(), RpcError> {
     measure(node, now, fees, &[], Value::Null).await.map(drop)
+}
+
+/// Explains that the entry point's terms pay for no run at these fees.
+#[must_use]
+pub fn unprofitable_terms(now: &Situation, fees: &Fees) -> Option<String> {
+    if earns(now, fees) {
+        return None;
+    }
+    let most = U256::from(now.terms.fixedFee).checked_div(U256::from(now.terms.uncompensatedGas)).unwrap_or_default();
+    let gwei = |wei: f64| wei / 1e9;
+    Some(format!(
+        "no executor runs vaults while a transaction must offer {} gwei per gas: the network's terms pay only below {} gwei. \
+         Governance removes that limit with `uncompensated_gas = 0`",
+        gwei(f64::from(U256::from(fees.max))),
+        gwei(f64::from(most)),
+    ))
 }

@@ -54,8 +54,7 @@ pub mod workflows;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::decision::{Decision, decide, probe};
-    pub use crate::prices::unprofitable_terms;
+    pub use crate::decision::{Decision, decide, probe, unprofitable_terms};
 }
 
 // Released names.

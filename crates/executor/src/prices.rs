@@ -49,22 +49,6 @@ pub fn earns(now: &Situation, fees: &Fees) -> bool {
     U256::from(now.terms.fixedFee) > U256::from(now.terms.uncompensatedGas) * U256::from(fees.max)
 }
 
-/// Explains that the entry point's terms pay for no run at these fees.
-#[must_use]
-pub fn unprofitable_terms(now: &Situation, fees: &Fees) -> Option<String> {
-    if earns(now, fees) {
-        return None;
-    }
-    let most = U256::from(now.terms.fixedFee).checked_div(U256::from(now.terms.uncompensatedGas)).unwrap_or_default();
-    let gwei = |wei: f64| wei / 1e9;
-    Some(format!(
-        "no executor runs vaults while a transaction must offer {} gwei per gas: the network's terms pay only below {} gwei. \
-         Governance removes that limit with `uncompensated_gas = 0`",
-        gwei(f64::from(U256::from(fees.max))),
-        gwei(f64::from(most)),
-    ))
-}
-
 /// Whether a run pays for its gas, even if it is sent alone. The entry point reimburses at most the vault's limit plus
 /// the fixed gas, and a vault can use more than that by working in `payPrefund`. It can also burn gas in its refund,
 /// after its payment was computed.
