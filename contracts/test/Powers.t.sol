@@ -538,10 +538,12 @@ contract VaultPowersTest is Setting {
     }
 
     function test_DittoEntryPoint_setParams() public {
-        use(address(dep), abi.encodeCall(dep.setParams, (20, 40)));
+        use(address(dep), abi.encodeCall(dep.setParams, (20, 200)));
         eq(dep.currentEpoch().epochSize, EPOCH, "this epoch");
         nextEpoch(keccak256("second"));
-        eq(dep.currentEpoch().epochSize, 40, "the next one");
+        eq(dep.currentEpoch().epochSize, 200, "the next one");
+        use(address(dep), abi.encodeCall(dep.setParams, (20, 40)));
+        eq(dep.currentEpoch().epochSize, 40, "a shorter one applies at once");
     }
 
     function changesStakeInNextEpoch(bytes memory call_, uint256 total) internal {
