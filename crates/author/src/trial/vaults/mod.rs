@@ -105,7 +105,7 @@ pub(crate) struct VaultWorkflow {
     pub needs_wei: U256,
     /// The problem that prevents its next run.
     pub hindrance: Option<String>,
-    /// The hindrance and the warnings, as types.
+    /// The errors and warnings, with their codes.
     pub diagnostics: Vec<Diagnostic>,
 }
 
@@ -129,7 +129,7 @@ pub(crate) struct Vaults {
 }
 
 impl VaultWorkflow {
-    /// Adds a finding. The first error is its hindrance.
+    /// Records a diagnostic. The first error becomes the reason why the workflow cannot run.
     fn add(&mut self, found: Diagnostic) {
         if found.is_error() {
             self.hindrance.get_or_insert_with(|| found.to_string());
