@@ -5,6 +5,7 @@
 #
 #   scripts/setup.sh [PURPOSE]        build: only what compiling needs, as in packaging/Dockerfile
 #                                     lint: also shellcheck, ruff and mypy
+#                                     prove: also halmos
 #                                     chaos: also iproute2 and libfaketime
 #                                     client: also OpenSSL's headers, for ethrex
 #                                     browser: also Chromium, for the tests of the web page
@@ -43,6 +44,8 @@ if [[ "${1:-}" =~ ^(browser|test)$ ]]; then
 fi
 if [[ "${1:-}" =~ ^(lint|test)$ ]]; then
   command -v shellcheck >/dev/null || packages+=(shellcheck)
+fi
+if [[ "${1:-}" =~ ^(lint|test|prove)$ ]]; then
   python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 fi
 
@@ -85,14 +88,20 @@ if [ "${1:-}" = test ]; then
   "$root/scripts/nats.sh" >/dev/null
 fi
 
-venv="$root/target/venv"
-requirements="$root/scripts/lint-requirements.txt"
-if [[ "${1:-}" =~ ^(lint|test)$ ]] && ! { cmp -s "$requirements" "$venv/.installed" && [ -x "$venv/bin/python" ]; }; then
-  echo "installing ruff and mypy into target/venv"
+# python_tools DIRECTORY REQUIREMENTS
+python_tools() {
+  local venv="$root/$1"
+  local requirements="$root/$2"
+  if cmp -s "$requirements" "$venv/.installed" && [ -x "$venv/bin/python" ]; then return; fi
+  echo "installing the tools of $2 into $1"
   python3 -m venv --clear "$venv"
   "$venv/bin/python" -m pip install --quiet --disable-pip-version-check --requirement "$requirements" </dev/null
   cp "$requirements" "$venv/.installed"
-fi
+}
+case "${1:-}" in
+  lint | test) python_tools target/venv scripts/lint-requirements.txt ;;
+  prove) python_tools target/halmos scripts/prove-requirements.txt ;;
+esac
 
 # npm ci first deletes node_modules, so it runs only if the lock file differs from the installed one.
 stamp="$root/node_modules/.installed-lock"
