@@ -25,6 +25,7 @@ section() {
 The binaries export these metrics at `/metrics`, in base units and under Prometheus' standard names where those exist. Labels have a
 bounded set of values: stages, outcomes, chains, and endpoints by host and port. Every stage has the `ditto_stage_*` metrics under its name.
 An operator exports the `ditto_aggregator_*` metrics because it is also a standby for the aggregator.
+`ditto_network_info` names a node's target chain; join it on `job` and `instance` to group other metrics by chain.
 
 `scripts/metrics.sh` writes this page from the descriptions in the code, and `make test` fails if it is stale.
 HEAD
