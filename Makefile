@@ -33,6 +33,7 @@ help:
 	@echo "make paths    that the libraries have no new public paths, and released types no new members"
 	@echo "make coverage the lines of the contracts that their tests reach"
 	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
+	@echo "make prove    symbolic proofs of the validator module's bytecode, with halmos"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
 	@echo "make deb      Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   installs, upgrades and purges these packages in a clean Debian root, and builds the image"
@@ -179,6 +180,12 @@ module: setup-rust
 .PHONY: slither
 slither: setup
 	scripts/slither.sh
+
+# Not part of `make test`, because the bytecode is frozen: docs/audit.md.
+.PHONY: prove
+prove:
+	@scripts/setup.sh prove
+	scripts/prove.py
 
 # Not part of `make test`, which lints the fuzzer and runs every target only on its seeds.
 .PHONY: fuzz
