@@ -25,6 +25,8 @@ cargo build --profile $profile --locked --package ditto-operator --package ditto
   --bin ditto-operator --bin ditto-aggregator --bin ditto-network
 rm -rf target/package target/debian
 mkdir -p target/package/man target/package/contracts target/debian
+# cargo-deb's postinst refers to this file by the name of its source, which must therefore be the installed one.
+for name in operator aggregator; do cp systemd/ditto-tmpfiles.conf target/package/ditto-$name.conf; done
 # The Solidity project, for `ditto-network sources`.
 (cd contracts && find foundry.toml src node_modules/@openzeppelin/contracts/ -type f \( -name '*.sol' -o -name foundry.toml \) \
   -exec cp --parents --target-directory ../target/package/contracts {} +)

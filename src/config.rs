@@ -14,6 +14,7 @@ use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_core::doctor::network::Shared;
 use ditto_core::exposed::shown;
+use ditto_core::internal::{Role, locate_files};
 use ditto_core::onchain_config::{Announcement, check_rules};
 use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::TelemetryConfig;
@@ -206,6 +207,7 @@ impl OperatorConfig {
         }
         layers.overrides(overrides)?;
         layers.ignore(&ditto_core::config::OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
+        locate_files(&mut layers, Role::Operator, file)?;
         if let Some(network) = network {
             network.lay(&mut layers)?;
         }

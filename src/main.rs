@@ -10,6 +10,8 @@ use ditto_author::internal::AuthorCommand;
 use ditto_core::config::show;
 use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
+use ditto_core::internal::with_priority;
+use ditto_core::internal::{InstanceCommand, Role};
 use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::terminal::with_causes;
 use ditto_operator::commands::journal::{self, JournalCommand};
@@ -18,6 +20,7 @@ use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::worker::{self, WorkerOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
+use ditto_operator::config::OperatorConfig;
 use ditto_operator::internal::{VerifyOptions, verify};
 use ditto_operator::observe::metrics;
 use ditto_sandbox::HostAllocator;
@@ -55,6 +58,11 @@ enum Command {
     Config {
         #[command(subcommand)]
         what: ConfigCommand,
+    },
+    /// Add or list this machine's instances: one for each target chain and set of keys
+    Instance {
+        #[command(subcommand)]
+        what: InstanceCommand,
     },
     /// Check machine, endpoints, keys and registration, and propose fixes. Changes nothing
     Doctor {
@@ -234,7 +242,8 @@ fn main() -> ExitCode {
         // The problem was already printed.
         Ok(false) => ExitCode::FAILURE,
         Err(error) => {
-            eprintln!("ditto-operator: {}", display_error(&with_causes(&error)));
+            let message = format!("ditto-operator: {}", display_error(&with_causes(&error)));
+            eprintln!("{}", with_priority(std::io::stderr(), tracing::Level::ERROR, &message));
             ExitCode::FAILURE
         }
     }
@@ -253,9 +262,16 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Workflow { what: WorkflowTool::Verify(options) } => return verify(&options),
         Command::Run { source, options } => match source.entry_point()? {
             Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,
-            None => run::run(&options, || source.load())?,
+            None => run::run(&options, || {
+                let mut loaded = source.loaded()?;
+                ditto_core::internal::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
+                Ok(loaded.into_value())
+            })?,
         },
         Command::Worker { source, options } => worker::run(options, || source.load())?,
+        Command::Instance { what } => {
+            what.act(Role::Operator, |file| OperatorConfig::load(Some(file), &[], None).map(drop))?
+        }
         Command::Journal { source, what } => journal::act(&source.load()?, &what)?,
         Command::Trace { source, options } => return trace::act(&options, &source.load()?),
         Command::Metrics => print!("{}", table(&catalog(metrics::describe_all))),

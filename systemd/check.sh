@@ -5,7 +5,7 @@
 #
 #   systemd/check.sh [DIRECTORY OF THE BINARIES]        default: target/debug
 #
-# systemd/try.sh runs a unit.
+# `make packages-test` runs the units.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 bin=$(cd "${1:-$here/../target/debug}" && pwd)
@@ -31,10 +31,11 @@ for name in operator aggregator; do
 	printf '#!/bin/sh\n' >"$root/usr/bin/ditto-$name"
 	chmod 755 "$root/usr/bin/ditto-$name"
 done
-for name in operator aggregator; do
+for name in operator aggregator verifier; do
 	"$here/template.sh" $name | cmp -s - "$here/ditto-$name@.service" || fail "ditto-$name@.service: write it again with template.sh"
 done
-for unit in ditto-operator.service ditto-aggregator.service ditto-worker.service ditto-operator@.service ditto-aggregator@.service; do
+for unit in "$here"/*.service; do
+	unit=${unit##*/}
 	said=$(systemd-analyze verify --man=no --recursive-errors=no --root="$root" "$root/etc/systemd/system/$unit" 2>&1) ||
 		fail "$unit: systemd-analyze verify: $said"
 	[ -z "$said" ] || fail "$unit: systemd-analyze verify says: $said"
@@ -83,35 +84,25 @@ for name in operator aggregator; do
 		sed "s|/etc/ditto/|$etc/|; $addresses" "$here/$name.toml" >"$etc/$name.toml"
 		accepts "$name.toml, $keys keys" $program "$etc/$name.toml"
 	done
-	# Run as the unit does: credentials have systemd's file mode, missing ones have the value of SetCredential, and
-	# variables override the file. The service itself cannot read /etc/ditto.
-	credentials=$root/credentials
-	mkdir "$root/$name"
-	sed "s|/etc/ditto/|/nonexistent/|; $addresses" "$here/$name.toml" >"$etc/$name.toml"
-	sed -n 's/^ExecStartPre=+//p' "$unit" | sed "s|%t/$program|$root/$name|; s|/etc/ditto|$etc|" | sh -eu ||
-		fail "$program.service does not bring its configuration into place"
-	variables=$(sed -n "s|^Environment=\(.*\)%d/|\1$credentials/|p" "$unit")
+	# Run as the unit does: its commands copy the configuration and the keys, and the service cannot read /etc/ditto.
+	grep -q '^Environment=' "$unit" "$here/$program@.service" && fail "a unit of $program overrides the configuration"
 	for keys in bare sealed locked; do
-		rm -rf "$credentials"
-		mkdir "$credentials"
-		sed -n 's/^SetCredential=//p' "$unit" | while IFS=: read -r credential value; do
-			printf "$value" >"$credentials/$credential"
-		done
-		sed -n 's/^LoadCredential=//p' "$unit" | while IFS=: read -r credential file; do
-			file=${file##*/}
-			case $keys:$file in
-			locked:keystore-password) continue ;;
-			locked:*) from=$root/sealed/$file ;;
-			*) from=$root/$keys/$file ;;
-			esac
-			if [ -e "$from" ]; then cp "$from" "$credentials/$credential"; fi
-		done
-		chmod 440 "$credentials"/*
+		rm -rf "$root/run" "${etc:?}"/*
+		copies=$root/run/$(sed -n 's/^RuntimeDirectory=//p' "$unit" | tail -1)
+		mkdir -p "$root/run/$program" "$copies"
 		check=accepts
-		[ $keys = locked ] && check=refuses
-		# One variable per line, without spaces.
-		# shellcheck disable=SC2086
-		$check "$program.service, $keys keys" $program "$root/$name/$name.toml" CREDENTIALS_DIRECTORY="$credentials" $variables
+		if [ $keys = locked ]; then
+			check=refuses
+			cp "$root"/sealed/*.json "$etc"
+			: >"$etc/keystore-password"
+		else
+			cp "$root/$keys"/* "$etc"
+		fi
+		sed "s|/etc/ditto/|$etc/|; $addresses" "$here/$name.toml" >"$etc/$name.toml"
+		sed -n 's/^ExecStartPre=+//p' "$unit" | sed 's|%t|"$root"/run|; s|/etc/ditto|"$root"&|; s|/usr/bin/ditto|"$bin"/ditto|' |
+			env root="$root" bin="$bin" RUNTIME_DIRECTORY="$copies" sh -eu || fail "$program.service does not copy its files"
+		rm "$etc"/*
+		$check "$program.service, $keys keys" $program "$root/run/$program/$name.toml" RUNTIME_DIRECTORY="$copies"
 	done
 done
 [ $failed = 0 ] && echo "units and examples are valid, with keystores and with bare keys"

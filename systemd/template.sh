@@ -5,7 +5,6 @@ name=$1
 echo "# One instance for each further target chain. systemd/template.sh writes this from ditto-$name.service, which has the reasons."
 sed -E "/^(#|\$)/d
 s|^Description=.*|& for %i|
-s|/etc/ditto/$name.toml|/etc/ditto/$name-%i.toml|
+s#/etc/ditto/$name\\.(toml|env)#/etc/ditto/$name-%i.\\1#
 s|%t/ditto-$name/|%t/ditto-$name-%i/|
-s|^(Runtime\|State)Directory=.*|&-%i|
-/^StateDirectory=/a Environment=DITTO_STATE_DIR=%S/ditto-$name-%i" "$(dirname "$0")/ditto-$name.service"
+s|^(Runtime\|State)Directory=.*|&-%i|" "$(dirname "$0")/ditto-$name.service"

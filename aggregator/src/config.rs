@@ -9,6 +9,7 @@ use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded, OPERATOR_FLAG_VARIABLES};
+use ditto_core::internal::{Role, locate_files};
 use ditto_core::keystore::KeyKind;
 use ditto_core::onchain_config::Announcement;
 use ditto_core::secret::{SecretError, SecretSource};
@@ -178,6 +179,7 @@ impl AggregatorConfig {
         }
         layers.overrides(set)?;
         layers.environment(ENV_PREFIX, std::env::vars_os())?;
+        locate_files(&mut layers, Role::Aggregator, file)?;
         if let Some(announcement) = announcement {
             ditto_core::internal::with_any_registry(announcement).lay(&mut layers)?;
             // The aggregator reads neither the registry nor other chains.

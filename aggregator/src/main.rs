@@ -15,6 +15,8 @@ use ditto_core::console;
 use ditto_core::doctor::network::{Shared, ask};
 use ditto_core::doctor::show as show_findings;
 use ditto_core::hardening::forbid_dumps;
+use ditto_core::internal::with_priority;
+use ditto_core::internal::{InstanceCommand, Role};
 use ditto_core::keystore::command::{self, KeystoreCommand};
 use ditto_core::onchain_config::{ContractFlags, parse_with_contract};
 use ditto_core::telemetry::catalog::{catalog, table};
@@ -44,6 +46,11 @@ enum Command {
     Config {
         #[command(subcommand)]
         what: ConfigCommand,
+    },
+    /// Add or list this machine's instances: one for each target chain and set of keys
+    Instance {
+        #[command(subcommand)]
+        what: InstanceCommand,
     },
     /// Check everything that an aggregator needs, and explain how to fix problems. Can run next to a running
     /// aggregator
@@ -170,6 +177,10 @@ fn main() -> ExitCode {
     let done = match parse_with_contract::<Cli>(std::env::args_os()).unwrap_or_else(|error| error.exit()).command {
         Command::Run(source) => run(&source),
         Command::Config { what: ConfigCommand::Check { source, offline } } => check(&source, offline),
+        Command::Instance { what } => {
+            let done = what.act(Role::Aggregator, |file| AggregatorConfig::load(Some(file), &[]).map(drop));
+            done.map(|()| ExitCode::SUCCESS)
+        }
         Command::Doctor { source, json } => run_doctor(&source, json),
         Command::Config { what: ConfigCommand::Show { source, json } } => show(&source, json),
         Command::Top { source, url, once, every } => watch(&source, url, once, every),
@@ -199,7 +210,8 @@ fn main() -> ExitCode {
         }
         Err(error) => {
             // Our errors already contain their causes.
-            eprintln!("error: {}", console::display_error(&error.to_string()));
+            let message = format!("error: {}", console::display_error(&error.to_string()));
+            eprintln!("{}", with_priority(std::io::stderr(), tracing::Level::ERROR, &message));
             ExitCode::FAILURE
         }
     }
@@ -209,6 +221,7 @@ fn run(source: &Source) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
     let mut in_force = InForce::new(&config, &config.chains, log::install(&config.telemetry.log)?);
     let metrics = Metrics::install("ditto-aggregator", env!("CARGO_PKG_VERSION"))?;
+    metrics.set_network(&config.network.name, config.network.target_chain);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     // After the log is ready, because this warns about keys in the environment.
     let signer = runtime.block_on(config.announced_submitter())?;

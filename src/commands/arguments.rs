@@ -10,7 +10,7 @@ use ditto_core::onchain_config::parse_with_contract;
 /// The options of [`super::source::Source`], which all take a value.
 const CONFIG_OPTIONS: [&str; 6] = ["--config", "--set", "--preset", "--node-url", "--contract-addr", "-c"];
 /// Commands whose subcommands take these options. All other commands take them themselves.
-const OPTIONS_ON_SUBCOMMANDS: [&str; 2] = ["config", "workflow"];
+const OPTIONS_ON_SUBCOMMANDS: [&str; 3] = ["config", "instance", "workflow"];
 
 /// Parses the process's command line. On a mistake, prints a message and exits.
 #[must_use]

@@ -119,6 +119,7 @@ pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
     let mut layers = Layers::new();
     layers.overrides(overrides)?;
     layers.ignore(&OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
+    ditto_core::internal::locate_files(&mut layers, ditto_core::internal::Role::Operator, None)?;
     Ok(layers.load_node::<Settings>()?.into_value())
 }
 
@@ -171,6 +172,7 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
             target_chain: target.chain,
             ..Status::default()
         };
+        metrics.set_network(&known.network, known.target_chain);
         if let Some(directory) = &settings.state_dir {
             disk::watch(directory);
             disk::wait_for_space(&settings.telemetry, &metrics, known.clone()).await?;

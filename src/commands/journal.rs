@@ -12,6 +12,7 @@ use ditto_core::text;
 use ditto_protocol::clock::{Slot, SlotClock, SystemClock};
 use ditto_runtime::store::StoreIdentity;
 
+use super::leaving::other_chains;
 use crate::config::{OperatorConfig, make_state_dir};
 use crate::keyring::Keys;
 use crate::slashing_protection::Journal;
@@ -140,6 +141,9 @@ pub fn act(config: &OperatorConfig, what: &JournalCommand) -> anyhow::Result<()>
         JournalCommand::Export { to, retire } => {
             let exporting = Exporting::open(directory, &identity)?;
             export(&exporting, to.as_deref(), *retire)?;
+            if *retire {
+                eprintln!("{}", other_chains(config));
+            }
         }
         JournalCommand::Import { from, signs_nowhere_else } => {
             let text = if from.as_os_str() == "-" { text::read_from(std::io::stdin()) } else { text::read(from) };

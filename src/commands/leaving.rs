@@ -21,6 +21,14 @@ use crate::config::OperatorConfig;
 #[doc(hidden)]
 pub use self::OblsView as Place;
 
+/// Reminds an operator who moves or leaves that a command acts on one instance.
+pub(crate) fn other_chains(config: &OperatorConfig) -> String {
+    format!(
+        "This covers only chain {}. Repeat it for each other chain of this operator; `ditto-operator instance list` shows them.",
+        config.network.target_chain
+    )
+}
+
 /// OBLS at a block.
 pub struct OblsView<'a> {
     pub rpc: &'a Rpc,

@@ -8,6 +8,7 @@ use ditto_protocol::network::NetworkConfig;
 
 use crate::config::OperatorConfig;
 use crate::observe::history::{Event, Line, chain, is_ended, trace};
+use crate::slashing_protection::Journal;
 use ditto_core::terminal::with_causes;
 
 #[derive(Args)]
@@ -37,6 +38,13 @@ fn task(text: &str) -> Result<(u64, Option<Slot>), String> {
 /// When the history cannot be read.
 pub fn act(options: &TraceOptions, config: &OperatorConfig) -> anyhow::Result<bool> {
     let (workflow, slot) = options.task;
+    if let Some(other) = Journal::other_network(&config.state_dir, &config.network.name, config.network.target_chain) {
+        anyhow::bail!(
+            "`state_dir` ({}) belongs to network {}: give each instance its own",
+            config.state_dir.display(),
+            plain(&other)
+        );
+    }
     let lines = trace(&config.state_dir, workflow, slot)
         .with_context(|| format!("no history in `state_dir` ({})", config.state_dir.display()))?;
     let Some(first) = lines.first() else {

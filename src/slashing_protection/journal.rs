@@ -17,6 +17,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use alloy::primitives::B256;
+use ditto_core::internal::as_service;
 use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
@@ -29,6 +30,7 @@ use ditto_runtime::store::{
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::first_slot::{AHEAD, ClockBehind, Since, latest};
+use crate::slashing_protection::owner_file;
 use crate::slashing_protection::record::Record;
 
 /// Slot of the attempt, workflow, slot of the occurrence (8 bytes each, big-endian) -> approved hash or zero (32),
@@ -62,8 +64,8 @@ pub enum JournalError {
     /// It is missing.
     #[error(
         "{} is missing, so nothing is signed. If this consensus key has never voted, or only here and the journal is lost, run \
-         `ditto-operator-as-service journal init` (without the packages: `ditto-operator journal init`, as the service's user). If it has voted on \
-         another server, bring its journal: `journal export --retire` there, `journal import` here", path.display()
+         `{} journal init` (without the packages: `ditto-operator journal init`, as the service's user). If it has voted on \
+         another server, bring its journal: `journal export --retire` there, `journal import` here", path.display(), as_service(path)
     )]
     Absent {
         /// The expected path.
@@ -72,8 +74,8 @@ pub enum JournalError {
     /// It is not the journal that was used last.
     #[error(
         "{}: {why}. Nothing is signed. Put the right journal and its marks back; or, when they are lost, run \
-         `ditto-operator-as-service journal init --replace` (without the packages: `ditto-operator …`, as the service's user), which moves \
-         these away and signs only from the next slots on", path.display()
+         `{} journal init --replace` (without the packages: `ditto-operator …`, as the service's user), which moves \
+         these away and signs only from the next slots on", path.display(), as_service(path)
     )]
     Distrusted {
         path: PathBuf,
@@ -82,8 +84,8 @@ pub enum JournalError {
     },
     /// It is damaged.
     #[error(
-        "{} is damaged ({cause}), so nothing is signed. Fix the disk if it is the cause, and run `ditto-operator-as-service journal init \
-         --replace` (without the packages: `ditto-operator …`, as the service's user): that moves the journal away and makes one that signs only from the next slots on, for nothing that may have been signed before", path.display()
+        "{} is damaged ({cause}), so nothing is signed. Fix the disk if it is the cause, and run `{} journal init \
+         --replace` (without the packages: `ditto-operator …`, as the service's user): that moves the journal away and makes one that signs only from the next slots on, for nothing that may have been signed before", path.display(), as_service(path)
     )]
     Damaged {
         path: PathBuf,
@@ -110,8 +112,8 @@ pub enum JournalError {
     /// It was created while the clock was ahead.
     #[error(
         "{} signs for no slot before {first}, and it is slot {now}: the clock was ahead when it was made. Make sure that the clock is \
-         right now, stop the operator, and run `ditto-operator-as-service journal init --replace` (without the packages: \
-         `ditto-operator …`, as the service's user)", path.display()
+         right now, stop the operator, and run `{} journal init --replace` (without the packages: \
+         `ditto-operator …`, as the service's user)", path.display(), as_service(path)
     )]
     Ahead {
         path: PathBuf,
@@ -156,6 +158,10 @@ fn belongs_to_other_key(found: &StoreIdentity, expected: &StoreIdentity) -> bool
     found.kind == expected.kind && found.key != expected.key
 }
 
+fn network_label(network: &str, target_chain: u64) -> String {
+    format!("{network}/eip155:{target_chain}")
+}
+
 /// The signing journal.
 #[derive(Clone)]
 pub struct Journal {
@@ -177,7 +183,7 @@ impl Journal {
     #[must_use]
     pub fn identity(network: &str, target_chain: u64, key: &PublicKey) -> StoreIdentity {
         StoreIdentity {
-            network: format!("{network}/eip155:{target_chain}"),
+            network: network_label(network, target_chain),
             key: alloy::hex::encode(key.to_bytes()),
             kind: "sign-once journal".into(),
             schema: SCHEMA,
@@ -187,6 +193,11 @@ impl Journal {
     #[must_use]
     pub fn path(state_dir: &Path) -> PathBuf {
         state_dir.join(FILE)
+    }
+
+    /// The network that a state directory belongs to, if it is not this one. It needs no key, and the operator may be running.
+    pub(crate) fn other_network(state_dir: &Path, network: &str, target_chain: u64) -> Option<String> {
+        owner_file::other_than(&Self::path(state_dir), &network_label(network, target_chain)).map(|(_, found)| found)
     }
 
     /// Opens the journal for signing; `now` is the current slot.
@@ -211,7 +222,14 @@ impl Journal {
     /// Opens the store, for reading.
     pub(super) fn store_of(state_dir: &Path, identity: &StoreIdentity) -> Result<Store, JournalError> {
         let path = Self::path(state_dir);
-        Store::open_with_marks(&path, identity).map_err(|error| match error {
+        let opened = Store::open_with_marks(&path, identity);
+        match &opened {
+            Ok(_) => owner_file::record(&path, identity),
+            Err(StoreError::Foreign { .. }) => {}
+            Err(StoreError::Distrusted { why: Distrust::Absent, .. }) if !is_noted_retired(&path) => {}
+            Err(_) => owner_file::check(&path, identity)?,
+        }
+        opened.map_err(|error| match error {
             StoreError::Distrusted { .. } | StoreError::Damaged { .. } if is_noted_retired(&path) => {
                 JournalError::Retired { path }
             }
@@ -231,6 +249,7 @@ impl Journal {
         }
         Store::create_with_marks(Self::path(state_dir), identity, |tx| raise(tx, FLOOR, floor))
             .map_err(JournalError::of)?;
+        owner_file::record(&Self::path(state_dir), identity);
         Ok(floor)
     }
 
@@ -238,8 +257,8 @@ impl Journal {
     /// read.
     ///
     /// # Errors
-    /// When they cannot be renamed, an operator is running with them, the journal belongs to another key, whose stake
-    /// it protects, or it was retired: then its key signs elsewhere.
+    /// When they cannot be renamed, an operator is running with them, the journal belongs to another key or network,
+    /// or it was retired: then its key signs elsewhere.
     pub fn replace(
         state_dir: &Path,
         identity: &StoreIdentity,
@@ -257,11 +276,12 @@ impl Journal {
             }
             // A running operator would continue to sign, and a second one could start beside it.
             Some(Err(error @ StoreError::InUse { .. })) => return Err(error.into()),
-            // It protects that key's stake.
-            Some(Err(StoreError::Foreign { path, found, expected })) if belongs_to_other_key(&found, &expected) => {
-                return Err(JournalError::of(StoreError::Foreign { path, found, expected }));
+            // It protects the stake of another key, or in another network.
+            Some(Err(error @ StoreError::Foreign { .. })) => return Err(JournalError::of(error)),
+            Some(Err(_)) | None => {
+                owner_file::check(&path, identity)?;
+                None
             }
-            Some(Err(_)) | None => None,
         };
         if is_noted_retired(&path) {
             return Err(JournalError::Retired { path });

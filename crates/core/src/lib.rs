@@ -33,12 +33,17 @@ pub mod top;
 #[doc(hidden)]
 #[cfg(unix)]
 pub mod internal {
+    pub use crate::config::instance::{InstanceCommand, Role, as_service, locate_files};
     pub use crate::onchain_config::extensions::announced_changes;
+    pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
+    pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
+    pub use crate::onchain_config::powers::UsedPowers;
     pub use crate::onchain_config::pending::{
-        NOTICED_KINDS, Noticed, describe_slasher, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
+        NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
         with_any_registry,
     };
+    pub use crate::telemetry::journald::with_priority;
 }
 
 // Released paths of modules that are in other crates or have another name: docs/promises.md.

@@ -1,6 +1,7 @@
 //! Opens the journal as the operator does, so both find the same problems.
 
 use ditto_core::doctor::{Findings, disk};
+use ditto_core::internal::as_service;
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_runtime::store::StoreError;
 use std::sync::Arc;
@@ -35,8 +36,11 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&N
     let belongs_to_other_key = matches!(error, JournalError::OtherKey { .. });
     match error {
         JournalError::Absent { .. } => {
-            let fix = "Run `ditto-operator-as-service journal init` (without the packages: `ditto-operator journal init`, as the service's \
-                       user), if this consensus key has never voted. If it has, bring its journal: `journal import`.";
+            let fix = format!(
+                "Run `{} journal init` (without the packages: `ditto-operator journal init`, as the service's \
+                       user), if this consensus key has never voted. If it has, bring its journal: `journal import`.",
+                as_service(&path)
+            );
             findings.warn(SECTION, WHAT, "there is none yet", fix);
         }
         JournalError::OtherKey { found, configured, .. } => {
@@ -57,7 +61,8 @@ pub fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&N
             findings.skip(SECTION, WHAT, format!("the disk takes no writes ({cause}): see \"durable writes\" above"));
         }
         JournalError::Store(StoreError::File { .. }) => {
-            let fix = "Run the doctor as the operator's user; with the packages, `ditto-operator-as-service doctor`.";
+            let fix =
+                format!("Run the doctor as the operator's user; with the packages, `{} doctor`.", as_service(&path));
             findings.warn(SECTION, WHAT, error.to_string(), fix);
         }
         error => {

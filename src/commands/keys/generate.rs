@@ -99,7 +99,7 @@ pub fn generate(options: &GenerateOptions) -> anyhow::Result<()> {
     for name in ["consensus", "signer"] {
         println!("       [keys.{name}]\n       file = \"{}\"\n       password_file = \"…\"", shown(name));
     }
-    println!("     The packages' service takes them from /etc/ditto, with the password in keystore-password.");
+    println!("     The packages' operator.toml expects them in /etc/ditto, with the password in keystore-password.");
     println!("  3. Send about 0.05 ether on the target chain to the signer, and 0.01 to the controller.");
     println!("  4. `ditto-operator register --keystore {}` shows the transaction that registers", shown("controller"));
     println!("     the operator; with `--send` it sends it. A Safe sends what `--controller ADDRESS` shows.");

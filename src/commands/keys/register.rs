@@ -173,6 +173,7 @@ pub fn deregister(options: &ControllerOptions, config: &OperatorConfig) -> anyho
         let mut next = "Next: until there is a set without it, it is counted, and its silence is a missing vote: let it run until\n\
                         `ditto-operator doctor` says that it is in none. Keep the keys and the journal. To come back, register again."
             .to_owned();
+        next += &format!("\n{}", crate::commands::leaving::other_chains(config));
         next += "\nA registration on L1 goes on, with its vote and its slashable stake, until `ditto-operator stake leave`.";
         if let Some(entry_point) = config.executor.entry_point {
             next += &format!(

@@ -483,3 +483,29 @@ fn a_journal_that_cannot_be_replaced_stays() {
     std::fs::remove_dir(&draft).unwrap();
     drop(open(directory.path()));
 }
+
+#[test]
+fn another_network_neither_replaces_nor_imports_over_a_journal() {
+    let other = Journal::identity("test", 8_453, &SecretKey::derive(&[1; 32]).unwrap().public());
+    let mut exported = export(made().path(), false);
+    exported.metadata.network.clone_from(&other.network);
+    for state in ["of an earlier release", "damaged", "lost", "retired and damaged"] {
+        let directory = made();
+        let file = Journal::path(directory.path());
+        if state == "retired and damaged" {
+            export(directory.path(), true);
+        }
+        match state {
+            "of an earlier release" => std::fs::remove_file(file.with_extension("redb.owner")).unwrap(),
+            "lost" => std::fs::remove_file(&file).unwrap(),
+            _ => std::fs::write(&file, [0xa5; 8_192]).unwrap(),
+        }
+        let marks = || std::fs::read(file.with_extension("redb.marks")).unwrap();
+        let before = marks();
+        let error = Journal::replace(directory.path(), &other, 9, 77).unwrap_err();
+        assert!(matches!(error, JournalError::Store(StoreError::Foreign { .. })), "{state}: {error}");
+        assert!(Journal::init(directory.path(), &other, 9).is_err(), "{state}");
+        assert!(interchange::import(directory.path(), &other, &exported, Elsewhere::Nobody).is_err(), "{state}");
+        assert_eq!(marks(), before, "{state}");
+    }
+}

@@ -4,6 +4,7 @@
 mod config;
 mod doctor;
 mod environment;
+mod instances;
 mod keys;
 mod mistakes;
 mod on_chain;

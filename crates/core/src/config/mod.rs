@@ -18,6 +18,7 @@ mod announced;
 mod changes;
 mod distance;
 mod error;
+pub(crate) mod instance;
 mod layers;
 mod lints;
 mod magnitude;

@@ -6,6 +6,7 @@ use std::error::Error;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
+use tracing::Level;
 
 use super::distance::nearest;
 use super::lints::lint;
@@ -15,6 +16,7 @@ use super::redact::unquoted;
 use super::renamed::renamed;
 use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
+use crate::telemetry::journald::with_priority;
 
 /// A configuration and where each of its values came from.
 #[derive(Debug)]
@@ -38,11 +40,9 @@ impl<T> Loaded<T> {
     /// Returns the configuration. Prints renamed keys and lints to standard error, because there is no log yet.
     #[must_use]
     pub fn into_value(self) -> T {
-        for old in &self.old_names {
-            eprintln!("warning: {}", without_keys(old));
-        }
-        for lint in &self.doubts {
-            eprintln!("warning: {}", without_keys(&lint.to_string()));
+        for warning in self.old_names.into_iter().chain(self.doubts.iter().map(Lint::to_string)) {
+            let warning = format!("warning: {}", without_keys(&warning));
+            eprintln!("{}", with_priority(std::io::stderr(), Level::WARN, &warning));
         }
         self.value
     }
