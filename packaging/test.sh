@@ -1,27 +1,35 @@
 #!/usr/bin/env bash
-# Installs, configures, upgrades, removes and purges the packages of target/debian in a clean Debian root, and runs
-# the binaries there, without a network and without this machine's files. Builds the packages and installs the tools that
-# are missing, and becomes root by sudo. The first run needs a network: it makes the root and keeps it in target/.
+# Installs, configures, upgrades, removes and purges the packages in a clean Debian root, and runs the binaries there,
+# without a network and without this machine's files. Before that, packaging/services boots such a root and runs the
+# services. Builds the packages and installs the tools that are missing, and becomes root by sudo. The first run needs a
+# network: it makes the root and keeps it in target/.
 #
 #   packaging/test.sh [suite]        by default bookworm, whose glibc 2.36 is the oldest that is promised
+#
+# PACKAGES and OLD_PACKAGES name directories with finished packages of this commit and of release 0.4.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 suite=${1:-bookworm}
-include=ca-certificates,procps,systemd
+include=ca-certificates,curl,dbus,nats-server,procps,systemd,systemd-sysv
+release=f9175a91
 base=target/debian-root-$suite-${include//,/-}.tar
 say() { echo "packaging/test.sh: $*" >&2; exit 1; }
 if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
-  compgen -G "target/debian/ditto-operator_*.deb" >/dev/null || scripts/deb.sh
+  [ -n "${PACKAGES:-}" ] || scripts/deb.sh
+  [ -n "${OLD_PACKAGES:-}" ] || packaging/build-release.sh $release
+  export PACKAGES=${PACKAGES:-target/debian} OLD_PACKAGES=${OLD_PACKAGES:-target/debian-$release}
   # The devnet is not in a package.
   [ -x target/debug/ditto-devnet ] || cargo build --workspace --bin ditto-devnet
   # It makes a root file system, and changes into it.
-  [ "$(id -u)" = 0 ] || exec sudo "$PWD/packaging/test.sh" "$@"
+  [ "$(id -u)" = 0 ] || exec sudo env PACKAGES="$PACKAGES" OLD_PACKAGES="$OLD_PACKAGES" "$PWD/packaging/test.sh" "$@"
   if ! [ -s "$base" ]; then
     packaging/tools.sh mmdebstrap
     echo "making a clean $suite (once; needs a Debian mirror)"
     mmdebstrap --quiet --format=tar --variant=minbase --include=$include "$suite" "$base.new" || say "$suite cannot be made; is there a network?"
     mv "$base.new" "$base"
   fi
+  command -v systemd-nspawn >/dev/null || packaging/tools.sh systemd-container
+  packaging/services/main.py "$base" "$PACKAGES" "$OLD_PACKAGES"
   # The mounts disappear with this process, and nothing in it reaches a network.
   DITTO_PACKAGES_INSIDE=yes exec unshare --mount --net --pid --fork --kill-child --propagation private "$0" "$@"
 fi
@@ -39,7 +47,7 @@ fail() { echo "FAILED: $*" >&2; [ ! -s "$root/said" ] || cat "$root/said" >&2; e
 quietly() { "$@" >"$root/said" 2>&1; }
 
 # An older release to upgrade from: the same package with a lower number.
-for package in target/debian/*.deb; do
+for package in "$PACKAGES"/*.deb; do
   name=$(basename "$package")
   cp "$package" "$root/packages/$name"
   dpkg-deb --raw-extract "$package" "$root/older"
@@ -68,13 +76,14 @@ for name in operator aggregator; do
   zgrep -q '^blst ' "$doc/third-party.txt.gz" || fail "no notices of other people's crates"
   zgrep -q '"bomFormat": "CycloneDX"' "$doc/sbom.cdx.json.gz" || fail "no bill of materials"
   zgrep -q "$PWD" "$doc/sbom.cdx.json.gz" && fail "the bill of materials tells where it was built"
+  for file in prometheus/alerts.yml dashboards/overview.json dashboards/$name.json; do
+    [ -s "$root/usr/share/ditto-$name/grafana/$file" ] || fail "ditto-$name lacks $file"
+  done
   [ -s "$doc/${name}s-guide.md" ] || fail "no guide"
   [ "$(inside systemctl is-enabled $unit 2>/dev/null || true)" = disabled ] || fail "$unit is enabled by itself"
   quietly inside systemctl enable $unit || fail "$unit cannot be enabled"
   quietly inside systemd-analyze verify --man=no --recursive-errors=no "/usr/lib/systemd/system/$unit" || fail "$unit is not good where it was installed"
 done
-
-[ -s "$root/usr/share/ditto-operator/grafana/prometheus/alerts.yml" ] || fail "no alerts"
 
 # From nothing to an accepted configuration, as the guide describes it.
 (umask 077 && echo 'correct horse battery' >"$root/etc/ditto/keystore-password")
