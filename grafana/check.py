@@ -19,7 +19,7 @@ import urllib.request
 
 HERE = pathlib.Path(__file__).parent
 ROOT = HERE.parent
-SELECTOR = re.compile(r"\b((?:ditto|process)_[a-z0-9_]+|up)\b(?:\{([^}]*)\})?")
+SELECTOR = re.compile(r"(?<!:)\b((?:ditto|process)_[a-z0-9_]+|up)\b(?:\{([^}]*)\})?")
 MATCHER = re.compile(r'(\w+)\s*(=~|!~|!=|=)\s*"((?:[^"\\]|\\.)*)"')
 # What Prometheus makes of a scrape itself.
 ITS_OWN = {"up"}
@@ -32,6 +32,20 @@ class Prometheus:
 
     def __init__(self, url, begin, end):
         self.url, self.begin, self.end = url.rstrip("/"), begin, end
+        self.nodes = ".*"
+
+    def chains(self) -> list[str]:
+        """The target chains that the dashboards offer."""
+        return self.node_labels("target_chain", "")
+
+    def select_chain(self, chain: str) -> None:
+        """Limits panels to one target chain's nodes, as the dashboards' variables do."""
+        instances = self.node_labels("instance", f"target_chain={json.dumps(chain)}")
+        self.nodes = json.dumps("|".join(map(re.escape, instances)))[1:-1]
+
+    def node_labels(self, label: str, where: str) -> list[str]:
+        found = self.get("series", **{"match[]": f"instance:ditto_network:info{{{where}}}", "start": self.begin, "end": self.end})
+        return sorted({series[label] for series in found})
 
     def get(self, path, **query):
         # Prometheus takes long queries in a body, and others only in the address.
@@ -47,10 +61,10 @@ class Prometheus:
         return f"{math.ceil(self.end - self.begin) + 1}s"
 
     def at_the_end(self, expr):
-        return self.get("query", query=shown(expr), time=self.end)["result"]
+        return self.get("query", query=shown(expr, self.nodes), time=self.end)["result"]
 
     def over_time(self, expr, step=2):
-        return self.get("query_range", query=shown(expr), start=self.begin, end=self.end, step=step)["result"]
+        return self.get("query_range", query=shown(expr, self.nodes), start=self.begin, end=self.end, step=step)["result"]
 
     def has(self, selector):
         return bool(self.get("series", **{"match[]": selector, "start": self.begin, "end": self.end}))
@@ -59,9 +73,9 @@ class Prometheus:
         return set(self.get("label/__name__/values"))
 
 
-def shown(expr):
-    """The expression as Grafana sends it, for all nodes, scraped every second."""
-    return expr.replace("$__rate_interval", "10s").replace("$operator", ".*").replace("$aggregator", ".*")
+def shown(expr, nodes=".*"):
+    """The expression as Grafana sends it, for these nodes, scraped every second."""
+    return expr.replace("$__rate_interval", "10s").replace("$operator", nodes).replace("$aggregator", nodes)
 
 
 def alternatives(matchers):
@@ -167,6 +181,29 @@ def check_files(problems):
             problems.append(f"on-event.txt: {entry} has no reason")
     check_runbook(problems)
     check_movers(problems)
+    check_separation(problems)
+
+
+def check_separation(problems: list[str]) -> None:
+    """Checks that no panel mixes target chains, and that each alert is tested beside a healthy network."""
+    for place, expr, _ in queries():
+        for name, inside in SELECTOR.findall(expr):
+            if 'instance=~"$' not in inside:
+                problems.append(f"{place}: {name} is not limited to the chosen chain's nodes")
+    tests = (HERE / "prometheus/alerts_test.yml").read_text().split("\n  - name: ")
+    for name, expr in alerts():
+        for labels in re.findall(r"\b(?:by|on) \(([^)]*)\)", expr):
+            if "instance" not in labels and "target_chain" not in labels:
+                problems.append(f"{name}: ({labels}) mixes target chains")
+        metrics = "|".join(metric for metric, _ in SELECTOR.findall(expr) if metric != "ditto_network_info")
+        needed = [
+            rf"alertname: {name}\n\s+exp_alerts:",
+            r'target_chain: "1"',
+            rf'series: (?:{metrics})\{{[^}}]*instance="good"',
+            r"- [*&]good-",
+        ]
+        if not any(all(re.search(pattern, test) for pattern in needed) for test in tests):
+            problems.append(f"{name}: no test in which it fires on chain 1 beside the healthy network of `good`")
 
 
 def check_runbook(problems):
@@ -261,7 +298,7 @@ def check_alerts(prometheus, problems):
     for rule in rules:
         if rule["health"] != "ok":
             problems.append(f"alert {rule['name']}: {rule['health']}: {rule.get('lastError')}")
-    firing = sorted({rule["name"] for rule in rules if rule["state"] == "firing"})
+    firing = sorted({rule["name"] for rule in rules if rule.get("state") == "firing"})
     print(f"{len(list(alerts()))} alerts' expressions evaluate; firing: {', '.join(firing) or 'none'}")
 
 
@@ -288,7 +325,16 @@ def check_moved(prometheus, problems):
     print(f"{len(known)} metrics; {by_run} moved in this run, {by_test} are moved by unit tests")
 
 
+def check_chains(prometheus: Prometheus, problems: list[str]) -> None:
+    """Checks that the dashboards offer both kinds of node under a target chain."""
+    for job in ("ditto-operator", "ditto-aggregator"):
+        if not prometheus.node_labels("instance", f'job="{job}",target_chain!="unknown"'):
+            problems.append(f"{job}: no node names its target chain")
+    print(f"target chains: {', '.join(prometheus.chains())}")
+
+
 def check_live(prometheus, problems):
+    check_chains(prometheus, problems)
     check_series(prometheus, problems)
     check_panels(prometheus, problems)
     check_alerts(prometheus, problems)

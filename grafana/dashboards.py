@@ -79,7 +79,7 @@ def overview():
     executed = f'{A},state="executed"'
     expired, proposed = (lately("ditto_aggregator_tasks_total", f'{A},state="{state}"', "10m") for state in ("expired", "proposed"))
     panels = [
-        row("At a glance"),
+        row("Target chain $target_chain at a glance"),
         stat("Executed", "Tasks whose execution the aggregator saw on the chain.", rate("ditto_aggregator_tasks_total", executed), "ops"),
         stat("Due to executed, p99", "Time from the start of a task's slot to its observed execution on the chain.",
              p99("ditto_aggregator_due_to_executed_seconds", A), "s"),
@@ -189,7 +189,9 @@ def operator():
         graph("Proposals received, by outcome", "How this operator judged others' proposals. Parked ones arrived before the slot was planned here.",
               rates("ditto_stage_items_total", f'{judge},outcome!="noted"', "outcome")
               + [(f"sum by (outcome) (rate(ditto_operator_parked_proposals_total{{{O}}}[$__rate_interval]))", "parked, {{outcome}}")], "ops"),
-        graph("Verdicts", "Verdicts on tasks. An abstention costs the reward.", rates("ditto_operator_verdicts_total", O, "verdict"), "ops"),
+        graph("Verdicts", "Verdicts on tasks. An abstention costs the reward.",
+              rates("ditto_operator_verdicts_total", O, "verdict")
+              + [(rate("ditto_operator_listed_abstentions_total", O), "abstain, because listed")], "ops"),
         row("Votes and evidence"),
         graph("Votes by route", "Votes sent to the aggregator directly or by gossip, votes accepted when sent again, and missed votes by reason.",
               rates("ditto_stage_items_total", cast, "outcome") + [(rate("ditto_operator_votes_resent_total", O), "accepted when sent again")]
@@ -223,6 +225,9 @@ def operator():
               rates("ditto_operator_stake_transactions_total", O, "outcome"), "ops", 6),
         graph("Convicted operators", "Governance can still refuse a conviction, or it is final and L1 has not slashed yet. Usually there are none.",
               [(f"max by (state) (ditto_operator_convictions{{{O}}})", "{{state}}")], "short", 6),
+        row("Governance"),
+        graph("Exceptional powers used", "Above 0 for seven days after a use; see DittoGovernanceUsedPower in the runbook.",
+              [(f"max by (power) (ditto_governance_power_used{{{O}}})", "{{power}}")], width=24),
         *peers(O),
         *machine(O, "journal"),
     ]
@@ -257,7 +262,9 @@ def executor():
         graph("Executor on duty", "1 in an executor's own turn.", each("ditto_executor_on_duty", O), width=8, max=1),
         graph("Epoch", "Nodes whose curves separate see different blocks.", each("ditto_executor_epoch", O), "none", 8, min=None),
         graph("Skip reasons", "Executors that cannot run workflows, or missed their last turn, by reason. The check `executor` reports the fix.",
-              [(f"sum by (reason) (ditto_executor_hindered{{{O}}})", "{{reason}}")], width=24),
+              [(f"sum by (reason) (ditto_executor_hindered{{{O}}})", "{{reason}}")], width=12),
+        graph("Takeovers", "Other executors' turns that each executor took over in the last hour. Many mean that another executor is down or idle.",
+              [(f"increase(ditto_executor_takeovers_total{{{O}}}[1h])", "{{instance}}")], width=12),
         row("Stages"),
         *[graph(stage.removeprefix("executor_"), f"Blocks that stage {stage} handled, by outcome.",
                 rates("ditto_stage_items_total", f'{O},stage="{stage}"', "outcome"), "ops") for stage in stages],
@@ -309,7 +316,7 @@ def sandbox():
     trouble = rate("ditto_operator_simulations_total", f'{O},outcome=~"{TROUBLE}"')
     forks, warm = rate("ditto_sandbox_forks_total", O), rate("ditto_sandbox_forks_total", f'{O},origin="template"')
     return [
-        row("At a glance"),
+        row("Target chain $target_chain at a glance"),
         stat("Runs", "Finished runs.", runs, "ops"),
         stat("Local failures", "Share of runs that failed because of this machine or its endpoint. The operator abstains from such tasks.",
              per(trouble, runs), "percentunit", 3, [(None, "green"), (0.01, "yellow"), (0.1, "red")]),
@@ -353,7 +360,7 @@ def sandbox():
 def chain():
     executed = rate("ditto_aggregator_tasks_total", f'{A},state="executed"')
     return [
-        row("At a glance"),
+        row("Target chain $target_chain at a glance"),
         stat("Oldest head", "Age of the latest known block, for the chain and node that are furthest behind.",
              f"max(ditto_clock_seconds{{{BOTH}}} - on (job, instance) group_right ditto_chain_head_timestamp_seconds{{{BOTH}}})",
              "s", steps=[(None, "green"), (15, "yellow"), (60, "red")]),

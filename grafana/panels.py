@@ -2,10 +2,13 @@
 
 PROMETHEUS = {"type": "prometheus", "uid": "${datasource}"}
 
-# Selects a job's nodes, limited to those chosen at the top of the dashboard.
+# Selects a job's nodes, limited to those chosen at the top of the dashboard. They all serve one target chain.
 O = 'job="ditto-operator",instance=~"$operator"'
 A = 'job="ditto-aggregator",instance=~"$aggregator"'
 BOTH = 'job=~"ditto-operator|ditto-aggregator",instance=~"$operator|$aggregator"'
+
+# A variable that takes several values, and all at first.
+SEVERAL = {"multi": True, "includeAll": True, "current": {"text": ["All"], "value": ["$__all"]}}
 
 # Share of capacity: yellow needs attention, red needs action.
 SHARE = [(None, "green"), (0.5, "yellow"), (0.8, "red")]
@@ -94,19 +97,21 @@ def per(total, count):
     return f"{total} / ({count} > 0)"
 
 
-def variable(name, job):
+def query_variable(name: str, label: str, where: str) -> dict:
+    """A choice of one value of `label`, among the nodes that alerts.yml records."""
     return {
         "type": "query",
         "name": name,
-        "label": name,
+        "label": name.replace("_", " "),
         "datasource": PROMETHEUS,
-        "query": {"qryType": 1, "query": f'label_values(up{{job="{job}"}}, instance)', "refId": name},
+        "query": {"qryType": 1, "query": f"label_values(instance:ditto_network:info{{{where}}}, {label})", "refId": name},
         "refresh": 2,
-        "multi": True,
-        "includeAll": True,
-        "allValue": ".*",
-        "current": {"text": ["All"], "value": ["$__all"]},
     }
+
+
+def variable(name, job):
+    """A job's nodes on the chosen chain. It has no `allValue`, so that "All" means only these."""
+    return query_variable(name, "instance", f'job="{job}",target_chain="$target_chain",network=~"$network"') | SEVERAL
 
 
 def place(panels):
@@ -124,6 +129,9 @@ def place(panels):
 def dashboard(uid, title, panels, variables):
     source = {"type": "datasource", "name": "datasource", "label": "Prometheus", "query": "prometheus",
               "current": {"text": "Ditto", "value": "ditto-prometheus"}}
+    chain = query_variable("target_chain", "target_chain", 'job=~"ditto-operator|ditto-aggregator"')
+    # Nodes up to release 0.4 name no network.
+    network = query_variable("network", "network", 'target_chain="$target_chain"') | SEVERAL | {"allValue": ".*"}
     return {
         "uid": uid,
         "title": title,
@@ -135,7 +143,7 @@ def dashboard(uid, title, panels, variables):
         "refresh": "10s",
         "time": {"from": "now-30m", "to": "now"},
         "links": [{"type": "dashboards", "tags": ["ditto"], "title": "Ditto", "tooltip": "", "icon": "external link",
-                   "asDropdown": False, "keepTime": True, "includeVars": False, "targetBlank": False}],
-        "templating": {"list": [source, *variables]},
+                   "asDropdown": False, "keepTime": True, "includeVars": True, "targetBlank": False}],
+        "templating": {"list": [source, chain, network, *variables]},
         "panels": place(panels),
     }

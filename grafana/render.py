@@ -127,7 +127,12 @@ def draw_graph(axes, prometheus, panel):
         side.set_visible(False)
 
 
-def draw(prometheus, path, dashboard="overview"):
+def draw(prometheus, path, dashboard="overview", chain=None):
+    chains = prometheus.chains()
+    chain = chain or min(chains, default=None)
+    if chain not in chains:
+        raise SystemExit(f"no nodes to draw; alerts.yml has recorded these target chains: {', '.join(chains) or 'none'}")
+    prometheus.select_chain(chain)
     import matplotlib
     matplotlib.use("Agg")
     from matplotlib import pyplot
@@ -151,7 +156,7 @@ def draw(prometheus, path, dashboard="overview"):
         pos = panel["gridPos"]
         if panel["type"] == "row":
             x, y, _, h = box(pos)
-            figure.text(x, y + h / 2, panel["title"], color=INK, fontsize=8, fontweight="bold", va="center")
+            figure.text(x, y + h / 2, panel["title"].replace("$target_chain", chain), color=INK, fontsize=8, fontweight="bold", va="center")
         elif panel["type"] == "stat":
             draw_stat(figure.add_axes(box(pos)), prometheus, panel)
         else:
@@ -186,9 +191,10 @@ def main():
     parser.add_argument("picture", metavar="PNG")
     parser.add_argument("--dashboard", default="overview")
     parser.add_argument("--minutes", type=float, default=10)
+    parser.add_argument("--target-chain", metavar="ID", help="default: the first one")
     args = parser.parse_args()
     now = time.time()
-    draw(check.Prometheus(args.prometheus, now - 60 * args.minutes, now), args.picture, args.dashboard)
+    draw(check.Prometheus(args.prometheus, now - 60 * args.minutes, now), args.picture, args.dashboard, args.target_chain)
 
 
 if __name__ == "__main__":

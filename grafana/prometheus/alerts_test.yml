@@ -1,9 +1,12 @@
 # promtool test rules alerts_test.yml
 #
-# Every alert fires for `bad` and for nobody else, and not before its time.
+# Every alert fires for `bad` and for nobody else, and not before its time. The node `good` serves a healthy network on
+# chain 10, which must not hide the failing one on chain 1. Each node's `ditto_network_info` is defined where it is first used.
 rule_files:
   - alerts.yml
 evaluation_interval: 1m
+# The first group records each node's network for the others.
+group_eval_order: [ditto-process, ditto-pipeline, ditto-chain, ditto-operator, ditto-verifier, ditto-executor, ditto-aggregator]
 tests:
   - name: 'DittoDown: a node that is gone, after two minutes and not before'
     interval: 1m
@@ -14,6 +17,12 @@ tests:
         values: 1x6
       - series: up{job="something-else",instance="bad"}
         values: '0x6'
+      - &bad-operator
+        series: ditto_network_info{job="ditto-operator",instance="bad",network="example",target_chain="1"}
+        values: 1x600
+      - &good-operator
+        series: ditto_network_info{job="ditto-operator",instance="good",network="example",target_chain="10"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 2m
         alertname: DittoDown
@@ -24,6 +33,7 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad is not responding"
               runbook: docs/runbook.md#dittodown
@@ -36,6 +46,8 @@ tests:
         values: 100x10 _ 200x20
       - series: process_start_time_seconds{job="something-else",instance="bad"}
         values: 100+1x30
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 12m
         alertname: DittoRestarting
@@ -46,6 +58,7 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: ditto-operator at bad was started 4 times in half an hour
               runbook: docs/runbook.md#dittorestarting
@@ -62,6 +75,13 @@ tests:
         values: '0x11'
       - series: ditto_ready{job="ditto-operator",instance="good",check="standby_ledger"}
         values: '0x11'
+      - &bad-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="bad",network="example",target_chain="1"}
+        values: 1x600
+      - &good-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="good",network="example",target_chain="10"}
+        values: 1x600
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoNotReady
@@ -73,6 +93,7 @@ tests:
               check: ledger
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: 'ditto-aggregator at bad is not ready: ledger'
               runbook: docs/runbook.md#dittonotready
@@ -83,6 +104,8 @@ tests:
         values: 0x5 1x5
       - series: ditto_stage_panics_total{job="ditto-operator",instance="good",stage="build"}
         values: 1x10
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoStagePanicked
@@ -94,6 +117,7 @@ tests:
               stage: build
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: Stage build of bad panicked
               runbook: docs/runbook.md#dittostagepanicked
@@ -108,6 +132,9 @@ tests:
         values: 0+9x13
       - series: ditto_store_changes_total{job="ditto-operator",instance="good",store="executor_checks",outcome="failed"}
         values: 0x3 4x10
+      - *bad-operator
+      - *bad-aggregator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoJournalFailure
@@ -120,6 +147,7 @@ tests:
               outcome: failed
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: ditto-operator at bad cannot write its journal
               runbook: docs/runbook.md#dittojournalfailure
@@ -129,6 +157,7 @@ tests:
               outcome: failed
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: ditto-aggregator at bad cannot write its ledger
               runbook: docs/runbook.md#dittojournalfailure
@@ -151,6 +180,8 @@ tests:
         values: '0x20'
       - series: ditto_stage_drops_total{job="ditto-operator",instance="good",stage="plan",reason="deadline"}
         values: '0x20'
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 10m
         alertname: DittoSlotsMissed
@@ -161,6 +192,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad missed 10 slots in 10 minutes
               runbook: docs/runbook.md#dittoslotsmissed
@@ -183,6 +215,8 @@ tests:
         values: 0x15 30x25
       - series: ditto_operator_slots_missed_total{job="ditto-operator",instance="good"}
         values: 5x40
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 15m
         alertname: DittoSlotsMissed
@@ -195,6 +229,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad missed 30 slots in 10 minutes
               runbook: docs/runbook.md#dittoslotsmissed
@@ -209,6 +244,8 @@ tests:
         values: 4000 0 4000 0 4000 0
       - series: ditto_stage_queue_capacity{job="ditto-operator",instance="good",stage="judge"}
         values: 4096x6
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 2m
         alertname: DittoQueueSaturated
@@ -220,6 +257,7 @@ tests:
               stage: judge
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: The queue of stage judge of bad is 97.66% full
               runbook: docs/runbook.md#dittoqueuesaturated
@@ -238,6 +276,11 @@ tests:
         values: 0x24 9000x6 0x10
       - series: ditto_operator_workflows{job="ditto-operator",instance="slow",state="queued"}
         values: 9000x40
+      - *bad-operator
+      - *good-operator
+      - &slow-operator
+        series: ditto_network_info{job="ditto-operator",instance="slow",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 8m
         alertname: DittoOverloaded
@@ -248,6 +291,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is overloaded and defers workflows"
               runbook: docs/runbook.md#dittooverloaded
@@ -255,6 +299,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: slow
+              target_chain: "1"
             exp_annotations:
               summary: "slow is overloaded and defers workflows"
               runbook: docs/runbook.md#dittooverloaded
@@ -265,6 +310,8 @@ tests:
         values: 0 300x10
       - series: ditto_operator_waiting_for_room{job="ditto-operator",instance="good"}
         values: 0 900 900 0x8
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoChainFull
@@ -275,6 +322,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "The chain is full: 300 occurrences wait for room at bad"
               runbook: docs/runbook.md#dittochainfull
@@ -289,6 +337,8 @@ tests:
         values: 0x5 1x10
       - series: ditto_stage_drops_total{job="ditto-operator",instance="good",stage="judge",reason="full"}
         values: 7x15
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoStageDrops
@@ -301,6 +351,7 @@ tests:
               reason: full
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "Stage judge of bad is dropping items: full"
               runbook: docs/runbook.md#dittostagedrops
@@ -311,6 +362,8 @@ tests:
         values: '0x10'
       - series: ditto_chain_head_timestamp_seconds{job="ditto-operator",instance="good",chain="8453"}
         values: 0+60x10
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 2m
         alertname: DittoChainHeadStale
@@ -322,6 +375,7 @@ tests:
               chain: '8453'
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad has seen no block of chain 8453 for 4m 0s
               runbook: docs/runbook.md#dittochainheadstale
@@ -332,6 +386,8 @@ tests:
         values: _x5 1+60x20
       - series: ditto_rpc_failures_total{job="ditto-operator",instance="good",chain="1",endpoint="node:8545"}
         values: _x5 1x20
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 9m
         alertname: DittoNodeFailing
@@ -344,6 +400,7 @@ tests:
               endpoint: node:8545
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "Requests from bad to node:8545 (chain 1) are failing"
               runbook: docs/runbook.md#dittonodefailing
@@ -370,6 +427,14 @@ tests:
         values: 100x8
       - series: ditto_p2p_peers{job="ditto-operator",instance="others",role="operator"}
         values: 3x8
+      - *bad-operator
+      - *good-operator
+      - &waits-operator
+        series: ditto_network_info{job="ditto-operator",instance="waits",network="example",target_chain="1"}
+        values: 1x600
+      - &others-operator
+        series: ditto_network_info{job="ditto-operator",instance="others",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 2m
         alertname: DittoPeersLost
@@ -381,6 +446,7 @@ tests:
               check: peers
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad has no peers"
               runbook: docs/runbook.md#dittopeerslost
@@ -399,6 +465,17 @@ tests:
         values: 100x10
       - series: ditto_p2p_peers{job="ditto-operator",instance="alone",role="operator"}
         values: 0x10
+      - series: ditto_ready{job="ditto-operator",instance="good",check="peers"}
+        values: '1x10'
+      - series: ditto_operator_own_power{job="ditto-operator",instance="good"}
+        values: '100x10'
+      - series: ditto_p2p_peers{job="ditto-operator",instance="good",role="operator"}
+        values: '3x10'
+      - *bad-operator
+      - &alone-operator
+        series: ditto_network_info{job="ditto-operator",instance="alone",network="example",target_chain="1"}
+        values: 1x600
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoAggregatorLost
@@ -410,6 +487,7 @@ tests:
               check: peers
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad is connected to other operators, but not to the aggregator
               runbook: docs/runbook.md#dittoaggregatorlost
@@ -420,6 +498,8 @@ tests:
         values: 1 0x9
       - series: ditto_ready{job="ditto-operator",instance="good",check="signer"}
         values: 1 0 1x8
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 8m
         alertname: DittoNotReady
@@ -431,6 +511,7 @@ tests:
               check: signer
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "The signer key of bad does not match the operator set"
               runbook: docs/runbook.md#dittowrongsigner
@@ -449,6 +530,11 @@ tests:
         values: 1 0 0 1x7
       - series: ditto_ready{job="ditto-operator",instance="good",check="operator_set"}
         values: 1x10
+      - *bad-operator
+      - &starts-operator
+        series: ditto_network_info{job="ditto-operator",instance="starts",network="example",target_chain="1"}
+        values: 1x600
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoDisagrees
@@ -460,6 +546,7 @@ tests:
               check: agreement
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad disagrees with all other operators, and its votes are lost"
               runbook: docs/runbook.md#dittodisagrees
@@ -474,6 +561,8 @@ tests:
         values: 0+60x30
       - series: ditto_operator_verdicts_total{job="ditto-operator",instance="good",verdict="abstain"}
         values: _x5 1+5x25
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 6m
         alertname: DittoAbstaining
@@ -484,6 +573,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad abstains from 40% of the tasks
               runbook: docs/runbook.md#dittoabstaining
@@ -496,6 +586,8 @@ tests:
         values: 0x10 1x15
       - series: ditto_stage_items_total{job="ditto-operator",instance="good",stage="judge",outcome="taken"}
         values: 0+30x25
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 20m
         alertname: DittoClockSuspect
@@ -504,6 +596,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is receiving mistimed proposals, so its clock may be wrong"
               runbook: docs/runbook.md#dittoclocksuspect
@@ -531,6 +624,17 @@ tests:
         values: 0+30x20
       - series: ditto_aggregator_certificates_total{job="ditto-aggregator",instance="refused"}
         values: '0x20'
+      - &standby-operator
+        series: ditto_network_info{job="ditto-operator",instance="standby",network="example",target_chain="1"}
+        values: 1x600
+      - *bad-aggregator
+      - *good-aggregator
+      - &rest-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="rest",network="example",target_chain="1"}
+        values: 1x600
+      - &refused-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="refused",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 9m
         alertname: DittoNoQuorum
@@ -541,8 +645,9 @@ tests:
               severity: critical
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: "Batches are being proposed, but none reaches quorum"
+              summary: "Batches are being proposed, but none reaches quorum (aggregator bad)"
               runbook: docs/runbook.md#dittonoquorum
   - name: 'DittoTasksExpire: more than one in twenty'
     interval: 1m
@@ -559,6 +664,9 @@ tests:
         values: 5x30
       - series: ditto_aggregator_tasks_total{job="ditto-aggregator",instance="rest",state="expired"}
         values: 2x30
+      - *bad-aggregator
+      - *good-aggregator
+      - *rest-aggregator
     alert_rule_test:
       - eval_time: 20m
         alertname: DittoTasksExpire
@@ -567,8 +675,9 @@ tests:
               severity: warning
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: "10% of proposed tasks are expiring"
+              summary: "10% of proposed tasks are expiring (aggregator bad)"
               runbook: docs/runbook.md#dittotasksexpire
   - name: 'DittoOperatorsLost: two thirds are not enough, one more is'
     interval: 1m
@@ -581,6 +690,12 @@ tests:
         values: '0x18'
       - series: ditto_p2p_peers{job="ditto-operator",instance="good",role="operator"}
         values: 9x9 1x9
+      - *bad-aggregator
+      - *good-aggregator
+      - &new-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="new",network="example",target_chain="1"}
+        values: 1x600
+      - *good-operator
     alert_rule_test:
       - eval_time: 9m
         alertname: DittoOperatorsLost
@@ -592,8 +707,9 @@ tests:
               role: operator
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: "At least a third of the operators seen in the last six hours have disconnected"
+              summary: "At least a third of the operators seen in the last six hours have disconnected (aggregator bad)"
               runbook: docs/runbook.md#dittooperatorslost
   - name: 'DittoBadVotes: a surge, and neither a few nor a small share'
     interval: 1m
@@ -616,6 +732,19 @@ tests:
         values: 0+100x20
       - series: ditto_aggregator_votes_total{job="ditto-aggregator",instance="late",fate="late"}
         values: 0+50x20
+      - series: ditto_aggregator_votes_total{job="ditto-aggregator",instance="good",fate="received"}
+        values: '0+100000x20'
+      - *bad-aggregator
+      - &few-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="few",network="example",target_chain="1"}
+        values: 1x600
+      - &share-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="share",network="example",target_chain="1"}
+        values: 1x600
+      - &late-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="late",network="example",target_chain="1"}
+        values: 1x600
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 10m
         alertname: DittoBadVotes
@@ -626,8 +755,9 @@ tests:
               severity: warning
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: "38 invalid votes in 10 minutes"
+              summary: "38 invalid votes in 10 minutes (aggregator bad)"
               runbook: docs/runbook.md#dittobadvotes
   - name: 'DittoSubmissionsFail: reverted ones; replaced ones were mined in the end'
     interval: 1m
@@ -638,6 +768,8 @@ tests:
         values: 0+5x20
       - series: ditto_aggregator_submissions_total{job="ditto-aggregator",instance="good",outcome="reverted"}
         values: 0x10 1x10
+      - *bad-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 15m
         alertname: DittoSubmissionsFail
@@ -647,8 +779,9 @@ tests:
               outcome: reverted
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: "Submissions are failing: reverted"
+              summary: "Submissions are failing: reverted (aggregator bad)"
               runbook: docs/runbook.md#dittosubmissionsfail
   - name: 'DittoNotStandingBy: a ledger that does not open; a start takes a moment'
     interval: 1m
@@ -659,6 +792,8 @@ tests:
         values: 0x3 1x30
       - series: ditto_ready{job="ditto-operator",instance="good",check="journal"}
         values: 0x33
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 15m
         alertname: DittoNotStandingBy
@@ -670,6 +805,7 @@ tests:
               check: standby_ledger
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad cannot act as a standby for the aggregator: standby_ledger"
               runbook: docs/runbook.md#dittonotstandingby
@@ -680,6 +816,15 @@ tests:
         values: 0x200
       - series: ditto_operator_stake_followed_timestamp_seconds{job="ditto-operator",instance="two"}
         values: 0x59 3600x140
+      - series: ditto_operator_stake_followed_timestamp_seconds{job="ditto-operator",instance="good"}
+        values: '0+60x200'
+      - &one-operator
+        series: ditto_network_info{job="ditto-operator",instance="one",network="example",target_chain="1"}
+        values: 1x600
+      - &two-operator
+        series: ditto_network_info{job="ditto-operator",instance="two",network="example",target_chain="1"}
+        values: 1x600
+      - *good-operator
     alert_rule_test:
       - eval_time: 150m
         alertname: DittoStakeNotFollowed
@@ -691,8 +836,10 @@ tests:
           - exp_labels:
               severity: critical
               job: ditto-operator
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: Voting power has not followed the stake on L1 for 2h 15m 0s
+              summary: "Voting power has not followed the stake on L1 for 2h 15m 0s (chain 1)"
               runbook: docs/runbook.md#dittostakenotfollowed
   - name: 'DittoStakeAbstaining: an L1 node that does not answer; a new operator waits for its first set'
     interval: 5m
@@ -703,6 +850,8 @@ tests:
         values: 0x3 2x20
       - series: ditto_operator_stake_abstentions_total{job="ditto-operator",instance="good",reason="no_power"}
         values: 0+1x23
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 30m
         alertname: DittoStakeAbstaining
@@ -714,6 +863,7 @@ tests:
               reason: l1
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is abstaining from certifying operator sets: l1"
               runbook: docs/runbook.md#dittostakeabstaining
@@ -724,8 +874,13 @@ tests:
         values: 0x10 1x20
       - series: ditto_operator_convicted{job="ditto-operator",instance="good"}
         values: 0x30
-      - series: ditto_operator_convictions{job="ditto-operator",instance="good",state="refusable"}
+      - series: ditto_operator_convictions{job="ditto-operator",instance="one",state="refusable"}
         values: 0x10 1x20
+      - series: ditto_operator_convictions{job="ditto-operator",instance="good",state="refusable"}
+        values: '0x30'
+      - *bad-operator
+      - *good-operator
+      - *one-operator
     alert_rule_test:
       - eval_time: 9m
         alertname: DittoConvicted
@@ -738,6 +893,7 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: 'bad is convicted of contradicting itself, or barred on L1'
               runbook: docs/runbook.md#dittoconvicted
@@ -747,8 +903,10 @@ tests:
           - exp_labels:
               severity: warning
               job: ditto-operator
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: "Operator convictions that governance can still refuse: 1"
+              summary: "Operator convictions that governance can still refuse: 1 (chain 1)"
               runbook: docs/runbook.md#dittooperatorconvicted
   - name: 'DittoSlashingWaits: finality takes its time, and one node that is behind is no reason'
     interval: 5m
@@ -757,6 +915,11 @@ tests:
         values: 1x60
       - series: ditto_operator_convictions{job="ditto-operator",instance="two",state="final"}
         values: 1x10 0x10 2x40
+      - series: ditto_operator_convictions{job="ditto-operator",instance="good",state="final"}
+        values: '0x60'
+      - *one-operator
+      - *two-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 50m
         alertname: DittoSlashingWaits
@@ -768,8 +931,10 @@ tests:
           - exp_labels:
               severity: warning
               job: ditto-operator
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: "Final convictions awaiting slashing on L1: 1"
+              summary: "Final convictions awaiting slashing on L1: 1 (chain 1)"
               runbook: docs/runbook.md#dittoslashingwaits
   - name: 'DittoGovernanceChange: a hook is proposed'
     interval: 1m
@@ -778,6 +943,12 @@ tests:
         values: 0x3 1x20
       - series: ditto_operator_governance_pending{job="ditto-operator",instance="a",change="set"}
         values: 0x23
+      - series: ditto_operator_governance_pending{job="ditto-operator",instance="good",change="hook"}
+        values: '0x23'
+      - &a-operator
+        series: ditto_network_info{job="ditto-operator",instance="a",network="example",target_chain="1"}
+        values: 1x600
+      - *good-operator
     alert_rule_test:
       - eval_time: 12m
         alertname: DittoGovernanceChange
@@ -788,8 +959,10 @@ tests:
               severity: warning
               job: ditto-operator
               change: hook
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: Governance is changing the hook
+              summary: "Governance is changing the hook (chain 1)"
               runbook: docs/runbook.md#dittogovernancechange
   - name: 'DittoSignerBalanceLow: little left to stand by with; who does not stand by needs none'
     interval: 1m
@@ -804,6 +977,11 @@ tests:
         values: 0x43
       - series: ditto_operator_balance_wei{job="ditto-operator",instance="votes only"}
         values: 0x43
+      - *bad-operator
+      - *good-operator
+      - &votes-only-operator
+        series: ditto_network_info{job="ditto-operator",instance="votes only",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 12m
         alertname: DittoSignerBalanceLow
@@ -814,6 +992,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: The delegated signer of bad has 0.0050 coins left
               runbook: docs/runbook.md#dittosignerbalancelow
@@ -824,6 +1003,8 @@ tests:
         values: 10000000000000000x3 2000000000000000x40
       - series: ditto_executor_balance_wei{job="ditto-operator",instance="good"}
         values: 10000000000000000x43
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 12m
         alertname: DittoExecutorBalanceLow
@@ -834,6 +1015,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: The executor of bad has 0.0020 coins left
               runbook: docs/runbook.md#dittoexecutorbalancelow
@@ -848,6 +1030,8 @@ tests:
         values: 0x3 1x3 0x17
       - series: ditto_executor_turns_total{job="ditto-operator",instance="bad",result="missed"}
         values: 0x5 1x18
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 8m
         alertname: DittoExecutorHindered
@@ -862,6 +1046,7 @@ tests:
               instance: bad
               reason: no_funds
               signer: '0x01'
+              target_chain: "1"
             exp_annotations:
               summary: "bad cannot run vault workflows with signer 0x01: no_funds"
               runbook: docs/runbook.md#dittoexecutorhindered
@@ -874,6 +1059,8 @@ tests:
         values: 0x60
       - series: ditto_executor_turns_total{job="ditto-operator",instance="good",result="nothing_due"}
         values: 0+1x60
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 9m
         alertname: DittoExecutorTurnMissed
@@ -884,6 +1071,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad missed 1 of its executor turns in the last hour"
               runbook: docs/runbook.md#dittoexecutorturnmissed
@@ -900,6 +1088,11 @@ tests:
         values: 7x5 8x40
       - series: ditto_executor_epoch{job="ditto-operator",instance="first"}
         values: 0x43
+      - *bad-operator
+      - *good-operator
+      - &first-operator
+        series: ditto_network_info{job="ditto-operator",instance="first",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 9m
         alertname: DittoEpochNotArranged
@@ -910,6 +1103,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "The next epoch at the DittoEntryPoint of bad has not started"
               runbook: docs/runbook.md#dittoepochnotarranged
@@ -917,6 +1111,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: first
+              target_chain: "1"
             exp_annotations:
               summary: "The next epoch at the DittoEntryPoint of first has not started"
               runbook: docs/runbook.md#dittoepochnotarranged
@@ -927,6 +1122,8 @@ tests:
         values: 200000000000000000x3 50000000000000000x40
       - series: ditto_aggregator_balance_wei{job="ditto-aggregator",instance="good"}
         values: 200000000000000000x40
+      - *bad-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 12m
         alertname: DittoBalanceLow
@@ -937,8 +1134,9 @@ tests:
               severity: warning
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: The submitter has 0.0500 coins left
+              summary: "The submitter has 0.0500 coins left (aggregator bad)"
               runbook: docs/runbook.md#dittobalancelow
   - name: 'DittoBalanceOut: next to nothing left'
     interval: 1m
@@ -947,6 +1145,8 @@ tests:
         values: 20000000000000000x3 9000000000000000x5
       - series: ditto_aggregator_balance_wei{job="ditto-aggregator",instance="good"}
         values: 20000000000000000x9
+      - *bad-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoBalanceOut
@@ -957,8 +1157,9 @@ tests:
               severity: critical
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: The submitter has 0.0090 coins left
+              summary: "The submitter has 0.0090 coins left (aggregator bad)"
               runbook: docs/runbook.md#dittobalanceout
   - name: 'DittoBalanceFalling: enough today, nothing tomorrow'
     interval: 1m
@@ -969,6 +1170,11 @@ tests:
         values: 1000000000000000000-100000000000000x60
       - series: ditto_aggregator_balance_wei{job="ditto-aggregator",instance="topped"}
         values: 1000000000000000000-1000000000000000x30 2000000000000000000-100000000000000x30
+      - *bad-aggregator
+      - *good-aggregator
+      - &topped-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="topped",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 20m
         alertname: DittoBalanceFalling
@@ -979,8 +1185,9 @@ tests:
               severity: warning
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
-              summary: "At the rate of the last six hours, the submitter will run out of funds within a day"
+              summary: "At the rate of the last six hours, the submitter will run out of funds within a day (aggregator bad)"
               runbook: docs/runbook.md#dittobalancefalling
   - name: 'DittoSlotsLate: nine of ten slots begin within half a second, or not'
     interval: 1m
@@ -997,6 +1204,8 @@ tests:
         values: 0+30x30
       - series: ditto_operator_slot_lag_seconds_bucket{job="ditto-operator",instance="good",le="+Inf"}
         values: 0+30x30
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 4m
         alertname: DittoSlotsLate
@@ -1007,6 +1216,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is starting slots 944.4ms late"
               runbook: docs/runbook.md#dittoslotslate
@@ -1031,6 +1241,12 @@ tests:
         values: 5+60x10
       - series: ditto_chain_head_timestamp_seconds{job="ditto-operator",instance="good",chain="1"}
         values: 1+60x10
+      - *bad-operator
+      - *good-operator
+      - &loose-operator
+        series: ditto_network_info{job="ditto-operator",instance="loose",network="example",target_chain="1"}
+        values: 1x600
+      - *bad-aggregator
     alert_rule_test:
       - eval_time: 1m
         alertname: DittoClockDrift
@@ -1041,6 +1257,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: The clock of bad is 2s off
               runbook: docs/runbook.md#dittoclockdrift
@@ -1049,6 +1266,7 @@ tests:
               chain: '1'
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: The clock of bad is 5s off
               runbook: docs/runbook.md#dittoclockdrift
@@ -1056,6 +1274,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: loose
+              target_chain: "1"
             exp_annotations:
               summary: The clock of loose is 300ms off
               runbook: docs/runbook.md#dittoclockdrift
@@ -1066,6 +1285,8 @@ tests:
         values: 1073741824x2 134217728x10
       - series: ditto_disk_free_bytes{job="ditto-operator",instance="good"}
         values: 1073741824x12
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoDiskFull
@@ -1076,16 +1297,19 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "The disk of bad has only 128MiB free"
               runbook: docs/runbook.md#dittodiskfull
   - name: 'DittoDiskFilling: a disk that is full tomorrow; one whose logs are rotated'
-    interval: 10m
+    interval: 5m
     input_series:
       - series: ditto_disk_free_bytes{job="ditto-operator",instance="bad"}
-        values: 20000000000-200000000x60
+        values: 20000000000-100000000x120
       - series: ditto_disk_free_bytes{job="ditto-operator",instance="good"}
-        values: 20000000000x60
+        values: 20000000000x120
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 20m
         alertname: DittoDiskFilling
@@ -1096,6 +1320,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "At the rate of the last six hours, the disk of bad will be full within a day"
               runbook: docs/runbook.md#dittodiskfilling
@@ -1106,6 +1331,8 @@ tests:
         values: 0x5 1x10 0x5
       - series: ditto_warning{job="ditto-operator",instance="good",check="disk"}
         values: 1x20
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoLosesTurns
@@ -1117,6 +1344,7 @@ tests:
               check: turns
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is suspended as a performer because a quorum rejected its proposals"
               runbook: docs/runbook.md#dittolosesturns
@@ -1131,6 +1359,8 @@ tests:
         values: 0 1 0x10
       - series: ditto_warning{job="ditto-operator",instance="good",check="disk"}
         values: 1x11
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoReloadRefused
@@ -1142,6 +1372,7 @@ tests:
               check: configuration
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad did not fully apply its reloaded configuration"
               runbook: docs/runbook.md#dittoreloadrefused
@@ -1154,6 +1385,8 @@ tests:
         values: 0 1 0x10
       - series: ditto_warning{job="ditto-operator",instance="good",check="disk"}
         values: 1x11
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoAnnouncementIgnored
@@ -1165,6 +1398,7 @@ tests:
               check: announcement
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "ditto-operator at bad cannot apply the network's announcement"
               runbook: docs/runbook.md#dittoannouncementignored
@@ -1183,6 +1417,11 @@ tests:
         values: 5x14
       - series: ditto_operator_own_power{job="ditto-operator",instance="watcher"}
         values: '0x14'
+      - *bad-operator
+      - *good-operator
+      - &watcher-operator
+        series: ditto_network_info{job="ditto-operator",instance="watcher",network="example",target_chain="1"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 15m
         alertname: DittoNotEarning
@@ -1195,6 +1434,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad has voting power but earned nothing in 2 epochs"
               runbook: docs/runbook.md#dittonotearning
@@ -1205,6 +1445,11 @@ tests:
         values: 3x20
       - series: ditto_operator_uncertified_epochs{job="ditto-operator",instance="two"}
         values: 1x9 3x11
+      - series: ditto_operator_uncertified_epochs{job="ditto-operator",instance="good"}
+        values: '0x20'
+      - *one-operator
+      - *two-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 45m
         alertname: DittoEarningsNotCertified
@@ -1216,8 +1461,10 @@ tests:
           - exp_labels:
               severity: warning
               job: ditto-operator
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: "Operator earnings for the last 3 epochs are not certified"
+              summary: "Operator earnings for the last 3 epochs are not certified (chain 1)"
               runbook: docs/runbook.md#dittoearningsnotcertified
   - name: 'DittoRewardsUnfunded: less than what an epoch costs'
     interval: 5m
@@ -1226,6 +1473,11 @@ tests:
         values: 1.5x3 0.5x10
       - series: ditto_operator_funded_epochs{job="ditto-operator",instance="two"}
         values: 1.5x3 0.5x10
+      - series: ditto_operator_funded_epochs{job="ditto-operator",instance="good"}
+        values: '30x14'
+      - *one-operator
+      - *two-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 15m
         alertname: DittoRewardsUnfunded
@@ -1237,8 +1489,10 @@ tests:
           - exp_labels:
               severity: warning
               job: ditto-operator
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: "The Rewards contract has ether for only 0.50 epochs"
+              summary: "The Rewards contract has ether for only 0.50 epochs (chain 1)"
               runbook: docs/runbook.md#dittorewardsunfunded
   - name: 'DittoStakerPayUnfunded: one more payment; who stopped paying is left alone'
     interval: 5m
@@ -1247,6 +1501,11 @@ tests:
         values: 7.5x6 1.5x20 NaN NaN NaN NaN NaN NaN
       - series: ditto_operator_funded_staker_payments{job="ditto-operator",instance="two"}
         values: 7.5x6 1.5x20 NaN NaN NaN NaN NaN NaN
+      - series: ditto_operator_funded_staker_payments{job="ditto-operator",instance="good"}
+        values: '30x34'
+      - *one-operator
+      - *two-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 30m
         alertname: DittoStakerPayUnfunded
@@ -1258,8 +1517,10 @@ tests:
           - exp_labels:
               severity: warning
               job: ditto-operator
+              target_chain: "1"
+              network: example
             exp_annotations:
-              summary: "Governance has tokens for only 1.50 more payments to stakers"
+              summary: "Governance has tokens for only 1.50 more payments to stakers (chain 1)"
               runbook: docs/runbook.md#dittostakerpayunfunded
       - eval_time: 165m
         alertname: DittoStakerPayUnfunded
@@ -1270,6 +1531,8 @@ tests:
         values: 0x3 1x10
       - series: ditto_operator_exposures_total{job="ditto-operator",instance="good"}
         values: '0x13'
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoExposed
@@ -1280,6 +1543,7 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad signed a batch on which it had to stay silent, and loses its attester pay for the epoch"
               runbook: docs/runbook.md#dittoexposed
@@ -1298,6 +1562,8 @@ tests:
         values: 900x12
       - series: process_max_fds{job="other",instance="bad"}
         values: 1000x12
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 6m
         alertname: DittoDescriptorsLow
@@ -1308,6 +1574,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad has 90% of its file descriptors open
               runbook: docs/runbook.md#dittodescriptorslow
@@ -1320,6 +1587,8 @@ tests:
         values: 0x5 500x10
       - series: ditto_p2p_dropped_total{job="ditto-aggregator",instance="good",what="vote",reason="queue_full"}
         values: 3x15
+      - *bad-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoMessagesDropped
@@ -1331,6 +1600,7 @@ tests:
               what: vote
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad dropped 20 vote messages in 10 minutes"
               runbook: docs/runbook.md#dittomessagesdropped
@@ -1343,6 +1613,8 @@ tests:
         values: 1x12
       - series: ditto_rpc_endpoint_up{job="ditto-operator",instance="good",chain="1",endpoint="a:1"}
         values: 1 0 0 1 0 0 1 1 1 1 1 1
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 6m
         alertname: DittoEndpointDown
@@ -1355,6 +1627,7 @@ tests:
               endpoint: a:1
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: 'a:1 (chain 1) is down for bad'
               runbook: docs/runbook.md#dittoendpointdown
@@ -1371,6 +1644,9 @@ tests:
         values: 0x5 9x10
       - series: ditto_rpc_pins_outvoted_total{job="ditto-operator",instance="good",chain="1"}
         values: 4x15
+      - *bad-operator
+      - *bad-aggregator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoNodeOnFork
@@ -1382,6 +1658,7 @@ tests:
               chain: '1'
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "An endpoint of bad disagrees with the majority on blocks of chain 1"
               runbook: docs/runbook.md#dittonodeonfork
@@ -1390,6 +1667,7 @@ tests:
               chain: '1'
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "An endpoint of bad disagrees with the majority on blocks of chain 1"
               runbook: docs/runbook.md#dittonodeonfork
@@ -1400,6 +1678,10 @@ tests:
         values: 0x5 1x10
       - series: ditto_evm_false_state_total{job="ditto-operator",instance="bad",chain="1",endpoint="b:1"}
         values: 0x15
+      - series: ditto_evm_false_state_total{job="ditto-operator",instance="good",chain="1",endpoint="a:1"}
+        values: '0x15'
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoFalseState
@@ -1412,6 +1694,7 @@ tests:
               endpoint: a:1
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "a:1 returned invalid state of chain 1 to bad"
               runbook: docs/runbook.md#dittofalsestate
@@ -1422,6 +1705,8 @@ tests:
         values: 0x5 1x300
       - series: ditto_operator_sleep_differences_total{job="ditto-operator",instance="good",kind="traces"}
         values: 0x300
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoSleeperDiffers
@@ -1433,6 +1718,7 @@ tests:
               kind: traces
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad missed a change that mattered to a sleeping workflow"
               runbook: docs/runbook.md#dittosleeperdiffers
@@ -1443,6 +1729,16 @@ tests:
         values: 0x5 1x60
       - series: ditto_verifier_block{job="ditto-verifier",instance="v"}
         values: 1+5x20 101x40
+      - series: ditto_verifier_operations_total{job="ditto-verifier",instance="good",result="different"}
+        values: '0x65'
+      - series: ditto_verifier_block{job="ditto-verifier",instance="good"}
+        values: '1+5x60'
+      - &v-verifier
+        series: ditto_network_info{job="ditto-verifier",instance="v",network="example",target_chain="1"}
+        values: 1x600
+      - &good-verifier
+        series: ditto_network_info{job="ditto-verifier",instance="good",network="example",target_chain="10"}
+        values: 1x600
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoQuorumDiffers
@@ -1451,14 +1747,14 @@ tests:
       - eval_time: 10m
         alertname: DittoQuorumDiffers
         exp_alerts:
-          - exp_labels: { severity: critical, result: different, job: ditto-verifier, instance: v }
+          - exp_labels: { severity: critical, result: different, job: ditto-verifier, instance: v, target_chain: "1" }
             exp_annotations:
               summary: "A quorum certified calls that v does not get from the published code"
               runbook: docs/runbook.md#dittoquorumdiffers
       - eval_time: 50m
         alertname: DittoVerifierBlind
         exp_alerts:
-          - exp_labels: { severity: warning, job: ditto-verifier, instance: v }
+          - exp_labels: { severity: warning, job: ditto-verifier, instance: v, target_chain: "1" }
             exp_annotations:
               summary: "v cannot verify some batches"
               runbook: docs/runbook.md#dittoverifierblind
@@ -1471,6 +1767,8 @@ tests:
         values: 0x300
       - series: ditto_evm_compared_total{job="ditto-operator",instance="good",chain="1",result="same"}
         values: 0+9x300
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoCallsDiffer
@@ -1483,6 +1781,7 @@ tests:
               result: different
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "A call on chain 1 returned different results in bad and at its endpoint"
               runbook: docs/runbook.md#dittocallsdiffer
@@ -1493,6 +1792,10 @@ tests:
     input_series:
       - series: ditto_evm_unknown_rules{job="ditto-operator",instance="bad",chain="8453"}
         values: 0x5 1x20 0x5
+      - series: ditto_evm_unknown_rules{job="ditto-operator",instance="good",chain="8453"}
+        values: '0x32'
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 10m
         alertname: DittoRulesUnknown
@@ -1504,6 +1807,7 @@ tests:
               chain: '8453'
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "Chain 8453 uses EVM rules unknown to the release on bad"
               runbook: docs/runbook.md#dittorulesunknown
@@ -1516,6 +1820,8 @@ tests:
         values: 1000x2 0x15
       - series: ditto_operator_own_power{job="ditto-operator",instance="good"}
         values: 1000x17
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 11m
         alertname: DittoNotInSet
@@ -1526,6 +1832,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad has no voting power in the operator set
               runbook: docs/runbook.md#dittonotinset
@@ -1536,6 +1843,8 @@ tests:
         values: 0x5 1x10
       - series: ditto_operator_conflicts_avoided_total{job="ditto-operator",instance="good"}
         values: 7x15
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoConflictAvoided
@@ -1546,6 +1855,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad withheld verdicts that contradict earlier ones
               runbook: docs/runbook.md#dittoconflictavoided
@@ -1558,6 +1868,8 @@ tests:
         values: 0+5x15
       - series: ditto_operator_votes_missed_total{job="ditto-operator",instance="good",reason="refused"}
         values: 0x5 1x10
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoVotesLost
@@ -1569,6 +1881,7 @@ tests:
               reason: undelivered
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is losing votes: undelivered"
               runbook: docs/runbook.md#dittovoteslost
@@ -1583,6 +1896,8 @@ tests:
         values: 0x5 1x10
       - series: ditto_sandbox_zygotes{job="ditto-operator",instance="good"}
         values: 2x5 0 2x9
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoSandboxFailing
@@ -1593,6 +1908,7 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "The sandbox zygotes of bad are failing"
               runbook: docs/runbook.md#dittosandboxfailing
@@ -1603,6 +1919,10 @@ tests:
         values: '0x10'
       - series: ditto_sandbox_zygotes{job="ditto-operator",instance="bad"}
         values: 2x3 0x7
+      - series: ditto_sandbox_zygotes{job="ditto-operator",instance="good"}
+        values: '2x10'
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 4m
         alertname: DittoSandboxFailing
@@ -1613,6 +1933,7 @@ tests:
               severity: critical
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "The sandbox zygotes of bad are failing"
               runbook: docs/runbook.md#dittosandboxfailing
@@ -1623,6 +1944,8 @@ tests:
         values: 0+1x90
       - series: ditto_stage_items_total{job="ditto-operator",instance="good",stage="judge",outcome="other_engine"}
         values: 0+1x20 20x70
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 30m
         alertname: DittoOtherEngine
@@ -1633,6 +1956,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is receiving proposals from a different engine"
               runbook: docs/runbook.md#dittootherengine
@@ -1645,6 +1969,9 @@ tests:
         values: 0x5 1x10
       - series: ditto_operator_equivocations_total{job="ditto-operator",instance="good"}
         values: 2x15
+      - *bad-aggregator
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoEquivocation
@@ -1656,6 +1983,7 @@ tests:
               fault: votes
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad saw an operator contradict itself
               runbook: docs/runbook.md#dittoequivocation
@@ -1663,6 +1991,7 @@ tests:
               severity: warning
               job: ditto-operator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: bad saw an operator contradict itself
               runbook: docs/runbook.md#dittoequivocation
@@ -1703,6 +2032,21 @@ tests:
         values: 5x30
       - series: ditto_aggregator_tasks_total{job="ditto-aggregator",instance="rest",state="executed"}
         values: 5x30
+      - series: ditto_aggregator_submissions_total{job="ditto-aggregator",instance="good",outcome="mined"}
+        values: '0+2x30'
+      - series: ditto_aggregator_certificates_total{job="ditto-aggregator",instance="good"}
+        values: '0+2x30'
+      - series: ditto_aggregator_tasks_total{job="ditto-aggregator",instance="good",state="executed"}
+        values: '0+9x30'
+      - *bad-aggregator
+      - &refusing-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="refusing",network="example",target_chain="1"}
+        values: 1x600
+      - &standby-aggregator
+        series: ditto_network_info{job="ditto-aggregator",instance="standby",network="example",target_chain="1"}
+        values: 1x600
+      - *rest-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 15m
         alertname: DittoNothingMined
@@ -1713,6 +2057,7 @@ tests:
               severity: critical
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad is certifying batches, but none reaches the chain"
               runbook: docs/runbook.md#dittonothingmined
@@ -1729,6 +2074,8 @@ tests:
         values: 0+20000000x90
       - series: ditto_aggregator_submission_earned_gwei_total{job="ditto-aggregator",instance="good",chain="1"}
         values: 0+21000000x90
+      - *bad-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 5m
         alertname: DittoSubmittingLoses
@@ -1740,6 +2087,7 @@ tests:
               chain: '1'
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad lost 0.600000 coins on submissions to chain 1 in the last hour"
               runbook: docs/runbook.md#dittosubmittingloses
@@ -1750,13 +2098,15 @@ tests:
         values: 1 0x20
       - series: ditto_workers_up{job="ditto-operator",instance="good",worker="a"}
         values: 1x21
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoWorkerDown
       - eval_time: 15m
         alertname: DittoWorkerDown
         exp_alerts:
-          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a }
+          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a, target_chain: "1" }
             exp_annotations:
               summary: "Worker a of bad gets no work"
               runbook: docs/runbook.md#dittoworkerdown
@@ -1767,13 +2117,15 @@ tests:
         values: 1x21
       - series: ditto_warning{job="ditto-operator",instance="good",check="workers"}
         values: 0x21
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoWorkersUnusable
       - eval_time: 15m
         alertname: DittoWorkersUnusable
         exp_alerts:
-          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, check: workers }
+          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, check: workers, target_chain: "1" }
             exp_annotations:
               summary: "bad has no broker or no worker, or refuses one"
               runbook: docs/runbook.md#dittoworkersunusable
@@ -1788,13 +2140,15 @@ tests:
         values: 0+100x21
       - series: ditto_workers_runs_total{job="ditto-operator",instance="good",worker="a",result="idle"}
         values: 0+100x21
+      - *bad-operator
+      - *good-operator
     alert_rule_test:
       - eval_time: 3m
         alertname: DittoWorkerLate
       - eval_time: 15m
         alertname: DittoWorkerLate
         exp_alerts:
-          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a }
+          - exp_labels: { severity: warning, job: ditto-operator, instance: bad, worker: a, target_chain: "1" }
             exp_annotations:
               summary: "Worker a of bad does not complete its scripts"
               runbook: docs/runbook.md#dittoworkerlate
@@ -1807,6 +2161,8 @@ tests:
         values: 0+5x15
       - series: ditto_aggregator_hindrances_total{job="ditto-aggregator",instance="good",hindrance="nonce"}
         values: 0x5 1x10
+      - *bad-aggregator
+      - *good-aggregator
     alert_rule_test:
       - eval_time: 7m
         alertname: DittoSubmissionsHindered
@@ -1818,6 +2174,185 @@ tests:
               hindrance: funds
               job: ditto-aggregator
               instance: bad
+              target_chain: "1"
             exp_annotations:
               summary: "bad cannot submit certificates: funds"
               runbook: docs/runbook.md#dittosubmissionshindered
+  - name: 'DittoGovernanceUsedPower: one operator that sees it is enough'
+    interval: 1m
+    input_series:
+      - series: ditto_governance_power_used{job="ditto-operator",instance="one",power="set_withdrawn"}
+        values: '0x3 2x10 0x5'
+      - series: ditto_governance_power_used{job="ditto-operator",instance="one",power="handler_changed"}
+        values: '0x20'
+      - series: ditto_governance_power_used{job="ditto-operator",instance="two",power="set_withdrawn"}
+        values: '0x20'
+      - series: ditto_governance_power_used{job="ditto-operator",instance="good",power="set_withdrawn"}
+        values: '0x20'
+      - *one-operator
+      - *two-operator
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: DittoGovernanceUsedPower
+      - eval_time: 4m
+        alertname: DittoGovernanceUsedPower
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: ditto-operator
+              power: set_withdrawn
+              target_chain: "1"
+              network: example
+            exp_annotations:
+              summary: "Governance used an exceptional power in the last seven days: set_withdrawn (chain 1)"
+              runbook: docs/runbook.md#dittogovernanceusedpower
+      - eval_time: 16m
+        alertname: DittoGovernanceUsedPower
+  - name: 'DittoAbstaining: listed tasks do not count'
+    interval: 1m
+    input_series:
+      - series: ditto_operator_verdicts_total{job="ditto-operator",instance="bad",verdict="abstain"}
+        values: '0+90x20'
+      - series: ditto_operator_verdicts_total{job="ditto-operator",instance="bad",verdict="approve"}
+        values: '0+30x20'
+      - series: ditto_operator_listed_abstentions_total{job="ditto-operator",instance="bad"}
+        values: '0+30x20'
+      - series: ditto_operator_verdicts_total{job="ditto-operator",instance="good",verdict="abstain"}
+        values: '0+90x20'
+      - series: ditto_operator_verdicts_total{job="ditto-operator",instance="good",verdict="approve"}
+        values: '0+30x20'
+      - series: ditto_operator_listed_abstentions_total{job="ditto-operator",instance="good"}
+        values: '0+90x20'
+      - *bad-operator
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: DittoAbstaining
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              instance: bad
+              target_chain: "1"
+            exp_annotations:
+              summary: "bad abstains from 50% of the tasks"
+              runbook: docs/runbook.md#dittoabstaining
+  - name: 'DittoNotReady: a new network waits for its first set'
+    interval: 1m
+    input_series:
+      - series: ditto_ready{job="ditto-operator",instance="good",check="signer"}
+        values: '0x26 1x10'
+      - series: ditto_ready{job="ditto-operator",instance="bad",check="operator_set"}
+        values: '0x37'
+      - series: ditto_ready{job="ditto-operator",instance="bad",check="standby_ledger"}
+        values: '0x37'
+      - series: ditto_chain_first_set_settling{job="ditto-operator",instance="bad",chain="1"}
+        values: '1x26 0x10'
+      - series: ditto_ready{job="ditto-operator",instance="good",check="operator_set"}
+        values: '0x26 1x10'
+      - series: ditto_ready{job="ditto-operator",instance="good",check="standby_ledger"}
+        values: '0x26 1x10'
+      - series: ditto_chain_first_set_settling{job="ditto-operator",instance="good",chain="10"}
+        values: '1x26 0x10'
+      - *bad-operator
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 26m
+        alertname: DittoNotReady
+      - eval_time: 26m
+        alertname: DittoNotStandingBy
+      - eval_time: 26m
+        alertname: DittoWrongSigner
+      - eval_time: 35m
+        alertname: DittoNotReady
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: ditto-operator
+              instance: bad
+              check: operator_set
+              target_chain: "1"
+            exp_annotations:
+              summary: "ditto-operator at bad is not ready: operator_set"
+              runbook: docs/runbook.md#dittonotready
+  - name: 'A node that is down keeps its chain; one of release 0.4 has that of its scrape target, or none'
+    interval: 1m
+    input_series:
+      - series: up{job="ditto-operator",instance="bad"}
+        values: '1 0x60'
+      - series: ditto_network_info{job="ditto-operator",instance="bad",network="example",target_chain="1"}
+        values: '1 stale'
+      - series: up{job="ditto-operator",instance="old"}
+        values: '1 0x60'
+      - series: up{job="ditto-operator",instance="labelled",target_chain="137"}
+        values: '1 0x60'
+      - series: up{job="ditto-operator",instance="good"}
+        values: '1x61'
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 60m
+        alertname: DittoDown
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: ditto-operator
+              instance: bad
+              target_chain: "1"
+            exp_annotations:
+              summary: "ditto-operator at bad is not responding"
+              runbook: docs/runbook.md#dittodown
+          - exp_labels:
+              severity: critical
+              job: ditto-operator
+              instance: old
+            exp_annotations:
+              summary: "ditto-operator at old is not responding"
+              runbook: docs/runbook.md#dittodown
+          - exp_labels:
+              severity: critical
+              job: ditto-operator
+              instance: labelled
+              target_chain: "137"
+            exp_annotations:
+              summary: "ditto-operator at labelled is not responding"
+              runbook: docs/runbook.md#dittodown
+  - name: 'A healthy network hides neither nodes of release 0.4 nor another network on its chain'
+    interval: 1m
+    input_series:
+      - series: ditto_operator_funded_epochs{job="ditto-operator",instance="old"}
+        values: '0.5x15'
+      - series: ditto_operator_funded_epochs{job="ditto-operator",instance="labelled",target_chain="137"}
+        values: '0.5x15'
+      - series: ditto_operator_funded_epochs{job="ditto-operator",instance="successor"}
+        values: '0.5x15'
+      - series: ditto_network_info{job="ditto-operator",instance="successor",network="successor",target_chain="10"}
+        values: '1x15'
+      - series: ditto_operator_funded_epochs{job="ditto-operator",instance="good"}
+        values: '30x15'
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: DittoRewardsUnfunded
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+            exp_annotations:
+              summary: "The Rewards contract has ether for only 0.50 epochs"
+              runbook: docs/runbook.md#dittorewardsunfunded
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              target_chain: "137"
+            exp_annotations:
+              summary: "The Rewards contract has ether for only 0.50 epochs (chain 137)"
+              runbook: docs/runbook.md#dittorewardsunfunded
+          - exp_labels:
+              severity: warning
+              job: ditto-operator
+              target_chain: "10"
+              network: successor
+            exp_annotations:
+              summary: "The Rewards contract has ether for only 0.50 epochs (chain 10)"
+              runbook: docs/runbook.md#dittorewardsunfunded

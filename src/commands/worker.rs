@@ -39,6 +39,7 @@ pub fn run(options: WorkerOptions, load: impl Fn() -> anyhow::Result<OperatorCon
         let mut hangup = signal(SignalKind::hangup())?;
         let version = env!("CARGO_PKG_VERSION");
         let metrics = Metrics::install("ditto-worker", version)?;
+        metrics.set_network(&config.network.name, config.network.target_chain);
         ditto_sandbox::describe_metrics();
         ditto_chain::describe();
         let (readiness, stop) = (Readiness::new(), CancellationToken::new());

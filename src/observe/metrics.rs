@@ -72,6 +72,10 @@ pub fn describe() {
     );
     describe_counter!("ditto_operator_verdicts_total", "Verdicts on tasks, by verdict.");
     describe_counter!(
+        "ditto_operator_listed_abstentions_total",
+        "Abstentions from tasks that the `[abstain]` table lists. They also count as verdicts."
+    );
+    describe_counter!(
         "ditto_operator_conflicts_avoided_total",
         "Verdicts withheld because the journal shows a conflicting one."
     );
@@ -184,6 +188,7 @@ fn zero() {
         "ditto_operator_proposed_total",
         "ditto_operator_conflicts_avoided_total",
         "ditto_operator_journal_failures_total",
+        "ditto_operator_listed_abstentions_total",
         "ditto_operator_undecodable_total",
     ];
     metrics::gauge!("ditto_operator_chain_room_gas").set(0.0);

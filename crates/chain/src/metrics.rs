@@ -28,6 +28,10 @@ pub fn describe() {
         "ditto_chain_subscribed",
         "1 while a subscription reports the chain's new blocks; 0 if they are only polled."
     );
+    describe_gauge!(
+        "ditto_chain_first_set_settling",
+        "1 while a new network waits for its first operator set to take over."
+    );
     describe_counter!("ditto_tx_bundles_total", "Bundles posted to block builders, by outcome.");
     for outcome in ["accepted", "failed"] {
         metrics::counter!("ditto_tx_bundles_total", "outcome" => outcome).increment(0);

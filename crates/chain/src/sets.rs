@@ -183,6 +183,14 @@ impl SetReader {
     }
 
     async fn in_force(&self, lookup: &mut Lookup<'_>, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
+        let found = self.newest_settled(lookup, head).await;
+        let is_settling = matches!(found, Err(SetError::Unsettled { .. }));
+        metrics::gauge!("ditto_chain_first_set_settling", "chain" => self.rpc.chain().to_string())
+            .set(u8::from(is_settling));
+        found
+    }
+
+    async fn newest_settled(&self, lookup: &mut Lookup<'_>, head: &Head) -> Result<Arc<OperatorSet>, SetError> {
         let mut id = lookup.call(&OBLS::currentSetIdCall {}).await?;
         loop {
             if id == 0 {

@@ -112,3 +112,18 @@ async fn a_lookup_without_changes_takes_one_request() {
     assert_eq!((id, last), (3, Some(2)));
     assert_eq!(lookup(35).await, (3, 5, Some(2), 1));
 }
+
+#[tokio::test]
+async fn only_the_wait_for_the_first_set_is_exported() {
+    let settling = || ditto_core::telemetry::measured("ditto_chain_first_set_settling", &[]) > 0.0;
+    assert!(!settling());
+    let chain = Arc::new(Chain::default());
+    let config = ChainConfig::new(vec!["http://node.test".into()]);
+    let reader = SetReader::new(Arc::new(Rpc::with_transport(1, &config, chain.clone()).unwrap()), OBLS_AT, 4);
+    for (newest, number, expected) in [(0, 9, false), (1, 13, true), (1, 14, false), (2, 21, false)] {
+        chain.newest.store(newest, Ordering::Relaxed);
+        let head = Head { number, hash: B256::ZERO, parent: B256::ZERO, timestamp: 1, base_fee: 0 };
+        assert_eq!(reader.current(&head).await.is_ok(), number >= 14);
+        assert_eq!(settling(), expected, "block {number}");
+    }
+}

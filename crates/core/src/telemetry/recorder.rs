@@ -59,6 +59,7 @@ pub fn describe() {
     lossy::describe();
     ditto_runtime::health::describe();
     describe_gauge!("ditto_build_info", Unit::Count, "Always 1; the labels say what is running.");
+    describe_gauge!("ditto_network_info", "Always 1; the labels name the network and its target chain.");
     describe_gauge!(
         "process_start_time_seconds",
         Unit::Seconds,
@@ -95,6 +96,13 @@ impl Metrics {
         };
         gauge!("ditto_build_info", "binary" => binary, "version" => version).set(1.0);
         Ok(metrics)
+    }
+
+    /// Exports the network that this process serves. Alerts and dashboards join this one series, because a new label on all
+    /// others would break programs that read them as text.
+    #[doc(hidden)]
+    pub fn set_network(&self, name: &str, target_chain: u64) {
+        gauge!("ditto_network_info", "network" => name.to_owned(), "target_chain" => target_chain.to_string()).set(1.0);
     }
 
     /// All metrics, in Prometheus' format.

@@ -11,6 +11,7 @@ use tokio::net::TcpStream;
 
 async fn start(readiness: Readiness) -> Serving {
     let metrics = Metrics::install("test", "1.2.3").unwrap();
+    metrics.set_network("example", 8_453);
     let config = TelemetryConfig { listen: ([127, 0, 0, 1], 0).into(), ..TelemetryConfig::default() };
     serve(&config, metrics, readiness, Arc::new(|| json!({ "slot": 7 }))).await.unwrap()
 }
@@ -41,6 +42,7 @@ async fn metrics_are_scraped_with_buckets_help_build_and_process() {
         "ditto_test_seconds_bucket{stage=\"x\",le=\"10\"} 1",
         "ditto_test_votes_bucket{le=\"32\"} 1",
         "ditto_build_info{binary=\"test\",version=\"1.2.3\"} 1",
+        "ditto_network_info{network=\"example\",target_chain=\"8453\"} 1",
         "# TYPE process_cpu_seconds_total counter",
     ] {
         assert!(body.lines().any(|found| found == line), "no {line:?} in\n{body}");

@@ -229,6 +229,21 @@ impl Bench {
 }
 
 #[tokio::test]
+async fn listed_abstentions_are_counted_apart_from_failures() {
+    let counted = || ditto_core::telemetry::measured("ditto_operator_listed_abstentions_total", &[]) as u64;
+    let before = counted();
+    let mut bench = Bench::new().await;
+    for (workflow, trouble) in [(1, Trouble::Listed), (2, Trouble::Rpc)] {
+        let result = Arc::new(LocalResult::Trouble(trouble));
+        let found = Note::Found { slot: SLOT, occurrence: task(workflow).occurrence, result };
+        bench.judge.handle(found.into(), Deadline::none()).await;
+    }
+    assert_eq!(bench.hear(bench.batch(0, vec![task(1), task(2)], |_| {})).await, "taken");
+    assert_eq!(bench.verdicts().await, [[Verdict::Abstain; 2]]);
+    assert_eq!(counted() - before, 1);
+}
+
+#[tokio::test]
 async fn a_slot_is_finished_when_every_occurrence_has_a_result_and_each_operation_is_approved() {
     let mut bench = Bench::new().await;
     let finished = bench.judge.open[&SLOT].context.as_ref().unwrap().finished.clone();
