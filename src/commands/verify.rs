@@ -1,5 +1,6 @@
 //! `ditto-operator workflow verify`: checks executions without a key or a stake.
 
+use std::io::{stderr, stdout};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -13,6 +14,7 @@ use clap::Args;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::internal::read_head;
 use ditto_chain::{Batcher, ChainConfig, Heads, LogFilter, LogPager, Request, Rpc, RpcUrl, first_block};
+use ditto_core::internal::with_priority;
 use ditto_core::onchain_config::Announcement;
 use ditto_core::telemetry::{Metrics, Readiness, TelemetryConfig, serve};
 use ditto_core::terminal::with_causes;
@@ -21,6 +23,7 @@ use serde::Deserialize;
 use serde_json::json;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
+use tracing::Level;
 
 use super::verify_position::Position;
 use crate::config::OperatorConfig;
@@ -108,6 +111,7 @@ async fn batches_of(node: &RpcUrl, hash: B256, center: Option<Address>) -> anyho
 
 struct Session<'a> {
     options: &'a VerifyOptions,
+    network: String,
     center: Address,
     rpc: Arc<Rpc>,
     verifier: Verifier,
@@ -148,7 +152,8 @@ impl<'a> Session<'a> {
             println!("network {} at {center}, on chain {}", config.network.name.escape_debug(), rpc.chain());
         }
         let verifier = Verifier::new(&config, Arc::new(chains), contracts, first)?;
-        Ok(Self { options, center, rpc, verifier, readiness, worst: Finding::Same })
+        let network = config.network.name.clone();
+        Ok(Self { options, network, center, rpc, verifier, readiness, worst: Finding::Same })
     }
 
     /// Checks the batches of a range of blocks, or of all new ones.
@@ -157,6 +162,7 @@ impl<'a> Session<'a> {
         let _serving = match listen {
             Some(listen) => {
                 let metrics = Metrics::install("ditto-verifier", env!("CARGO_PKG_VERSION"))?;
+                metrics.set_network(&self.network, self.rpc.chain());
                 crate::observe::metrics::describe_verifier();
                 let telemetry = TelemetryConfig { listen, ..TelemetryConfig::default() };
                 Some(serve(&telemetry, metrics, self.readiness.clone(), Arc::new(|| json!({}))).await?)
@@ -184,7 +190,8 @@ impl<'a> Session<'a> {
                 }
                 Ok(None) => tokio::time::sleep(PAUSE).await,
                 Err(error) if follow => {
-                    eprintln!("cannot read block {next}: {}", with_causes(&error));
+                    let message = format!("cannot read block {next}: {}", with_causes(&error));
+                    eprintln!("{}", with_priority(stderr(), Level::WARN, &message));
                     tokio::time::sleep(PAUSE).await;
                 }
                 Err(error) => return Err(error),
@@ -202,6 +209,7 @@ impl<'a> Session<'a> {
         }
         let filter =
             LogFilter { address: vec![self.center], topics: vec![vec![BatchCertified::SIGNATURE_HASH]], from, to };
+        ditto_chain::internal::require_logs(&self.rpc, from, head.number).await?;
         let page = pager.page(&self.rpc, (head.number, head.hash).into(), &filter).await?;
         self.check(&page.logs).await;
         metrics::gauge!("ditto_verifier_block").set(page.last.number as f64);
@@ -218,10 +226,11 @@ impl<'a> Session<'a> {
                 }
                 Err(error) => {
                     let problem = with_causes(&error);
-                    match self.options.json {
-                        true => println!("{}", json!({ "transaction": transaction, "block": block, "error": problem })),
-                        false => println!("batch {transaction} in block {block}: NOT VERIFIED: {problem}"),
-                    }
+                    let line = match self.options.json {
+                        true => json!({ "transaction": transaction, "block": block, "error": problem }).to_string(),
+                        false => format!("batch {transaction} in block {block}: NOT VERIFIED: {problem}"),
+                    };
+                    println!("{}", with_priority(stdout(), Level::WARN, &line));
                     vec![Finding::Unknown(problem)]
                 }
             };
@@ -246,20 +255,26 @@ impl<'a> Session<'a> {
 }
 
 fn show(batch: &Batch, as_json: bool) {
+    let level = match batch.operations.iter().map(|operation| &operation.finding).max() {
+        Some(Finding::Different(_)) => Level::ERROR,
+        Some(Finding::Unknown(_)) => Level::WARN,
+        _ => Level::INFO,
+    };
+    let print = |line: String| println!("{}", with_priority(stdout(), level, &line));
     if as_json {
-        return println!("{}", json!(batch));
+        return print(json!(batch).to_string());
     }
     let Batch { transaction, block, slot, signers, operations } = batch;
-    println!("batch {transaction} in block {block}, slot {slot}: its certificate is valid");
+    print(format!("batch {transaction} in block {block}, slot {slot}: its certificate is valid"));
     for operation in operations {
         let result = match &operation.finding {
             Finding::Same => "same calls".to_owned(),
             Finding::Unverifiable(why) | Finding::Unknown(why) => format!("NOT VERIFIED: {why}"),
             Finding::Different(why) => format!("DIFFERENT: {why}"),
         };
-        println!("  workflow {} of {}: {result}", operation.workflow, operation.account);
+        print(format!("  workflow {} of {}: {result}", operation.workflow, operation.account));
     }
     if operations.iter().any(|operation| matches!(operation.finding, Finding::Different(_))) {
-        signers.iter().for_each(|signer| println!("  signed by operator {signer}"));
+        signers.iter().for_each(|signer| print(format!("  signed by operator {signer}")));
     }
 }

@@ -8,6 +8,7 @@ use tracing_subscriber::fmt::format::{DefaultFields, Format, Json, JsonFields};
 use tracing_subscriber::fmt::{MakeWriter, SubscriberBuilder};
 use tracing_subscriber::{EnvFilter, fmt};
 
+use super::journald::{Priorities, is_journal};
 use super::log_targets::with_present_paths;
 use super::lossy::Lossy;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
@@ -48,12 +49,13 @@ pub fn install(config: &LogConfig) -> Result<Log, TelemetryError> {
         LogFormat::Json => true,
     };
     let output = Lossy::new(stderr());
+    let writer = Priorities { output: move || Hiding(output.clone()), is_journal: is_journal(stderr()) };
     let (log, installed) = if json {
-        let builder = for_machines(filter, move || Hiding(output.clone())).with_filter_reloading();
+        let builder = for_machines(filter, writer).with_filter_reloading();
         let handle = builder.reload_handle();
         (changing(move |filter| handle.reload(filter)), builder.try_init())
     } else {
-        let builder = for_people(filter, move || Hiding(output.clone())).with_ansi(terminal).with_filter_reloading();
+        let builder = for_people(filter, writer).with_ansi(terminal).with_filter_reloading();
         let handle = builder.reload_handle();
         (changing(move |filter| handle.reload(filter)), builder.try_init())
     };
