@@ -23,6 +23,10 @@ use crate::units::ether;
 
 /// Any number will do; a round one leaves room for smaller operators.
 const FIRST_POWER: u64 = 100;
+/// 0.15 ether: half as much again as the balance below which `DittoBalanceLow` fires.
+const AGGREGATOR_WEI: u64 = 150_000_000_000_000_000;
+/// 0.05 ether: the signer pays only while it replaces the aggregator.
+const SIGNER_WEI: u64 = 50_000_000_000_000_000;
 /// The nodes' default.
 const P2P_PORT: u16 = 9_100;
 const LOOPBACK: &str = "/ip4/127.0.0.1/tcp/";
@@ -51,7 +55,7 @@ impl FirstNodes {
     }
 
     /// Plans the deployment, the operator's registration and power, and `gas_money` for each key that sends.
-    pub fn plan(&self, planner: &mut Planner, spec: &Spec, entry_point: &Path, gas_money: U256) -> Result<()> {
+    pub fn plan(&self, planner: &mut Planner, spec: &Spec, entry_point: &Path, gas_money: Option<U256>) -> Result<()> {
         require!(
             spec.network.aggregator == self.submitter,
             "network.aggregator",
@@ -78,8 +82,12 @@ impl FirstNodes {
         planner.drop_note(setup::NO_OPERATORS);
         let remote = planner.fork(obls.chain)?.remote();
         let balance = |of| remote.account_field::<U256>("eth_getBalance", of);
-        let (funds, lacking) = (balance(founder)?, [balance(self.submitter)?, balance(self.signer)?]);
-        let lacking = lacking.map(|has| gas_money.saturating_sub(has));
+        let funds = balance(founder)?;
+        let wanted = |default: u64| gas_money.unwrap_or(U256::from(default));
+        let lacking = [
+            wanted(AGGREGATOR_WEI).saturating_sub(balance(self.submitter)?),
+            wanted(SIGNER_WEI).saturating_sub(balance(self.signer)?),
+        ];
         let needed = lacking[0].saturating_add(lacking[1]);
         require!(
             funds >= needed,

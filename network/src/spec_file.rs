@@ -16,8 +16,8 @@ use crate::contracts::Kind;
 use crate::error::{Error, Result, require};
 use crate::planner::Planner;
 use crate::spec::Spec;
-use crate::timing::Timing;
-use crate::units::parse_address;
+use crate::timing::{Timing, is_for_tests};
+use crate::units::{DAY, parse_address};
 use crate::{announcement, targets};
 
 /// An executor's turn. The DittoEntryPoint needs at least 8 blocks.
@@ -53,6 +53,9 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
     let head = planner.head(chain)?;
     let text = without_builders_on_forks(planner, template(founding, head.number, head.timestamp))?;
     parse(Path::new("the new file"), &text)?;
+    if is_for_tests(founding.preset) {
+        planner.note("`sets.settle_seconds` is 0, so governance gives no notice; keep only test funds in this network");
+    }
     Ok(text)
 }
 
@@ -67,12 +70,17 @@ fn submission(builders: &[&str]) -> String {
     )
 }
 
-/// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
-pub(crate) fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
+/// Whether the target chain's node is one for development.
+pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
     let remote = planner.fork(planner.target_chain())?.remote();
     let asked = remote.rpc.ask_for::<String>(ditto_chain::Request::new("web3_clientVersion", &serde_json::json!([])));
     let client = tokio::runtime::Handle::current().block_on(asked).unwrap_or_default().to_lowercase();
-    let is_local = ["anvil", "hardhat"].iter().any(|name| client.starts_with(name));
+    Ok(["anvil", "hardhat"].iter().any(|name| client.starts_with(name)))
+}
+
+/// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
+pub(crate) fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
+    let is_local = is_local_node(planner)?;
     let commented = "# Unused, because this file was written for a local node.\n# builders = [\"";
     Ok(if is_local { text.replace("builders = [\"", commented) } else { text })
 }
@@ -100,6 +108,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("deadline", (3 * slot_seconds).div_ceil(2).max(LEAST_DEADLINE)),
         ("set_settles_blocks", preset.set_settles_blocks),
         ("pin_lag", pin_lag),
+        ("settle", if is_for_tests(preset) { 0 } else { DAY }),
         // Twice the nodes' settling time, in case the chain misses blocks, and at least a minute.
         ("grace", (2 * preset.set_settles_blocks * preset.block_ms / 1_000).max(60)),
         ("vault_slot_blocks", VAULT_SLOT_MS.div_ceil(preset.block_ms)),
@@ -283,7 +292,7 @@ pub fn schedule(planner: &mut Planner, path: &Path, rules: &[(String, String)], 
     for id in change.chains.keys().filter(|id| !is_read(id)) {
         planner.note(format!(
             "this adds chain {id} for good, so check the id. Every operator must set `chains.{id}.rpc` and restart. An outage \
-             there delays all workflows for up to a minute"
+             there delays the workflows that read it, and before the fifth edition can stop all others too"
         ));
     }
     let change = change_settings(&change).join("\n");
@@ -338,6 +347,17 @@ mod tests {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
             assert_eq!((announced.network.later().edition_5_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
+        }
+    }
+
+    #[test]
+    fn only_test_chains_give_no_notice() {
+        for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
+            let has_value = [1, 10, 137, 8_453, 42_161, 42_170].contains(&preset.chain);
+            let sets = parse(Path::new("file"), &text(preset)).unwrap().sets;
+            assert_eq!(sets.settle_seconds, if has_value { 86_400 } else { 0 }, "{}", preset.name);
+            let without_notice = text(preset).replace("settle_seconds = 86400", "settle_seconds = 0");
+            assert_eq!(parse(Path::new("file"), &without_notice).is_err(), has_value, "{}", preset.name);
         }
     }
 

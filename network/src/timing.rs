@@ -17,6 +17,14 @@ const MAX_CONVICTION: u64 = UNBONDING - 2 * DAY;
 /// The limit in OBLS. It is checked here too, because the value is set only after the first operator set.
 const MAX_SETTLE: u64 = 30 * DAY;
 
+/// The presets of chains whose coins have no value.
+const TEST_PRESETS: [&str; 6] = ["anvil", "holesky", "sepolia", "base-sepolia", "arbitrum-sepolia", "optimism-sepolia"];
+
+/// Whether a network with this preset is a rehearsal, whose governance needs to give no notice.
+pub(crate) fn is_for_tests(preset: Preset) -> bool {
+    TEST_PRESETS.contains(&preset.name)
+}
+
 /// All times are in seconds.
 pub struct Timing<'a> {
     pub announced: &'a Announced,
@@ -110,8 +118,9 @@ impl Timing<'_> {
             "sets.grace_seconds",
             "use more than {used}, or the contract refuses a set that nodes still use"
         );
+        let is_rehearsal = self.settle == 0 && Preset::of(chain).is_some_and(is_for_tests);
         require!(
-            (switch..=MAX_SETTLE).contains(&self.settle),
+            is_rehearsal || (switch..=MAX_SETTLE).contains(&self.settle),
             "sets.settle_seconds",
             "use {switch} to {MAX_SETTLE}, so that nodes adopt each set before the next one"
         );

@@ -52,6 +52,12 @@ pub enum Command {
         /// Where that chain's nodes find each other. Repeatable
         #[arg(long, value_name = "MULTIADDR")]
         bootstrap: Vec<String>,
+        /// For a chain without a preset: that of a chain with the same block time and finality. Default for a local node: anvil
+        #[arg(long, value_parser = preset)]
+        preset: Option<Preset>,
+        /// Another chain that workflows there may read, such as the first target. It cannot be removed later. Repeatable
+        #[arg(long, value_name = "ID")]
+        read_chain: Vec<u64>,
     },
     /// Show the transactions that would make the chain match the file, and who pays whom
     Plan(Prerequisites),
@@ -157,9 +163,9 @@ pub struct Found {
     /// The directory for the nodes' keys, configuration and state
     #[arg(long, value_name = "DIR", default_value = "nodes")]
     pub nodes: PathBuf,
-    /// The ether that the aggregator and the operator's signer each get for gas
-    #[arg(long, value_name = "ETHER", default_value = "0.05", value_parser = parse_amount)]
-    pub gas_money: U256,
+    /// The ether that the aggregator and the operator's signer each get for gas. Default: 0.15 and 0.05
+    #[arg(long, value_name = "ETHER", value_parser = parse_amount)]
+    pub gas_money: Option<U256>,
     #[command(flatten)]
     pub prerequisites: Prerequisites,
     /// Send without asking

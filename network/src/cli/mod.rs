@@ -7,11 +7,10 @@ use std::io::Write;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use alloy::primitives::Address;
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
 use ditto_core::config::presets::PRESETS;
-use ditto_network::internal::{FirstNodes, add_target, preset_of, who_pays_whom};
+use ditto_network::internal::{FirstNodes, NewTarget, add_target, preset_of, who_pays_whom};
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
 use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
@@ -38,7 +37,10 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
             let path = init(&common, arguments).await?;
             common.print(&json!({ "file": path }), &format!("Wrote {path}. Review it, then run `ditto-network plan`."));
         }
-        Command::AddTarget { aggregator, bootstrap } => append_target(&common, aggregator, bootstrap).await?,
+        Command::AddTarget { aggregator, bootstrap, preset, read_chain } => {
+            let read_chains = read_chain.into_iter().collect();
+            append_target(&common, NewTarget { preset, aggregator, bootstrap, read_chains }).await?;
+        }
         Command::Plan(arguments) => {
             apply(&common, arguments, &Delivery { dry_run: true, ..Delivery::default() }).await?
         }
@@ -186,9 +188,9 @@ async fn init(common: &Common, arguments: args::Init) -> anyhow::Result<String> 
     Ok(path.to_string())
 }
 
-async fn append_target(common: &Common, aggregator: Address, bootstrap: Vec<String>) -> anyhow::Result<()> {
+async fn append_target(common: &Common, target: NewTarget) -> anyhow::Result<()> {
     let file = common.file().to_owned();
-    let chain = common.read(move |planner| add_target(planner, &file, aggregator, bootstrap)).await?;
+    let chain = common.read(move |planner| add_target(planner, &file, target)).await?;
     let text = format!("Added [targets.{chain}]. Review it, then run `ditto-network plan` with this node.");
     common.print(&json!({ "chain": chain }), &text);
     Ok(())

@@ -2,8 +2,10 @@
 
 use std::process::{Command, Stdio};
 
-use alloy::primitives::{Address, Bytes};
+use alloy::primitives::utils::parse_ether;
+use alloy::primitives::{Address, Bytes, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_network::spec_file;
 use serde_json::{Value, json};
 
 use crate::chain::{Chain, Process, eventually, read_json};
@@ -126,6 +128,38 @@ fn test_networks_are_founded() {
         founder.init(preset, founder.address);
         assert!(!column(&founder.run("plan")["steps"], "what").is_empty());
     }
+}
+
+#[test]
+fn a_rehearsal_on_a_test_chain_has_no_notice_and_no_low_balance() {
+    let founder = Founder::new(11_155_111);
+    founder.send("found");
+    founder.send(&format!("power {}=100", founder.register(1)));
+    assert_eq!(column(&founder.run("operators"), "power"), ["100", "100"]);
+    founder.run("check --file network.toml");
+
+    let rules = include_str!("../../../grafana/prometheus/alerts.yml");
+    let expression = rules.lines().skip_while(|line| !line.ends_with("alert: DittoBalanceLow")).nth(1).unwrap();
+    let threshold = parse_ether(expression.rsplit_once("< ").unwrap().1).unwrap();
+    let aggregator = spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
+    assert!(founder.chain.request::<U256>("eth_getBalance", json!([aggregator, "latest"])) > threshold);
+}
+
+#[test]
+fn a_further_target_borrows_a_preset_only_if_it_has_none() {
+    let mut founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    let add = format!("add-target --aggregator {}", founder.address);
+    founder.chain = Chain::start(8_453);
+    founder.refused(&format!("{add} --preset anvil"), "`--node-url` is on chain 8453");
+
+    founder.chain = Chain::start(31_338);
+    founder.refused(&format!("{add} --read-chain 999"), "chain 999 has no preset");
+    founder.run(&format!("{add} --preset optimism --read-chain 1 --read-chain 1 --read-chain 31338"));
+    let target = &spec_file::load(&founder.path("network.toml")).unwrap().targets[&31_338];
+    assert_eq!(target.network.set_settles_blocks, 900);
+    assert_eq!(target.sets.settle_seconds, 86_400);
+    assert_eq!(target.chains[&1].pin_lag_seconds, 16);
 }
 
 /// Its contracts would count the parent chain's blocks.

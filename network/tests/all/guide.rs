@@ -16,11 +16,12 @@ use ditto_runtime::ports::free_port;
 use ditto_testing::web3signer::MockWeb3Signer;
 use serde_json::{Value, json};
 
-use crate::chain::{ARBITRUM, Process, eventually};
-use crate::founder::{Founder, secret, succeed};
+use crate::chain::{ARBITRUM, Chain, Process, eventually, read_json};
+use crate::founder::{Founder, column, secret, succeed};
 use crate::safe::Safe;
 
 const GUIDE: &str = include_str!("../../../docs/founders-guide.md");
+const REHEARSAL: &str = include_str!("../../../docs/rehearsal.md");
 
 /// A participant's shell.
 #[derive(Clone)]
@@ -30,8 +31,8 @@ struct Shell<'a> {
     variables: BTreeMap<&'static str, String>,
 }
 
-fn blocks() -> Vec<&'static str> {
-    GUIDE.split("```sh\n").skip(1).map(|rest| rest.split("\n```").next().unwrap()).collect()
+fn blocks(page: &str) -> Vec<&str> {
+    page.split("```sh\n").skip(1).map(|rest| rest.split("\n```").next().unwrap()).collect()
 }
 
 impl<'a> Shell<'a> {
@@ -50,12 +51,13 @@ impl<'a> Shell<'a> {
         self.run(&format!("{} --owner $FOUNDER --unsigned new.json", create.replace("--key founder.json", "")));
         let unsigned = fs::read_to_string(self.founder.path("new.json")).unwrap();
         assert_eq!(unsigned.matches("\"nonce\"").count(), 3, "a file that pays counts once: {unsigned}");
+        fs::remove_file(self.founder.path("new.json")).unwrap();
         let mut created: Value = serde_json::from_str(&self.run(&format!("{create} --json"))).unwrap();
         let account = serde_json::from_value(created["account"].take()).unwrap();
         self.set("ACCOUNT", account);
         self.set("RECIPIENT", Address::repeat_byte(0x77));
         self.run(new);
-        self.run("sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' hello/workflow.toml");
+        self.run("sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' hello*/workflow.toml");
         self.run(publish);
         account
     }
@@ -112,11 +114,26 @@ impl<'a> Shell<'a> {
         succeed(&mut self.command(script))
     }
 
+    /// Runs a block in which `&` starts a node. Other tests run beside it, so each node gets a free telemetry port.
+    fn start_all(&self, block: &str) -> Vec<Node> {
+        let mut nodes = Vec::new();
+        for line in block.lines() {
+            let Some(run) = line.strip_suffix(" &") else {
+                self.run(line);
+                continue;
+            };
+            let mut shell = self.clone();
+            shell.set("DITTO_TELEMETRY__LISTEN", format!("127.0.0.1:{}", free_port().unwrap()));
+            nodes.push(shell.start(run));
+        }
+        nodes
+    }
+
     /// Runs a block whose last line starts a node.
     fn start(&self, script: &str) -> Node {
         let (setup, run) = script.rsplit_once('\n').unwrap_or(("", script));
         self.run(setup);
-        let log = self.founder.path(self.directory).join(format!("{}.log", run.split(' ').next().unwrap()));
+        let log = self.founder.path(self.directory).join(format!("{}.log", run.replace([' ', '/'], "_")));
         let child = self.command(&format!("exec {run} 2>&1")).stdout(File::create(&log).unwrap()).spawn().unwrap();
         Node { process: Process(child), log }
     }
@@ -141,13 +158,13 @@ fn loopback() -> String {
 }
 
 /// Waits for a successful operation of the account in one of this submitter's transactions.
-fn await_execution(founder: &Founder, nodes: &mut [Node], account: Address, submitter: Address) -> Log {
+fn await_execution(chain: &Chain, nodes: &mut [Node], account: Address, submitter: Address) -> Log {
     let filter =
         json!([{ "fromBlock": "0x0", "topics": [UserOperationEvent::SIGNATURE_HASH, null, account.into_word()] }]);
     eventually("an execution", || {
         assert!(nodes.iter_mut().all(|node| node.process.0.try_wait().unwrap().is_none()), "a node has exited");
-        founder.chain.request::<Vec<Log>>("eth_getLogs", filter.clone()).into_iter().find(|log| {
-            let transaction: Value = founder.chain.request("eth_getTransactionByHash", json!([log.transaction_hash]));
+        chain.request::<Vec<Log>>("eth_getLogs", filter.clone()).into_iter().find(|log| {
+            let transaction: Value = chain.request("eth_getTransactionByHash", json!([log.transaction_hash]));
             transaction["from"] == json!(submitter) && UserOperationEvent::decode_log_data(log.data()).unwrap().success
         })
     })
@@ -190,6 +207,45 @@ fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
     execute_in_six_commands(&Founder::new(31_337), 0);
 }
 
+#[test]
+#[ignore = "needs all binaries: `make guide`"]
+fn the_guide_leads_from_an_empty_chain_to_a_second_operator_and_target() {
+    let [configure, join, add_target, publish] = blocks(REHEARSAL)[..] else { panic!("the page has other blocks") };
+    let six_commands = blocks(GUIDE)[0];
+    let founder = &Founder::new(31_337);
+    let mut shell = Shell::new(founder);
+    shell.set("BOOTSTRAP", loopback());
+    let mut nodes = shell.start_all(&six_commands.lines().take(3).collect::<Vec<_>>().join("\n"));
+    founder.chain.control("evm_setIntervalMining", json!([1]));
+    let aggregator = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
+    let first_signer: Address = column(&founder.run("operators"), "signer")[0].parse().unwrap();
+
+    shell.run(configure);
+    let address_of = |file| serde_json::from_value::<Address>(read_json(founder.path(file))["address"].take()).unwrap();
+    let controller = address_of("keys/controller.json");
+    founder.chain.fund(controller);
+    founder.chain.fund(address_of("keys/signer.json"));
+    shell.set("CONTROLLER", controller);
+    nodes.extend(shell.start_all(join));
+    assert_eq!(column(&founder.run("operators"), "power"), ["100", "100"]);
+    // Publishing takes more blocks than the new set needs to take over, so this run has both votes.
+    let account = shell.publish(six_commands);
+    await_execution(&founder.chain, &mut nodes, account, aggregator);
+
+    let second = Chain::start(31_338);
+    for address in [founder.address, aggregator, first_signer] {
+        second.fund(address);
+    }
+    shell.set("DITTO_NODE_URL", &second.url);
+    shell.set("BOOTSTRAP", loopback());
+    shell.set("AGGREGATOR", aggregator);
+    nodes.extend(shell.start_all(add_target));
+    second.control("evm_setIntervalMining", json!([1]));
+    let account = shell.publish(publish);
+    await_execution(&second, &mut nodes, account, aggregator);
+    shell.run("ditto-network check --file network.toml");
+}
+
 /// Anvil cannot give contracts another `block.number`; `contracts/test/Arbitrum.t.sol` covers that.
 #[test]
 #[ignore = "needs all binaries: `make guide`"]
@@ -215,7 +271,7 @@ fn the_guide_leads_from_an_empty_chain_to_executions_on_rollups() {
 
 /// Returns the first batch's transaction, its gas, and what the aggregator gained from it.
 fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transaction, u64, u128) {
-    let block = blocks()[0];
+    let block = blocks(GUIDE)[0];
     let [found, aggregate, operate, _, _, _] = block.lines().collect::<Vec<_>>()[..] else { panic!("{block}") };
     let mut shell = Shell::new(founder);
     let bootstrap = loopback();
@@ -237,14 +293,10 @@ fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transac
     if founder.chain.id != ARBITRUM {
         founder.chain.control("evm_setIntervalMining", json!([1]));
     }
-    let mut nodes = [aggregate, operate].map(|line| {
-        let mut shell = shell.clone();
-        shell.set("DITTO_TELEMETRY__LISTEN", format!("127.0.0.1:{}", free_port().unwrap()));
-        shell.start(line.trim_end_matches(" &"))
-    });
+    let mut nodes = shell.start_all(&[aggregate, operate].join("\n"));
     let account = shell.publish(block);
     let aggregator = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
-    let log = await_execution(founder, &mut nodes, account, aggregator);
+    let log = await_execution(&founder.chain, &mut nodes, account, aggregator);
     shell.run("ditto-network check --file network.toml");
     let receipt: TransactionReceipt = founder.chain.request("eth_getTransactionReceipt", json!([log.transaction_hash]));
     let paid: u128 = UserOperationEvent::decode_log_data(log.data()).unwrap().actualGasCost.to();
@@ -256,7 +308,7 @@ fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transac
 #[test]
 #[ignore = "needs all binaries, and waits for slots of 12 seconds: `make guide`"]
 fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
-    let [found, deploy, operate, power, aggregate, handover, rotate, check] = blocks()[..] else {
+    let [found, deploy, operate, power, aggregate, handover, rotate, check] = blocks(GUIDE)[..] else {
         panic!("the guide has other blocks");
     };
     let founder = &Founder::new(1);
@@ -300,8 +352,8 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     safe.execute(founder.path("rotate.json"));
     nodes.push(aggregators[1].start(aggregate));
     register_a_safe_as_executor(shell.operator("carol"));
-    await_execution(founder, &mut nodes, account, old);
-    await_execution(founder, &mut nodes, account, new);
+    await_execution(&founder.chain, &mut nodes, account, old);
+    await_execution(&founder.chain, &mut nodes, account, new);
     // Each of two operators can halt the network, and the Safe's notice as power source runs for a week.
     let report = shell.run(check);
     assert!(
