@@ -198,9 +198,13 @@ async fn drive(
     write(options, &report)?;
     say.line(&summary::table(&report));
     let outcome = Outcome::Report(report.into());
-    if options.second_target {
-        say.line(&crate::second_target::run(children, options, dir, &network).await?);
-    }
+    let _second_targets = if options.second_target {
+        let (report, targets) = crate::second_target::run(children, options, dir, &network).await?;
+        say.line(&report);
+        targets
+    } else {
+        None
+    };
     if options.keep {
         reported.replace(Some(outcome.clone()));
         stay(options, &network, &nodes, dir, children, delegating.as_deref()).await?;

@@ -20,6 +20,7 @@ use crate::nodes::{self, AGGREGATOR, Node, Nodes};
 use crate::options::Options;
 use crate::process::Children;
 use crate::setup::{Network, operators};
+use crate::targets::Targets;
 use crate::transactions::{Sender, TxGroup, fund};
 
 const CHAIN_ID: u64 = 31_338;
@@ -30,13 +31,14 @@ const SERVICE_GAS: u64 = 20_000;
 const PAYEE: Address = Address::repeat_byte(0x77);
 const POLL: Duration = Duration::from_millis(200);
 
-/// Runs it until the workflow has paid. Returns a report, and fails if a submitter lost money or operators got no fee.
+/// Runs it until the workflow has paid. Returns a report, and the file that lists its nodes for Prometheus. Fails if a
+/// submitter lost money or operators got no fee.
 pub(crate) async fn run(
     children: &mut Children,
     options: &Options,
     dir: &Path,
     network: &Network,
-) -> anyhow::Result<String> {
+) -> anyhow::Result<(String, Option<Targets>)> {
     let chain = anvil::start_as(children, options.anvil.as_deref(), dir, "anvil-second", CHAIN_ID).await?;
     let (governance, port) = (network.governance.on(&chain), free_port()?);
     let target = chain.automining(found(&governance, &chain, network, port)).await?;
@@ -45,12 +47,16 @@ pub(crate) async fn run(
     let aggregator = services.start(children, AGGREGATOR, "ditto-aggregator")?;
     let operators = network.operators.iter().map(|one| services.start(children, &one.name(), "ditto-operator"));
     let nodes = Nodes { aggregator, standby: None, operators: operators.collect::<Result<_, _>>()? };
+    let targets_file = options.targets.as_ref().map(|first| first.with_extension("second.json"));
+    let targets = targets_file.map(|path| Targets::write(&path, &nodes)).transpose()?;
     nodes::ready(children, &nodes, Duration::from_secs(options.ready_seconds)).await?;
 
     let owner = Seed::new(&options.seed).ecdsa(Role::Bundler, 1)?;
     fund(&chain, owner.address()).await?;
     keys::write(&dir.join("second-owner.key"), &owner.to_bytes().0)?;
     services.publish()?;
+    // Blocks of two chains have no order within a second, so only a later event counts as one after the publication.
+    wait_until_after(&network.chain, chain.time().await?).await?;
     let parties = [network.submitter.address(), governance.address(Kind::Rewards)?, PAYEE];
     let balances =
         async || futures::future::try_join_all(parties.map(|of| chain.provider.get_balance(of).into_future())).await;
@@ -69,12 +75,24 @@ pub(crate) async fn run(
     ensure!(after[0] >= before[0], "the second target's aggregator lost {} wei", before[0].saturating_sub(after[0]));
     ensure!(after[1] > before[1], "the service fee did not reach the second target's Rewards");
     let (gain, fee) = (after[0] - before[0], after[1] - before[1]);
-    Ok(format!(
+    let report = format!(
         "An event on chain {} made a payment on chain {CHAIN_ID}, at {}. The lone run left its aggregator {gain} wei, and paid \
          operators {fee} wei.",
         anvil::CHAIN_ID,
         chain.url
-    ))
+    );
+    Ok((report, targets))
+}
+
+/// Waits for a block with a later timestamp.
+async fn wait_until_after(chain: &Chain, time: u64) -> anyhow::Result<()> {
+    let passed = async {
+        while chain.time().await? <= time {
+            tokio::time::sleep(POLL).await;
+        }
+        Ok(())
+    };
+    tokio::time::timeout(TIMEOUT, passed).await.context("the first chain's time stays behind the second's")?
 }
 
 /// Lists the chain in the network's file, and takes a founder's steps. Returns its tables.

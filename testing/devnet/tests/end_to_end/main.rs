@@ -112,7 +112,7 @@ fn number(report: &Value, field: &str) -> u64 {
 #[ignore = "needs all binaries: `make e2e`"]
 fn one_stake_serves_a_second_chain_and_a_lone_run_pays_its_way() {
     let mut devnet =
-        Devnet::start("second-target", &["--second-target", "--operators=2", "--workflows=1", "--slots=2"]);
+        Devnet::start("second-target", &["--second-target", "--operators=3", "--workflows=1", "--slots=2"]);
     devnet.read_until("made a payment on chain 31338");
     assert_served(&devnet.report());
     devnet.end();
