@@ -18,7 +18,7 @@ use super::config::P2pConfig;
 /// Most addresses kept per peer.
 pub(super) const MAX_ADDRESSES: usize = 8;
 /// Most dials started at once.
-const MAX_DIALS_PER_TICK: usize = 8;
+pub(super) const MAX_DIALS_PER_TICK: usize = 8;
 /// Consecutive failures after which a known peer is dropped, until another peer names it again.
 const MAX_FAILURES: u32 = 12;
 
@@ -46,24 +46,28 @@ pub(super) struct Failed {
 }
 
 #[derive(Debug)]
-struct Backoff {
+pub(super) struct Backoff {
     failures: u32,
     next: Instant,
     dialing: bool,
 }
 
 impl Backoff {
-    fn new(now: Instant) -> Self {
+    pub(super) fn new(now: Instant) -> Self {
         Self { failures: 0, next: now, dialing: false }
     }
 
-    fn is_due(&self, now: Instant) -> bool {
+    pub(super) fn is_due(&self, now: Instant) -> bool {
         !self.dialing && self.next <= now
+    }
+
+    pub(super) fn not_before(&mut self, time: Instant) {
+        self.next = self.next.max(time);
     }
 
     /// The pause doubles with every failure, with jitter in its upper half, so that a restarted network does not
     /// dial in step.
-    fn fail(&mut self, min: Duration, max: Duration, now: Instant) -> Duration {
+    pub(super) fn fail(&mut self, min: Duration, max: Duration, now: Instant) -> Duration {
         let pause = min.saturating_mul(1 << self.failures.min(16)).min(max);
         let pause = pause.mul_f64(rand::random_range(0.5..=1.0));
         self.failures = self.failures.saturating_add(1);
@@ -196,6 +200,20 @@ impl Book {
     /// stay.
     pub(crate) fn succeed(&mut self, peer: &PeerId, role: Role, connected: impl Fn(&PeerId) -> bool) {
         self.known.retain(|other, known| other == peer || known.role != Some(role) || connected(other));
+    }
+
+    /// Whether a peer with this role is still dialled by its peer id.
+    pub(crate) fn has_role(&self, role: Role) -> bool {
+        self.known.values().any(|known| known.role == Some(role))
+    }
+
+    /// Another peer id answered this dial. If it was meant for an operator, that has probably restarted.
+    pub(crate) fn forget_restarted(&mut self, connection: ConnectionId) {
+        if let Some(Entry::Known(peer)) = self.dials.get(&connection)
+            && matches!(self.role(peer), Some(Role::Operator(_)))
+        {
+            self.known.remove(peer);
+        }
     }
 
     /// The last connection to the peer closed.

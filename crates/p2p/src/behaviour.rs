@@ -1,13 +1,13 @@
 //! Builds the swarm: transports, protocols and their limits.
 
-use std::io;
 use std::time::Duration;
 
 use libp2p::allow_block_list::{self, BlockedPeers};
 use libp2p::connection_limits::{self, ConnectionLimits};
+use libp2p::dns::{ResolverConfig, ResolverOpts};
 use libp2p::identity::Keypair;
 use libp2p::request_response::{self, ProtocolSupport};
-use libp2p::swarm::NetworkBehaviour;
+use libp2p::swarm::{self, NetworkBehaviour};
 use libp2p::{StreamProtocol, Swarm, SwarmBuilder, identify, noise, quic, tcp, yamux};
 
 use super::auth::{MAX_CLAIM_BYTES, Realm};
@@ -55,28 +55,35 @@ pub(super) enum BuildError {
 }
 
 /// Builds a node's swarm; it does not listen yet.
-pub(super) fn build(config: &P2pConfig, realm: &Realm, keypair: Keypair) -> Result<Swarm<Behaviour>, BuildError> {
+pub(super) fn build(
+    config: &P2pConfig,
+    realm: &Realm,
+    keypair: Keypair,
+    has_name_server: bool,
+) -> Result<Swarm<Behaviour>, BuildError> {
     let behaviour = behaviour(config, realm, &keypair)?;
     let transport = |error: &dyn std::error::Error| BuildError::Transport(error.to_string());
-    let swarm = SwarmBuilder::with_existing_identity(keypair)
+    let builder = SwarmBuilder::with_existing_identity(keypair)
         .with_tokio()
         .with_tcp(tcp::Config::default().nodelay(true), noise::Config::new, multiplexer)
         .map_err(|error| transport(&error))?
-        .with_quic_config(bounded)
-        .with_dns()
-        .map_err(|error: io::Error| transport(&error))?
-        .with_behaviour(|_| behaviour)
-        .map_err(|error| transport(&error))?
-        .with_swarm_config(|swarm| {
-            // Keep connections open while idle: admission and liveness close them.
-            swarm
-                .with_idle_connection_timeout(Duration::from_secs(365 * 24 * 3600))
-                .with_max_negotiating_inbound_streams(MAX_STREAMS)
-                // Each vote has its own stream, and would otherwise wait a round trip for the protocol's confirmation.
-                .with_substream_upgrade_protocol_override(libp2p::core::upgrade::Version::V1Lazy)
-        })
-        .build();
-    Ok(swarm)
+        .with_quic_config(bounded);
+    if has_name_server {
+        let Ok(builder) = builder.with_dns().map_err(|error| transport(&error))?.with_behaviour(|_| behaviour);
+        return Ok(builder.with_swarm_config(connections).build());
+    }
+    let no_servers = ResolverConfig::from_parts(None, Vec::new(), Vec::new());
+    let Ok(builder) = builder.with_dns_config(no_servers, ResolverOpts::default()).with_behaviour(|_| behaviour);
+    Ok(builder.with_swarm_config(connections).build())
+}
+
+fn connections(config: swarm::Config) -> swarm::Config {
+    config
+        // Keep connections open while idle: admission and liveness close them.
+        .with_idle_connection_timeout(Duration::from_secs(365 * 24 * 3600))
+        .with_max_negotiating_inbound_streams(MAX_STREAMS)
+        // Each vote has its own stream, and would otherwise wait a round trip for the protocol's confirmation.
+        .with_substream_upgrade_protocol_override(libp2p::core::upgrade::Version::V1Lazy)
 }
 
 fn multiplexer() -> yamux::Config {

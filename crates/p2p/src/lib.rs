@@ -13,7 +13,7 @@
 //! - peers exchange peer lists, so operators find each other through the bootstrap node (the aggregator).
 //!
 //! Received messages become [`Event`]s. The service redials a lost or absent peer with increasing pauses, and a
-//! bootstrap node forever.
+//! bootstrap node forever. Operators also save their peers' addresses, and need no bootstrap node after a restart.
 //!
 //! **Guarantees.**
 //! - A peer that is not admitted has no influence: its gossip is neither delivered nor forwarded, and does not mark a message as
@@ -40,12 +40,15 @@ mod describe;
 pub mod fuzz_api;
 mod gossip;
 mod handle;
+mod host;
 mod keyfile;
 mod limits;
 mod null_transport;
 mod over;
+mod peer_file;
 mod peers;
 mod probe;
+mod remembered;
 mod service;
 #[cfg(test)]
 mod tests;
@@ -64,6 +67,13 @@ pub use vote::{VoteReceipt, VoteRefusal, VoteReply};
 
 pub use libp2p::identity::Keypair;
 pub use libp2p::{Multiaddr, PeerId};
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::host::{NoNameServer, has_name_server};
+    pub use crate::service::spawn_with_state;
+}
 
 // Former names.
 #[doc(hidden)]

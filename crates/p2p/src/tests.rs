@@ -87,7 +87,7 @@ async fn node(config: P2pConfig, key: u8, bootstrap: Vec<Multiaddr>) -> Node {
 
 /// A connection to the node that has sent nothing yet.
 async fn unknown_peer(node: &Node) -> Swarm<Behaviour> {
-    let mut swarm = behaviour::build(&config(), &realm(), Keypair::generate_ed25519()).unwrap();
+    let mut swarm = behaviour::build(&config(), &realm(), Keypair::generate_ed25519(), false).unwrap();
     swarm.dial(node.address.clone()).unwrap();
     until(&mut swarm, |event| matches!(event, SwarmEvent::ConnectionEstablished { .. }).then_some(())).await;
     swarm
@@ -298,7 +298,7 @@ async fn rejected_gossip_silences_its_sender() {
 
 /// Two connected swarms that have admitted each other.
 async fn admitted_pair() -> (Swarm<Behaviour>, Swarm<Behaviour>) {
-    let swarm = || behaviour::build(&config(), &realm(), Keypair::generate_ed25519()).unwrap();
+    let swarm = || behaviour::build(&config(), &realm(), Keypair::generate_ed25519(), false).unwrap();
     let (mut one, mut two) = (swarm(), swarm());
     two.listen_on("/ip4/127.0.0.1/tcp/0".parse().unwrap()).unwrap();
     let at = until(&mut two, |event| match event {

@@ -76,9 +76,10 @@ impl Service {
         if !entry.requests.take(Instant::now()) {
             return self.answer_claim(peer, Some(channel), Err(Refusal::Busy));
         }
-        // Any peer may connect to this node, but it dials only nodes of its network.
+        // Any peer may connect to this node, and a saved address may belong to another network by now.
         if entry.dialled
             && let Some(realm) = self.realm.claimed(bytes)
+            && (realm == self.realm.network || self.book.is_bootstrap(&peer))
         {
             let rules = if realm == self.realm.network { OthersRules::Same } else { OthersRules::Other(realm) };
             self.others_rules.send_if_modified(|known| {
@@ -217,7 +218,7 @@ impl Service {
         let Some(role) = entry.role.filter(|_| entry.accepted && !entry.announced) else { return };
         entry.announced = true;
         tracing::info!(%peer, %role, address = %entry.address, "peer admitted");
-        self.book.admitted(&peer, role, entry.dialable(), Instant::now());
+        self.record_addresses(peer);
         let peers = &self.peers;
         self.book.succeed(&peer, role, |other| peers.contains_key(other));
         self.publish_snapshot();

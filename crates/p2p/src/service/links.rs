@@ -1,5 +1,6 @@
 //! Connections: dialling, discovery, liveness, bans.
 
+use std::collections::HashSet;
 use std::time::{Duration, Instant};
 
 use libp2p::core::ConnectedPoint;
@@ -11,7 +12,7 @@ use libp2p::{Multiaddr, PeerId, identify};
 use super::Service;
 use super::table::Peer;
 use crate::address::{dialable, split_peer};
-use crate::address_book::{DueDial, MAX_ADDRESSES};
+use crate::address_book::{DueDial, MAX_ADDRESSES, MAX_DIALS_PER_TICK};
 use crate::behaviour::BehaviourEvent;
 use crate::gossip;
 use crate::handle::Event;
@@ -68,6 +69,9 @@ impl Service {
         let outcome = if dialled { "dialled" } else { "inbound" };
         metrics::counter!("ditto_p2p_connections_total", "outcome" => outcome).increment(1);
         self.book.connected(connection, peer);
+        if let Some(remembered) = &mut self.remembered {
+            remembered.dialled(connection, self.config.auth_timeout(), Instant::now());
+        }
         if established > 1 {
             return;
         }
@@ -120,6 +124,7 @@ impl Service {
             self.ask(peer);
         }
         self.dial_due(now);
+        self.dial_remembered(now);
         metrics::gauge!("ditto_p2p_connected_peers").set(self.peers.len() as f64);
         metrics::gauge!("ditto_p2p_banned_peers").set(self.bans.len() as f64);
         for (hash, topic) in &self.topics {
@@ -148,7 +153,35 @@ impl Service {
         }
     }
 
+    /// Dials the absent peers whose current peer id is unknown.
+    fn dial_remembered(&mut self, now: Instant) {
+        let Some(remembered) = &mut self.remembered else { return };
+        let connected: HashSet<_> = self.peers.values().filter_map(|peer| peer.role).collect();
+        remembered.refresh(&connected, now);
+        let due = remembered.due(now, |role| {
+            !connected.contains(role)
+                && !self.book.has_role(*role)
+                && !self.bans.operator_is_banned(&role.address(), now)
+        });
+        let room = self.config.max_peers.saturating_sub(self.peers.len());
+        for (role, address) in due.into_iter().take(room.min(MAX_DIALS_PER_TICK)) {
+            let options = DialOpts::unknown_peer_id().address(address).build();
+            let connection = options.connection_id();
+            remembered.dialing(role, connection);
+            if let Err(error) = self.swarm.dial(options) {
+                tracing::debug!(%role, %error, "cannot dial a saved address");
+                remembered.dialled(connection, Duration::ZERO, now);
+            }
+        }
+    }
+
     fn on_dial_error(&mut self, connection: ConnectionId, error: &DialError) {
+        if let Some(remembered) = &mut self.remembered {
+            remembered.dialled(connection, Duration::ZERO, Instant::now());
+            if matches!(error, DialError::WrongPeerId { .. }) {
+                self.book.forget_restarted(connection);
+            }
+        }
         // libp2p drops the addresses that this node listens on. An announcement names the aggregator to itself, too.
         let own = matches!(error, DialError::LocalPeerId { .. } | DialError::NoAddresses);
         let Some(failed) = self.book.failed(connection, own, Instant::now()) else { return };
@@ -175,8 +208,16 @@ impl Service {
         let addresses = addresses.filter(|(_, named)| named.is_none_or(|named| named == peer_id));
         let addresses = addresses.map(|(address, _)| address).filter(|address| dialable(address, loopback));
         entry.listens = addresses.take(MAX_ADDRESSES).collect();
-        if entry.announced {
-            self.book.learn(peer_id, entry.dialable(), false, Duration::ZERO, Instant::now());
+        self.record_addresses(peer_id);
+    }
+
+    /// Records where to redial a peer, if both sides have admitted each other.
+    pub(super) fn record_addresses(&mut self, peer: PeerId) {
+        let Some(entry) = self.peers.get(&peer) else { return };
+        let Some(role) = entry.partner() else { return };
+        self.book.admitted(&peer, role, entry.dialable(), Instant::now());
+        if let Some(remembered) = &mut self.remembered {
+            remembered.admitted(role, entry.dialable(), Instant::now());
         }
     }
 

@@ -10,6 +10,7 @@ mod table;
 mod traffic;
 
 use std::collections::{HashMap, VecDeque};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -34,7 +35,9 @@ use super::config::{ConfigError, P2pConfig};
 use super::gossip::{self, Judged, Topic};
 use super::handle::{Command, Control, Event, Network, OthersRules, PeerInfo};
 use super::limits::{Bans, Bucket};
+use super::remembered::Remembered;
 use super::vote::Answered;
+use super::{host, peer_file};
 
 const TICK: Duration = Duration::from_millis(200);
 /// Most commands that wait for the service; further callers wait.
@@ -79,6 +82,8 @@ pub(super) struct Service {
     swarm: Swarm<Behaviour>,
     peers: HashMap<PeerId, Peer>,
     book: Book,
+    /// `None` for a node that saves no addresses.
+    remembered: Option<Remembered>,
     bans: Bans,
     claims: JoinSet<(PeerId, Option<Vec<u8>>)>,
     judgements: JoinSet<Judgement>,
@@ -111,6 +116,22 @@ pub fn spawn(
     events: mpsc::Sender<Event>,
     shutdown: CancellationToken,
 ) -> Result<(Network, JoinHandle<()>), P2pError> {
+    spawn_with_state(None, config, network_name, chain_id, keypair, identity, admission, events, shutdown)
+}
+
+/// Like [`spawn`]. With a `state_dir`, the node saves its peers' addresses there, and dials them after a restart.
+#[allow(clippy::too_many_arguments, reason = "each is a different thing the embedding node owns")]
+pub fn spawn_with_state(
+    state_dir: Option<&Path>,
+    config: P2pConfig,
+    network_name: &str,
+    chain_id: u64,
+    keypair: Keypair,
+    identity: Arc<dyn Identity>,
+    admission: Arc<dyn Admission>,
+    events: mpsc::Sender<Event>,
+    shutdown: CancellationToken,
+) -> Result<(Network, JoinHandle<()>), P2pError> {
     config.validate()?;
     super::describe();
     let realm = Realm { network: network_name.to_owned(), chain_id };
@@ -122,15 +143,12 @@ pub fn spawn(
     if !identity.is_remote() {
         realm.own_claim(Ends { from: &local, to: &local }, identity.as_ref()).ok_or(P2pError::Identity)?;
     }
-    let mut swarm = behaviour::build(&config, &realm, keypair).map_err(|error| P2pError::Start(error.to_string()))?;
-    for address in &config.listen {
-        let listen =
-            |error: &dyn std::error::Error| P2pError::Listen { address: address.clone(), reason: with_causes(error) };
-        swarm.listen_on(address.clone()).map_err(|error| listen(&error))?;
-    }
-    for address in &config.external {
-        swarm.add_external_address(split_peer(address.clone()).0);
-    }
+    let swarm = listening_swarm(&config, &realm, keypair)?;
+    let remembered = state_dir.map(|directory| {
+        let remembered = Remembered::new(&config, peer_file::load(directory), Instant::now());
+        tokio::spawn(peer_file::keep_saved(directory.to_owned(), remembered.subscribe()));
+        remembered
+    });
 
     let (command_sender, commands) = mpsc::channel(COMMANDS);
     let (control_sender, controls) = mpsc::channel(CONTROLS);
@@ -149,6 +167,7 @@ pub fn spawn(
     let service = Service {
         topics: Topic::ALL.into_iter().map(|topic| (topic.name(&realm).hash(), topic)).collect(),
         book: Book::new(&config, local, Instant::now()),
+        remembered,
         bans: Bans::default(),
         claims: JoinSet::new(),
         judgements: JoinSet::new(),
@@ -173,6 +192,30 @@ pub fn spawn(
         shutdown,
     };
     Ok((network, tokio::spawn(service.run())))
+}
+
+fn listening_swarm(config: &P2pConfig, realm: &Realm, keypair: Keypair) -> Result<Swarm<Behaviour>, P2pError> {
+    let has_name_server = host::has_name_server(config).map_err(|error| P2pError::Start(error.to_string()))?;
+    if !has_name_server {
+        tracing::warn!("/etc/resolv.conf gives no name server, so peers with DNS names cannot be dialled");
+    }
+    // Not an error: earlier releases started like this, and the node can still dial.
+    for address in config.listen.iter().filter(|address| host::is_in_use(address)) {
+        tracing::warn!(
+            "p2p.listen: {address} is already in use, so peers may reach the other process; choose a free port"
+        );
+    }
+    let mut swarm = behaviour::build(config, realm, keypair, has_name_server)
+        .map_err(|error| P2pError::Start(error.to_string()))?;
+    for address in &config.listen {
+        let listen =
+            |error: &dyn std::error::Error| P2pError::Listen { address: address.clone(), reason: with_causes(error) };
+        swarm.listen_on(address.clone()).map_err(|error| listen(&error))?;
+    }
+    for address in &config.external {
+        swarm.add_external_address(split_peer(address.clone()).0);
+    }
+    Ok(swarm)
 }
 
 /// An error with its causes; libp2p's outermost errors are not specific.

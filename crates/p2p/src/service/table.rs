@@ -100,10 +100,13 @@ impl Peer {
         self.role.map(|role| (role, self))
     }
 
-    /// Its addresses to dial: the one that we reached, then the listen addresses that it reports.
+    /// Its addresses to dial: the one that we reached, then the listen addresses that it reports. Of these,
+    /// the connection's host comes first, because the others may be private.
     pub(crate) fn dialable(&self) -> Vec<Multiaddr> {
         let reached = self.dialled.then(|| self.address.clone());
-        reached.into_iter().chain(self.listens.iter().cloned()).collect()
+        let mut listens = self.listens.clone();
+        listens.sort_by_key(|address| address.iter().next() != self.address.iter().next());
+        reached.into_iter().chain(listens).collect()
     }
 }
 

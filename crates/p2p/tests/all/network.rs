@@ -1,10 +1,12 @@
 //! Whole nodes over loopback in one process: discovery, gossip, votes, bans, lost and restored connections.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use ditto_core::telemetry::measured;
+use ditto_p2p::internal::spawn_with_state;
 use ditto_p2p::{
     Acceptance, Admission, Claim, ClaimKind, Event, Identity, Keypair, Multiaddr, Network, OthersRules, P2pConfig,
     PublishError, Refusal, Role, SendError, Topic, Transport, VoteReceipt, VoteRefusal, rules_of_bootstrap, spawn,
@@ -487,4 +489,59 @@ async fn an_application_that_does_not_keep_up_costs_messages_and_nothing_else() 
     assert_eq!(busy, 128);
     assert!(dropped() > before);
     assert_eq!(aggregator.network.peers().len(), 1);
+}
+
+/// Starts an operator with a new peer id, which saves its peers in `directory`.
+fn start_in(directory: &Path, config: &P2pConfig, key: u8, set: &Arc<Set>) -> Node {
+    let (sender, events) = mpsc::channel(1024);
+    let stop = CancellationToken::new();
+    let keypair = Keypair::generate_ed25519();
+    let identity = Arc::new(Key(key));
+    let (network, task) = spawn_with_state(
+        Some(directory),
+        config.clone(),
+        "test",
+        31337,
+        keypair,
+        identity,
+        set.clone(),
+        sender,
+        stop.clone(),
+    )
+    .unwrap();
+    Node { network, events, addresses: config.listen.clone(), stop, task: Some(task) }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn operators_that_restart_find_each_other_without_the_aggregator() {
+    let set = Set::of(&[1, 2]);
+    let aggregator = start(AGGREGATOR, &set, &[]).await;
+    let directories = [(); 3].map(|()| tempfile::tempdir().unwrap());
+    let configs = [(); 3].map(|()| {
+        let address = format!("/ip4/127.0.0.1/tcp/{}", ditto_runtime::ports::free_port().unwrap());
+        P2pConfig { listen: vec![address.parse().unwrap()], ..config(&aggregator.addresses[..1]) }
+    });
+    let first = start_in(directories[0].path(), &configs[0], 1, &set);
+    let second = start_in(directories[1].path(), &configs[1], 2, &set);
+    let saved = async {
+        while !directories[..2].iter().all(|directory| directory.path().join("peers.txt").exists()) {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::time::timeout(TIMEOUT, saved).await.expect("both save their peer");
+    aggregator.end().await;
+
+    // One returns without its file, so the other must dial it.
+    second.end().await;
+    let second = start_in(directories[2].path(), &configs[1], 2, &set);
+    second.has_peers(1).await;
+
+    // Both restart, and one has moved to another port.
+    first.end().await;
+    second.end().await;
+    let second = start_in(directories[1].path(), &configs[2], 2, &set);
+    let first = start_in(directories[0].path(), &configs[0], 1, &set);
+    first.has_peers(1).await;
+    second.has_peers(1).await;
+    assert_eq!(first.network.peers()[0].peer_id, second.network.local_peer_id());
 }
