@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use ditto_chain::Rpc;
 use ditto_core::config::Loaded;
-use ditto_core::doctor::network::{ask, id};
+use ditto_core::doctor::network::{Contract, ask, id};
 use ditto_core::exposed::without_keys;
 use ditto_core::telemetry::log;
 
+use super::doctor::announced_chains;
 use super::executor::{ExecutorTarget, NotConnected};
 use crate::config::OperatorConfig;
 use crate::keyring::NodeKeys;
@@ -33,6 +34,7 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
     }
     let own = config.shared();
     let (mut dead, mut silent) = (Vec::new(), Vec::new());
+    let mut missing = Vec::new();
     let compared = if offline {
         own.offline()
     } else {
@@ -59,12 +61,23 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
                 ));
             }
         }
-        runtime.block_on(ask(own, &config.p2p))
+        let compared = runtime.block_on(ask(own, &config.p2p));
+        if compared.contract == Contract::Read {
+            missing = runtime.block_on(announced_chains::missing(config));
+        }
+        compared
     };
     silent.iter().for_each(|silent| eprintln!("warning: {}", without_keys(silent)));
     let found = compared.checked(own, |key| loaded.origin(key));
     found.doubtful.iter().for_each(|doubtful| eprintln!("warning: {}", without_keys(doubtful)));
     wrong.extend(found.wrong);
+    for chain in &missing {
+        if chain.is_read() {
+            wrong.push(chain.to_string());
+        } else {
+            eprintln!("warning: {chain}");
+        }
+    }
     for wrong in &wrong {
         eprintln!("ditto-operator: {}", without_keys(wrong));
     }
@@ -76,6 +89,8 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
             "the configuration can be loaded, but an operator cannot work with it now: no node of chain {} answers",
             dead.join(" and ")
         );
+    } else if !missing.is_empty() {
+        println!("the configuration works now, but lacks a chain that the network will read");
     } else if found.doubtful.is_empty() {
         println!("the configuration is good");
     } else {

@@ -43,6 +43,7 @@ pub(super) struct Ready {
     pub signer: Check,
     pub rules: Check,
     pub agreement: Check,
+    pub votes: Check,
     pub turns: Check,
     pub load: Check,
     pub executor: Option<Check>,
@@ -51,6 +52,7 @@ pub(super) struct Ready {
 impl Process {
     pub(super) async fn begin(config: OperatorConfig, time: Arc<dyn Clock>) -> anyhow::Result<(Self, Serving)> {
         let metrics = Metrics::install("ditto-operator", env!("CARGO_PKG_VERSION"))?;
+        metrics.set_network(&config.network.name, config.network.target_chain);
         crate::observe::metrics::describe();
         let config = Arc::new(config);
         let keys = NodeKeys::open(&config)?;
@@ -75,6 +77,7 @@ impl Process {
             signer: readiness.check("signer"),
             rules: readiness.check("rules"),
             agreement: readiness.check("agreement"),
+            votes: readiness.check("votes"),
             turns: readiness.check("turns"),
             load: readiness.check("load"),
             executor: config.executor.entry_point.map(|_| readiness.check("executor")),

@@ -14,7 +14,9 @@ use super::endpoints::Endpoints;
 use super::local::Local;
 use super::process::Process;
 use crate::config::OperatorConfig;
+use crate::observe::certificates::Certificates;
 use crate::observe::checks::rules::Rules;
+use crate::observe::checks::votes;
 use crate::observe::history::ends::Endings;
 use crate::pipeline::plan::Checks;
 use crate::slashing_protection::{Journal, rollback_guard};
@@ -69,6 +71,15 @@ impl Synced {
             agreement: stats.agreement.clone(),
         };
         tokio::spawn(endings.follow(heads.clone(), stop.clone()));
+        let certificates = Certificates {
+            rpc: target.clone(),
+            contract: contracts.attestation_center,
+            network: config.network.clone(),
+            stats: stats.clone(),
+        };
+        tokio::spawn(stop.clone().run_until_cancelled_owned(certificates.follow(heads.clone())));
+        let votes = votes::watch(config.clone(), stats.clone(), clock.clone(), readiness.clone(), ready.votes.clone());
+        tokio::spawn(stop.clone().run_until_cancelled_owned(votes));
         let set = first_set(&sets, heads, checks, clock).await;
         if set.by_key(&keys.consensus.public()).is_none() {
             tracing::warn!(

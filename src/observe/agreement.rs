@@ -20,6 +20,10 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const SLOTS: usize = 5;
 /// Fewest refused performers that count as a problem.
 const PERFORMERS: usize = 2;
+/// The outcome of an accepted proposal.
+pub(super) const TAKEN: Outcome = "taken";
+/// The outcomes of a proposal whose performer may have other rules.
+pub(super) const DISAGREEMENTS: [Outcome; 5] = ["wrong_pin", "other_engine", "not_elected", "too_large", "too_early"];
 /// Counts the verdicts that a quorum decided against.
 const OUTVOTED: &str = "ditto_operator_outvoted_total";
 
@@ -66,11 +70,11 @@ impl Agreement {
     pub fn proposal(&self, slot: Slot, performer: Address, outcome: Outcome) {
         let mut apart = self.0.lock();
         match outcome {
-            "taken" => {
+            TAKEN => {
                 apart.proposals = Streak::default();
                 apart.performers.clear();
             }
-            "wrong_pin" | "other_engine" | "not_elected" | "too_large" | "too_early" => {
+            _ if DISAGREEMENTS.contains(&outcome) => {
                 apart.proposals.add(slot, outcome);
                 apart.performers.insert(performer);
             }
@@ -111,7 +115,7 @@ impl Agreement {
 }
 
 /// The keys that cause this disagreement, if they differ.
-fn to_compare(reason: &str) -> &'static str {
+pub(super) fn to_compare(reason: &str) -> &'static str {
     match reason {
         "wrong_pin" => {
             "the list of `chains`, which must be the same everywhere, and `pin_lag_seconds` of each; then the endpoints"

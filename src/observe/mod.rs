@@ -5,12 +5,14 @@
 //! - [`checks`], [`status`], [`metrics`], [`income`]: readiness, `/status`, metric descriptions and earnings.
 
 pub mod agreement;
+pub(crate) mod certificates;
 pub mod checks;
 pub mod failures;
 pub(crate) mod governance;
 pub mod history;
 pub mod income;
 pub mod metrics;
+pub(crate) mod participation;
 pub mod performances;
 pub(crate) mod reaction;
 pub mod slot_stats;

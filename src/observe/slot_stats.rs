@@ -19,6 +19,7 @@ use crate::load::control::{CHAIN_FULL, DEFERRED, count_deferred};
 use crate::observe::agreement::Agreement;
 use crate::observe::failures::Failures;
 use crate::observe::history::{Event, History};
+use crate::observe::participation::Participation;
 use crate::observe::performances::Performances;
 use ditto_workflow::slot::begins;
 
@@ -112,6 +113,8 @@ pub struct SlotStats {
     history: History,
     /// Whether this operator agrees with others.
     pub agreement: Arc<Agreement>,
+    /// Whether its votes count.
+    pub(crate) participation: Participation,
     /// Its verdicts on other performers' proposals.
     pub performances: Arc<Performances>,
     /// The work that keeps failing.

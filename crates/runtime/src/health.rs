@@ -8,6 +8,8 @@ use metrics::{Unit, describe_gauge, gauge};
 use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
+use crate::condition::Condition;
+
 const WARNING: &str = "ditto_warning";
 /// The reason of a check that has not begun.
 pub const STARTING: &str = "starting";
@@ -28,24 +30,17 @@ struct State {
     since: Instant,
 }
 
-/// Whether a component works.
-enum Condition {
-    Ready,
-    /// It works, but needs attention or it will fail.
-    Warns(String),
-    Fails(String),
-}
-
 impl Condition {
     fn reason(&self) -> Option<&str> {
         match self {
             Self::Ready => None,
+            Self::Starting => Some(STARTING),
             Self::Warns(reason) | Self::Fails(reason) => Some(reason),
         }
     }
 
     fn fails(&self) -> bool {
-        matches!(self, Self::Fails(_))
+        matches!(self, Self::Starting | Self::Fails(_))
     }
 
     fn warns(&self) -> bool {
@@ -75,6 +70,18 @@ pub struct CheckStatus {
     pub since_seconds: u64,
 }
 
+/// Decodes another process's check. The released format has no field for `Starting`, and reserves a reason for it.
+impl From<&CheckStatus> for Condition {
+    fn from(check: &CheckStatus) -> Self {
+        match (check.ready, check.reason.as_deref()) {
+            (true, None) => Self::Ready,
+            (true, Some(reason)) => Self::Warns(reason.to_owned()),
+            (false, Some(STARTING)) => Self::Starting,
+            (false, reason) => Self::Fails(reason.unwrap_or_default().to_owned()),
+        }
+    }
+}
+
 /// Registers the help texts of the metrics.
 pub fn describe() {
     describe_gauge!("ditto_ready", Unit::Count, "1 if the component can do its work, by check.");
@@ -97,7 +104,7 @@ impl Readiness {
     pub fn check(&self, name: &'static str) -> Check {
         describe();
         let check = Check { name, all: self.clone() };
-        check.not_ready(STARTING);
+        check.change(Condition::Starting);
         check
     }
 
@@ -117,7 +124,7 @@ impl Readiness {
     #[must_use]
     pub fn line(&self) -> String {
         let all = self.lock();
-        let begins = |state: &State| state.condition.reason() == Some(STARTING);
+        let begins = |state: &State| matches!(state.condition, Condition::Starting);
         let all_begin = all.values().filter(|state| state.condition.fails()).all(begins);
         let summary = |wanted: fn(&Condition) -> bool| {
             // Checks that only wait for a failing check would hide it.
@@ -171,6 +178,7 @@ impl Check {
     pub fn failure(&self) -> Option<String> {
         match &self.all.lock().get(self.name)?.condition {
             Condition::Fails(reason) => Some(reason.clone()),
+            Condition::Starting => Some(STARTING.to_owned()),
             Condition::Ready | Condition::Warns(_) => None,
         }
     }
@@ -188,9 +196,10 @@ impl Check {
         let now = Instant::now();
         match all.get_mut(self.name) {
             Some(state) => {
-                if std::mem::discriminant(&state.condition) != std::mem::discriminant(&condition) {
+                if state.condition.fails() != condition.fails() || state.condition.warns() != condition.warns() {
                     state.since = now;
                     match &condition {
+                        Condition::Starting => {}
                         Condition::Ready => tracing::info!(check = self.name, "ready"),
                         Condition::Warns(reason) => tracing::warn!(check = self.name, reason, "needs attention"),
                         Condition::Fails(reason) => tracing::warn!(check = self.name, reason, "not ready"),

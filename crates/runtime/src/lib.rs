@@ -9,6 +9,7 @@
 #![warn(unreachable_pub)]
 
 pub mod backoff;
+mod condition;
 pub mod eviction;
 pub mod health;
 pub mod owner;
@@ -22,6 +23,8 @@ pub mod threads;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::condition::Condition;
+
     /// Whether blocking work may run on other threads.
     #[must_use]
     pub fn has_threads() -> bool {

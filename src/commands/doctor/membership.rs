@@ -5,8 +5,9 @@ use std::sync::Arc;
 
 use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, B256, Bytes, U256};
+use ditto_chain::bindings::attestation_center::AttestationCenter::taskDefinitionCall;
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::{Request, Rpc, SetError, SetReader, at};
+use ditto_chain::{Request, Rpc, SetError, SetReader, at, task_rule};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
 use ditto_protocol::bls::PublicKey;
@@ -18,10 +19,12 @@ use crate::commands::leaving::OblsView;
 use crate::config::OperatorConfig;
 use crate::duties::stake::own_key;
 use crate::keyring::NodeKeys;
+use crate::observe::checks::votes::BELOW_MINIMUM;
 
 const SECTION: &str = "operator";
 /// Least recommended balance of a signer: enough for a few transactions, 0.01 ether.
 const GOOD_BALANCE: u128 = 10_000_000_000_000_000;
+const WAIT: &str = "Nothing to fix here: its votes count once that set is in force. Have it running by then.";
 /// The warning for an operator with voting power that does not run on this machine.
 pub const NOT_RUNNING: &str = "it is not running on this machine, and the network misses its voting power";
 pub const START: &str = "Start it: `systemctl start ditto-operator`, or `ditto-operator run`. If it runs on another machine, leave it \
@@ -66,7 +69,10 @@ pub async fn examine(
             false
         }
         Ok(set) => match set.by_key(&own) {
-            Some((index, member)) => counted(findings, &view, &set, (index, member), signer, idle).await,
+            Some((index, member)) => {
+                minimum(findings, &view, contracts.attestation_center, config.network.task_definition, member).await;
+                counted(findings, &view, &set, (index, member), signer, idle).await
+            }
             None => absent(findings, &view, keys, set.id).await,
         },
     };
@@ -76,6 +82,17 @@ pub async fn examine(
         balance(findings, &rpc, keys, head.hash).await;
     }
     wrong_signer
+}
+
+/// Checks a member's power against the task definition.
+async fn minimum(findings: &mut Findings, view: &OblsView<'_>, center: Address, id: u16, member: &Member) {
+    // The section "network" reports a contract that does not answer.
+    let Ok(definition) = view.rpc.call(center, &taskDefinitionCall { id }, view.head.hash).await else { return };
+    let minimum = task_rule(id, &definition).minimum_attester_power;
+    if (1..minimum).contains(&member.power) {
+        let fix = format!("It has {} and needs {minimum}. Add stake, or ask the network's governance.", member.power);
+        findings.fail(SECTION, "voting power", BELOW_MINIMUM, fix);
+    }
 }
 
 /// For a member of the set in force: reports its power. Returns whether `keys.signer` is not the registered key.
@@ -129,7 +146,7 @@ async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, c
         && set.by_key(&keys.consensus.public()).is_some()
     {
         let detail = format!("in set {newest}, which takes over from set {current} when it has settled");
-        findings.ok(SECTION, "registration", detail);
+        findings.fail(SECTION, "registration", detail, WAIT);
         return false;
     }
     let (own, signer) = (keys.consensus.public(), keys.signer.address());
@@ -210,10 +227,10 @@ fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
         findings.fail(SECTION, what, "registered, and inactive: operator sets leave it out", fix);
     } else if found.member.power.is_zero() {
         let fix = "Nothing to fix here: the network's governance gives it power. Until then it only watches.";
-        findings.warn(SECTION, what, "registered, and without voting power yet", fix);
+        findings.fail(SECTION, what, "registered, and without voting power yet", fix);
     } else {
         let detail = format!("registered with voting power {}: the next operator set takes it in", found.member.power);
-        findings.ok(SECTION, what, detail);
+        findings.fail(SECTION, what, detail, WAIT);
     }
 }
 

@@ -1,6 +1,7 @@
 //! `ditto-operator doctor`: checks whether this machine, its endpoints, its keys and its registration are ready for
 //! an operator, and proposes fixes. It changes nothing, and may run beside a running operator.
 
+pub(super) mod announced_chains;
 mod both_chains;
 mod journal;
 mod keys;
@@ -110,7 +111,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     let node_works = node_answers && !still.contains(&config.network.target_chain);
     ports::examine(&mut findings, "operator", config.telemetry.listen, &config.p2p, running, node_works).await;
     if config.p2p.bootstrap.is_empty() {
-        let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds nobody.";
+        let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds only the peers that it has saved.";
         findings.warn("ports", "p2p.bootstrap", "no bootstrap node is configured", fix);
     }
     of_chains.list().into_iter().for_each(|finding| findings.take(finding));
@@ -121,6 +122,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding>
     pace::examine(&mut findings, &config.network, &config.chains, &heads).await;
     if node_answers {
         network::examine(&mut findings, config.shared(), &config.p2p).await;
+        announced_chains::examine(&mut findings, &config).await;
         let (standby, head) = (&config.standby, &heads[&config.network.target_chain]);
         storage::examine(&mut findings, &config.network, &config.chains, head).await;
         fee_check::examine_room(&mut findings, &config.network, &config.chains, head).await;

@@ -1,11 +1,12 @@
-//! The readiness check `peers`: whether this operator is connected to the aggregator.
+//! The readiness check `peers`: whether this operator has the voting power that peers require, and is
+//! connected to the aggregator.
 
 use std::sync::Arc;
 
 use ditto_core::doctor::ports::NOT_IN_THE_SET;
 use ditto_core::telemetry::Check;
-use ditto_p2p::Network;
 use ditto_p2p::admission::AcceptedSets;
+use ditto_p2p::{Network, PeerInfo};
 use ditto_protocol::bls::PublicKey;
 use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
@@ -21,15 +22,8 @@ pub(crate) fn follow(
     tokio::spawn(async move {
         let mut peers = network.watch_peers();
         loop {
-            let aggregator = peers.borrow_and_update().iter().any(|peer| peer.role.is_aggregator());
-            ready.set((!aggregator).then(|| {
-                let member = sets.get().current().is_some_and(|set| set.by_key(&key).is_some());
-                let why = apart.borrow_and_update().as_ref().map(|why| format!(": {why}")).unwrap_or_default();
-                if member || !why.is_empty() {
-                    return format!("not connected to the aggregator{why}");
-                }
-                format!("{NOT_IN_THE_SET}: peers admit only its members, and this operator watches until it is one. `ditto-operator doctor` shows what is missing, or that it was convicted")
-            }));
+            let power = sets.get().current().and_then(|set| Some(set.by_key(&key)?.1.power));
+            ready.set(problem(power, &peers.borrow_and_update(), apart.borrow_and_update().as_deref()));
             tokio::select! {
                 () = stop.cancelled() => return,
                 () = set_changed.notified() => network.recheck(),
@@ -38,4 +32,44 @@ pub(crate) fn follow(
             }
         }
     });
+}
+
+/// `power`: in the current set. `apart`: the rules that keep this node from connecting.
+fn problem(power: Option<u128>, peers: &[PeerInfo], apart: Option<&str>) -> Option<String> {
+    let has_aggregator = peers.iter().any(|peer| peer.role.is_aggregator());
+    if let Some(why) = apart.filter(|_| !has_aggregator) {
+        return Some(format!("not connected to the aggregator: {why}"));
+    }
+    let problem = match power {
+        None if peers.is_empty() => format!(
+            "{NOT_IN_THE_SET}: peers admit only its members, and this operator watches until it is one. `ditto-operator doctor` \
+             shows what is missing, or that it was convicted"
+        ),
+        // Peers still admit the members of the previous set.
+        None => {
+            "not in the current operator set, so its votes do not count. `ditto-operator doctor` shows why".to_owned()
+        }
+        Some(0) => "jailed, or without power in the operator set, so its votes do not count".to_owned(),
+        Some(_) if has_aggregator => return None,
+        Some(_) if peers.is_empty() => "not connected to the aggregator or any other peer".to_owned(),
+        Some(_) => "not connected to the aggregator; votes go to the other peers".to_owned(),
+    };
+    Some(problem)
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_p2p::{Multiaddr, PeerId, Role};
+
+    use super::*;
+
+    #[test]
+    fn a_connected_operator_without_power_is_not_ready() {
+        let peers =
+            [PeerInfo { peer_id: PeerId::random(), role: Role::Aggregator([1; 20]), address: Multiaddr::empty() }];
+        assert_eq!(problem(Some(1), &peers, None), None);
+        assert!(problem(None, &peers, None).is_some_and(|text| text.contains("not in the current operator set")));
+        assert!(problem(Some(0), &peers, None).is_some_and(|text| text.contains("jailed")));
+        assert!(problem(Some(1), &[], None).is_some_and(|text| text.contains("any other peer")));
+    }
 }

@@ -12,7 +12,7 @@ use ditto_core::config::Difference;
 use ditto_core::doctor::network::{Compared, consequence, in_words, remedy};
 use ditto_core::onchain_config::{Announcement, AnnouncementError, Follower};
 use ditto_core::telemetry::Check;
-use ditto_protocol::internal::{added_chains, reads_chain};
+use ditto_protocol::internal::{announced_chains, reads_chain};
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -47,7 +47,8 @@ impl Rules {
             contract: self.contract,
             check: self.announcement.clone(),
         };
-        follower.start(move |announcement| self.compare(announcement), stop).await;
+        let state_dir = self.config.state_dir.clone();
+        ditto_core::internal::follow_for_signing(follower, &state_dir, move |read| self.compare(read), stop).await;
     }
 
     fn compare(&self, announcement: Result<&Announcement, &AnnouncementError>) {
@@ -66,9 +67,10 @@ impl Rules {
     /// A chain that only the network or only this operator means to read.
     fn unread_chain(&self) -> Option<String> {
         let (network, configured) = (&self.config.network, &self.config.chains);
-        if let Some((chain, slot)) = added_chains(network).into_iter().find(|(id, _)| !configured.contains_key(id)) {
+        if let Some((chain, slot)) = announced_chains(network).into_iter().find(|(id, _)| !configured.contains_key(id))
+        {
             return Some(format!(
-                "the network reads chain {chain} from slot {slot} on, and votes without it are lost; set \
+                "the network reads chain {chain} from slot {slot} on, and votes that need it are lost; set \
                  `chains.{chain}.rpc` and restart"
             ));
         }

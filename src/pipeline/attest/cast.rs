@@ -40,6 +40,9 @@ impl Handler for Cast {
         let outcome = self.deliver(ballot, deadline).await;
         if matches!(outcome, "refused" | "undelivered") {
             missed(outcome);
+            self.stats.participation.note(slot, |record| record.has_undelivered = true);
+        } else {
+            self.stats.participation.note(slot, |record| record.delivered.extend([batch]));
         }
         self.stats.voted(slot, batch, outcome);
         outcome

@@ -14,6 +14,7 @@ use alloy::primitives::{Address, B256};
 use ditto_core::telemetry::spans;
 use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::operators::OperatorSet;
@@ -318,6 +319,7 @@ impl Judge {
         // Proposals of non-members are not counted.
         if is_others && context.set.members.iter().any(|member| member.signer == performer) {
             self.stats.agreement.proposal(context.slot, performer, outcome);
+            self.stats.participation.proposal(context.slot, outcome);
         }
         outcome
     }
@@ -486,6 +488,11 @@ impl Judge {
                         result,
                         open.due.contains(&task.occurrence),
                     );
+                    if matches!(result, Some(LocalResult::Trouble(Trouble::Listed)))
+                        && context.own_eligibility == Eligibility::Attests
+                    {
+                        metrics::counter!("ditto_operator_listed_abstentions_total").increment(1);
+                    }
                     // Two occurrences may share a nonce lane, so that one operation fits both: it may have a
                     // verdict for only one of them.
                     let elsewhere = verdict != Verdict::Abstain

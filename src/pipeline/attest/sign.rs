@@ -98,6 +98,7 @@ impl Work for Sign {
         let own = context.set.members.get(index).map(|member| member.controller);
         if own.is_some_and(|own| self.attention.silences(own, context.start_seconds, &batch.tasks, &verdicts)) {
             tracing::debug!("staying silent about this batch: the attention test");
+            self.stats.participation.note(context.slot, |record| record.may_abstain = true);
             return "silent";
         }
         let digest = self.domain.verdict_digest_on(id.proposal, &batch.tasks, &hashes, &verdicts);

@@ -152,8 +152,10 @@ impl Build {
         self.attention.note(&task, &run);
         // Last, because the others' operation still takes room on the chain.
         if self.abstain.covers(workflow.code_hash, &task.op) {
+            self.finish.stats.participation.note(context.slot, |record| record.may_abstain = true);
             return LocalResult::Trouble(Trouble::Listed);
         }
+        self.finish.stats.participation.note(context.slot, |record| record.has_operation = true);
         LocalResult::Operation { task: Box::new(task), hash, surcharge }
     }
 

@@ -13,6 +13,7 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::{Electorate, Eligibility};
 use ditto_protocol::election::performers;
 use ditto_protocol::internal::proposed_pins;
+use ditto_protocol::internal::{announced_chains, reads_chain};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{Pin, hash_pins};
@@ -137,6 +138,11 @@ impl Opener {
             counts.rank = context.own_rank;
             counts.attests = attests;
         });
+        let chains = self.configs.keys().copied().chain(announced_chains(&self.network).into_keys());
+        let mut read = chains.filter(|chain| reads_chain(&self.network, *chain, slot));
+        let unpinned = read.find(|chain| !context.pins.iter().any(|pin| pin.chain_id == *chain));
+        let separate_chains = context.edition.rules().separate_chains;
+        self.stats.participation.planned(slot, context.own_eligibility, unpinned, separate_chains);
     }
 
     /// Records a slot without a plan. The last known set shows whether this operator was a performer in it.

@@ -45,6 +45,19 @@ impl Holder {
     }
 }
 
+/// Whether two TCP sockets listen on this port with the same address, or one of them with all addresses.
+pub(super) fn is_shared(port: u16) -> bool {
+    let mut tables = ["/proc/net/tcp", "/proc/net/tcp6"].into_iter().filter_map(|table| fs::read_to_string(table).ok());
+    tables.any(|table| overlap(&sockets(&table, port)))
+}
+
+fn overlap(sockets: &[Socket]) -> bool {
+    sockets.iter().any(|one| {
+        let is_wildcard = one.host.bytes().all(|digit| digit == b'0');
+        sockets.iter().any(|other| other.name != one.name && (is_wildcard || other.host == one.host))
+    })
+}
+
 struct Process {
     holder: Holder,
     uid: String,
@@ -73,6 +86,8 @@ impl Process {
 }
 
 struct Socket {
+    /// The local IP address, in hexadecimal.
+    host: String,
     /// As `/proc/PID/fd` has it.
     name: String,
     uid: String,
@@ -85,7 +100,11 @@ fn sockets(table: &str, port: u16) -> Vec<Socket> {
         let columns: Vec<&str> = line.split_whitespace().collect();
         let waits = columns.get(1)?.ends_with(&port) && LISTENING.contains(columns.get(3)?);
         let (uid, inode) = (columns.get(7)?, columns.get(9)?);
-        waits.then(|| Socket { name: format!("socket:[{inode}]"), uid: (*uid).to_owned() })
+        waits.then(|| Socket {
+            host: columns[1].trim_end_matches(&port).to_owned(),
+            name: format!("socket:[{inode}]"),
+            uid: (*uid).to_owned(),
+        })
     };
     table.lines().skip(1).filter_map(socket).collect()
 }
@@ -106,5 +125,12 @@ mod tests {
         }
         let aggregator = Holder { pid: 1, name: "ditto-aggregato".into(), stopped: false };
         assert!(aggregator.is("ditto-aggregator") && !aggregator.is("ditto-operator"));
+    }
+
+    #[test]
+    fn listeners_share_a_port_only_if_their_addresses_overlap() {
+        let line = |host: &str, inode: u32| format!("0: {host}:238C 00000000:0000 0A 0:0 0:0 0 1000 0 {inode}\n");
+        let shared = |other| overlap(&sockets(&format!("header\n{}{}", line("0100007F", 1), line(other, 2)), 9100));
+        assert_eq!(["0100007F", "00000000", "0200007F"].map(shared), [true, true, false]);
     }
 }

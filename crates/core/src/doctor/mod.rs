@@ -13,6 +13,7 @@ pub mod pace;
 pub mod ports;
 mod report;
 pub mod resolver;
+mod service;
 pub mod storage;
 
 pub use finding::{Finding, Findings, Status};

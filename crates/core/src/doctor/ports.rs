@@ -5,9 +5,8 @@ use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::time::Duration;
 
 use super::finding::Findings;
-use super::holder::Holder;
-use crate::telemetry::STARTING;
-use crate::telemetry::status::{CheckStatus, Status};
+use super::holder::{Holder, is_shared};
+use crate::telemetry::status::Status;
 use crate::top::fetch;
 use ditto_p2p::P2pConfig;
 
@@ -38,7 +37,7 @@ pub async fn examine(
     match running {
         Some(status) => {
             findings.ok(SECTION, service, format!("the service is running, and answers at {at}"));
-            works(findings, service, &status, node_works);
+            super::service::examine(findings, service, &status, node_works);
         }
         None => bind(findings, "telemetry.listen", at, Protocol::Tcp, false, silent),
     }
@@ -48,6 +47,14 @@ pub async fn examine(
             Some((at, protocol)) => bind(findings, "p2p.listen", at, protocol, listens, silent),
             None => findings.skip(SECTION, "p2p.listen", format!("{text} is not an address that can be tried")),
         }
+    }
+    if let Err(error) = ditto_p2p::internal::has_name_server(p2p) {
+        findings.fail(
+            SECTION,
+            "p2p.bootstrap",
+            error.to_string(),
+            "Add a `nameserver` line, or use the node's IP address.",
+        );
     }
     for address in &p2p.bootstrap {
         reach(findings, &address.to_string()).await;
@@ -64,75 +71,6 @@ pub fn is_free(at: SocketAddr) -> bool {
 pub async fn answers(binary: &str, at: SocketAddr) -> Option<Status> {
     let status = fetch::status(&format!("http://{at}").into()).await.ok()?;
     (status.binary == binary).then_some(status)
-}
-
-/// Adds the problems that the running service reports. Consequences of another problem do not count as failures.
-fn works(findings: &mut Findings, service: &str, status: &Status, node_works: bool) {
-    let reason = |check: &CheckStatus| check.reason.clone().unwrap_or_default();
-    let (starting, failing): (Vec<_>, Vec<_>) =
-        status.checks.iter().filter(|(_, check)| !check.ready).partition(|(_, check)| reason(check) == STARTING);
-    let blind = !node_works || failing.iter().any(|(name, _)| is_of_chain(name));
-    for (name, check) in &failing {
-        let (what, reason) = (format!("{service}, {name}"), reason(check));
-        if !node_works && (is_of_chain(name) || *name == "executor") {
-            findings.skip(
-                SECTION,
-                what,
-                "its node does not answer or has no new block, and it can do nothing without: see \"chains\" below",
-            );
-        } else if reason.starts_with(NOT_IN_THE_SET) {
-            let fix =
-                "Nothing to fix here: governance admits the operator, and \"registration\" below shows its status.";
-            findings.warn(SECTION, what, reason, fix);
-        } else if reason.starts_with(SIGNS_SOON) {
-            findings.warn(SECTION, what, reason, "Nothing to fix here: check again in that slot.");
-        } else {
-            let fix = match name.as_str() {
-                "peers" => "The runbook says what to do, under DittoPeersLost and DittoAggregatorLost.",
-                "signer" => "The runbook says what to do, under DittoWrongSigner.",
-                "agreement" => "The runbook says what to do, under DittoDisagrees.",
-                "disk" => "The runbook says how, under DittoDiskFull.",
-                "executor" if blind => "Do what it says. The runbook has more, under DittoExecutorHindered.",
-                "executor" => {
-                    "Do what it says. Votes do not depend on it. The runbook has more, under DittoExecutorHindered."
-                }
-                _ => "The runbook says what to do by check, under DittoNotReady.",
-            };
-            findings.fail(SECTION, what, reason, fix);
-        }
-    }
-    if !starting.is_empty() {
-        let names: Vec<&str> = starting.iter().map(|(name, _)| name.as_str()).collect();
-        let detail = if failing.is_empty() { "it is starting" } else { "they begin when the above is ready" };
-        findings.skip(SECTION, format!("{service}, {}", names.join(", ")), detail);
-    }
-    for (name, check) in status.checks.iter().filter(|(_, check)| check.ready && check.reason.is_some()) {
-        let fix = match name.as_str() {
-            "disk" => "The runbook says how, under DittoDiskFull.",
-            "executor" => "Do what it says. The runbook has more, under DittoExecutorHindered.",
-            "configuration" => {
-                "Correct the file and reload, or restart; the runbook says more under DittoReloadRefused."
-            }
-            "endpoints" => "Correct the list, and reload. The runbook has more, under DittoEndpointDown.",
-            "load" => "The runbook says what to do, under DittoOverloaded.",
-            "turns" => "The runbook says what to do, under DittoLosesTurns.",
-            _ => "The runbook says what to do by check, under DittoNotReady.",
-        };
-        findings.warn(SECTION, format!("{service}, {name}"), reason(check), fix);
-    }
-    for (name, check) in status.standby.iter().filter(|(_, check)| !check.ready) {
-        let (what, reason) = (format!("{service}, {name}"), reason(check));
-        if is_of_chain(name) && !node_works {
-            findings.skip(SECTION, what, "its node does not answer or has no new block: see \"chains\" below");
-            continue;
-        }
-        let fix = "It still votes. The runbook says what to do by check, under DittoNotStandingBy.";
-        findings.warn(SECTION, what, reason, fix);
-    }
-}
-
-fn is_of_chain(check: &str) -> bool {
-    ["chain", "target_chain", "standby_chain"].contains(&check)
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -171,6 +109,10 @@ fn bind(findings: &mut Findings, what: &str, at: SocketAddr, protocol: Protocol,
             findings.warn(SECTION, what, format!("the running service does not use {name} {at}"), fix);
         }
         Ok(()) => findings.ok(SECTION, what, format!("{name} {at} is free")),
+        Err(_) if runs && protocol == Protocol::Tcp && is_shared(at.port()) => {
+            let detail = format!("{name} {at} is also in use by another process, which gets some of its connections");
+            findings.fail(SECTION, what, detail, "Give each node its own port; `ss -lntp` shows both.");
+        }
         Err(error) if error.kind() == io::ErrorKind::AddrInUse && runs => {
             findings.ok(SECTION, what, format!("the running service uses {name} {at}"));
         }
@@ -234,47 +176,6 @@ mod tests {
         {
             assert_eq!(parse(odd), None, "{odd}");
         }
-    }
-
-    #[test]
-    fn a_failing_check_of_a_running_operator_is_reported_with_its_reason() {
-        let check =
-            |ready, reason: Option<&str>| CheckStatus { ready, reason: reason.map(str::to_owned), since_seconds: 9 };
-        let why = "it signs for no slot before 900";
-        let refused = "refused at the last reload: `chains.1.rpc`";
-        let checks = [
-            ("chain", check(true, None)),
-            ("journal", check(false, Some(why))),
-            ("configuration", check(true, Some(refused))),
-        ];
-        let checks = checks.into_iter().map(|(name, check)| (name.to_owned(), check)).collect();
-        let standby = [("standby_ledger".to_owned(), check(false, Some("the disk is full")))].into();
-        let mut findings = Findings::default();
-        works(&mut findings, "operator", &Status { checks, standby, ..Status::default() }, true);
-        let found = findings.list();
-        assert_eq!(found.len(), 3);
-        assert_eq!((found[0].status, found[0].detail.as_str()), (Finds::Fail, why));
-        assert!(found[0].what.contains("journal"));
-        assert_eq!((found[1].status, found[1].detail.as_str()), (Finds::Warn, refused));
-        assert_eq!((found[2].status, found[2].detail.as_str()), (Finds::Warn, "the disk is full"), "it votes");
-    }
-
-    #[test]
-    fn an_unreachable_node_does_not_fail_the_checks_that_depend_on_it() {
-        let check = |reason: &str| CheckStatus { ready: false, reason: Some(reason.to_owned()), since_seconds: 9 };
-        let waiting =
-            ["alone", "journal", "operator_set", "peers", "rules", "signer"].map(|name| (name, check("starting")));
-        let silent = ["chain", "executor"].map(|name| (name, check("no endpoint of chain 1 answers")));
-        let checks = waiting.into_iter().chain(silent);
-        let checks = checks.map(|(name, check)| (name.to_owned(), check)).collect();
-        let status = Status { checks, ..Status::default() };
-        let statuses = |node_works| {
-            let mut findings = Findings::default();
-            works(&mut findings, "operator", &status, node_works);
-            findings.list().iter().map(|finding| finding.status).collect::<Vec<_>>()
-        };
-        assert_eq!(statuses(false), [Finds::Skip, Finds::Skip, Finds::Skip], "`chains` has the fault");
-        assert_eq!(statuses(true), [Finds::Fail, Finds::Fail, Finds::Skip]);
     }
 
     #[test]

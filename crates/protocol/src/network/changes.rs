@@ -108,6 +108,14 @@ pub fn added_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {
     named.into_iter().filter_map(|chain| Some((chain, network.addition(chain)?.0))).collect()
 }
 
+/// The founding and the added chains, each with the slot from which it is read.
+#[must_use]
+pub fn announced_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {
+    let mut chains = added_chains(network);
+    chains.extend(network.adopted.3.read().iter().flatten().map(|chain| (*chain, 0)));
+    chains
+}
+
 /// Whether a configured chain has a pin in this slot. So configuring one early, or in vain, splits no operators.
 #[must_use]
 pub fn reads_chain(network: &NetworkConfig, chain: u64, slot: Slot) -> bool {
