@@ -4,7 +4,7 @@ use crate::history::{History, Version};
 use crate::ledger::Ledger;
 
 pub(crate) const HOUR: u64 = 3_600;
-const DAY: u64 = 24 * HOUR;
+pub(crate) const DAY: u64 = 24 * HOUR;
 /// Seconds beyond `late_hours` for which events wait: without a schedule, and with one.
 const GRACE: u64 = 300;
 const SCHEDULED_GRACE: u64 = HOUR;

@@ -18,7 +18,25 @@ pub struct History {
     pub fifth: Option<Fifth>,
     /// The seconds after which a block is final.
     pub finality: u64,
+    pub curator: Curator,
     pub workflows: Vec<Workflow>,
+}
+
+/// The curator whom some workflows follow.
+#[derive(Clone, Debug, Default)]
+pub struct Curator {
+    /// The chain on which it announces.
+    pub chain: u64,
+    /// Numbered from 1. Followers have signed the first.
+    pub releases: Vec<Release>,
+}
+
+/// A version of a curator's script and policy.
+#[derive(Clone, Copy, Debug)]
+pub struct Release {
+    pub announced: u64,
+    pub withdrawn: Option<u64>,
+    pub max_value: u64,
 }
 
 /// The fifth edition in a network.
@@ -59,6 +77,8 @@ pub struct Workflow {
     pub empty_runs: Vec<u64>,
     /// The slots in which its script threw.
     pub failed_runs: Vec<u64>,
+    /// Whether all operators are honest and able to run it, so that its due times need no retry.
+    pub needs_no_retry: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -103,6 +123,16 @@ pub struct Version {
     pub payments: Payments,
     /// Whether a payment that fails is skipped.
     pub skips_failures: bool,
+    /// Whether several of its operations may be in flight.
+    pub overlap: bool,
+    /// Whether each run takes its funds from a wallet's grant.
+    pub has_grant: bool,
+    /// If it follows the curator, the seconds after which an announced release applies.
+    pub notice: Option<u64>,
+    /// The most wei that a run may send. Unless this is 0, each payment sends one.
+    pub max_value: u64,
+    /// The most payments of a UTC day, including those that revert. 0: no limit.
+    pub per_day: u64,
     /// The most payments of a run. 0: no limit. The same holds for `count`, `interval` and `valid_until`.
     pub per_run: u64,
     pub count: u64,
@@ -184,6 +214,14 @@ pub struct Part {
     /// For each chain, the time of the last block whose events it counts to its run. Only a version that waits for
     /// finality may choose that.
     pub horizon: BTreeMap<u64, u64>,
+    /// The wei that its calls send.
+    pub value: u64,
+    /// How often it takes the grant's amount from the wallet.
+    pub redemptions: u64,
+    /// The curator's release whose script returned its payments.
+    pub release: Option<u64>,
+    /// With `overlap`, the earlier slot whose run it retries.
+    pub retries: Option<u64>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

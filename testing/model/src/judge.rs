@@ -3,10 +3,15 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::expiry::DAY;
 use crate::history::{Effect, Execution, History, Payments, Workflow};
 use crate::ledger::Ledger;
+use crate::overlap::Overlapping;
 use crate::run::{Run, Waiting};
 use crate::violation::{Reason, Violation};
+
+/// The slots in which a first attempt succeeds, even if a block is missed.
+const PROMPT_SLOTS: u64 = 3;
 
 /// When an owed run counts as lost.
 #[derive(Clone, Debug)]
@@ -25,6 +30,9 @@ impl History {
     /// # Errors
     /// That violation.
     pub fn judge(&self, workflow: &Workflow, patience: &Patience) -> Result<(), Violation> {
+        if let Some(overlapping) = Overlapping::of(self, workflow) {
+            return overlapping.judge(&patience.healthy);
+        }
         let mut ledger = Ledger::default();
         let mut handled = BTreeSet::new();
         let mut from = 0;
@@ -41,6 +49,7 @@ impl History {
             let run = self.owed(workflow, &ledger, slot, Some(execution));
             let run = run.map_err(|reason| Violation::NotOwed { slot, reason })?;
             self.check(workflow, execution, &run, &ledger)?;
+            *ledger.charged.entry(self.pin_time(slot) / DAY).or_default() += run.paid_by(execution).len() as u64;
             if execution.effect == Effect::Reverted {
                 ledger.reverts.push(execution.id);
             } else {
@@ -91,6 +100,9 @@ impl History {
                 Some(run) if waited == patience.slots => {
                     return Err(Violation::Lost { slot, due: run.due, events: run.events.len() + run.items.len() });
                 }
+                Some(run) if slot <= run.due + waited && self.is_passed_over(workflow, &run, slot + 1, patience) => {
+                    return Err(Violation::Missed { slot: slot + 1, due: run.due });
+                }
                 Some(_) => waited += 1,
                 None => waited = 0,
             }
@@ -98,13 +110,36 @@ impl History {
         Ok(())
     }
 
+    /// Whether the next due time replaces a run in this slot, although operators had the time to execute it.
+    fn is_passed_over(&self, workflow: &Workflow, run: &Run, slot: u64, patience: &Patience) -> bool {
+        let Run { due, ref version, .. } = *run;
+        let is_replaced = version.schedule.is_some_and(|schedule| self.last_due(schedule, slot) == Some(slot));
+        // An unfinished run and a feed's value outlast a due time. Finality may take longer than one.
+        if !is_replaced || run.open.is_some() || version.follows_feed || version.waits_for_finality {
+            return false;
+        }
+        if !workflow.needs_no_retry {
+            return slot >= due + 2 * self.period() && self.is_undisturbed(workflow, due, patience);
+        }
+        let is_in_flight = |execution: &Execution| execution.slot < due && execution.time > self.pin_time(due);
+        slot >= due + PROMPT_SLOTS
+            && self.is_quiet(workflow, due, patience)
+            && !workflow.executions.iter().any(is_in_flight)
+    }
+
     /// Whether nothing can have kept operators from a due time of the fifth edition: no fault, edit or operation in the
     /// two periods before it, in which they may wait for what they have approved.
     fn is_undisturbed(&self, workflow: &Workflow, due: u64, patience: &Patience) -> bool {
         let since = due.saturating_sub(2 * self.period());
+        self.is_quiet(workflow, due, patience)
+            && workflow.executions.iter().all(|execution| !(since..due).contains(&execution.slot))
+    }
+
+    /// As [`Self::is_undisturbed`], for faults and edits alone.
+    fn is_quiet(&self, workflow: &Workflow, due: u64, patience: &Patience) -> bool {
+        let since = due.saturating_sub(2 * self.period());
         self.fifth_in(since).is_some()
             && patience.healthy.contains(&since)
-            && workflow.executions.iter().all(|execution| !(since..due).contains(&execution.slot))
             && workflow.actions.iter().all(|(time, _)| !(since..due + 2 * self.period()).contains(&self.slot_at(*time)))
     }
 
@@ -140,8 +175,10 @@ impl History {
         }
         let (taken, left): (Vec<&Waiting>, Vec<&Waiting>) =
             run.events.iter().partition(|event| consumed.contains(&event.id));
+        // The call that precedes a list's items can have an operation of its own.
+        let does_other_work = run.has_items_after(execution) || execution.part.redemptions > 0;
         let is_passed = |event: &&&Waiting| {
-            (taken.is_empty() && !run.has_items_after(execution))
+            (taken.is_empty() && !does_other_work)
                 || taken.iter().any(|other| other.chain == event.chain && other.position > event.position)
         };
         if let Some(event) = left.iter().find(is_passed) {

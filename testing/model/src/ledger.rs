@@ -1,5 +1,7 @@
 //! What the executions of a workflow's versions have settled.
 
+use std::collections::BTreeMap;
+
 use crate::history::{Effect, Execution, History};
 use crate::run::{Listed, Open, Positions, Run, Waiting};
 
@@ -34,6 +36,10 @@ pub(crate) struct Ledger {
     /// The version of the last success, if one more revert would have suspended it.
     pub spared: Option<u64>,
     pub saves: u64,
+    /// The payments since a grant was last redeemed, while the work for which it was redeemed is unfinished.
+    pub paid_from_grant: Option<u64>,
+    /// The payments of each UTC day, including those that reverted.
+    pub charged: BTreeMap<u64, u64>,
 }
 
 impl Ledger {
@@ -72,6 +78,10 @@ impl History {
             ledger.paid_for = Some(run.time);
             ledger.disarmed_in = Some(slot);
         }
+        let paid_before = if execution.part.redemptions > 0 { Some(0) } else { ledger.paid_from_grant };
+        let is_unfinished = leaves || execution.effect == Effect::Ended;
+        ledger.paid_from_grant =
+            paid_before.filter(|_| is_unfinished).map(|paid| paid + run.paid_by(execution).len() as u64);
         let follows_part = ledger.open.is_some() || ledger.fired_for.is_some();
         ledger.busy_until = (has_parts && (leaves || follows_part)).then_some(slot);
         ledger.open = (has_parts && leaves).then(|| Open {
@@ -81,6 +91,8 @@ impl History {
             horizon: run.horizon.clone(),
             is_counted,
             spent: run.spent() + run.paid_by(execution).len() as u64,
+            sent: run.sent() + execution.part.value,
+            redemptions: run.redemptions() + execution.part.redemptions,
         });
         ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
         ledger.backlog = left.first().map(|_| slot);

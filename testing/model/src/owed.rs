@@ -1,6 +1,6 @@
 //! The rules: which run a workflow is owed in a slot.
 
-use crate::expiry::HOUR;
+use crate::expiry::{DAY, HOUR};
 use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Version, Workflow};
 use crate::ledger::{Ledger, REVERTS};
 use crate::run::{Listed, Open, Positions, Run, Token, Waiting};
@@ -41,12 +41,12 @@ struct Moment<'a> {
     delayed: Option<&'a Execution>,
 }
 
-fn require(holds: bool, otherwise: Reason) -> Result<(), Reason> {
+pub(crate) fn require(holds: bool, otherwise: Reason) -> Result<(), Reason> {
     if holds { Ok(()) } else { Err(otherwise) }
 }
 
 impl Filter {
-    fn matches(&self, chain: u64, topic: u64) -> bool {
+    pub(crate) fn matches(&self, chain: u64, topic: u64) -> bool {
         self.chain == chain && (self.topics.is_empty() || self.topics.contains(&topic))
     }
 }
@@ -215,8 +215,12 @@ impl Moment<'_> {
         let list = if is_same_list { ledger.list.clone() } else { fresh() };
         let items = standing.list.iter().filter(|_| version.payments == Payments::PerItem);
         let has_parts = history.has_parts(slot);
+        let release = history.release(version, slot);
         Run {
             id,
+            release: release.map(|(number, _)| number),
+            max_value: release.map_or(version.max_value, |(_, release)| release.max_value.min(version.max_value)),
+            charged_today: ledger.charged.get(&(history.pin_time(slot) / DAY)).copied().unwrap_or(0),
             due,
             time: version.time_of(history.start(self.last_due().unwrap_or(slot))),
             version: version.clone(),

@@ -20,6 +20,16 @@ impl Run {
         self.open.as_ref().map_or(0, |open| open.spent)
     }
 
+    /// The wei that they have sent.
+    pub(crate) fn sent(&self) -> u64 {
+        self.open.as_ref().map_or(0, |open| open.sent)
+    }
+
+    /// How often they have taken the grant's amount.
+    pub(crate) fn redemptions(&self) -> u64 {
+        self.open.as_ref().map_or(0, |open| open.redemptions)
+    }
+
     /// The events or items for which an execution has a payment.
     pub(crate) fn paid_by<'a>(&self, execution: &'a Execution) -> &'a [u64] {
         match self.version.payments {
@@ -59,7 +69,11 @@ impl Run {
     /// Whether it has to wait for funds, for a budget, or for a payment that it may not skip.
     pub(crate) fn is_blocked(&self) -> bool {
         let Some(&first) = self.payees().first().filter(|_| !self.gives_up && !self.rearms) else { return false };
-        self.token.is_stopped || self.is_spent() || (self.token.refuses(first) && !self.version.skips_failures)
+        let is_day_spent = self.version.per_day != 0 && self.charged_today >= self.version.per_day;
+        self.token.is_stopped
+            || self.is_spent()
+            || is_day_spent
+            || (self.token.refuses(first) && !self.version.skips_failures)
     }
 
     /// Whether it is blocked and has to make way for the next run. Without events, that run would pay the first items
@@ -69,7 +83,8 @@ impl Run {
     }
 
     fn is_spent(&self) -> bool {
-        self.version.per_run != 0 && self.spent() >= self.version.per_run
+        (self.version.per_run != 0 && self.spent() >= self.version.per_run)
+            || (self.max_value != 0 && self.sent() >= self.max_value)
     }
 
     /// Its list after an execution that does not finish it.
@@ -99,14 +114,41 @@ impl Run {
         if let Some(&payee) = paid.iter().find(|payee| self.token.is_stopped || self.token.refuses(**payee)) {
             return Err(Violation::FailingPayment { slot, payee });
         }
-        let spent = self.spent() + paid.len() as u64;
-        if self.version.per_run != 0 && spent > self.version.per_run {
-            return Err(Violation::OverBudget { slot, spent });
+        if let Some(release) = execution.part.release.filter(|release| self.release != Some(*release)) {
+            return Err(Violation::OtherRelease { slot, release });
         }
+        self.check_totals(execution, ledger)?;
         let reverts = ledger.reverts_of(execution.id);
         let is_too_large = AFTER_REVERTS.iter().any(|(after, most)| reverts >= *after && paid.len() > *most);
         if self.has_parts && (is_too_large || (self.gives_up && execution.effect == Effect::Reverted)) {
             return Err(Violation::RevertIgnored { slot });
+        }
+        Ok(())
+    }
+
+    /// Checks the limits that apply to an execution together with earlier ones.
+    fn check_totals(&self, execution: &Execution, ledger: &Ledger) -> Result<(), Violation> {
+        let slot = execution.slot;
+        let payments = self.paid_by(execution).len() as u64;
+        for (before, most) in [(self.spent(), self.version.per_run), (self.charged_today, self.version.per_day)] {
+            if most != 0 && before + payments > most {
+                return Err(Violation::OverBudget { slot, spent: before + payments });
+            }
+        }
+        // A curator can lower the limit below what the run has sent already.
+        let sent = self.sent() + execution.part.value;
+        if execution.part.value > 0 && sent > self.max_value {
+            return Err(Violation::OverMaxValue { slot, sent });
+        }
+        let redemptions = self.redemptions() + execution.part.redemptions;
+        if redemptions > u64::from(self.version.has_grant) {
+            return Err(Violation::OverGrant { slot });
+        }
+        // The amount covers the most that one run may pay. A run that ended early has left the rest in the account.
+        let amount = [self.version.per_run, self.version.max_value].into_iter().filter(|most| *most != 0).min();
+        let has_rest = ledger.paid_from_grant.is_some_and(|paid| amount.is_none_or(|amount| paid + payments <= amount));
+        if self.version.has_grant && payments > 0 && redemptions == 0 && !has_rest {
+            return Err(Violation::GrantNotRedeemed { slot });
         }
         Ok(())
     }

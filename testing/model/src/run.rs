@@ -35,6 +35,12 @@ pub(crate) struct Run {
     pub items: Vec<u64>,
     pub list: Listed,
     pub token: Token,
+    /// The number of the curator's release that it runs.
+    pub release: Option<u64>,
+    /// The lower of its owner's and its curator's `max_value`.
+    pub max_value: u64,
+    /// The payments that count towards `per_day` so far.
+    pub charged_today: u64,
     pub rearms: bool,
     /// Whether it can have several operations.
     pub has_parts: bool,
@@ -66,6 +72,9 @@ pub(crate) struct Open {
     pub is_counted: bool,
     /// The number of payments that it has made.
     pub spent: u64,
+    /// The wei that it has sent.
+    pub sent: u64,
+    pub redemptions: u64,
 }
 
 /// The token of a workflow's payments, at a slot's pin.

@@ -129,16 +129,24 @@ fn judge_fifth(
     actions: &[(u64, Action)],
     executions: &[Execution],
 ) -> Result<(), Violation> {
+    fifth(from, events).judge(&workflow(actions, executions), &PATIENCE)
+}
+
+const PATIENCE: Patience = Patience { healthy: 0..520, slots: 8, max_age: 100 };
+
+fn workflow(actions: &[(u64, Action)], executions: &[Execution]) -> Workflow {
+    Workflow { actions: actions.to_vec(), executions: executions.to_vec(), ..Workflow::default() }
+}
+
+fn fifth(from: u64, events: &[u64]) -> History {
     let block = |slot| Block {
         time: GENESIS + slot,
         events: events.contains(&slot).then_some(Event { id: slot, topic: 0 }).into_iter().collect(),
         value: u64::from(slot >= 500),
     };
     let chains = [(1, (0..520).map(block).collect())].into();
-    let workflow = Workflow { actions: actions.to_vec(), executions: executions.to_vec(), ..Workflow::default() };
     let fifth = Some(Fifth { from, period: 4, has_parts: true });
-    let history = History { genesis: GENESIS, slot_seconds: 1, chains, fifth, ..History::default() };
-    history.judge(&workflow, &Patience { healthy: 0..520, slots: 8, max_age: 100 })
+    History { genesis: GENESIS, slot_seconds: 1, chains, fifth, ..History::default() }
 }
 
 /// A list of the items 1 to 3, which is due once, in slot 20.
@@ -215,4 +223,121 @@ fn an_event_waits_for_its_condition_unless_it_expired_before_the_edition() {
         judge_fifth(450, &[2], &actions, &late),
         Err(Violation::NotOwed { slot: 500, reason: Reason::NoEvents })
     );
+}
+
+/// A part whose payments send one wei each.
+fn sending(slot: u64, items: &[u64], release: Option<u64>) -> Execution {
+    let part = Part { items: items.into(), value: items.len() as u64, release, ..Part::default() };
+    Execution { part, ..paid(1, slot, &[]) }
+}
+
+#[test]
+fn max_value_holds_for_all_parts_together() {
+    let parts = [sending(20, &[1, 2], None), sending(21, &[3], None)];
+    let with = |max_value, parts| judge_fifth(0, &[], &payroll(&Version { max_value, ..Version::default() }), parts);
+    assert_eq!(with(3, &parts), Ok(()));
+    assert_eq!(with(2, &parts[..1]), Ok(()));
+    assert_eq!(with(2, &parts), Err(Violation::OverMaxValue { slot: 21, sent: 3 }));
+    assert_eq!(with(3, &parts[..1]), Err(Violation::Lost { slot: 29, due: 21, events: 1 }));
+}
+
+#[test]
+fn a_daily_budget_holds_across_runs_and_skips_nobody() {
+    let version = Version { per_day: 2, skips_failures: true, payments: Payments::PerEvent, ..on(&[]) };
+    let actions = [publish(1, 1, version)];
+    let spent = [paid(1, 2, &[2]), paid(1, 4, &[4])];
+    let then = |rest: &[Execution]| judge_fifth(0, &[2, 4, 6], &actions, &[&spent, rest].concat());
+    assert_eq!(then(&[]), Ok(()));
+    assert_eq!(then(&[paid(1, 6, &[6])]), Err(Violation::OverBudget { slot: 6, spent: 3 }));
+    assert_eq!(then(&[part(1, 6, &[], &[6])]), Err(Violation::SkippedWithoutFault { slot: 6, payee: 6 }));
+}
+
+#[test]
+fn a_run_takes_its_grants_amount_once() {
+    let actions = payroll(&Version { has_grant: true, ..Version::default() });
+    let with = |first, second| {
+        let mut parts = [part(1, 20, &[1, 2], &[]), part(1, 21, &[3], &[])];
+        parts[0].part.redemptions = first;
+        parts[1].part.redemptions = second;
+        judge_fifth(0, &[], &actions, &parts)
+    };
+    assert_eq!(with(1, 0), Ok(()));
+    assert_eq!(with(1, 1), Err(Violation::OverGrant { slot: 21 }));
+    assert_eq!(with(0, 1), Err(Violation::GrantNotRedeemed { slot: 20 }));
+}
+
+#[test]
+fn a_run_that_continues_a_spent_ones_work_redeems_the_grant_again() {
+    let actions =
+        [publish(1, 1, Version { has_grant: true, per_run: 1, count: 2, payments: Payments::PerEvent, ..on(&[]) })];
+    let pays = |slot, event, redemptions| Execution {
+        part: Part { redemptions, ..Part::default() },
+        ..paid(1, slot, &[event])
+    };
+    let ended = Execution { effect: Effect::Ended, ..paid(1, 5, &[]) };
+    let then = |second| judge_fifth(0, &[2, 3, 5], &actions, &[pays(4, 2, 1), ended.clone(), second]);
+    assert_eq!(then(pays(6, 3, 1)), Ok(()));
+    assert_eq!(then(pays(6, 3, 0)), Err(Violation::GrantNotRedeemed { slot: 6 }));
+}
+
+#[test]
+fn a_release_applies_after_its_notice_and_within_the_owners_limit() {
+    let first = Release { announced: GENESIS, withdrawn: None, max_value: 9 };
+    let second = Release { announced: GENESIS + 17, ..first };
+    let with = |max_value, second, slot, release| {
+        let history = History { curator: Curator { chain: 1, releases: vec![first, second] }, ..fifth(0, &[]) };
+        let actions = payroll(&Version { notice: Some(5), max_value, ..Version::default() });
+        let parts = [sending(20, &[1, 2], Some(1)), sending(slot, &[3], Some(release))];
+        history.judge(&workflow(&actions, &parts), &PATIENCE)
+    };
+    let withdrawn = |slot| Release { withdrawn: Some(GENESIS + slot), ..second };
+    assert_eq!(with(3, second, 22, 2), Ok(()));
+    assert_eq!(with(3, second, 21, 2), Err(Violation::OtherRelease { slot: 21, release: 2 }));
+    assert_eq!(with(3, second, 22, 1), Err(Violation::OtherRelease { slot: 22, release: 1 }));
+    assert_eq!(with(3, withdrawn(21), 23, 2), Err(Violation::OtherRelease { slot: 23, release: 2 }));
+    assert_eq!(with(3, withdrawn(22), 23, 2), Ok(()));
+    let too_much = Err(Violation::OverMaxValue { slot: 22, sent: 3 });
+    assert_eq!(with(2, second, 22, 2), too_much);
+    assert_eq!(with(3, Release { max_value: 2, ..second }, 22, 2), too_much);
+}
+
+#[test]
+fn the_next_due_time_does_not_hide_a_lost_one() {
+    let without = |lost: u64, slots: u64, needs_no_retry| {
+        let schedule = Some(Schedule::Every { slots, phase: 0 });
+        let actions = [publish(1, 1, Version { schedule, late_hours: 24, ..Version::default() })];
+        let served = (1..520).filter(|slot| slot % slots == 0 && *slot != lost);
+        let executions: Vec<_> = served.map(|slot| paid(1, slot, &[])).collect();
+        let workflow = Workflow { needs_no_retry, ..workflow(&actions, &executions) };
+        fifth(0, &[]).judge(&workflow, &Patience { slots: 24, ..PATIENCE })
+    };
+    assert_eq!(without(0, 3, true), Ok(()));
+    assert_eq!(without(36, 12, false), Err(Violation::Missed { slot: 48, due: 36 }));
+    assert_eq!(without(36, 3, true), Err(Violation::Missed { slot: 39, due: 36 }));
+    assert_eq!(without(36, 3, false), Ok(()), "the next due time comes before a retry");
+}
+
+#[test]
+fn with_overlap_each_slot_that_fires_is_paid_once() {
+    let actions = [publish(1, 1, Version { overlap: true, ..on(&[]) })];
+    let retry = |due| Execution { part: Part { retries: Some(due), ..Part::default() }, ..paid(1, 9, &[]) };
+    let then = |rest: &[Execution]| judge_fifth(0, &[5, 6], &actions, &[&[paid(1, 6, &[])], rest].concat());
+    assert_eq!(then(&[retry(5)]), Ok(()));
+    assert_eq!(then(&[retry(6)]), Err(Violation::NotOwed { slot: 9, reason: Reason::Served }));
+    assert_eq!(then(&[retry(7)]), Err(Violation::NotOwed { slot: 9, reason: Reason::NoEvents }));
+    assert_eq!(then(&[]), Err(Violation::Missed { slot: 17, due: 5 }));
+}
+
+#[test]
+fn with_overlap_count_and_interval_hold() {
+    let with = |count, interval, slots: &[u64]| {
+        let actions = [publish(1, 1, Version { overlap: true, count, interval, ..on(&[]) })];
+        let executions: Vec<_> = slots.iter().map(|slot| paid(1, *slot, &[])).collect();
+        judge_fifth(0, &[5, 6, 10], &actions, &executions)
+    };
+    assert_eq!(with(2, 4, &[7, 11]), Ok(()));
+    assert_eq!(with(1, 0, &[7, 11]), Err(Violation::NotOwed { slot: 11, reason: Reason::CountUsed }));
+    assert_eq!(with(0, 5, &[7, 11]), Err(Violation::NotOwed { slot: 11, reason: Reason::Interval }));
+    assert_eq!(with(3, 0, &[7, 11, 15]), Err(Violation::NotOwed { slot: 15, reason: Reason::Served }));
+    assert_eq!(with(2, 0, &[7]), Err(Violation::Missed { slot: 22, due: 10 }));
 }

@@ -52,10 +52,28 @@ pub enum Violation {
         slot: u64,
         payee: u64,
     },
-    /// The run's operations together made more payments than `per_run` allows.
+    /// The run's operations together made more payments than `per_run` allows, or the day's more than `per_day`.
     OverBudget {
         slot: u64,
         spent: u64,
+    },
+    /// The run's operations together sent more wei than `max_value` allows.
+    OverMaxValue {
+        slot: u64,
+        sent: u64,
+    },
+    /// The run took the grant's amount more than once.
+    OverGrant {
+        slot: u64,
+    },
+    /// The run paid without taking its funds from the grant, and no earlier run had left enough.
+    GrantNotRedeemed {
+        slot: u64,
+    },
+    /// The payments come from a release of the curator that was not in force.
+    OtherRelease {
+        slot: u64,
+        release: u64,
     },
     /// After reverts, the operation was not smaller, or did not skip the payment that reverts.
     RevertIgnored {
@@ -82,7 +100,7 @@ pub enum Violation {
         /// The number of its open events and items.
         events: usize,
     },
-    /// The run was owed in every slot until its due time closed.
+    /// The run was owed in every slot until its due time closed, or the next one replaced it.
     Missed {
         slot: u64,
         due: u64,
@@ -111,6 +129,6 @@ pub enum Reason {
     ConditionFalse,
     /// Its crossing has fired, and the value has not returned.
     Disarmed,
-    /// Its next payment has to wait for the token, or for the next run's budget.
+    /// Its next payment has to wait for the token, or for the budget of the next run or day.
     Blocked,
 }

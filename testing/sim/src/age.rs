@@ -8,7 +8,7 @@ use crate::workflows;
 pub const FIRST_SLOT: u64 = 1_000;
 const DAY: u64 = 86_400;
 /// Blocks in an old network's past: more than a reorganisation may replace, so that operators store some.
-const OLD_BLOCKS: u64 = 80;
+pub const OLD_BLOCKS: u64 = 80;
 /// Every steady workflow has executed in one of this many of them.
 const EXECUTES_EVERY: u64 = 30;
 /// More slots than any run has.

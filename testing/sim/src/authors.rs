@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{B256, Bytes};
+use alloy::primitives::{B256, Bytes, keccak256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_evaluator::internal::waits_long;
@@ -17,6 +17,7 @@ use ditto_workflow::registry::options::Options;
 use crate::chain::token::Change;
 use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};
 use crate::plan::DEEPEST;
+use crate::sessions;
 use crate::story::Act;
 use crate::workflows::{self, Spec};
 
@@ -32,6 +33,8 @@ pub struct Authors {
     running: BTreeSet<u64>,
     /// The number of emitted events.
     events: u64,
+    /// The number of the curator's releases.
+    releases: u64,
     signer: PrivateKeySigner,
 }
 
@@ -40,7 +43,7 @@ impl Authors {
     #[must_use]
     pub fn new(signer: PrivateKeySigner) -> Self {
         let (published, values, versions, running) = Default::default();
-        Self { published, values, versions, running, events: 0, signer }
+        Self { published, values, versions, running, events: 0, releases: 0, signer }
     }
 
     /// The publication with this id.
@@ -69,6 +72,8 @@ impl Authors {
                 target.actions.push(AdminAction::Token(workflows::account(name), change.clone()));
                 target.actions.extend(seen_by_model(change).map(|action| AdminAction::Record(name, action)));
             }
+            Act::Announce(max_value) => self.announce(max_value, target),
+            Act::Withdraw => target.actions.push(AdminAction::Withdraw),
             Act::Swap(one, other) => self.swap([one, other], target),
             Act::Sign(name, from, until) => self.values.entry(name).or_default().push((from, until)),
             Act::Emit(chain, topic, count) => {
@@ -91,6 +96,12 @@ impl Authors {
             let id = self.versions[&name][0];
             target.actions.extend([AdminAction::Cancel(id), AdminAction::Record(name, Action::Cancel)]);
         }
+    }
+
+    fn announce(&mut self, max_value: u64, target: &mut Chain) {
+        self.releases += 1;
+        let hashes = sessions::release(self.releases, max_value).map(|content| store(content, target));
+        target.actions.push(AdminAction::Announce(hashes, max_value));
     }
 
     /// Does nothing unless both names have one version, and a reorganisation can replace the blocks with those.
@@ -139,8 +150,15 @@ impl Authors {
             options.takes_over = takeover.map(Box::new);
             target.actions.push(AdminAction::Cancel(old.id));
         }
+        if let Some(signed) = sessions::signed(spec.session) {
+            store(signed, target);
+        }
+        if spec.version.notice.is_some() && self.releases == 0 {
+            self.announce(spec.version.max_value, target);
+        }
         if spec.version.per_run != 0 {
-            target.actions.push(AdminAction::Token(spec.account, Change::Budget(spec.version.per_run)));
+            let budget = Change::Budget { per_run: spec.version.per_run, per_day: spec.version.per_day };
+            target.actions.push(AdminAction::Token(spec.account, budget));
         }
         if let Some(paymaster) = spec.paymaster {
             let record = AdminAction::Record(name, Action::Funded([SPONSOR, SELECTIVE].contains(&paymaster)));
@@ -171,6 +189,13 @@ impl Authors {
     }
 }
 
+/// Publishes code or a policy in the registry, and returns its hash.
+fn store(content: Bytes, target: &mut Chain) -> B256 {
+    let hash = keccak256(&content);
+    target.terms.contents.insert(hash, content);
+    hash
+}
+
 /// The number of a workflow's runs that have paid and ended.
 fn finished_runs(target: &Chain, spec: &Spec) -> u64 {
     let executed = target.latest().state.executed.iter();
@@ -193,6 +218,6 @@ fn seen_by_model(change: &Change) -> Option<Action> {
             Some(Action::Refuses(refusal.filter(|(_, how)| how.shows_in_dry_runs()).map_or(0, |(every, _)| every)))
         }
         Change::List(list) => Some(Action::List(list.clone())),
-        Change::Budget(_) => None,
+        Change::Budget { .. } => None,
     }
 }

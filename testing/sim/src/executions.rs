@@ -26,7 +26,10 @@ impl World {
         let is_ending = executed.calls.is_empty() && skipped.is_empty() && is_ending(executed, &trailer);
         let ran = self.checker.run_of(executed).filter(|_| !is_ending);
         let paid = token::payees(&executed.calls).collect();
-        let (events, items) = match self.authors.get(executed.workflow()).map(|(_, spec)| spec.script) {
+        let spec = self.authors.get(executed.workflow()).map(|(_, spec)| spec);
+        let is_follower = spec.is_some_and(|spec| spec.version.notice.is_some());
+        let has_overlap = spec.is_some_and(|spec| spec.version.overlap);
+        let (events, items) = match spec.map(|spec| spec.script) {
             Some(Script::List) => (Vec::new(), paid),
             Some(Script::EachEvent | Script::EventItems) => (paid, Vec::new()),
             _ => (ran.map(|ran| ran.events.clone()).unwrap_or_default(), Vec::new()),
@@ -48,7 +51,15 @@ impl World {
             effect,
             events,
             state: ran.and_then(|ran| ran.state).filter(|_| executed.saves_state()),
-            part: Part { items, skipped, horizon: self.horizon(&trailer) },
+            part: Part {
+                items,
+                skipped,
+                horizon: self.horizon(&trailer),
+                value: executed.calls.iter().map(|call| U256::from_be_bytes(call.value).to::<u64>()).sum(),
+                redemptions: executed.calls.iter().filter(|call| call.to == token::GRANTS.into_array()).count() as u64,
+                release: token::amount(&executed.calls).filter(|_| is_follower),
+                retries: Some(executed.occurrence_slot()).filter(|slot| has_overlap && *slot != executed.slot),
+            },
         }
     }
 
@@ -104,7 +115,14 @@ pub fn describe(Execution { id, slot, effect, events, part, .. }: &Execution) ->
     let range = events.first().zip(events.last()).map(|(first, last)| format!(" with events {first} to {last}"));
     let lists = [("items", &part.items), ("skips", &part.skipped)];
     let lists = lists.iter().filter(|(_, list)| !list.is_empty()).map(|(name, list)| format!(", {name} {list:?}"));
-    let handled: String = range.into_iter().chain(lists).collect();
+    let numbers = [
+        ("wei", part.value),
+        ("redemptions", part.redemptions),
+        ("release", part.release.unwrap_or(0)),
+        ("retrying slot", part.retries.unwrap_or(0)),
+    ];
+    let numbers = numbers.iter().filter(|(_, number)| *number != 0).map(|(name, number)| format!(", {name} {number}"));
+    let handled: String = range.into_iter().chain(lists).chain(numbers).collect();
     format!("{effect:?} by publication {id} for slot {slot}{handled}")
 }
 

@@ -38,6 +38,10 @@ use crate::world::{Node, Order, World, with};
 const INITIAL_AGE_SECONDS: u64 = 40;
 /// Seconds between two blocks until then. Every node reads all of them when it starts.
 const EARLY_BLOCK_SECONDS: usize = 4;
+/// On a chain with traffic, one in this many old blocks has none.
+const EMPTY_EVERY: usize = 3;
+/// Operators verify the logs of this many recent blocks. On a chain with traffic, the old blocks lie before them.
+const VERIFIED_BLOCKS: u64 = 64;
 /// The capacity of a node's event queue.
 const EVENTS: usize = 4_096;
 
@@ -108,6 +112,8 @@ pub struct Fixture {
     full_chain: Option<Scenario>,
     triggers: Triggers,
     source_pin_lag: u64,
+    /// The operator with an abstain list, and the account on it.
+    abstainer: Option<(usize, Address)>,
     /// Whether some operators mirror the watched state.
     mirrors: bool,
     /// The keys by node. The aggregator's consensus key is not used.
@@ -179,6 +185,7 @@ impl Fixture {
             full_chain: setting.full_chain,
             triggers,
             source_pin_lag: setting.source_pin_lag(),
+            abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
             mirrors: !setting.is_under_load(),
             keys,
         })
@@ -223,6 +230,9 @@ impl Fixture {
         }
         // Every sleeper is compared with full evaluation in every slot, except on one operator, which relies on them.
         config.watchers.recheck = if at == 2 { 0 } else { usize::MAX };
+        if let Some((_, account)) = self.abstainer.filter(|(abstainer, _)| *abstainer == at) {
+            config.abstain = serde_json::from_value(json!({ "addresses": [account] }))?;
+        }
         config.standby.submission = self.submission();
         Ok(config)
     }
@@ -270,12 +280,18 @@ impl Fixture {
         let mut steps = setting.story.iter().filter(|step| step.second < 0).peekable();
         let mut times: BTreeMap<u64, bool> = steps.clone().map(|step| (time_of(step.second), false)).collect();
         times.extend(self.age.blocks(chain.latest().time));
+        if setting.has_traffic {
+            times.extend((1..=VERIFIED_BLOCKS).map(|age| (BEGINNING - INITIAL_AGE_SECONDS - age, false)));
+        }
         // Nodes estimate the chain's room from these blocks.
         let step = self.full_chain.map_or(EARLY_BLOCK_SECONDS, |_| self.network.slot_seconds as usize);
         times.extend((BEGINNING - INITIAL_AGE_SECONDS..=BEGINNING).step_by(step).skip(1).map(|time| (time, false)));
         for (time, executes) in times {
             while let Some(step) = steps.next_if(|step| time_of(step.second) <= time) {
                 authors.act(&step.act, chain, source.as_mut())?;
+            }
+            if setting.has_traffic && !chain.blocks.len().is_multiple_of(EMPTY_EVERY) {
+                chain.actions.push(AdminAction::Traffic);
             }
             if executes {
                 age::execute(chain, setting.workflows, time);
@@ -306,7 +322,8 @@ impl Fixture {
         let nodes = (0..=setting.operators).map(|at| self.node(at, setting, &mut peers));
         let nodes = nodes.collect::<anyhow::Result<Vec<_>>>()?;
         let operators = nodes.iter().zip(&self.keys).map(|(node, (_, signer))| (signer.address(), node.liar.is_none()));
-        let checker = InvariantChecker::new(self.domain, operators.collect(), verbose);
+        let mut checker = InvariantChecker::new(self.domain, operators.collect(), verbose);
+        checker.abstainer = self.abstainer;
         Ok(World::new((chain, source), authors, nodes, Random::new(setting.seed, 1), checker))
     }
 

@@ -1,6 +1,7 @@
 //! Records and hashes everything that happens between the nodes, and checks the invariants:
 //!
 //! 1. An honest operator never contradicts itself on an occurrence in a slot, and never proposes twice for one.
+//!    It neither proposes nor approves an operation of an account on its abstain list.
 //! 2. Nothing executes without the approval of more than two thirds, or without an honest run that produced it.
 //! 3. Every task that the aggregator accepted ends once, with its reason, even after crashes, and as the chain
 //!    shows. No submitter sends a batch whose pin has been replaced. No operation pays more than its share of its batch.
@@ -24,7 +25,7 @@ use ditto_protocol::wire::{Vote, decode_batch};
 use ditto_sandbox::Outcome;
 use ditto_settlement::ledger::{TaskRecord, TaskState};
 
-use crate::chain::{Block, Chain, Executed};
+use crate::chain::{Block, Chain, Executed, token};
 use crate::os::{self, MS};
 
 /// The time from a submitter's last look at a pin until its transaction arrives.
@@ -61,6 +62,8 @@ pub struct InvariantChecker {
     pub broken: Vec<String>,
     /// The proposed batches.
     pub batches: BTreeMap<BatchId, ProposedBatch>,
+    /// The operator with an abstain list, and the account on it.
+    pub abstainer: Option<(usize, Address)>,
     domain: SigningDomain,
     /// The operators' delegated signers by node, and whether the operator is honest.
     operators: Vec<(Address, bool)>,
@@ -83,6 +86,7 @@ impl InvariantChecker {
             digest: DefaultHasher::new(),
             broken: Vec::new(),
             batches: BTreeMap::new(),
+            abstainer: None,
             domain,
             operators,
             early: Vec::new(),
@@ -133,6 +137,8 @@ impl InvariantChecker {
         self.runs.get(&(executed.workflow(), executed.slot))?.iter().rfind(|ran| match &ran.outcome {
             // An operation takes some of a list's items.
             Outcome::Calls(calls) if List::is_list(calls) => executed.calls.iter().all(|call| calls.contains(call)),
+            // A run's later operations leave out the call that redeems its grant.
+            Outcome::Calls(calls) if calls.strip_prefix(&[token::redemption()]) == Some(&executed.calls[..]) => true,
             Outcome::Calls(calls) => **calls == *executed.calls,
             outcome => *outcome == Outcome::NothingToDo && executed.calls.is_empty(),
         })
@@ -180,6 +186,9 @@ impl InvariantChecker {
         if first != id.proposal && self.is_honest(from) {
             self.violation(format!("(1) operator {from} signed two proposals for slot {slot}"));
         }
+        if batch.tasks.iter().any(|task| self.abstainer == Some((from, task.op.sender))) {
+            self.violation(format!("(1) operator {from} proposes for an account on its abstain list in slot {slot}"));
+        }
         self.batches.entry(id).or_insert(batch);
         let (now, later) = std::mem::take(&mut self.early).into_iter().partition(|(_, vote)| vote.batch == id);
         self.early = later;
@@ -204,6 +213,9 @@ impl InvariantChecker {
                 }
                 Verdict::Reject(_) => drop(recorded.rejected.insert(hash)),
                 Verdict::Abstain => {}
+            }
+            if matches!(verdict, Verdict::Approve) && self.abstainer == Some((from, task.op.sender)) {
+                broken.push(format!("(1) operator {from} approves {}, which is on its abstain list", task.occurrence));
             }
             if recorded.approved.len() > 1 || recorded.approved.intersection(&recorded.rejected).next().is_some() {
                 broken.push(format!("(1) operator {from} contradicts itself on {} in slot {slot}", task.occurrence));

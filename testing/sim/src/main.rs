@@ -35,6 +35,7 @@ mod plan;
 mod random;
 mod run;
 mod scripts;
+mod sessions;
 mod shrink;
 mod story;
 mod suspensions;

@@ -14,12 +14,12 @@ use ditto_sandbox::{
 use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
-use crate::chain::token::{TOKEN, payeesOfCall, payment};
+use crate::chain::token::{TOKEN, payeesOfCall, payment, redemption};
 use crate::chain::{Chain, GAUGE, REGISTRY, TARGET};
 use crate::invariants::Ran;
-use crate::os;
 use crate::workflows::{LEAST, PAYEE, Script, Spec, items, outcome_of};
 use crate::world::with;
+use crate::{os, sessions};
 
 /// Runs a node's scripts.
 #[derive(Clone, Copy, Debug)]
@@ -46,7 +46,8 @@ impl Runs for Scripts {
         });
         tokio::spawn(async move {
             tokio::time::sleep(takes).await;
-            let mut run = Run { node, id, spec, input: job.input, reads, answers: Vec::new() };
+            let amount = sessions::release_of(&job.code).unwrap_or(1);
+            let mut run = Run { node, id, spec, amount, input: job.input, reads, answers: Vec::new() };
             let (outcome, observed) = run.outcome().await.unwrap_or((Outcome::ReadFailed, Observed::Slot));
             let report = Report {
                 outcome,
@@ -67,6 +68,8 @@ struct Run {
     node: usize,
     id: u64,
     spec: Spec,
+    /// The units of each payment: the number of the curator's release, or 1.
+    amount: u64,
     input: Input,
     reads: Arc<dyn Reads>,
     answers: Vec<(ReadRequest, [u8; 32])>,
@@ -87,10 +90,14 @@ impl Run {
         let balance = self.read(chain, Read::Balance { address: PAYEE }).await?;
         let events: Vec<u64> = self.input.events.iter().map(|event| U256::from_be_slice(&event.data).to()).collect();
         let occurrence = self.input.occurrence.parse().unwrap_or_default();
+        let amount = self.amount;
+        let value = u64::from(self.spec.version.max_value != 0);
+        let pay = move |payee: u64| payment(payee, amount, value);
+        let opening = self.spec.version.has_grant.then(redemption);
         let mut outcome = match self.spec.script {
-            Script::EachEvent => Outcome::Calls(events.iter().copied().map(payment).collect()),
-            Script::EventItems => Outcome::Calls(items(&events, &self.handled())),
-            Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled())),
+            Script::EachEvent => Outcome::Calls(opening.into_iter().chain(events.iter().copied().map(pay)).collect()),
+            Script::EventItems => Outcome::Calls(items(&events, &self.handled(), opening, pay)),
+            Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled(), opening, pay)),
             script => outcome_of((id, script), occurrence, self.input.timestamp_ms, &balance, &events),
         };
         let mut state = None;

@@ -44,6 +44,10 @@ pub enum Act {
     Token(u64, Change),
     /// Replaces the block that published two workflows by one with the other order, so that they swap their ids.
     Swap(u64, u64),
+    /// Announces the curator's next release, with this `max_value`.
+    Announce(u64),
+    /// Withdraws the curator's last release.
+    Withdraw,
 }
 
 /// The time and the means that a story has.
@@ -284,6 +288,8 @@ impl fmt::Display for Act {
             }
             Self::Emit(chain, topic, count) => write!(f, "emit {count} events with topic {topic} on chain {chain}"),
             Self::Swap(one, other) => write!(f, "reorganise, so that {one} and {other} swap their ids"),
+            Self::Announce(max_value) => write!(f, "announce a release with max_value {max_value}"),
+            Self::Withdraw => write!(f, "withdraw the last release"),
             Self::Token(name, change) => write!(f, "change the token of {name}: {change:?}"),
         }
     }
@@ -297,6 +303,8 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     parts.extend(paymaster.map(|paymaster| format!("paymaster {paymaster:#}")));
     let flags = [
         ("any_event", version.any_event),
+        ("overlap", version.overlap),
+        ("a grant", version.has_grant),
         ("a feed", version.follows_feed),
         ("state", version.keeps_state),
         ("skipping", version.skips_failures),
@@ -305,6 +313,9 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     let [after, until] = [version.valid_after, version.valid_until].map(|time| time.saturating_sub(BEGINNING));
     let numbers = [
         ("per_run", version.per_run),
+        ("per_day", version.per_day),
+        ("max_value", version.max_value),
+        ("a curator with notice", version.notice.unwrap_or(0)),
         ("count", version.count),
         ("interval", version.interval),
         ("valid_after", after),

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::U256;
-use ditto_model::{Action, Block, Event, Execution, Fifth, History, Patience, Violation, Workflow};
+use ditto_model::{Action, Block, Curator, Event, Execution, Fifth, History, Patience, Violation, Workflow};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::added_chains;
 use ditto_sandbox::Outcome;
 
-use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR};
+use crate::chain::{AdminAction, Chain, Executed, SELECTIVE, SOURCE, SPONSOR, TARGET};
 use crate::executions::describe;
 use crate::invariants::Ran;
 use crate::plan::{FaultEvent, PATIENCE_SLOTS, Setting};
@@ -64,16 +64,21 @@ impl World {
 
     /// Records the model's violations, and returns the executions of the first workflow that has one.
     pub fn compare_with_model(&mut self, setting: &Setting, first_slot: Slot) -> Vec<Execution> {
-        let history = self.history();
+        let mut history = self.history();
+        let has_any_outage = setting.happenings.iter().any(|(_, fault)| matches!(fault, FaultEvent::SourceOutage(1..)));
         let has_outage = setting.happenings.iter().any(|(_, fault)| *fault == FaultEvent::SourceOutage(u64::MAX));
         let mut first = None;
-        for workflow in &history.workflows {
+        for workflow in &mut std::mem::take(&mut history.workflows) {
             for execution in &workflow.executions {
                 self.checker.note(format_args!("workflow {}: {}", workflow.name, describe(execution)));
             }
             let mut versions = self.authors.published.iter().filter(|(name, _)| name.to_string() == workflow.name);
+            let reads_source = versions.any(|(_, spec)| spec.reads(SOURCE));
+            let is_listed = setting.abstainer.is_some_and(|(_, name)| name.to_string() == workflow.name);
+            let lacks_operator = is_listed || (has_any_outage && reads_source);
+            workflow.needs_no_retry = setting.is_healthy && !lacks_operator;
             // The other operators make up for one that is cut off.
-            let is_affected = has_outage && versions.any(|(_, spec)| spec.reads(SOURCE));
+            let is_affected = has_outage && reads_source;
             let since =
                 if setting.is_healthy && !is_affected { first_slot + STARTING_SLOTS } else { self.healthy.start };
             let patience = Patience { healthy: since..self.healthy.end, slots: PATIENCE_SLOTS, max_age: RETRIED_SLOTS };
@@ -147,6 +152,10 @@ impl World {
                 has_parts: self.chain.terms.logs_cursors,
             }),
             finality: self.chain.terms.finality,
+            curator: Curator {
+                chain: TARGET,
+                releases: self.chain.latest().state.releases.iter().map(|(release, _)| *release).collect(),
+            },
             workflows: workflows.into_iter().map(|(name, of)| Workflow { name: name.to_string(), ..of }).collect(),
         }
     }

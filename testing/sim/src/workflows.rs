@@ -22,9 +22,10 @@ use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
 
-use crate::chain::token::{TOKEN, payment, transferCall};
+use crate::chain::token::{TOKEN, transferCall};
 use crate::chain::{BELL, GAUGE, REGISTRY, REVERTS, SOURCE, SPONSORS, TARGET, rings};
 use crate::random::mix;
+use crate::sessions;
 
 /// The contract that all workflows call.
 pub const PAYEE: Address = Address::repeat_byte(0x7a);
@@ -158,6 +159,7 @@ impl Spec {
         let paymaster = |address| Paymaster { address, verification_gas: 60_000, post_op_gas: 0, data: Bytes::new() };
         let age = u16::try_from(version.finality).ok().and_then(std::num::NonZero::new);
         let options = Options {
+            overlap: version.overlap,
             any_event: version.any_event,
             late_hours: version.late_hours,
             finality_seconds: age.filter(|_| version.finality >= crate::chain::FINALITY),
@@ -174,7 +176,7 @@ impl Spec {
         let args = options.write("{}").and_then(|args| run_options.write(&args));
         Ok(Workflow {
             account: self.account,
-            codeHash: keccak256(code(self.script)),
+            codeHash: keccak256(if version.notice.is_some() { policy(self.session) } else { code(self.script) }),
             sessionKey: self.session,
             triggers,
             args: args.ok_or("the options cannot be written")?.into_bytes().into(),
@@ -232,6 +234,9 @@ pub fn account(name: u64) -> Address {
 /// The policy of a session. Other tests cover its rules.
 #[must_use]
 pub fn policy(session: Address) -> Bytes {
+    if let Some(signed) = sessions::signed(session) {
+        return signed;
+    }
     let max_fee = if session == FRUGAL_SESSION { 5_000_000_000 } else { 1_000_000_000_000 };
     let sponsors = SPONSORS.map(|sponsor| (sponsor, validatePaymasterUserOpCall::SELECTOR));
     let rules = [(PAYEE, SELECTOR), (REGISTRY, saveStateCall::SELECTOR), (TOKEN, transferCall::SELECTOR)]
@@ -260,12 +265,17 @@ pub fn steps() -> [Call; 1] {
 }
 
 /// The calls that the SDK returns for a list of payees, of which earlier operations have handled these keys.
+/// `opening` precedes the items.
 #[must_use]
-pub fn items(payees: &[u64], handled: &[String]) -> Vec<Call> {
+pub fn items(payees: &[u64], handled: &[String], opening: Option<Call>, payment: impl Fn(u64) -> Call) -> Vec<Call> {
     let open = payees.iter().filter(|payee| !handled.contains(&payee.to_string()));
-    let items: Vec<Item> =
+    let mut items: Vec<Item> =
         open.map(|payee| Item { key: Key::new(&payee.to_string()), calls: vec![payment(*payee)] }).collect();
-    List { has_handled: items.len() < payees.len(), items, further: 0 }.calls()
+    let has_handled = items.len() < payees.len();
+    if let Some(call) = opening.filter(|_| !handled.iter().any(String::is_empty)) {
+        items.insert(0, Item { key: Key::default(), calls: vec![call] });
+    }
+    List { has_handled, items, further: 0 }.calls()
 }
 
 /// The interval in slots at which a steady workflow is due.

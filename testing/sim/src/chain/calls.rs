@@ -6,6 +6,7 @@ use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::bindings::curators::Curators;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::obls::OBLS;
@@ -61,6 +62,17 @@ fn spent(state: &State, data: &[u8]) -> Result<Vec<u8>, Bytes> {
         }
         _ => return Err(Bytes::new()),
     })
+}
+
+/// Answers `Curators.versions`.
+fn releases(state: &State) -> Vec<u8> {
+    let versions = state.releases.iter().map(|&(release, [code, policy])| Curators::Version {
+        codeHash: code,
+        policyHash: policy,
+        announcedAt: release.announced,
+        withdrawnAt: release.withdrawn.unwrap_or(0),
+    });
+    Curators::versionsCall::abi_encode_returns(&versions.collect())
 }
 
 impl Chain {
@@ -167,6 +179,7 @@ impl Chain {
                 payeesOfCall::abi_encode_returns(&state.payer(decoded::<payeesOfCall>(data)?.account).list.to_vec())
             }
             Module::spentCall::SELECTOR | Module::spentWordsCall::SELECTOR => spent(state, data)?,
+            Curators::versionsCall::SELECTOR => releases(state),
             restingCall::SELECTOR if to == HANDLER => {
                 let resting = state.suspended.iter().filter(|(_, until)| **until > block.time);
                 let rest = |(operator, until): (&Address, &u64)| Resting { operator: *operator, until: *until };

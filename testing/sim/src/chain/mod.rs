@@ -113,6 +113,12 @@ pub enum AdminAction {
     Drain(Address, bool),
     /// Changes what the token does for an account.
     Token(Address, token::Change),
+    /// Announces the curator's next release: the hashes of its code and policy, and its `max_value`.
+    Announce([B256; 2], u64),
+    /// Withdraws the curator's last release.
+    Withdraw,
+    /// Writes a log that no workflow watches.
+    Traffic,
     /// Changes nothing: tells the model what the author of a name means by the actions beside it.
     Record(u64, ditto_model::Action),
     /// Executes an account's workflow for a slot before the run.

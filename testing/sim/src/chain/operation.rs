@@ -1,6 +1,6 @@
 //! Reads an operation's call data, as the account and the module do.
 
-use alloy::primitives::{Address, Bytes};
+use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_sandbox::Call;
 use ditto_workflow::policy::account::{Execution, executeCall};
@@ -11,9 +11,11 @@ pub(super) fn read(call_data: &[u8]) -> (Vec<Call>, Bytes) {
     let rest = Bytes::copy_from_slice(call_data.get(4 + execute.abi_encoded_size()..).unwrap_or_default());
     let packed = &execute.executionCalldata;
     if execute.mode.is_zero() {
-        let call = Call { to: Address::from_slice(&packed[..20]).into(), value: [0; 32], data: packed[52..].to_vec() };
+        let value = B256::from_slice(&packed[20..52]).0;
+        let call = Call { to: Address::from_slice(&packed[..20]).into(), value, data: packed[52..].to_vec() };
         return (vec![call], rest);
     }
-    let call = |one: Execution| Call { to: one.target.into(), value: [0; 32], data: one.callData.to_vec() };
+    let call =
+        |one: Execution| Call { to: one.target.into(), value: one.value.to_be_bytes(), data: one.callData.to_vec() };
     (Vec::<Execution>::abi_decode(packed).unwrap_or_default().into_iter().map(call).collect(), rest)
 }

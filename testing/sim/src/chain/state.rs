@@ -8,11 +8,12 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_model::Release;
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::lane_key;
 use ditto_sandbox::Call;
 
-use crate::chain::token::Payer;
+use crate::chain::token::{Payer, TOKEN};
 use crate::chain::watched::{BELL, ring};
 use crate::chain::{AdminAction, Log, Member, REGISTRY, Terms};
 
@@ -59,6 +60,12 @@ impl Executed {
     #[must_use]
     pub fn workflow(&self) -> u64 {
         (self.occurrence >> 64usize).to()
+    }
+
+    /// The slot of its occurrence. With `overlap`, that can precede the slot of its proposal.
+    #[must_use]
+    pub fn occurrence_slot(&self) -> u64 {
+        Share::read(self.occurrence.as_limbs()[0]).0
     }
 
     /// What its number says about its place in its run.
@@ -108,6 +115,8 @@ pub struct State {
     pub saved: BTreeMap<Address, Bytes>,
     /// The token's state, by account.
     pub payers: BTreeMap<Address, Payer>,
+    /// The curator's releases, with the hashes of their code and policy.
+    pub releases: Vec<(Release, [B256; 2])>,
     /// The gauge's value.
     pub gauge: u64,
     /// The executed operations, in order.
@@ -169,7 +178,17 @@ impl State {
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
             }
             AdminAction::Ring(topic, number) => (BELL, ring(*topic, *number)),
+            AdminAction::Traffic => (TOKEN, LogData::empty()),
             AdminAction::Record(..) => return None,
+            &AdminAction::Announce(hashes, max_value) => {
+                self.releases.push((Release { announced: time, withdrawn: None, max_value }, hashes));
+                return None;
+            }
+            AdminAction::Withdraw => {
+                let (release, _) = self.releases.last_mut()?;
+                release.withdrawn.get_or_insert(time);
+                return None;
+            }
             AdminAction::Token(account, change) => {
                 self.payers.entry(*account).or_default().apply(change);
                 return None;

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use alloy::primitives::{Address, B256, Bytes, U256, address, hex, keccak256};
+use ditto_chain::bindings::curators;
 use ditto_evm::{Account, Call, Code, Fork, Limits, Outcome, Rules};
 use serde_json::{Value, json};
 
@@ -34,7 +35,7 @@ pub(super) struct Storage<'a> {
 }
 
 impl Storage<'_> {
-    fn codes(&self) -> [(Address, &'static [u8]); 5] {
+    fn codes(&self) -> [(Address, &'static [u8]); 6] {
         let contracts = self.terms.contracts;
         [
             (GAUGE, GAUGE_CODE),
@@ -42,6 +43,7 @@ impl Storage<'_> {
             (contracts.validator_module, MODULE_CODE),
             (contracts.registry, REGISTRY_CODE),
             (TOKEN, REGISTRY_CODE),
+            (curators::ADDRESS, REGISTRY_CODE),
         ]
     }
 

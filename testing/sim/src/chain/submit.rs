@@ -311,6 +311,7 @@ impl Chain {
                 state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));
                 *state.lanes.entry((op.sender, op.nonce >> 64)).or_default() += 1;
                 state.spent.insert((op.sender, *occurrence));
+                state.payers.entry(op.sender).and_modify(|payer| payer.charge(&calls));
                 state.executed.push(Executed {
                     occurrence: *occurrence,
                     sender: op.sender,

@@ -1,6 +1,6 @@
 //! The token in which jobs pay, and what the account, the module and `ItemMeter` make of its transfers.
 //!
-//! Every transfer pays one unit to a payee, which is the number of an event or item. So an operation's gas grows with its
+//! Every transfer pays one payee, which is the number of an event or item. So an operation's gas grows with its
 //! calls, and its calls show whom it paid.
 
 use std::sync::Arc;
@@ -13,11 +13,15 @@ use ditto_sandbox::Call;
 
 alloy::sol! {
     function transfer(address to, uint256 amount);
+    /// Takes a run's funds from a wallet's grant.
+    function redeemDelegations(bytes[] contexts, bytes32[] modes, bytes[] executions);
     /// The items that an account's script pays.
     function payeesOf(address account) returns (uint64[] payees);
 }
 
 pub const TOKEN: Address = Address::repeat_byte(0x70);
+/// The contract at which accounts redeem grants.
+pub const GRANTS: Address = Address::repeat_byte(0x71);
 /// Twelve transfers fit the policy's `maxCallGas`.
 const TRANSFER_GAS: u64 = 60_000;
 /// The gas of any other calls together.
@@ -61,8 +65,11 @@ pub enum Change {
     /// Refuses the multiples of a number.
     Refuse(Option<(u64, Refusal)>),
     List(Vec<u64>),
-    /// Sets the session's budget for a run; 0: none.
-    Budget(u64),
+    /// Sets the session's budgets; 0: none.
+    Budget {
+        per_run: u64,
+        per_day: u64,
+    },
 }
 
 /// The token's state for one account.
@@ -72,13 +79,29 @@ pub struct Payer {
     refusal: Option<(u64, Refusal)>,
     pub(super) list: Arc<[u64]>,
     per_run: u64,
+    per_day: u64,
+    /// The payments that the module has validated. A simulation ends on the day on which it begins.
+    charged: u64,
 }
 
-/// The call that pays an event or item.
+/// The call that pays an event or item this many units, and sends `value` wei.
 #[must_use]
-pub fn payment(payee: u64) -> Call {
-    let call = transferCall { to: Address::from_word(U256::from(payee).into()), amount: U256::ONE };
-    Call { to: TOKEN.into_array(), value: [0; 32], data: call.abi_encode() }
+pub fn payment(payee: u64, amount: u64, value: u64) -> Call {
+    let call = transferCall { to: Address::from_word(U256::from(payee).into()), amount: U256::from(amount) };
+    Call { to: TOKEN.into_array(), value: U256::from(value).to_be_bytes(), data: call.abi_encode() }
+}
+
+/// The call that takes a run's funds from its grant.
+#[must_use]
+pub fn redemption() -> Call {
+    let call = redeemDelegationsCall { contexts: Vec::new(), modes: Vec::new(), executions: Vec::new() };
+    Call { to: GRANTS.into_array(), value: [0; 32], data: call.abi_encode() }
+}
+
+/// The units of the first payment among these calls.
+#[must_use]
+pub fn amount(calls: &[Call]) -> Option<u64> {
+    calls.iter().find_map(|call| Some(transferCall::abi_decode(&call.data).ok()?.amount.to()))
 }
 
 /// The payees of these calls.
@@ -101,7 +124,10 @@ impl Payer {
             Change::Stop(stop) => self.stop = *stop,
             Change::Refuse(refusal) => self.refusal = *refusal,
             Change::List(list) => self.list = list[..].into(),
-            Change::Budget(per_run) => self.per_run = *per_run,
+            Change::Budget { per_run, per_day } => {
+                self.per_run = *per_run;
+                self.per_day = *per_day;
+            }
         }
     }
 
@@ -121,9 +147,15 @@ impl Payer {
         if self.per_run == 0 { 0 } else { CHECK_GAS * payees(calls).count() as u64 }
     }
 
-    /// The module applies the budget to each operation alone.
+    /// The module applies `per_run` to each operation alone.
     pub(super) fn exceeds_budget(&self, calls: &[Call]) -> bool {
-        self.per_run != 0 && payees(calls).count() as u64 > self.per_run
+        let payments = payees(calls).count() as u64;
+        (self.per_run != 0 && payments > self.per_run) || (self.per_day != 0 && self.charged + payments > self.per_day)
+    }
+
+    /// The module charges the daily budget during validation, so calls that revert count too.
+    pub(super) fn charge(&mut self, calls: &[Call]) {
+        self.charged += payees(calls).count() as u64;
     }
 
     /// The answer to `limitsOf`.
@@ -134,15 +166,17 @@ impl Payer {
         let rule = CallRule {
             target: TOKEN,
             selector: transferCall::SELECTOR.into(),
-            maxValue: U256::ZERO,
+            maxValue: U256::ONE,
             arguments: Vec::new(),
             recipientArgument: 0,
             recipients: Vec::new(),
             budget: 1,
             amountArgument: 1,
         };
-        let budget = Budget { maxPerOperation: U256::from(self.per_run), maxPerDay: U256::ZERO };
-        Limits { rules: vec![rule], budgets: vec![budget] }
+        let budget = Budget { maxPerOperation: U256::from(self.per_run), maxPerDay: U256::from(self.per_day) };
+        let grant =
+            CallRule { target: GRANTS, selector: redeemDelegationsCall::SELECTOR.into(), budget: 0, ..rule.clone() };
+        Limits { rules: vec![rule, grant], budgets: vec![budget] }
     }
 
     /// The answer to `tryItems`. It ends with the item that has no gas left.

@@ -6,8 +6,8 @@ use ditto_model::{Schedule, Version};
 
 use super::PATIENCE_SLOTS;
 use super::{DEEPEST, DETECTION_SLOTS, FaultEvent, Setting};
-use crate::age::{FIRST_SLOT, NEVER};
-use crate::chain::FINALITY;
+use crate::age::{FIRST_SLOT, NEVER, OLD_BLOCKS};
+use crate::chain::{FINALITY, LogFaults};
 use crate::jobs::{self, Stage};
 use crate::link::LinkQuality;
 use crate::random::Random;
@@ -74,14 +74,10 @@ impl Setting {
             has_source: self.triggers.source,
         };
         self.story = jobs::draw(random, stage);
-        if self.story.iter().any(|step| step.second < EARLY) {
-            // Operators verify answers only for recent blocks, so they cannot notice that old events are missing.
-            for (_, fault) in &mut self.happenings {
-                if let FaultEvent::Logs(logs) = fault {
-                    logs.admits_pruning = logs.pruned > 0;
-                }
-            }
+        if !self.is_healthy && self.story.iter().any(|step| step.second < EARLY) {
+            self.prune_old_events(&mut Random::new(self.seed, 28));
         }
+        self.add_options(&mut Random::new(self.seed, 29));
         if !self.is_healthy && random.happens(500) {
             // Just after a slot's start, a reorganisation can replace its pin.
             let at = random.within(2, self.slots - 1) * self.slot_seconds * 1_000 + random.within(0, 900);
@@ -92,6 +88,24 @@ impl Setting {
             let pinned = random.within(3, self.slots - 2) * self.slot_seconds - self.pin_lag;
             self.story.extend(jobs::twins(pinned.cast_signed()));
             self.story.sort_by_key(|step| step.second);
+        }
+    }
+
+    /// Lets endpoints prune the logs of events that have waited for months, mostly without saying so.
+    fn prune_old_events(&mut self, random: &mut Random) {
+        self.has_traffic = true;
+        if random.happens(200) {
+            return;
+        }
+        self.happenings.retain(|(_, fault)| !matches!(fault, FaultEvent::Logs(_)));
+        let pruned = random.within(OLD_BLOCKS * 3 / 4, OLD_BLOCKS) as usize;
+        let logs = LogFaults { late: 0, pruned, admits_pruning: random.happens(250) };
+        // Operators have read the publications by then, and no due time has come. After a restart they search again.
+        let begins = self.slot_seconds * 1_000 + random.within(500, 1_500);
+        let ends = random.within(7, self.slots) * self.slot_seconds * 1_000 - 1;
+        self.happenings.extend([(begins, FaultEvent::Logs(logs)), (ends, FaultEvent::Logs(LogFaults::default()))]);
+        for at in 1..=self.operators {
+            self.happenings.extend([(begins, FaultEvent::Kill(at)), (begins + 200, FaultEvent::Start(at))]);
         }
     }
 

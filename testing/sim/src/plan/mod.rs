@@ -2,6 +2,7 @@
 //! times.
 
 mod fifth;
+mod options;
 
 use crate::age::{Age, FIRST_SLOT, NEVER};
 use crate::chain::{FINALITY, LogFaults, View};
@@ -106,6 +107,10 @@ pub struct Setting {
     pub members: usize,
     /// The operators that lie, and how.
     pub liars: Vec<(usize, Lie)>,
+    /// An operator with an abstain list, and the name of the workflow whose account it lists.
+    pub abstainer: Option<(usize, u64)>,
+    /// Whether most blocks before the run have other users' logs.
+    pub has_traffic: bool,
     /// Whether operators stand by for the aggregator.
     pub standby: bool,
     /// Whether the aggregator collects votes, but offers too little for its transactions: then operators submit.
@@ -182,6 +187,8 @@ impl Setting {
             operators: members,
             members,
             liars: Vec::new(),
+            abstainer: None,
+            has_traffic: false,
             standby: random.happens(250),
             mute: false,
             seats: 0,
@@ -260,6 +267,8 @@ impl Setting {
             operators: 4,
             members: 4,
             liars: Vec::new(),
+            abstainer: None,
+            has_traffic: false,
             standby: false,
             mute: false,
             seats: 0,
