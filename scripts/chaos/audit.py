@@ -72,6 +72,14 @@ def on_time(transfers: list[Transfer], slots: Slots) -> set[int]:
     return {slot for slot, timestamp in beats.items() if timestamp <= slots.start(slot + VALIDITY_SLOTS)}
 
 
+def served_during(transfers: list[Transfer], slots: Slots, outage: range, attended: set[int]) -> list[int]:
+    """The slots of an outage that every operator attended, and whose heartbeat executed before its end."""
+    beats = {
+        Run.of(one.amount).slot for one in transfers if one.to == Holder.HEARTBEAT and one.timestamp <= slots.start(outage.stop)
+    }
+    return sorted(beats.intersection(outage, attended))
+
+
 def conflict(verdicts: set[tuple[str, str]]) -> bool:
     """Whether the verdicts on one attempt approve two operations, or approve and reject one."""
     approved = {operation for verdict, operation in verdicts if verdict == "approve"}

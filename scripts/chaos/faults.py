@@ -10,11 +10,16 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 
 from chain import MAX_REORG_BLOCKS
-from nodes import HOSTS, NAMES, OPERATORS, RESTART_SECONDS, Node
+from nodes import AGGREGATOR, HOSTS, NAMES, OPERATORS, RESTART_SECONDS, Node
 from system import ip
 from workload import Workload
 
-KINDS = ("kill", "freeze", "partition", "behind", "slow", "wrong_values", "no_logs", "reorg", "clock", "full_disk", "hostile")
+NO_AGGREGATOR = "no_aggregator"
+MACHINE_FAULTS = ("kill", "freeze", "partition", "clock", "full_disk", NO_AGGREGATOR)
+ENDPOINT_FAULTS = ("behind", "slow", "wrong_values", "no_logs")
+KINDS = (*MACHINE_FAULTS, *ENDPOINT_FAULTS, "reorg", "pin_reorg", "hostile")
+# Long enough for operators to restart, find each other, and submit in the aggregator's place.
+NO_AGGREGATOR_SLOTS = 12
 LONGEST_SLOTS = 7
 # Between two rounds: the time to recover, and to show normal service.
 CALM_SLOTS = 8
@@ -47,11 +52,19 @@ def schedule(seed: int, kinds: list[str], first: int, last: int) -> Iterator[Rou
     # One process lives through the run, so that a leak would show.
     survivor = rng.choice(OPERATORS)
     deck: list[str] = []
-    while (end := first + rng.randint(2, LONGEST_SLOTS)) <= last:
+    while True:
         deck = deck or rng.sample(kinds, len(kinds))
-        count = rng.randint(1, 3)
-        yield Round(first + rng.randrange(100) / 100, end, [draw(rng, kind, survivor) for kind in deck[:count]])
-        deck, first = deck[count:], end + CALM_SLOTS
+        drawn = deck[: rng.randint(1, 3)]
+        end = first + rng.randint(2, LONGEST_SLOTS)
+        if NO_AGGREGATOR in drawn:
+            # The network must execute during this fault, which another one could prevent.
+            drawn = [NO_AGGREGATOR]
+            end = first + NO_AGGREGATOR_SLOTS
+        if end > last:
+            return
+        yield Round(first + rng.randrange(100) / 100, end, [draw(rng, kind, survivor) for kind in drawn])
+        deck = [kind for kind in deck if kind not in drawn]
+        first = end + CALM_SLOTS
 
 
 def draw(rng: random.Random, kind: str, survivor: str) -> Fault:
@@ -60,7 +73,9 @@ def draw(rng: random.Random, kind: str, survivor: str) -> Fault:
             return Fault(kind, rng.sample([name for name in NAMES if name != survivor], rng.choice((1, 2, 4))))
         case "clock":
             return Fault(kind, rng.sample(NAMES, rng.randint(1, 2)), rng.choice(CLOCK_STEPS_SECONDS))
-        case "reorg":
+        case "no_aggregator":
+            return Fault(kind, rng.sample([name for name in OPERATORS if name != survivor], rng.randint(1, 3)))
+        case "reorg" | "pin_reorg":
             return Fault(kind, [], rng.randint(1, MAX_REORG_BLOCKS))
         case "hostile":
             return Fault(kind, [])
@@ -72,6 +87,12 @@ def draw(rng: random.Random, kind: str, survivor: str) -> Fault:
 
 
 def inject(fault: Fault, nodes: dict[str, Node], workload: Workload, undo: ExitStack) -> None:
+    if fault.kind == NO_AGGREGATOR:
+        restart_without_aggregator([nodes[name] for name in fault.nodes], nodes[AGGREGATOR], undo)
+        return
+    if fault.kind == "pin_reorg":
+        workload.chain.pin_reorg_seconds = fault.size
+        undo.callback(setattr, workload.chain, "pin_reorg_seconds", 0)
     if fault.kind == "reorg":
         workload.chain.reorg_depth = fault.size
         undo.callback(setattr, workload.chain, "reorg_depth", 0)
@@ -102,6 +123,14 @@ def inject(fault: Fault, nodes: dict[str, Node], workload: Workload, undo: ExitS
             case _:
                 node.endpoint.faults.add(fault.kind)
                 undo.callback(node.endpoint.faults.remove, fault.kind)
+
+
+def restart_without_aggregator(operators: list[Node], aggregator: Node, undo: ExitStack) -> None:
+    for node in (aggregator, *operators):
+        node.stop(signal.SIGKILL)
+    undo.callback(aggregator.start)
+    for node in operators:
+        node.start()
 
 
 def drop_packets(sender: str, receiver: str, undo: ExitStack) -> None:

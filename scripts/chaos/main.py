@@ -17,11 +17,12 @@ from pathlib import Path
 from typing import Any
 
 import faults
+import governance
 import system
 from audit import VALIDITY_SLOTS
 from chain import CHAIN_ID, Chain, Slots
 from monitor import Monitor
-from nodes import NAMES, Node, found
+from nodes import NAMES, OPERATORS, Node, found
 from report import report
 from workload import Workload
 
@@ -30,14 +31,14 @@ SLOT_SECONDS = 4
 UPGRADE_SLOTS = 4
 # After the last fault: for the recovery, and the retries of what is owed.
 FINAL_SLOTS = 20
-MIN_MINUTES = 4
+MIN_MINUTES = 6
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1, help="determines the faults (default: 1)")
-    parser.add_argument("--minutes", type=int, default=15, help="without the setup (default: 15)")
-    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release 0.2 (eb6ccadc) or later")
+    parser.add_argument("--minutes", type=int, default=20, help="without the setup (default: 20)")
+    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release 0.4 (f9175a91) or later")
     parser.add_argument("--new", type=Path, default=system.ROOT / "target/debug", help="folder with the binaries under test")
     parser.add_argument("--dir", type=Path, help="new folder for logs and report.json (default: below target/chaos)")
     parser.add_argument("--only", nargs="+", choices=faults.KINDS, default=faults.KINDS, help="the kinds of faults")
@@ -45,7 +46,7 @@ def arguments() -> argparse.Namespace:
     options.dir = options.dir or system.ROOT / f"target/chaos/seed-{options.seed}-{time.strftime('%Y%m%d-%H%M%S')}"
     options.old, options.new, options.dir = options.old.resolve(), options.new.resolve(), options.dir.resolve()
     if options.minutes < MIN_MINUTES:
-        parser.error(f"--minutes must be at least {MIN_MINUTES}: the upgrade and the final checks take three")
+        parser.error(f"--minutes must be at least {MIN_MINUTES}: the upgrade, the restart and the final checks take over five")
     if options.dir.exists():
         parser.error(f"--dir: {options.dir} exists; name a new folder")
     for flag, programs in (("old", ("operator", "aggregator", "devnet")), ("new", ("operator", "aggregator"))):
@@ -61,9 +62,8 @@ class Soak:
         instructions = found(options.old, options.dir, SLOT_SECONDS)
         settings = tomllib.loads((options.dir / "network.toml").read_text())
         self.slots = Slots(settings["network"]["genesis_seconds"], SLOT_SECONDS)
-        # Later releases announce their editions on the chain, and nodes must not contradict that.
-        self.new_editions = () if "edition_3_from" in settings["network"] else (3, 4)
-        self.chain = Chain(settings["chains"][str(CHAIN_ID)]["rpc"][0])
+        target = settings["chains"][str(CHAIN_ID)]
+        self.chain = Chain(target["rpc"][0], self.slots, target["contracts"]["attestation_center"])
         self.workload = Workload(self.chain, options.dir, instructions)
         self.nodes = {name: Node(name, options.dir, options.old, self.chain) for name in NAMES}
         self.workload.publish(options.old / "ditto-operator")
@@ -80,8 +80,7 @@ class Soak:
             self.threads = [pool.submit(job, stop) for job in jobs]
             try:
                 upgrade = self.upgrade()
-                kinds, first = sorted(set(self.options.only)), upgrade.end + faults.CALM_SLOTS
-                rounds = list(faults.schedule(self.options.seed, kinds, first, self.last - FINAL_SLOTS))
+                rounds = self.rounds(upgrade.end + faults.CALM_SLOTS)
                 for one in rounds:
                     self.disturb(one)
                 self.wait(self.last)
@@ -92,23 +91,30 @@ class Soak:
             shutil.copytree(node.state, self.options.dir / node.name)
         return report(self.workload.transfers(), monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
 
+    def rounds(self, first: int) -> list[faults.Round]:
+        """All operators restart in the first round. After it, one of them keeps running, so that a leak would show."""
+        restart = faults.Round(first, first + faults.NO_AGGREGATOR_SLOTS, [faults.Fault(faults.NO_AGGREGATOR, list(OPERATORS))])
+        kinds = sorted(set(self.options.only))
+        return [restart, *faults.schedule(self.options.seed, kinds, restart.end + faults.CALM_SLOTS, self.last - FINAL_SLOTS)]
+
     def use(self, stop: threading.Event) -> None:
         for slot in self.due:
             if not stop.wait(self.slots.start(slot + 0.1) - time.time()):
                 self.workload.act(slot)
 
     def upgrade(self) -> faults.Round:
-        """Replaces one node after the other. Then the new editions begin."""
+        """Replaces one node after the other. Then governance announces the new edition."""
         order = random.Random(self.options.seed).sample(NAMES, len(NAMES))
-        end = self.due.start + len(order) * UPGRADE_SLOTS
         for index, name in enumerate(order):
             self.wait(self.due.start + index * UPGRADE_SLOTS + 0.5)
             print(f"slot {self.slots.now()}: upgrade {name}")
             node = self.nodes[name]
             node.stop(signal.SIGTERM)
             node.binaries = self.options.new
-            node.settings |= {f"network.edition_{edition}_from": end for edition in self.new_editions}
             node.start()
+        end = self.slots.now() + governance.NOTICE_SLOTS
+        print(f"slot {self.slots.now()}: announce {governance.EDITION_KEY} = {end}")
+        governance.announce_edition(self.chain, end)
         return faults.Round(self.due.start, end, [faults.Fault("upgrade", order)])
 
     def disturb(self, one: faults.Round) -> None:

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from http.client import HTTPException
 
 from chain import HTTP, Slots
-from nodes import AGGREGATOR, HOSTS, HTTP_PORT, Node, children, status
+from nodes import AGGREGATOR, HOSTS, HTTP_PORT, OPERATORS, Node, children, status
 from workload import HEARTBEAT_ID
 
 
@@ -31,6 +31,8 @@ class Monitor:
         # By slot: why it was not ready, or "".
         self.problems: dict[int, str] = {}
         self.approved_in: set[int] = set()
+        # The slots in which it was connected to all other operators.
+        self.connected_in: set[int] = set()
         # Its verdicts and their operations, by workflow, occurrence and attempt.
         self.verdicts: dict[tuple[int, int, int], set[tuple[str, str]]] = defaultdict(set)
         # The contradictions that it saw in the messages of others.
@@ -46,7 +48,11 @@ class Monitor:
                 self.read_history()
                 self.measure(slot)
             try:
-                counts = re.findall(r"^ditto_\w+_equivocations_total\S* (\d+)", self.get("metrics"), re.MULTILINE)
+                metrics = self.get("metrics")
+                peers = re.findall(r'^ditto_p2p_peers\S*role="operator"\S* (\d+)', metrics, re.MULTILINE)
+                if sum(map(int, peers)) == len(set(OPERATORS) - {self.node.name}):
+                    self.connected_in.add(slot)
+                counts = re.findall(r"^ditto_\w+_equivocations_total\S* (\d+)", metrics, re.MULTILINE)
                 self.equivocations = max(self.equivocations, sum(map(int, counts)))
                 self.get("health/ready")
                 self.problems[slot] = ""

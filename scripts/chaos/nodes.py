@@ -29,7 +29,9 @@ HISTORY_BYTES = 256 * 1024
 def found(binaries: Path, directory: Path, slot_seconds: int) -> str:
     """Runs a devnet, and stops its nodes. Its chain and files stay. Returns its instructions for authors."""
     log = directory / "devnet.log"
-    options = f"--keep --operators {len(OPERATORS)} --workflows 1 --slots 1 --slot-seconds {slot_seconds}".split()
+    options = (
+        f"--keep --operators {len(OPERATORS)} --workflows 1 --slots 1 --slot-seconds {slot_seconds} --pin-lag-seconds 0".split()
+    )
     with log.open("w") as output:
         # anvil writes old states below HOME.
         environment = {**os.environ, "HOME": "/run"}
@@ -89,7 +91,7 @@ class Node:
             "state_dir": str(self.state),
             "telemetry.listen": f"{HOSTS[self.name]}:{HTTP_PORT}",
             "p2p.listen": [f"/ip4/{HOSTS[self.name]}/tcp/{P2P_PORT}"],
-            "p2p.bootstrap": [f"/ip4/{HOSTS[name]}/tcp/{P2P_PORT}" for name in NAMES[:2] if name != self.name],
+            "p2p.bootstrap": [f"/ip4/{HOSTS[AGGREGATOR]}/tcp/{P2P_PORT}"],
             # The defaults, which the devnet shortens.
             "p2p.redial_min_ms": 500,
             "p2p.redial_max_ms": 15_000,

@@ -1,13 +1,28 @@
 """The report of a run."""
 
+import re
 from dataclasses import asdict
 from itertools import groupby
 from typing import Any
 
 import audit
-from faults import Round
+from faults import NO_AGGREGATOR, Round
+from governance import EDITION_KEY
 from monitor import Monitor
+from nodes import OPERATORS
 from workload import Transfer
+
+
+def without_aggregator(transfers: list[Transfer], monitors: list[Monitor], rounds: list[Round]) -> list[list[int]]:
+    """For each round without the aggregator, the slots that the restarted operators served."""
+    attended = set.intersection(*(one.approved_in & one.connected_in for one in monitors if one.node.name in OPERATORS))
+    outages = [range(int(one.start) + 1, one.end) for one in rounds if one.faults[0].kind == NO_AGGREGATOR]
+    return [audit.served_during(transfers, monitors[0].slots, outage, attended) for outage in outages]
+
+
+def has_adopted_edition(monitor: Monitor) -> bool:
+    log = monitor.node.log.read_text(errors="replace")
+    return re.search(rf"adopted the announced rules.*{EDITION_KEY}\W+\d", log) is not None
 
 
 def report(transfers: list[Transfer], monitors: list[Monitor], rounds: list[Round], due: range, last: int) -> dict[str, Any]:
@@ -30,6 +45,8 @@ def report(transfers: list[Transfer], monitors: list[Monitor], rounds: list[Roun
         longest = max((list(life) for _, life in groupby(monitor.usage, lambda usage: usage.pid)), key=len)
         if 2 * len(longest) >= len(due):
             memory[name] = audit.Growth.of([usage.memory_bytes for usage in longest])
+    served = without_aggregator(transfers, monitors, rounds)
+    chain = monitors[0].node.endpoint.chain
     checks = {
         "nothing_lost": not executions.lost,
         "nothing_twice": not executions.twice,
@@ -38,6 +55,8 @@ def report(transfers: list[Transfer], monitors: list[Monitor], rounds: list[Roun
         "no_crashes": not crashes,
         "flat_memory": bool(memory) and all(growth.is_flat() for growth in memory.values()),
         "flat_files": all(growth.is_flat() for growth in files.values()),
+        "edition_adopted": all(map(has_adopted_edition, monitors)),
+        "served_without_aggregator": all(served),
         "recovered": all(slots is not None and slots <= audit.RECOVERY_SLOTS for slots in recoveries),
     }
     return {
@@ -45,6 +64,9 @@ def report(transfers: list[Transfer], monitors: list[Monitor], rounds: list[Roun
         "checks": checks,
         "executions": asdict(executions),
         "verdicts": sum(len(monitor.verdicts) for monitor in monitors),
+        "slots_served_without_aggregator": served,
+        "replaced_pins": chain.replaced_pins,
+        "replayed_transactions": chain.replayed_transactions,
         "conflicts": conflicts,
         "crashes": crashes,
         "memory_bytes": {name: asdict(growth) for name, growth in memory.items()},

@@ -35,6 +35,11 @@ class AuditTest(unittest.TestCase):
         is_normal = audit.on_time(beats, Slots(0, 4)).__contains__
         self.assertEqual([audit.recovery(end, 20, is_normal) for end in (10, 13, 14)], [3, 0, None])
 
+    def test_an_outage_is_served_only_by_all_operators_and_before_its_end(self) -> None:
+        beats = [run(Holder.HEARTBEAT, slot, 4 * slot + 6) for slot in range(8, 16)]
+        self.assertEqual(audit.served_during(beats, Slots(0, 4), range(10, 14), {9, 12, 13}), [12])
+        self.assertEqual(audit.served_during(beats, Slots(0, 4), range(10, 14), {9, 13}), [])
+
     def test_conflicts(self) -> None:
         others = [("approve", "b"), ("reject (threw)", "a"), ("reject (threw)", "b"), ("abstain", "a")]
         self.assertEqual([audit.conflict({("approve", "a"), other}) for other in others], [True, True, False, False])
@@ -46,6 +51,6 @@ class AuditTest(unittest.TestCase):
 
     def test_a_seed_gives_one_schedule_with_every_kind_of_fault(self) -> None:
         for seed in range(50):
-            one, again = (list(faults.schedule(seed, list(faults.KINDS), 28, 205)) for _ in range(2))
+            one, again = (list(faults.schedule(seed, list(faults.KINDS), 59, 280)) for _ in range(2))
             self.assertEqual(one, again)
             self.assertEqual({fault.kind for each in one for fault in each.faults}, set(faults.KINDS))
