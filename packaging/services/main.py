@@ -20,6 +20,7 @@ NEW_INSTALLATION: list[Step] = [
     procedures.add_second_chain,
     units.confinement,
     units.reload,
+    units.broken_reload,
     units.verifiers,
     units.watchdog,
     units.worker,

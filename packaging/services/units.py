@@ -38,6 +38,15 @@ def reload(network: Network) -> None:
     wait_for("new log filters", lambda: all("log filter updated" in log_of(network, unit) for unit in network.services))
 
 
+def broken_reload(network: Network) -> None:
+    service = network.second.operator
+    network.host.append(config_of(service), "[[broken")
+    network.host.run(f"systemctl reload {service}")
+    wait_for("the node's error", lambda: "nothing changed" in log_of(network, service, "--priority=warning"))
+    network.host.edit(config_of(service), r"\[\[broken", "")
+    network.host.run(f"systemctl reload {service}")
+
+
 def watchdog(network: Network) -> None:
     service = network.second.aggregator
     network.host.run(f"systemctl kill --signal=STOP {service}")
