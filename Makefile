@@ -36,7 +36,7 @@ help:
 	@echo "make prove    symbolic proofs of the validator module's bytecode, with halmos"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
 	@echo "make deb      Debian packages of the three binaries, in target/debian"
-	@echo "make packages-test   installs, upgrades and purges these packages in a clean Debian root, and builds the image"
+	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades from 0.4, and builds the image"
 	@echo "make audit    licences, sources and security advisories of dependencies, by deny.toml"
 	@echo "make book     the manual as a web site, in target/book"
 	@echo "make fmt      format the Rust code"
@@ -116,6 +116,7 @@ guide: programs
 jobs: programs
 	tests/jobs/main.py
 	tests/jobs/vaults.py
+	tests/jobs/successor.py
 
 .PHONY: small-jobs
 small-jobs: programs
@@ -161,11 +162,12 @@ forks: setup
 coverage: setup
 	cd contracts && FOUNDRY_PROFILE=coverage $(FORGE) coverage --report summary --report lcov --report-file cache/lcov.info
 
-# Today's binaries on the contracts of earlier releases.
+# Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
 .PHONY: released
 released: programs
 	tests/released/deployment.py target/debug
 	tests/released/deployment.py target/debug 9e081520
+	tests/jobs/successor.py
 
 # docs/promises.md.
 .PHONY: paths
@@ -197,9 +199,9 @@ deb: setup
 	scripts/deb.sh
 
 # Not part of `make test`, because it needs release builds, which take longer than all tests, root, and on the first run
-# a Debian mirror. Run it before a release; it takes two minutes.
+# a Debian mirror. Run it before a release; after the builds it takes a quarter of an hour.
 .PHONY: packages-test
-packages-test:
+packages-test: setup
 	packaging/test.sh
 	packaging/image.sh
 
