@@ -25,7 +25,7 @@ help:
 	@echo "make jobs     payroll, billing, orders and other jobs at their real size, judged by balances"
 	@echo "make sim      simulated networks from 200 seeds"
 	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
-	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=15"
+	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=20"
 	@echo "make client   a network on ethrex, across Glamsterdam, judged by the reference model"
 	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
 	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
@@ -130,14 +130,14 @@ soak: programs
 
 # Not part of `make test`: docs/chaos.md. OLD is a folder with the binaries of the release that is upgraded.
 SEED ?= 1
-MINUTES ?= 15
+MINUTES ?= 20
 .PHONY: chaos
 chaos:
 	@scripts/setup.sh chaos
 	python3 -m unittest discover --quiet --start-directory scripts/chaos
-	$(if $(OLD),,scripts/chaos/build-release.sh eb6ccadc)
+	$(if $(OLD),,scripts/chaos/build-release.sh f9175a91)
 	cargo build --workspace --bins
-	scripts/chaos/main.py --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/eb6ccadc)"
+	scripts/chaos/main.py --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/f9175a91)"
 
 # Not part of `make test`: it builds an execution client, and waits five minutes for the fork.
 .PHONY: client
