@@ -31,21 +31,11 @@ class Slots:
 
 
 class Chain:
-    def __init__(self, url: str, slots: Slots, center: str) -> None:
+    def __init__(self, url: str) -> None:
         self.url = url
-        self.slots = slots
-        # The AttestationCenter.
-        self.center = center
         self.head = 0
         # Held during a reorganisation.
         self.lock = threading.Lock()
-        self.reorganisations = 0
-        # Every few blocks, this many are replaced.
-        self.reorg_depth = 0
-        # Each slot's pin is replaced when it is this many seconds old.
-        self.pin_reorg_seconds = 0
-        self.replaced_pins: list[int] = []
-        self.replayed_transactions = 0
 
     def ask(self, method: str, *params: object) -> Any:
         body = json.dumps({"jsonrpc": "2.0", "id": 1, "method": method, "params": params}).encode()
@@ -54,6 +44,21 @@ class Chain:
         if "error" in answer:
             raise RuntimeError(f"anvil refuses {method}: {answer['error']}")
         return answer["result"]
+
+
+class MinedChain(Chain):
+    def __init__(self, url: str, slots: Slots, center: str) -> None:
+        super().__init__(url)
+        self.slots = slots
+        # The AttestationCenter.
+        self.center = center
+        self.reorganisations = 0
+        # Every few blocks, this many are replaced.
+        self.reorg_depth = 0
+        # Each slot's pin is replaced when it is this many seconds old.
+        self.pin_reorg_seconds = 0
+        self.replaced_pins: list[int] = []
+        self.replayed_transactions = 0
 
     def mine(self, stop: threading.Event) -> None:
         """Makes a block at every full second."""

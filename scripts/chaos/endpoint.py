@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 from urllib.parse import urlsplit
 
-from chain import Chain
+from chain import MinedChain
 from workload import PRICE
 
 LAG_BLOCKS = 12
@@ -20,7 +20,7 @@ DELAY_SECONDS = 4
 class Endpoint(ThreadingHTTPServer):
     request_queue_size = 128
 
-    def __init__(self, host: str, chain: Chain) -> None:
+    def __init__(self, host: str, chain: MinedChain) -> None:
         super().__init__((host, 0), Handler)
         self.chain = chain
         self.url = f"http://{host}:{self.server_port}"

@@ -1,6 +1,6 @@
 """Announces the newest edition, as the AttestationCenter's owner."""
 
-from chain import Chain
+from chain import MinedChain
 
 EDITION_KEY = "edition_5_from"
 # Nodes need ten slots of notice, and the transaction may land in the next slot.
@@ -11,7 +11,7 @@ ANNOUNCE = "0xea0a5237"
 WORD = 32
 
 
-def announce_edition(chain: Chain, slot: int) -> None:
+def announce_edition(chain: MinedChain, slot: int) -> None:
     """Does nothing if the network was founded in that edition."""
     center = chain.center
     encoded = bytes.fromhex(chain.ask("eth_call", {"to": center, "data": ANNOUNCEMENT}, "latest")[2:])

@@ -20,7 +20,7 @@ import faults
 import governance
 import system
 from audit import VALIDITY_SLOTS
-from chain import CHAIN_ID, Chain, Slots
+from chain import CHAIN_ID, MinedChain, Slots
 from monitor import Monitor
 from nodes import NAMES, OPERATORS, Node, found
 from report import report
@@ -63,7 +63,7 @@ class Soak:
         settings = tomllib.loads((options.dir / "network.toml").read_text())
         self.slots = Slots(settings["network"]["genesis_seconds"], SLOT_SECONDS)
         target = settings["chains"][str(CHAIN_ID)]
-        self.chain = Chain(target["rpc"][0], self.slots, target["contracts"]["attestation_center"])
+        self.chain = MinedChain(target["rpc"][0], self.slots, target["contracts"]["attestation_center"])
         self.workload = Workload(self.chain, options.dir, instructions)
         self.nodes = {name: Node(name, options.dir, options.old, self.chain) for name in NAMES}
         self.workload.publish(options.old / "ditto-operator")

@@ -9,7 +9,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from chain import CHAIN_ID, MAX_REORG_BLOCKS, Chain
+from chain import CHAIN_ID, MAX_REORG_BLOCKS, MinedChain
 from endpoint import Endpoint
 from system import BRIDGE, ROOT, SUBNET, add_host, libfaketime, run
 
@@ -66,7 +66,7 @@ class Node:
 
     process: subprocess.Popen[bytes]
 
-    def __init__(self, name: str, directory: Path, binaries: Path, chain: Chain) -> None:
+    def __init__(self, name: str, directory: Path, binaries: Path, chain: MinedChain) -> None:
         self.name = name
         self.binaries = binaries
         self.config, self.log, self.clock, self.disk = (directory / f"{name}.{end}" for end in ("toml", "log", "clock", "disk"))

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import IntEnum
 from pathlib import Path
 
-from chain import CHAIN_ID, Chain, address
+from chain import CHAIN_ID, MinedChain, address
 from system import run
 
 # A balance that scripts read and report. A lying endpoint changes it.
@@ -44,7 +44,7 @@ class Transfer:
 
 
 class Workload:
-    def __init__(self, chain: Chain, directory: Path, instructions: str) -> None:
+    def __init__(self, chain: MinedChain, directory: Path, instructions: str) -> None:
         self.chain = chain
         self.directory = directory
         self.account, self.token = re.findall(r"for the account (0x\w+).*?token\s+(0x\w+)", instructions, re.DOTALL)[0]
