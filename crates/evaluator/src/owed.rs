@@ -59,10 +59,18 @@ pub struct Progress {
 }
 
 impl Progress {
+    /// Whether this run begins with the rest of an earlier run's list. Of the calls before the items, it repeats only the
+    /// redemption, because a grant's amount is for one run.
+    pub(crate) fn redeems_again(&self) -> bool {
+        let is_opened = self.handled.iter().any(Key::is_opening);
+        is_opened && !self.listed_until.is_empty() && !self.is_counted && !self.spent.has_redeemed
+    }
+
     /// The entry of a run's `additions` that tells the SDK which items to leave out.
     #[must_use]
     pub fn handled_keys(&self) -> Option<(String, Vec<String>)> {
-        let keys: Vec<String> = self.handled.iter().map(Key::to_string).collect();
+        let left_out = self.handled.iter().filter(|key| !(key.is_opening() && self.redeems_again()));
+        let keys: Vec<String> = left_out.map(Key::to_string).collect();
         (!keys.is_empty()).then(|| ("handled".to_owned(), keys))
     }
 }

@@ -47,12 +47,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let own = self.own_calls(&calls);
         let mut list = List::read(own).ok_or(Refusal::Script("bad_output"))?;
         // The SDK has left them out already, but a script can write its own markers.
-        list.items.retain(|item| !progress.handled.contains(&item.key));
-        // A run with many events has several lists, and its grant's amount is for all of them.
-        if progress.spent.has_redeemed
+        let redeems_again = progress.redeems_again();
+        list.items.retain(|item| !progress.handled.contains(&item.key) || (redeems_again && item.key.is_opening()));
+        let has_items = list.open() > 1;
+        // A run can have several lists, and a list several runs. Each run takes its grant's amount once.
+        if (progress.spent.has_redeemed || redeems_again)
             && let Some(opening) = list.items.first_mut().filter(|first| first.key.is_opening())
         {
-            opening.calls.retain(|call| !redeems_grant(call));
+            opening
+                .calls
+                .retain(|call| if redeems_again { has_items && redeems_grant(call) } else { !redeems_grant(call) });
             list.items.retain(|item| !item.calls.is_empty());
         }
         if !list.items.is_empty() && !progress.handled.is_empty() {
@@ -118,6 +122,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let items = within_call_data(&list.items);
         let tried = self.try_list(session, items).await?;
         let skips_failures = self.skips_failures();
+        // A list that is stuck must not take the grant's amount in every run.
+        let repeated = usize::from(first.key.is_opening() && self.progress().is_some_and(|it| it.redeems_again()));
         let mut steps = Vec::new();
         let mut spent = self.no_work().spent;
         let mut gas = 0;
@@ -150,7 +156,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             let skipped = fault.skipped(item.key.clone(), &item.calls, another_works);
             match skipped.filter(|_| skips_failures && !item.key.is_opening()) {
                 Some(skipped) => steps.push(Step::Skip(skipped)),
-                None if steps.is_empty() => return Err(fault.refusal.at(item.key.clone()).into()),
+                None if steps.len() <= repeated => return Err(fault.refusal.at(item.key.clone()).into()),
                 None => break,
             }
         }
