@@ -70,6 +70,9 @@ enum Command {
         source: Source,
         #[command(flatten)]
         options: doctor::DoctorOptions,
+        /// Also fail while the operator waits for voting power, or for the first slot that it may sign
+        #[arg(long)]
+        require_votes: bool,
     },
     /// Tools for authors: create, check, run, build and publish a workflow
     Workflow {
@@ -252,10 +255,10 @@ fn main() -> ExitCode {
 /// `false`: there was a problem, which has been printed.
 fn act(command: Command) -> anyhow::Result<bool> {
     match command {
-        Command::Doctor { source, options } => {
+        Command::Doctor { source, options, require_votes } => {
             return match source.entry_point()? {
                 Some(target) => doctor::run_alone(&options, &target, source.overrides()),
-                None => doctor::run(&options, source.loaded()),
+                None => doctor::run_with(&options, source.loaded(), require_votes),
             };
         }
         Command::Workflow { what: WorkflowTool::Author(what) } => return what.act(),

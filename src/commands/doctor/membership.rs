@@ -146,7 +146,7 @@ async fn absent(findings: &mut Findings, view: &OblsView<'_>, keys: &NodeKeys, c
         && set.by_key(&keys.consensus.public()).is_some()
     {
         let detail = format!("in set {newest}, which takes over from set {current} when it has settled");
-        findings.fail(SECTION, "registration", detail, WAIT);
+        findings.wait(SECTION, "registration", detail, WAIT);
         return false;
     }
     let (own, signer) = (keys.consensus.public(), keys.signer.address());
@@ -227,10 +227,10 @@ fn waiting(findings: &mut Findings, found: &OBLS::operatorOfReturn) {
         findings.fail(SECTION, what, "registered, and inactive: operator sets leave it out", fix);
     } else if found.member.power.is_zero() {
         let fix = "Nothing to fix here: the network's governance gives it power. Until then it only watches.";
-        findings.fail(SECTION, what, "registered, and without voting power yet", fix);
+        findings.wait(SECTION, what, "registered, and without voting power yet", fix);
     } else {
         let detail = format!("registered with voting power {}: the next operator set takes it in", found.member.power);
-        findings.fail(SECTION, what, detail, WAIT);
+        findings.wait(SECTION, what, detail, WAIT);
     }
 }
 

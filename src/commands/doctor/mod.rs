@@ -39,8 +39,18 @@ pub struct DoctorOptions {
 /// # Errors
 /// When the findings cannot be printed.
 pub fn run(options: &DoctorOptions, config: anyhow::Result<Loaded<OperatorConfig>>) -> anyhow::Result<bool> {
+    run_with(options, config, false)
+}
+
+/// As [`run`]. With `requires_votes`, it also fails during expected waits, such as that for voting power.
+#[doc(hidden)]
+pub fn run_with(
+    options: &DoctorOptions,
+    config: anyhow::Result<Loaded<OperatorConfig>>,
+    requires_votes: bool,
+) -> anyhow::Result<bool> {
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?;
-    Ok(show(&runtime.block_on(examine(config)), options.json))
+    Ok(show(&runtime.block_on(examine(config, requires_votes)), options.json))
 }
 
 /// The same for an executor of vaults' workflows that runs alone.
@@ -88,8 +98,8 @@ pub fn run_alone(
 }
 
 /// All findings, in the order of the sections.
-async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>) -> Vec<Finding> {
-    let mut findings = Findings::default();
+async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes: bool) -> Vec<Finding> {
+    let mut findings = Findings::new(requires_votes);
     let config = config::examine(&mut findings, config.map_err(|error| with_causes(&error)));
     sandbox::examine(&mut findings, config.as_ref().map(|config| &config.sandbox)).await;
     process::examine(&mut findings, config.as_ref());

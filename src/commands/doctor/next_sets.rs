@@ -83,7 +83,7 @@ pub async fn left(findings: &mut Findings, view: &OblsView<'_>, own: &PublicKey,
         Leaving::Over { .. } => format!(" To come back, `ditto-operator {back}`."),
         _ => String::new(),
     };
-    findings.warn(SECTION, "registration", leaving.to_string(), format!("{}{back}", leaving.advice()));
+    findings.wait(SECTION, "registration", leaving.to_string(), &format!("{}{back}", leaving.advice()));
     true
 }
 

@@ -33,9 +33,27 @@ pub struct Finding {
 
 /// Collects findings.
 #[derive(Debug, Default)]
-pub struct Findings(Vec<Finding>);
+pub struct Findings {
+    list: Vec<Finding>,
+    requires_votes: bool,
+}
 
 impl Findings {
+    /// With `requires_votes`, every [`Self::wait`] is a failure.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn new(requires_votes: bool) -> Self {
+        Self { list: Vec::new(), requires_votes }
+    }
+
+    /// Adds an expected wait during which votes do not count. By default it is a warning, because installation scripts
+    /// run `doctor` right after they register or start an operator.
+    #[doc(hidden)]
+    pub fn wait(&mut self, section: &'static str, what: impl Into<String>, detail: impl Into<String>, fix: &str) {
+        let status = if self.requires_votes { Status::Fail } else { Status::Warn };
+        self.add(section, what.into(), status, detail.into(), Some(fix.to_owned()));
+    }
+
     /// Adds a finding without a problem.
     pub fn ok(&mut self, section: &'static str, what: impl Into<String>, detail: impl Into<String>) {
         self.add(section, what.into(), Status::Ok, detail.into(), None);
@@ -70,18 +88,18 @@ impl Findings {
 
     /// Adds an existing finding.
     pub fn take(&mut self, finding: Finding) {
-        self.0.push(finding);
+        self.list.push(finding);
     }
 
     fn add(&mut self, section: &'static str, what: String, status: Status, detail: String, fix: Option<String>) {
         // Users paste findings where others can read them.
         let shown = |text: String| without_keys(&text).into_owned();
-        self.0.push(Finding { section, what: shown(what), status, detail: shown(detail), fix: fix.map(shown) });
+        self.list.push(Finding { section, what: shown(what), status, detail: shown(detail), fix: fix.map(shown) });
     }
 
     /// Returns all findings.
     #[must_use]
     pub fn list(self) -> Vec<Finding> {
-        self.0
+        self.list
     }
 }

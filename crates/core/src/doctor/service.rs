@@ -3,6 +3,7 @@
 use ditto_runtime::internal::Condition;
 
 use super::finding::Findings;
+use super::ports::{NOT_IN_THE_SET, SIGNS_SOON};
 use crate::telemetry::status::Status;
 
 const SECTION: &str = "ports";
@@ -30,6 +31,10 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
             let detail =
                 "its node does not answer or has no new block, and it can do nothing without: see \"chains\" below";
             findings.skip(SECTION, what, detail);
+        } else if reason.starts_with(NOT_IN_THE_SET) {
+            findings.wait(SECTION, what, reason, "\"registration\" below shows why it has no voting power.");
+        } else if reason.starts_with(SIGNS_SOON) {
+            findings.wait(SECTION, what, reason, "Nothing to fix here: check again in that slot.");
         } else {
             findings.fail(SECTION, what, reason, fix_of_failure(name, status, follows_chain));
         }
@@ -97,20 +102,22 @@ fn is_of_chain(check: &str) -> bool {
 mod tests {
     use super::*;
     use crate::doctor::Status as Finds;
-    use crate::doctor::ports::{NOT_IN_THE_SET, SIGNS_SOON};
     use crate::telemetry::STARTING;
     use crate::telemetry::status::CheckStatus;
 
     #[test]
-    fn a_service_that_is_not_ready_fails_whatever_the_reason() {
+    fn a_service_that_is_not_ready_fails_unless_it_is_expected_to_wait() {
         for reason in [NOT_IN_THE_SET, SIGNS_SOON, STARTING, "a cause of a later release"] {
             let check = CheckStatus { ready: false, reason: Some(reason.to_owned()), since_seconds: START_SECONDS };
             let status = Status { checks: [("any".to_owned(), check)].into(), ..Status::default() };
-            let mut findings = Findings::default();
-            examine(&mut findings, "operator", &status, true);
-            let found = findings.list();
-            assert_eq!(found[0].status, Finds::Fail);
-            assert!(found[0].detail.contains(reason), "{found:?}");
+            for requires_votes in [false, true] {
+                let mut findings = Findings::new(requires_votes);
+                examine(&mut findings, "operator", &status, true);
+                let found = findings.list();
+                let may_wait = !requires_votes && [NOT_IN_THE_SET, SIGNS_SOON].contains(&reason);
+                assert_eq!(found[0].status, if may_wait { Finds::Warn } else { Finds::Fail });
+                assert!(found[0].detail.contains(reason), "{found:?}");
+            }
         }
     }
 

@@ -106,7 +106,7 @@ pub fn a_controller_registers_once_and_changes_its_signer_on_request(shared: &Sh
     assert_eq!(registered.signer, address(signer));
     // The remaining step is not the operator's.
     let report = diagnosis(shared, &config);
-    assert!(report.contains("fail") && report.contains("without voting power yet"), "{report}");
+    assert!(report.contains("warn") && report.contains("without voting power yet"), "{report}");
     refused(&operator(&config, Some(&hex), &["register", "--send", "--yes"]), "is registered already");
 
     // The same key from a file. The configured signer is already registered; another one is not.
