@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
-use chrono::{DateTime, SecondsFormat};
 use clap::Args;
 
 use crate::chain::items::Runs;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::model::decoder::Decoder;
+use crate::model::units::timestamp;
 
 /// Spreadsheets read a file as UTF-8 only if it begins with this.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -54,12 +54,6 @@ pub(crate) async fn write(
         format!("{} lacks the runs before block {block}: the endpoint returns too few logs at once", path.display())
     };
     Ok(runs.searched_from.map(warning))
-}
-
-/// A Unix time in the form of RFC 3339.
-pub(crate) fn timestamp(seconds: u64) -> String {
-    let time = i64::try_from(seconds).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
-    time.unwrap_or_default().to_rfc3339_opts(SecondsFormat::Secs, true)
 }
 
 /// Keeps a spreadsheet from evaluating a key as a formula.

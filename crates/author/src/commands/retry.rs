@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::U256;
-use anstream::println;
+use anstream::{eprintln, println};
 use anyhow::{Context, ensure};
 use chrono::{DateTime, Utc};
 use clap::{Args, Subcommand};
@@ -23,11 +23,10 @@ use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
 use crate::chain::simulator::Assumed;
 use crate::chain::{nodes, revision};
-use crate::commands::items_csv::timestamp;
 use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
-use crate::model::units::counted;
+use crate::model::units::{counted, timestamp};
 use crate::trial::report;
 
 /// Most items of one transaction. Their guard is a contract's initcode, which has at most 48 KiB (EIP-3860).
@@ -91,6 +90,9 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
         known.units.learn(&network.rpc, network.block.hash, called).await;
         show(&choice, &known);
     }
+    if found.for_operators().events().next().is_none() {
+        warn_of_later_runs(&choice, &all);
+    }
     if choice.paid.is_empty() {
         ensure!(
             choice.left.is_empty(),
@@ -103,8 +105,12 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let mut calls = revision::each_once(&network, account, &payments).await?;
     calls.extend(choice.paid.iter().flat_map(|(_, calls)| calls.iter().cloned()));
     let what = format!("pay {} of workflow {}", counted(choice.paid.len(), "skipped item"), found.id);
-    let next = match choice.left.len() {
+    let unpaid = runs.iter().map(|run| run.count("skipped")).sum::<usize>() - choice.paid.len();
+    let next = match unpaid {
         0 => "No skipped item of this run is left.".to_owned(),
+        left if choice.left.is_empty() => {
+            format!("{} left, which `--item` did not select.", counted(left, "skipped item"))
+        }
         left => format!("{} left; run this again when that has changed.", counted(left, "skipped item")),
     };
     let paid: Vec<String> = choice.paid.iter().map(|(item, _)| item.key.to_string()).collect();
@@ -224,6 +230,20 @@ fn is_within(spent: &Spent, calls: &[Call], policy: &Policy, limits: &Limits) ->
             <= limits.budgets[index].maxPerOperation
     };
     value <= policy.maxValuePerOp && amounts.iter().enumerate().all(fits)
+}
+
+/// Only the owner knows whether a later run's item with the same key was another payment, as in a payroll.
+fn warn_of_later_runs(choice: &Choice<'_>, all: &Runs) {
+    for (item, _) in &choice.paid {
+        let mut later = all.runs.iter().flat_map(|run| &run.items).filter(|other| other.block > item.block);
+        if let Some(other) = later.find(|other| other.key == item.key && other.skipped.is_none()) {
+            let key = item.key.to_string();
+            let transaction = other.transaction;
+            eprintln!(
+                "{WARNING}warning{WARNING:#}: a later run executed {key:?} in {transaction}. This pays it in addition"
+            );
+        }
+    }
 }
 
 fn show(choice: &Choice<'_>, known: &Decoder) {

@@ -171,6 +171,9 @@ fn show(network: &Network, full: &FullStatus) {
         _ => {}
     }
     match network.schedule {
+        Some(_) if status.executed == 0 && status.executed_earlier > 0 => {
+            entry("executed", "no run began under this version")
+        }
         Some(_) if status.executed == 0 => entry("executed", "never yet"),
         Some(_) => entry("executed", &times(status.executed)),
         None => entry("executed", "not known without the network's slots ([network])"),
@@ -237,11 +240,11 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
     if losses.skipped.len() > SKIPPED {
         entry("", &format!("and {} more; `--csv FILE` lists all", losses.skipped.len() - SKIPPED));
     }
-    if !losses.skipped.is_empty() {
-        entry(
-            "",
-            &format!("to pay them: ditto-operator workflow retry {}{} --key FILE", status.workflow, network.flags),
-        );
+    let mut selections: Vec<&str> = losses.skipped.iter().map(|item| item.retry_flags.as_str()).collect();
+    selections.dedup();
+    for flags in selections {
+        let command = format!("ditto-operator workflow retry {}{flags}{} --key FILE", status.workflow, network.flags);
+        entry("", &format!("to pay them: {command}"));
     }
     for loss in &losses.given_up {
         entry("given up", &format!("{BAD}{}{BAD:#}", loss.text));

@@ -338,14 +338,23 @@ impl<'a> Watcher<'a> {
             self.well &= now.is_empty();
             let id = status.found.id;
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
+            let subject = format!("workflow {id}{name}");
+            // A run also stops being overdue when it expires.
+            let was_missed = open.has(id, Kind::Missed);
+            if was_missed && now.is_empty() {
+                self.searched.remove(&id);
+            }
+            let losses = self.losses(network, status, &subject, open).await;
+            let has_given_up = losses.iter().any(|loss| loss.message.trouble == Some(Kind::Missed));
             let well = match status.state {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
+                _ if has_given_up => "is no longer overdue, but work was given up",
                 _ => "is well again",
             };
-            let changes = open.update(Some(id), (&format!("workflow {id}{name}"), well), now);
+            let changes = open.update(Some(id), (&subject, well), now);
             messages.extend(notifications(changes, &status.diagnostics));
-            messages.extend(self.losses(network, status, &format!("workflow {id}{name}"), open).await);
+            messages.extend(losses);
             let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
             let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
@@ -379,7 +388,8 @@ impl<'a> Watcher<'a> {
         if status.state == State::Cancelled || self.searched.get(&id) == Some(&seen) {
             return Vec::new();
         }
-        let losses = Losses::of(network, status, Some(&self.options.rpc), &self.nearby.known).await;
+        let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue);
+        let losses = Losses::of(network, status, Some(&self.options.rpc), &self.nearby.known, is_overdue).await;
         if !losses.is_incomplete {
             self.searched.insert(id, seen);
         }
@@ -388,13 +398,16 @@ impl<'a> Watcher<'a> {
             let first = &of_run[0];
             let text = format!(
                 "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
-                 all, and `workflow retry {id}` pays them",
+                 all, and `workflow retry {id}{}` pays them",
                 counted(of_run.len(), "item"),
                 date(first.due),
                 first.key,
                 first.reason.replace(char::is_control, " "),
+                first.retry_flags,
             );
-            let message = open.once(id, &format!("skipped {}", first.due), Kind::Failed, text);
+            // A later operation of the run may skip further items.
+            let what = format!("skipped {} {}", first.due, first.skipped_in_run);
+            let message = open.once(id, &what, Kind::Failed, text);
             messages.extend(with_codes(message, &[Code::ItemsSkipped]));
         }
         for loss in &losses.given_up {

@@ -57,7 +57,12 @@ impl Open {
         messages.map(|(trouble, text)| Message { workflow, vault: None, trouble, text }).collect()
     }
 
-    /// The same for a workflow of a vault.
+    /// Whether this problem of a workflow is open.
+    pub(crate) fn has(&self, workflow: WorkflowId, kind: Kind) -> bool {
+        self.0.get(&workflow.to_string()).is_some_and(|kinds| kinds.contains(&kind))
+    }
+
+    /// As [`Self::update`], for a workflow of a vault.
     pub fn update_vault(&mut self, vault: Address, id: U256, now: Vec<(Kind, String)>) -> Vec<Message> {
         let name = format!("workflow {id} of vault {vault}");
         let messages = self.changes(format!("{vault}/{id}"), (&name, "is well again"), now).into_iter();

@@ -203,7 +203,8 @@ impl Steps {
 }
 
 async fn upload_gas(intent: &Intent, storage: StoragePrice, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
-    const REMEDY: &str = "`publish = \"compiled\"` leaves types and comments out";
+    const REMEDY: &str =
+        "`publish = \"compiled\"` leaves types and comments out, and a list of payments can be split between workflows";
     let (what, estimate) = (intent.what.trim_start_matches("publish "), gas::content(storage, intent.data.len()));
     // Under Glamsterdam, gas for state does not count towards the cap.
     if estimate > TRANSACTION_GAS && !storage.is_dear() {
@@ -213,7 +214,9 @@ async fn upload_gas(intent: &Intent, storage: StoragePrice, payer: &Payer, known
             grouped(TRANSACTION_GAS)
         );
     }
-    payer.estimate(intent).await.map_err(|error| match would_fail(&intent.what, error, known) {
+    // The endpoint's estimate gets a margin, which must not lift it above the cap.
+    let cap = if storage.is_dear() { u64::MAX } else { TRANSACTION_GAS };
+    payer.estimate(intent).await.map(|gas| gas.min(cap)).map_err(|error| match would_fail(&intent.what, error, known) {
         error if estimate <= TRANSACTION_GAS => error,
         error => error.context(format!(
             "storing {what} takes about {} gas, more than the endpoint or a block allows. {REMEDY}",

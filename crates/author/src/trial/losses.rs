@@ -14,7 +14,7 @@ use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::model::units::{counted, date};
+use crate::model::units::{counted, date, timestamp};
 use crate::trial::attempt;
 use crate::trial::overdue::patience;
 
@@ -58,6 +58,12 @@ pub(crate) struct SkippedItem {
     pub key: String,
     pub code: &'static str,
     pub reason: String,
+    /// The flags with which `workflow retry` selects its run, each after a space.
+    #[serde(skip)]
+    pub retry_flags: String,
+    /// The number of items that its run has skipped so far, including those that were paid later.
+    #[serde(skip)]
+    pub skipped_in_run: usize,
 }
 
 #[derive(Debug, Serialize)]
@@ -71,12 +77,14 @@ pub(crate) struct Loss {
 }
 
 impl Losses {
-    /// With `nodes`, expired events are reported only if the script acts on them.
+    /// With `nodes`, expired events are reported only if the script acts on them. `is_overdue` says that the
+    /// script is known to have had work at its latest due time.
     pub(crate) async fn of(
         network: &Network,
         status: &WorkflowStatus,
         nodes: Option<&[RpcFlag]>,
         known: &Decoder,
+        is_overdue: bool,
     ) -> Self {
         let mut losses = Self::default();
         let chains = match Chains::open(network, &status.found).await {
@@ -101,6 +109,8 @@ impl Losses {
             // Any other script may have had nothing to do.
             if declared_calls(&code).is_some() || losses.progress.is_some() {
                 losses.given_up.extend(ends.iter().filter_map(|end| due_times(network, &chains, *end)));
+            } else if is_overdue {
+                losses.given_up.extend(due_times(network, &chains, chains.slot));
             }
             return losses;
         }
@@ -108,7 +118,7 @@ impl Losses {
             return Self { is_incomplete: true, ..losses };
         };
         for end in ends {
-            let Some(expired) = expired_before(&chains, end).await else {
+            let Some(Expired { events: expired, listed, open_items }) = expired_before(&chains, end).await else {
                 losses.is_incomplete = true;
                 continue;
             };
@@ -119,7 +129,7 @@ impl Losses {
                 continue;
             }
             let from = chains.time_of(first).await.unwrap_or_default();
-            let text = format!(
+            let mut text = format!(
                 "{} expired without a run, from {} (block {} of chain {}) to block {} of chain {}",
                 counted(expired.len(), "event"),
                 date(from),
@@ -128,6 +138,16 @@ impl Losses {
                 last.block_number,
                 last.chain_id,
             );
+            if listed > 0 {
+                text += &format!(
+                    ". Some are paid: the list for the first {listed} was executed except for {}. Check `workflow status \
+                     --csv FILE` before you pay any by hand",
+                    counted(open_items as usize, "item")
+                );
+            }
+            if let Some(progress) = losses.progress.as_mut().filter(|_| end == chains.slot) {
+                progress.finished = true;
+            }
             losses.given_up.push(Loss { code: "events", count: expired.len() as u64, from, text });
         }
         losses
@@ -139,7 +159,7 @@ impl Losses {
             let message =
                 format!("it skipped {} in the run that was due at {}", counted(of_run.len(), "item"), date(due));
             let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", of_run.len());
-            skipped.command(Join::Semicolon, "`workflow retry` pays them")
+            skipped.command(Join::Semicolon, format!("`workflow retry{}` pays them", of_run[0].retry_flags))
         });
         let given_up = |loss: &Loss| {
             Code::GivenUp.warning(&loss.text).with("what", loss.code).with("count", loss.count).with("from", loss.from)
@@ -150,15 +170,27 @@ impl Losses {
     fn add_runs(&mut self, chains: &Chains<'_>, status: &WorkflowStatus, runs: &Runs, known: &Decoder) {
         self.is_incomplete |= runs.searched_from.is_some();
         let is_finished = |run: &Run| status.unfinished.is_none_or(|unfinished| unfinished.first != run.first);
+        let has_events = chains.workflow.events().next().is_some();
+        let latest = runs.runs.iter().rfind(|run| !run.items.is_empty()).map(|run| run.first);
         for run in &runs.runs {
             let due = chains.rules.schedule().start_seconds(run.due);
+            let skipped_in_run = run.items.len() - run.count("executed");
+            let is_default = has_events || latest == Some(run.first);
+            let retry_flags = if is_default { String::new() } else { format!(" --due {}", timestamp(due)) };
             for item in run.items.iter().filter(|item| !item.is_paid_later) {
                 let Some(skipped) = &item.skipped else { continue };
                 let code = skipped.failure.code();
-                self.skipped.push(SkippedItem { due, key: item.key.to_string(), code, reason: item.reason(known) });
+                self.skipped.push(SkippedItem {
+                    due,
+                    key: item.key.to_string(),
+                    code,
+                    reason: item.reason(known),
+                    retry_flags: retry_flags.clone(),
+                    skipped_in_run,
+                });
             }
             // The items of events wait for the next run.
-            if run.open > 0 && is_finished(run) && chains.workflow.events().next().is_none() {
+            if run.open > 0 && is_finished(run) && !has_events {
                 let open = counted(run.open as usize, "item");
                 let text = match status.state {
                     State::Cancelled => format!(
@@ -215,14 +247,26 @@ fn beginnings(chains: &Chains<'_>) -> Vec<Slot> {
     beginnings
 }
 
+#[derive(Default)]
+struct Expired {
+    events: Vec<Event>,
+    /// The number of them for which the script had returned a list that was partly executed.
+    listed: usize,
+    /// The number of that list's items that were not handled.
+    open_items: u64,
+}
+
 /// The events that had expired unhandled when this slot began.
-async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Option<Vec<Event>> {
+async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Option<Expired> {
     let at = if slot == chains.slot { chains.now() } else { chains.before(slot) };
     if !at.edition.rules().cursors {
-        return Some(Vec::new());
+        return Some(Expired::default());
     }
     let past = at.past(&chains.workflow).await.ok()?;
-    at.expired_events(&chains.workflow, &past).await.ok()
+    let events = at.expired_events(&chains.workflow, &past).await.ok()?;
+    let part = past.part();
+    let listed = events.iter().filter(|event| part.is_some_and(|part| part.listed_until.has_passed(event))).count();
+    Some(Expired { events, listed, open_items: part.map_or(0, |part| part.left) })
 }
 
 /// Whether the script has nothing to do for these events.

@@ -112,7 +112,10 @@ pub(super) async fn due_at(
 pub(super) fn diagnostic(since: u64, has_begun: bool, causes: &[String]) -> Diagnostic {
     let (lead, later) = match has_begun {
         true => (format!("has not continued its run since {}", date(since)), ""),
-        false => (format!("was due at {} but did not run", date(since)), ". A later attempt may still make the run"),
+        false => (
+            format!("was due at {} but did not run", date(since)),
+            ". Operators retry a run until it expires (`late_hours`)",
+        ),
     };
     let overdue = |why: &str| Code::Overdue.error(format!("{lead}: {why}")).with("since", since);
     if causes.is_empty() {

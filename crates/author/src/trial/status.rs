@@ -198,7 +198,7 @@ impl FullStatus {
             (None, None) => None,
         };
         let losses = match with_losses {
-            true => Losses::of(network, &status, nodes.map(Vec::as_slice), &known).await,
+            true => Losses::of(network, &status, nodes.map(Vec::as_slice), &known, missed.is_some()).await,
             false => Losses::default(),
         };
         let (feeds, mut warnings) = outside_data(network, &status).await;

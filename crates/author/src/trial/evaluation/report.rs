@@ -46,6 +46,10 @@ pub(crate) async fn check_calls(
     if let Some(list) = &list {
         let tries_all = tried.len() == list.items.iter().map(|item| item.calls.len()).sum::<usize>();
         add_whole_list(&mut checked, manifest, (list, tries_all), policy, known, context).await;
+        if !tries_all && matches!(evaluation, Some(Evaluation::Refused(_))) {
+            // One item's cost says nothing about the run's.
+            checked.cost = None;
+        }
     }
     let Some(evaluated) = evaluated else { return checked };
     match &evaluated.evaluation {
@@ -186,7 +190,7 @@ pub(crate) fn in_words(refusal: &Refusal, known: &Decoder) -> String {
         Refusal::At { key, cause } if !key.is_opening() => {
             let is_own = matches!(**cause, Refusal::Reverts { .. } | Refusal::ReturnsFalse { .. });
             let remedy = if is_own {
-                ". With `on_failure = \"skip\"`, it passes a failure that the others do not share"
+                ". An item is skipped only with `on_failure = \"skip\"`, and only if the other items do not fail likewise"
             } else {
                 ""
             };
