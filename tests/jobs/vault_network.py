@@ -1,30 +1,20 @@
-"""A network with the preset `base`, and standalone executors whose endpoints are far away."""
+"""A network with a public chain's preset, and standalone executors whose endpoints are far away."""
 
-import os
 import re
-import secrets
-import socket
 import threading
 import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from base_chain import ANVIL_OPTIONS, BaseChain
-from chain import HTTP, address
+from chain import address
 from delay import Delay
-from evm import ANVIL, CAST, ETHER, calldata, fund
-from processes import Processes
-from system import ROOT, run
+from evm import ANVIL, ETHER, calldata
+from paced_chain import PacedChain, Preset
+from processes import Processes, free_port, is_ready
+from system import ROOT
 
-# Turns of 16 seconds, where the preset has 96, so that several pass in a short run.
-TURN_BLOCKS = 80
 # The chain begins in the past, because anvil gives each block of the setup a second of its own.
 SETUP_SECONDS = 600
-
-
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
 
 
 @dataclass(frozen=True)
@@ -35,11 +25,12 @@ class Executor:
 
 
 class VaultNetwork(Processes):
-    chain: BaseChain
+    chain: PacedChain
     entry_point: str
 
-    def __init__(self, binaries: Path, directory: Path) -> None:
+    def __init__(self, binaries: Path, directory: Path, preset: Preset) -> None:
         super().__init__(directory)
+        self.preset = preset
         self.binaries = binaries
         self.executors: list[Executor] = []
 
@@ -47,15 +38,15 @@ class VaultNetwork(Processes):
         (self.directory / "home").mkdir()
         (self.directory / "node_modules").symlink_to(ROOT / "node_modules")
         genesis = str(int(time.time()) - SETUP_SECONDS)
-        self.start("anvil", ANVIL, "--host", "127.0.0.1", "--port", "0", "--timestamp", genesis, *ANVIL_OPTIONS.split())
+        self.start("anvil", ANVIL, "--host", "127.0.0.1", "--port", "0", "--timestamp", genesis, *self.preset.anvil_options())
         listening = self.wait_for("the chain", lambda: re.search(r"Listening on (\S+)\n", self.log("anvil")))
-        self.chain = BaseChain(f"http://{listening[1]}")
+        self.chain = PacedChain(f"http://{listening[1]}", self.preset)
         self.environment["DITTO_NODE_URL"] = self.chain.url
         keys = ("--founder", self.new_key("founder"), "--aggregator", self.new_key("submitter"))
         bootstrap = f"/ip4/127.0.0.1/tcp/{free_port()}"
-        self.command("network", "init", "--preset", "base", "--name", "vaults", *keys, "--bootstrap", bootstrap)
+        self.command("network", "init", "--preset", self.preset.name, "--name", "vaults", *keys, "--bootstrap", bootstrap)
         file = self.directory / "network.toml"
-        file.write_text(re.sub(r"(?m)^slot_blocks = \d+", f"slot_blocks = {TURN_BLOCKS}", file.read_text()))
+        file.write_text(re.sub(r"(?m)^slot_blocks = \d+", f"slot_blocks = {self.preset.turn_blocks}", file.read_text()))
         self.command("network", "apply", "--key", "founder", "--yes")
         self.entry_point = self.command("network", "address", "DittoEntryPoint").strip()
 
@@ -97,23 +88,13 @@ class VaultNetwork(Processes):
         return next((executor for executor in self.executors if executor.signer == signer), None)
 
     def is_ready(self, executor: Executor) -> bool:
-        try:
-            with HTTP.open(f"http://{executor.listen}/health/ready", timeout=5):
-                return True
-        except OSError:
-            return False
+        return is_ready(f"http://{executor.listen}")
 
     def command(self, program: str, *arguments: str) -> str:
         return self.output_of(self.binaries / f"ditto-{program}", *arguments)
 
     def new_key(self, name: str) -> str:
-        """Writes a funded key, which is also valid for BLS, and returns its address."""
-        secret = f"01{secrets.token_hex(31)}"
-        with open(os.open(self.directory / name, os.O_WRONLY | os.O_CREAT, 0o600), "w") as file:
-            file.write(secret)
-        holder = run(CAST, "wallet", "address", secret).strip().lower()
-        fund(self.chain, holder)
-        return holder
+        return self.write_key(self.directory / name, self.chain)
 
     def secret(self, name: str) -> str:
         return (self.directory / name).read_text()

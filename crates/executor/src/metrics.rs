@@ -25,6 +25,7 @@ pub fn describe() {
     describe_gauge!("ditto_executor_balance_wei", "Balance of the executor's signer, in wei.");
     describe_counter!("ditto_executor_transactions_total", "Transactions sent, by purpose, replacements included.");
     describe_counter!("ditto_executor_runs_total", "Workflows in confirmed transactions, by result.");
+    describe_counter!("ditto_executor_takeovers_total", "Turns of other executors that this one has taken over.");
     describe_counter!("ditto_executor_earned_gwei_total", "Gwei that vaults paid for confirmed runs.");
     describe_counter!("ditto_executor_spent_gwei_total", "Gwei that confirmed transactions cost.");
     for result in RESULTS {
@@ -36,6 +37,7 @@ pub fn describe() {
     for result in ["succeeded", "failed", "refused"] {
         counter!("ditto_executor_runs_total", "result" => result).increment(0);
     }
+    counter!("ditto_executor_takeovers_total").increment(0);
     counter!("ditto_executor_earned_gwei_total").increment(0);
     counter!("ditto_executor_spent_gwei_total").increment(0);
 }

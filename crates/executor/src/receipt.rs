@@ -6,8 +6,8 @@ use ditto_tx::Receipt;
 
 use crate::contracts::DittoEntryPoint::{
     DittoEntryPointCredited as Credited, DittoEntryPointExecutorPaid as Paid, DittoEntryPointGasUnpaid as Unpaid,
-    DittoEntryPointPrefundRefused as Refused, DittoEntryPointWorkflowFailed as Failed,
-    DittoEntryPointWorkflowSuccess as Succeeded,
+    DittoEntryPointPrefundRefused as Refused, DittoEntryPointTurnTakenOver as TakenOver,
+    DittoEntryPointWorkflowFailed as Failed, DittoEntryPointWorkflowSuccess as Succeeded,
 };
 use crate::contracts::Workflow;
 use crate::selection::Mined;
@@ -48,6 +48,12 @@ impl TxOutcome {
         }
         outcome
     }
+}
+
+/// The number of turns that a transaction took over.
+pub(crate) fn takeovers(receipt: &Receipt, entry_point: Address) -> u64 {
+    let own = receipt.logs.iter().filter(|log| log.address == entry_point);
+    own.filter(|log| log.topics.first() == Some(&TakenOver::SIGNATURE_HASH)).count() as u64
 }
 
 /// What a transaction shows about its vaults.

@@ -352,6 +352,7 @@ impl Transactions {
         {
             counter!("ditto_executor_runs_total", "result" => result).increment(workflows.len() as u64);
         }
+        counter!("ditto_executor_takeovers_total").increment(receipt::takeovers(receipt, self.node.entry_point));
         // In wei, a counter of 64 bits would overflow after 18 ether.
         let gwei = |wei: U256| (wei / U256::from(1_000_000_000)).saturating_to::<u64>();
         counter!("ditto_executor_earned_gwei_total").increment(gwei(outcome.earned));

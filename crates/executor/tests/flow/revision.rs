@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::ChainConfig;
-use ditto_core::telemetry::Readiness;
+use ditto_core::telemetry::{Readiness, measured};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::service::Executor;
 use ditto_harness::executor::{CHAIN, Fixture, GWEI, OWNER};
@@ -14,6 +14,8 @@ use crate::{LATER, PAYEE};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unused_turn_is_taken_over_and_its_executor_is_not_judged_idle() {
+    let takeovers = || measured("ditto_executor_takeovers_total", &[]);
+    let before = takeovers();
     let fixture = Fixture::new(2).await;
     let directory = tempfile::tempdir().unwrap();
     fixture.vault(PAYEE, LATER, 100 * GWEI).await;
@@ -35,6 +37,7 @@ async fn an_unused_turn_is_taken_over_and_its_executor_is_not_judged_idle() {
     fixture.mine_until("the turn is over", async || fixture.anvil.number().await > last).await;
     assert_eq!((fixture.anvil.balance(PAYEE).await, working.totals().succeeded), (U256::ONE, 1));
     assert_eq!(fixture.idle(&working.records).await, []);
+    fixture.mine_until("the takeover is counted", async || takeovers() > before).await;
 }
 
 /// One owner moves between two payments, as in docs/upgrading.md. Another stays.

@@ -185,7 +185,8 @@ impl Executors {
             )
         });
         let message = unprofitable_terms(&self.now, &self.fees).or(too_dear)?;
-        Some(Code::FeeCap.error(message).with("needed_wei", self.fees.max.to_string()))
+        let too_high = Code::FeeCap.error(message).with("needed_wei", self.fees.max.to_string());
+        Some(too_high.remedy(Join::Sentence, "It runs when the price of gas has fallen"))
     }
 
     /// The prefund that a vault sends the entry point for this gas limit, at the executors' price. 0 for an unknown
@@ -267,7 +268,9 @@ fn explained(reason: &[u8], known: &Decoder) -> Option<Diagnostic> {
             Amount(gasPrice),
             Amount(maxGasPrice)
         );
-        Code::FeeCap.error(message).with("cap_wei", maxGasPrice.to_string()).with("needed_wei", gasPrice.to_string())
+        let too_low = Code::FeeCap.error(message).with("cap_wei", maxGasPrice.to_string());
+        let remedy = "Wait for a lower price, or cancel it and schedule the remaining runs with a higher limit";
+        too_low.with("needed_wei", gasPrice.to_string()).remedy(Join::Sentence, remedy)
     } else if PrefundTooLow::abi_decode(reason).is_ok() {
         Code::NoGasFunds.error("the vault refuses to pay, and does not say why")
     } else if NotRunnable::abi_decode(reason).is_ok() {
@@ -298,7 +301,8 @@ mod tests {
         let too_expensive = GasPriceTooHigh { gasPrice: gwei(3), maxGasPrice: gwei(2) }.abi_encode();
         assert_eq!(
             result_of(too_expensive),
-            "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei"
+            "executors offer up to 3 gwei for a unit of gas now, and its limit is 2 gwei. Wait for a lower price, or cancel \
+             it and schedule the remaining runs with a higher limit"
         );
         assert_eq!(result_of(Revert::from("closed").abi_encode()), "the run reverts: \"closed\"");
     }
