@@ -1,9 +1,7 @@
 """What all jobs do: publish with the public commands, and judge by balances."""
 
 import json
-import os
 import re
-import secrets
 import shutil
 import time
 from abc import ABC, abstractmethod
@@ -14,9 +12,9 @@ from pathlib import Path
 from typing import Any
 
 from chain import CHAIN_ID
-from evm import CAST, Failure, Sender, Token, fund
+from evm import Failure, Sender, Token, fund
 from safe import Safe
-from system import ROOT, run
+from system import ROOT
 
 from network import SLOT_SECONDS, Network
 
@@ -98,11 +96,8 @@ class Job(ABC):
         return json.loads(self.command(*arguments, "--json"))
 
     def new_key(self, name: str) -> Path:
-        secret = secrets.token_hex(32)
         file = self.directory / f"{name}.key"
-        with open(os.open(file, os.O_WRONLY | os.O_CREAT, 0o600), "w") as content:
-            content.write(secret)
-        fund(self.network.chain, run(CAST, "wallet", "address", secret).strip())
+        self.network.write_key(file, self.network.chain)
         return file
 
     def new_owner(self, name: str = "owner") -> Owner:

@@ -14,11 +14,11 @@ import time
 import tomllib
 from pathlib import Path
 
-from chain import CHAIN_ID, HTTP, Chain
+from chain import CHAIN_ID, Chain
 from delay import Delay
 from evm import ANVIL, CAST, block, fund
 from nodes import children, status
-from processes import START_SECONDS, Processes
+from processes import START_SECONDS, Processes, is_ready
 from system import run
 
 HOUR = 3600
@@ -163,11 +163,7 @@ class Network(Processes):
         return f"http://{tomllib.loads((self.files / f'{name}.toml').read_text())[table]['listen']}"
 
     def is_ready(self, name: str) -> bool:
-        try:
-            with HTTP.open(f"{self.listens(name, 'telemetry')}/health/ready", timeout=5):
-                return True
-        except OSError:
-            return False
+        return is_ready(self.listens(name, "telemetry"))
 
     def workflow(self, *arguments: str | Path) -> subprocess.CompletedProcess[str]:
         """Runs an author's command, at a priority that leaves the nodes their time."""

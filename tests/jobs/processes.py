@@ -2,8 +2,10 @@
 
 import contextlib
 import os
+import secrets
 import shutil
 import signal
+import socket
 import subprocess
 import threading
 import time
@@ -11,14 +13,28 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import TypeVar
 
-from evm import Failure
-from system import ROOT
+from chain import HTTP, Chain
+from evm import CAST, Failure, fund
+from system import ROOT, run
 
 START_SECONDS = 300
 COMMAND_SECONDS = 600
 STOP_SECONDS = 20
 
 Found = TypeVar("Found")
+
+
+def free_port() -> int:
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        return int(server.getsockname()[1])
+
+
+def is_ready(url: str) -> bool:
+    try:
+        with HTTP.open(f"{url}/health/ready", timeout=5):
+            return True
+    except OSError:
+        return False
 
 
 class Processes:
@@ -59,6 +75,16 @@ class Processes:
             timeout=COMMAND_SECONDS,
             check=False,
         )
+
+    @staticmethod
+    def write_key(file: Path, chain: Chain) -> str:
+        """Writes a funded key, which is also valid for BLS, and returns its address."""
+        secret = f"01{secrets.token_hex(31)}"
+        with open(os.open(file, os.O_WRONLY | os.O_CREAT, 0o600), "w") as content:
+            content.write(secret)
+        holder = run(CAST, "wallet", "address", secret).strip().lower()
+        fund(chain, holder)
+        return holder
 
     def log(self, name: str) -> str:
         return (self.directory / f"{name}.log").read_text(errors="replace")

@@ -8,14 +8,18 @@ PRICE = 10 * DOLLAR
 
 
 class Shop:
-    def __init__(self, job: Job) -> None:
+    def __init__(self, job: Job, funds: int = FUNDS) -> None:
         self.job = job
         self.owner = job.new_owner()
         self.token = Token(job.sender)
         self.address = job.sender.deploy("Shop")
-        self.token.mint([self.owner.account], FUNDS)
         # The balances once all orders are paid.
-        self.settled = {self.owner.account: FUNDS}
+        self.settled = {self.owner.account: 0}
+        self.fund(funds)
+
+    def fund(self, amount: int) -> None:
+        self.token.mint([self.owner.account], amount)
+        self.settled[self.owner.account] += amount
 
     def publish(self, replacements: dict[str, str]) -> None:
         project = self.job.copy_example(self.owner, {CONTRACT: self.address, USDC: self.token.address, **replacements})

@@ -42,6 +42,7 @@ pub mod internal {
     };
     pub use crate::due::expiry::{LONGEST_WAIT_DAYS, waits_long};
     pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};
+    pub use crate::due::lineage::predecessors;
     pub use crate::due::past::Past;
     pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
     pub use crate::limits::amounts;

@@ -142,7 +142,7 @@ impl<H: History> AtSlot<'_, H> {
                 if self.network.edition(last.slot).rules().cursors
                     && version(workflow, last.workflow)
                         .is_some_and(|version| version.has_events && !version.overlap)
-                    && !self.history.is_inherited(workflow.account, last, share).await? =>
+                    && self.reads_trailer(workflow, last, share).await? =>
             {
                 self.history.trailer(workflow.account, last).await?.cursor.clone()
             }

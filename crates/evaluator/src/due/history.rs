@@ -83,11 +83,14 @@ pub trait History {
     /// The result of an execution that [`Self::executions`] reports without one.
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown>;
 
-    /// Whether an execution belongs to the network that this one succeeds, whose trailers are not read.
+    /// Whether an execution belongs to a network that this one succeeds.
     async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown>;
 
     /// The trailer of an execution that has one.
     async fn trailer(&self, account: Address, execution: Occurrence) -> Result<Arc<Trailer>, Unknown>;
+
+    /// Whether an inherited execution has a trailer. Its network may have had an older module or edition.
+    async fn has_trailer(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown>;
 
     /// The last block at or before a Unix time, among a pin and its ancestors; `None` if the chain is younger.
     async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown>;

@@ -17,6 +17,7 @@ mod events;
 pub(crate) mod expiry;
 mod finality;
 pub(crate) mod history;
+pub(crate) mod lineage;
 pub(crate) mod past;
 
 use std::sync::Arc;

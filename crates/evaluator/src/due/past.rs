@@ -165,11 +165,25 @@ impl<H: History> AtSlot<'_, H> {
         if !is_serial
             || !self.network.edition(last.slot).rules().parts
             || !self.history.logs_trailers().await?
-            || self.history.is_inherited(workflow.account, last, share).await?
+            || !self.reads_trailer(workflow, last, share).await?
         {
             return Ok(None);
         }
         self.history.trailer(workflow.account, last).await.map(Some)
+    }
+
+    /// Whether a success's trailer decides what is left. That of a preceding network counts from the fifth edition on, or
+    /// a run that continues across an account's move would pay its first items again.
+    pub(super) async fn reads_trailer(
+        &self,
+        workflow: &Workflow,
+        of: Occurrence,
+        share: Share,
+    ) -> Result<bool, Unknown> {
+        if !self.history.is_inherited(workflow.account, of, share).await? {
+            return Ok(true);
+        }
+        Ok(self.edition.rules().parts && Box::pin(self.history.has_trailer(workflow.account, of)).await?)
     }
 
     /// Adds the items that the last success and the operations before it have handled. Each names its predecessor, so a

@@ -72,22 +72,14 @@ impl History for Indexed<'_> {
         if let Some(success) = derived.outcomes.get(&execution) {
             return Ok(success);
         }
-        let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
-        let modules = [Some(of.module), of.executions.predecessor(context).await?];
-        let read = |logs: &[LogEntry]| {
-            let of_log = |log: &LogEntry| {
-                modules.iter().flatten().find_map(|module| outcome_in(*module, &log.topics, &log.data, execution))
-            };
-            logs.iter().find_map(of_log)
-        };
-        let success = self.find(execution.slot..=execution.slot, of.entry_point, topics, read).await?;
+        let success = self.logged_result(account, execution).await?;
         derived.outcomes.insert(execution, success);
         Ok(success)
     }
 
     async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
         let Self { of, context } = *self;
-        let Some(module) = of.executions.predecessor(context).await? else { return Ok(false) };
+        let Some(&module) = of.executions.predecessors(context).await?.first() else { return Ok(false) };
         let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
         let call = isSpentCall { account, sessionNonce: number };
         of.node.call(module, &call, context.head.hash, None).await.map_err(|_| Unknown)
@@ -104,7 +96,24 @@ impl History for Indexed<'_> {
             noted.filter(|(of, _)| *of == execution).last().map(|(_, trailer)| trailer)
         };
         let earlier = if self.context.edition.rules().parts { EARLIER_TRAILERS } else { 0 };
-        self.find(execution.slot.saturating_sub(earlier)..=execution.slot, self.of.module, topics, read).await
+        self.find(execution.slot.saturating_sub(earlier)..=execution.slot, self.modules().await?, topics, read).await
+    }
+
+    async fn has_trailer(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
+        let trailers = &self.of.executions.trailers;
+        if trailers.get(account, execution).is_some() {
+            return Ok(true);
+        }
+        let topics = vec![vec![CursorRecorded::SIGNATURE_HASH], vec![account.into_word()]];
+        let read = |logs: &[LogEntry]| {
+            Some(logs.iter().filter_map(|log| trailers.note(&log.topics, &log.data)).any(|(of, _)| of == execution))
+        };
+        let is_logged = self.find(execution.slot..=execution.slot, self.modules().await?, topics, read).await?;
+        if !is_logged {
+            // Every operation has this log, so pruned logs do not pass for a missing trailer.
+            self.logged_result(account, execution).await?;
+        }
+        Ok(is_logged)
     }
 
     async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
@@ -172,11 +181,29 @@ impl History for Indexed<'_> {
 }
 
 impl Indexed<'_> {
-    /// Reads from a contract's logs in the blocks in which the occurrences of these slots can have executed.
+    /// Whether the EntryPoint's log shows that an execution succeeded.
+    async fn logged_result(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
+        let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
+        let modules = self.modules().await?;
+        let read = |logs: &[LogEntry]| {
+            let of_log = |log: &LogEntry| {
+                modules.iter().find_map(|module| outcome_in(*module, &log.topics, &log.data, execution))
+            };
+            logs.iter().find_map(of_log)
+        };
+        self.find(execution.slot..=execution.slot, vec![self.of.entry_point], topics, read).await
+    }
+
+    /// This network's module, and those of the networks that it succeeds.
+    async fn modules(&self) -> Result<Vec<Address>, Unknown> {
+        Ok([&[self.of.module], self.of.executions.predecessors(self.context).await?].concat())
+    }
+
+    /// Reads from these contracts' logs in the blocks in which the occurrences of these slots can have executed.
     async fn find<T>(
         &self,
         slots: std::ops::RangeInclusive<Slot>,
-        contract: Address,
+        contracts: Vec<Address>,
         topics: Vec<Vec<B256>>,
         read: impl Fn(&[LogEntry]) -> Option<T>,
     ) -> Result<T, Unknown> {
@@ -190,7 +217,7 @@ impl Indexed<'_> {
             of.blocks.at(pin, of.network.valid_until(last_attempt)),
         )?;
         let from = before.map_or(0, |block| block.number) + 1;
-        let filter = LogFilter { address: vec![contract], topics, from, to: last.ok_or(Unknown)?.number };
+        let filter = LogFilter { address: contracts, topics, from, to: last.ok_or(Unknown)?.number };
         let anchor = BlockNumHash { number: pin.number, hash: pin.hash };
         let logs = of.node.logs(anchor, &filter).await.map_err(|error| {
             of.failures.explain("cannot read the result of an execution", &error);

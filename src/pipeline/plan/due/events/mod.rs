@@ -148,6 +148,7 @@ impl EventIndex {
                 return Ok(known.logs.split_off(handled));
             }
             let (from, to) = (known.to + 1, pin.number.min(known.to.saturating_add(LOG_RANGE_BLOCKS)));
+            ditto_chain::internal::require_logs(self.node.rpc(), from, pin.number).await?;
             let search = LogFilter { address: vec![filter.emitter], topics: filter.log_topics(), from, to };
             known.logs.extend(self.node.logs(anchor(pin), &search).await?.into_iter().map(|log| self.event(log)));
             known.to = to;

@@ -61,7 +61,7 @@ pub(super) struct Executions {
     index: watch::Sender<Index>,
     pins: watch::Sender<BlockNumHash>,
     failures: Arc<Failures>,
-    predecessor: OnceCell<Option<Address>>,
+    predecessors: OnceCell<Vec<Address>>,
     _follower: AbortOnDropHandle<()>,
 }
 
@@ -98,7 +98,7 @@ impl Executions {
             index,
             pins,
             failures,
-            predecessor: OnceCell::new(),
+            predecessors: OnceCell::new(),
             _follower,
         }
     }
@@ -151,21 +151,20 @@ impl Executions {
         workflows
     }
 
-    /// The module of the network that this one succeeds. It cannot change once the network is announced.
-    pub(super) async fn predecessor(&self, context: &SlotContext) -> Result<Option<Address>, Unknown> {
-        let read = async || match self
-            .node
-            .call_at_node(self.contracts.validator_module, &predecessorCall {}, context.head.hash)
-            .await
-        {
-            Ok(module) => Ok(Some(module).filter(|module| !module.is_zero())),
-            Err(RpcError::Reverted(_)) => Ok(None),
-            Err(error) => {
-                self.failures.explain("cannot read the module's predecessor", &error);
-                Err(Unknown)
+    /// The modules of the networks that this one succeeds, the newest first. They cannot change once it is announced.
+    pub(super) async fn predecessors(&self, context: &SlotContext) -> Result<&[Address], Unknown> {
+        let of = |module| async move {
+            match self.node.call_at_node(module, &predecessorCall {}, context.head.hash).await {
+                Ok(earlier) => Ok(Some(earlier)),
+                Err(RpcError::Reverted(_)) => Ok(None),
+                Err(error) => {
+                    self.failures.explain("cannot read the module's predecessor", &error);
+                    Err(Unknown)
+                }
             }
         };
-        self.predecessor.get_or_try_init(read).await.copied()
+        let read = || ditto_evaluator::internal::predecessors(self.contracts.validator_module, of);
+        self.predecessors.get_or_try_init(read).await.map(Vec::as_slice)
     }
 
     /// A publication's executions at the slot's pin.
@@ -178,10 +177,10 @@ impl Executions {
         if publication.overlap || publication.id >= LANES || !stays_in_lane {
             return self.scan(publication, context).await;
         }
-        if let Some(module) = self.predecessor(context).await?
-            && (!was_always_serial || self.sequence(module, publication, context).await? != 0)
-        {
-            return self.scan(publication, context).await;
+        for module in self.predecessors(context).await? {
+            if !was_always_serial || self.sequence(*module, publication, context).await? != 0 {
+                return self.scan(publication, context).await;
+            }
         }
         let next = self.sequence(self.contracts.validator_module, publication, context).await?;
         if next == 0 && was_always_serial {
