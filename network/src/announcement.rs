@@ -1,7 +1,6 @@
 //! Renders the announcement, and checks it with the nodes' own loader.
 
-use alloy::primitives::Address;
-use ditto_core::internal::{needs_notice, settled_text};
+use ditto_core::internal::{FOUNDER_PREFIX, needs_notice, settled_text};
 use ditto_core::onchain_config::{Addresses, Announced, extension_lines, validate};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Later;
@@ -15,14 +14,8 @@ use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::date;
 
-/// A comment for nodes. It lets `check` derive the NetworkDeployer's address.
-const FOUNDER_PREFIX: &str = "# founder: ";
 /// Nodes read these from the AttestationCenter itself.
 const ON_CHAIN_RULES: [&str; 3] = ["target_chain", "genesis_seconds", "slot_seconds"];
-
-pub fn founder(text: &str) -> Option<Address> {
-    text.lines().find_map(|line| line.strip_prefix(FOUNDER_PREFIX)?.parse().ok())
-}
 
 /// Returns the text, and what nodes will read from it.
 pub fn render(spec: &Spec) -> Result<(String, Announced)> {

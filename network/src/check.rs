@@ -183,6 +183,10 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
     // The contract accepts certificates under any active definition, not only the one that honest nodes use.
     let events =
         crate::logs::events::<AttestationCenter::TaskDefinitionSet>(planner, center, deployment.first_block())?;
+    if crate::logs::are_pruned(planner, center.chain, deployment.first_block())? {
+        let detail = "the endpoint lacks old logs, so other active definitions may be missing here";
+        findings.warn(SETTINGS, "task definitions", detail, "use an endpoint that keeps all logs");
+    }
     let latest: std::collections::BTreeMap<_, _> =
         events.into_iter().map(|event| (event.id, event.definition)).collect();
     for (id, other) in latest.into_iter().filter(|(id, other)| other.active && *id != network.task_definition) {
@@ -266,11 +270,11 @@ fn rights(planner: &mut Planner, deployment: &Deployment, findings: &mut Finding
     if !is_manual {
         findings.ok("rights", "OBLS.powerSource", "stake, as certified by the operators");
     }
-    for contract in deployment.all() {
+    for contract in deployment.with_other_revisions() {
         let getters = [
             ("owner", contract.kind.is_ownable()),
             ("powerSource", contract.kind == Kind::Obls && is_manual),
-            ("rescuer", contract.kind == Kind::Handler),
+            ("rescuer", Some(contract) == deployment.get(Kind::Handler)),
         ];
         for (getter, _) in getters.into_iter().filter(|(_, applies)| *applies) {
             if let Some(holder) = read_address(planner, contract, getter)? {

@@ -7,7 +7,6 @@ use alloy::sol_types::SolValue;
 use ditto_core::onchain_config::{Announced, validate};
 use ditto_protocol::clock::SlotSchedule;
 
-use crate::announcement;
 use crate::bindings::NetworkDeployer::{recordOfCall, recordOfReturn};
 use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::{Contract, Kind};
@@ -18,6 +17,9 @@ use crate::spec::Spec;
 
 /// The hash of the DittoEntryPoint's creation code in release 0.4.
 const EARLIER_ENTRY_POINT: B256 = b256!("0x7492a03e317e5ec7c24c05ad2a635c1c562c005c2d292a0c894067f0b36e3218");
+
+/// The contracts of which a network can have several revisions.
+const REVISED: [Kind; 5] = [Kind::DittoEntryPoint, Kind::Handler, Kind::Rewards, Kind::Challenges, Kind::Slasher];
 
 /// The getters through which contracts refer to each other, in an order that reaches them all.
 pub const LINKS: &[(Kind, &str, Kind)] = &[
@@ -54,6 +56,8 @@ pub const LINKS: &[(Kind, &str, Kind)] = &[
 /// A network as the chain shows it. It may have been deployed by other means.
 pub struct Deployment {
     contracts: BTreeMap<Kind, Contract>,
+    /// The revisions that were replaced, or still wait. They keep their owners and their money.
+    other_revisions: Vec<Contract>,
     pub(crate) slots: SlotSchedule,
     /// The announcement, or why it is invalid.
     pub(crate) announced: Result<Announced, String>,
@@ -92,12 +96,21 @@ impl Deployment {
         let announced = validate(&text, chain, slots).map_err(|error| error.to_string());
         let valid = announced.as_ref().ok();
         let l1 = valid.and_then(|valid| valid.addresses.l1_chain).or(layout.and_then(|layout| layout.l1_chain));
-        let layout =
-            layout.or_else(|| Some(Layout::new(announcement::founder(&text)?, &valid?.network.name, chain, l1)));
+        let layout = layout
+            .or_else(|| Some(Layout::new(ditto_core::internal::founder(&text)?, &valid?.network.name, chain, l1)));
         let unreachable_l1 = l1.filter(|l1| !planner.reaches(*l1));
         let chain_of = |kind: Kind| if kind.is_on_l1() { l1.filter(|_| unreachable_l1.is_none()) } else { Some(chain) };
 
-        let mut roots = vec![(Kind::Center, Some(address)), (Kind::Handler, handler(planner, center)?)];
+        let mut revised = Vec::new();
+        for kind in REVISED {
+            if let Some(mut layout) = layout.filter(|_| chain_of(kind).is_some()) {
+                layout.l1_chain = l1;
+                revised.extend(revisions(planner, layout, kind)?);
+            }
+        }
+        let newest = |kind| revised.iter().copied().rfind(|contract: &Contract| contract.kind == kind);
+        let handler = handler(planner, center)?.or(newest(Kind::Handler).map(|contract| contract.address));
+        let mut roots = vec![(Kind::Center, Some(address)), (Kind::Handler, handler)];
         if let Some(Announced { registry, addresses, .. }) = valid {
             roots.extend([
                 (Kind::Registry, Some(*registry)),
@@ -124,11 +137,12 @@ impl Deployment {
             // If L1 is the target chain, there is only one deployer.
             let is_new = !contracts.contains_key(&kind) && (kind != Kind::L1Deployer || l1 != Some(chain));
             if let Some((layout, chain)) = layout.zip(chain_of(kind)).filter(|_| is_new) {
-                let contract = Contract { chain, ..layout.contract(kind) };
+                let contract = newest(kind).unwrap_or(Contract { chain, ..layout.contract(kind) });
                 contracts.extend(planner.exists(contract)?.then_some((kind, contract)));
             }
         }
-        Ok(Self { contracts, slots, announced, layout, unreachable_l1 })
+        revised.retain(|contract| contracts.get(&contract.kind) != Some(contract));
+        Ok(Self { contracts, other_revisions: revised, slots, announced, layout, unreachable_l1 })
     }
 
     /// The address of one of the network's contracts.
@@ -138,6 +152,11 @@ impl Deployment {
 
     pub(crate) fn all(&self) -> impl Iterator<Item = Contract> {
         self.contracts.values().copied()
+    }
+
+    /// Every contract that governance may own.
+    pub(crate) fn with_other_revisions(&self) -> impl Iterator<Item = Contract> {
+        self.all().chain(self.other_revisions.iter().copied())
     }
 
     pub(crate) fn get(&self, kind: Kind) -> Option<Contract> {
@@ -170,10 +189,11 @@ impl Deployment {
     /// The constructor's arguments, if the contract was provably created from this release's code.
     pub(crate) fn origin(&self, planner: &mut Planner, contract: Contract) -> Result<Option<Vec<u8>>> {
         let kind = contract.kind;
-        let Some(layout) = self.layout_of(contract) else { return Ok(None) };
+        let Some(layout) = self.layout else { return Ok(None) };
         // A CREATE2 address commits to the code. The factory passes its argument on to the account.
         if let Some((_, arguments)) = layout.create2(if kind == Kind::Account { Kind::AccountFactory } else { kind }) {
-            return Ok(planner.exists(contract)?.then_some(arguments));
+            let is_derived = layout.address(kind) == contract.address;
+            return Ok((is_derived && planner.exists(contract)?).then_some(arguments));
         }
         let record = record_of(planner, layout, contract)?;
         Ok(record
@@ -183,17 +203,22 @@ impl Deployment {
 
     /// Whether the network has deployed this contract with the code that the DittoEntryPoint had in release 0.4.
     pub(crate) fn is_earlier_entry_point(&self, planner: &mut Planner, contract: Contract) -> Result<bool> {
-        let layout = self.layout_of(contract).filter(|_| contract.kind == Kind::DittoEntryPoint);
+        let layout = self.layout.filter(|_| contract.kind == Kind::DittoEntryPoint);
         let Some(layout) = layout else { return Ok(false) };
         Ok(record_of(planner, layout, contract)?.is_some_and(|record| record.codeHash == EARLIER_ENTRY_POINT))
     }
+}
 
-    /// The network's layout, if the contract has its address from it. A DittoEntryPoint may be the first or the second.
-    fn layout_of(&self, contract: Contract) -> Option<Layout> {
-        let layout = self.layout?;
-        let layouts = [false, true].map(|is_revised| layout.with_revised_entry_point(is_revised));
-        layouts.into_iter().find(|layout| layout.address(contract.kind) == contract.address)
+/// The deployed revisions of a contract, in order.
+pub(crate) fn revisions(planner: &mut Planner, layout: Layout, kind: Kind) -> Result<Vec<Contract>> {
+    let mut deployed = Vec::new();
+    for contract in (1..=u8::MAX).map(|number| layout.revision(kind, number)) {
+        if !planner.exists(contract)? {
+            break;
+        }
+        deployed.push(contract);
     }
+    Ok(deployed)
 }
 
 fn record_of(planner: &mut Planner, layout: Layout, contract: Contract) -> Result<Option<recordOfReturn>> {

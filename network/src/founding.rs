@@ -23,10 +23,10 @@ use crate::units::ether;
 
 /// Any number will do; a round one leaves room for smaller operators.
 const FIRST_POWER: u64 = 100;
-/// 0.15 ether: half as much again as the balance below which `DittoBalanceLow` fires.
-const AGGREGATOR_WEI: u64 = 150_000_000_000_000_000;
-/// 0.05 ether: the signer pays only while it replaces the aggregator.
-const SIGNER_WEI: u64 = 50_000_000_000_000_000;
+/// 0.15 ether, for a local chain's aggregator: half as much again as the balance below which `DittoBalanceLow` fires.
+const LOCAL_AGGREGATOR_WEI: u64 = 150_000_000_000_000_000;
+/// 0.05 ether. It is a released default, and a higher one would spend more than a founder's script expects.
+const DEFAULT_WEI: u64 = 50_000_000_000_000_000;
 /// The nodes' default.
 const P2P_PORT: u16 = 9_100;
 const LOOPBACK: &str = "/ip4/127.0.0.1/tcp/";
@@ -80,13 +80,20 @@ impl FirstNodes {
             return Ok(());
         }
         planner.drop_note(setup::NO_OPERATORS);
+        let is_local = crate::spec_file::is_local_node(planner)?;
+        if !is_local && gas_money.is_none() {
+            planner.note(
+                "the aggregator gets 0.05 ether, and `DittoBalanceLow` fires below 0.1; `--gas-money` gives more",
+            );
+        }
+        let aggregator_wei = if is_local { LOCAL_AGGREGATOR_WEI } else { DEFAULT_WEI };
         let remote = planner.fork(obls.chain)?.remote();
         let balance = |of| remote.account_field::<U256>("eth_getBalance", of);
         let funds = balance(founder)?;
         let wanted = |default: u64| gas_money.unwrap_or(U256::from(default));
         let lacking = [
-            wanted(AGGREGATOR_WEI).saturating_sub(balance(self.submitter)?),
-            wanted(SIGNER_WEI).saturating_sub(balance(self.signer)?),
+            wanted(aggregator_wei).saturating_sub(balance(self.submitter)?),
+            wanted(DEFAULT_WEI).saturating_sub(balance(self.signer)?),
         ];
         let needed = lacking[0].saturating_add(lacking[1]);
         require!(

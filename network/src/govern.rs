@@ -148,7 +148,7 @@ pub fn handover(planner: &mut Planner, deployment: &Deployment, to: Address, l1_
         ));
     }
     let mut offered = Vec::new();
-    for contract in deployment.all().filter(|contract| contract.kind.is_ownable()) {
+    for contract in deployment.with_other_revisions().filter(|contract| contract.kind.is_ownable()) {
         let (flag, heir) = if contract.kind.is_on_l1() { ("--l1-to", l1_to.unwrap_or(to)) } else { ("--to", to) };
         let (name, chain) = (contract.kind.name(), contract.chain);
         require!(
@@ -234,10 +234,13 @@ pub(crate) fn approve_payments(planner: &mut Planner, payments: Contract, amount
     )
 }
 
-/// Plans any call of governance, given as `Contract.function` and its arguments in Solidity's notation.
+/// Plans any call of governance, given as `Contract.function` and its arguments in Solidity's notation. An address
+/// in place of the name also reaches a contract that was replaced.
 pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, arguments: &[String]) -> Result<()> {
     let (name, function) = path.rsplit_once('.').unwrap_or((path, ""));
-    let kind = *Kind::ALL.iter().find(|kind| kind.name() == name).ok_or_else(|| {
+    let addressed = deployment.with_other_revisions().find(|contract| name.parse() == Ok(contract.address));
+    let named = Kind::ALL.iter().copied().find(|kind| kind.name() == name);
+    let kind = named.or(addressed.map(|contract| contract.kind)).ok_or_else(|| {
         let names: Vec<_> = deployment.all().map(|contract| contract.kind.name()).collect();
         Error::invalid(path, format!("write CONTRACT.function with one of {}", names.join(", ")))
     })?;
@@ -260,7 +263,13 @@ pub fn call(planner: &mut Planner, deployment: &Deployment, path: &str, argument
             input.resolve().and_then(|ty| ty.coerce_str(text)).map_err(|error| Error::invalid(&input.name, error))?,
         );
     }
-    let contract = deployment.require(kind)?;
+    let contract = addressed.map_or_else(|| deployment.require(kind), Ok)?;
+    if function.name == "proposeNextHook" && values.first().and_then(|hook| hook.as_address()) != Some(Address::ZERO) {
+        planner.note(
+            "this AttestationCenter works only with its present hook, so nothing executes through it once the new hook is \
+             applied; to replace both, found a successor with `init --succeeds`",
+        );
+    }
     if let (Kind::Center, "announce", Some(text)) =
         (kind, function.name.as_str(), values.first().and_then(|text| text.as_str()))
     {

@@ -6,6 +6,7 @@ use ditto_chain::ContractsConfig;
 pub(crate) use ditto_chain::bindings::curators::DEPLOYER as CREATE2_PROXY;
 
 use crate::contracts::{Contract, Kind, creator_code};
+use crate::revisions::Revisions;
 
 /// ERC-4337's EntryPoint v0.7.
 pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
@@ -20,23 +21,41 @@ pub struct Layout {
     existing: Option<(Kind, Address)>,
     /// Whether the DittoEntryPoint is a second one, beside that of an earlier release.
     has_revised_entry_point: bool,
+    revisions: Revisions,
 }
 
 impl Layout {
     pub(crate) fn new(founder: Address, name: &str, target_chain: u64, l1_chain: Option<u64>) -> Self {
-        Self { founder, salt: keccak256(name), target_chain, l1_chain, existing: None, has_revised_entry_point: false }
+        Self {
+            founder,
+            salt: keccak256(name),
+            target_chain,
+            l1_chain,
+            existing: None,
+            has_revised_entry_point: false,
+            revisions: Revisions::default(),
+        }
     }
 
-    pub(crate) fn with_revised_entry_point(self, has_revised_entry_point: bool) -> Self {
-        Self { has_revised_entry_point, ..self }
+    pub(crate) fn with_revisions(self, revisions: Revisions, has_revised_entry_point: bool) -> Self {
+        Self { has_revised_entry_point, revisions, ..self }
     }
 
     /// The name from which the NetworkDeployer derives a contract's address.
-    pub(crate) fn deployed_name(&self, kind: Kind) -> &'static str {
+    pub(crate) fn deployed_name(&self, kind: Kind) -> String {
         match kind {
-            Kind::DittoEntryPoint if self.has_revised_entry_point => "DittoEntryPoint 2",
-            _ => kind.name(),
+            Kind::DittoEntryPoint if self.has_revised_entry_point => numbered(kind, 2),
+            _ => numbered(kind, self.revisions.of(kind).map_or(1, |(_, number)| number)),
         }
+    }
+
+    /// A revision of a contract that the NetworkDeployer creates, counted from 1.
+    pub(crate) fn revision(&self, kind: Kind, number: u8) -> Contract {
+        Contract { address: self.created(&numbered(kind, number)), ..self.contract(kind) }
+    }
+
+    fn created(&self, name: &str) -> Address {
+        self.address(Kind::Deployer).create2_from_code(keccak256(name), creator_code()).create(1)
     }
 
     pub(crate) fn around(self, kind: Kind, address: Address) -> Self {
@@ -52,11 +71,10 @@ impl Layout {
         if let Some((salt, arguments)) = self.create2(kind) {
             return CREATE2_PROXY.create2_from_code(salt, [&kind.artifact().bytecode[..], &arguments].concat());
         }
-        let creator = match kind {
-            Kind::Account => self.address(Kind::AccountFactory),
-            _ => self.address(Kind::Deployer).create2_from_code(keccak256(self.deployed_name(kind)), creator_code()),
-        };
-        creator.create(1)
+        match kind {
+            Kind::Account => self.address(Kind::AccountFactory).create(1),
+            _ => self.created(&self.deployed_name(kind)),
+        }
     }
 
     /// The addresses that nodes need.
@@ -87,6 +105,10 @@ impl Layout {
             _ => None,
         }
     }
+}
+
+fn numbered(kind: Kind, revision: u8) -> String {
+    if revision == 1 { kind.name().to_owned() } else { format!("{} {revision}", kind.name()) }
 }
 
 #[cfg(test)]

@@ -26,6 +26,7 @@ pub mod pending;
 mod plan;
 mod planner;
 mod quorum;
+mod revisions;
 pub mod safe_files;
 mod send;
 pub mod setup;
@@ -40,7 +41,7 @@ pub mod units;
 /// For this crate's binary. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::add_target::add_target;
+    pub use crate::add_target::{NewTarget, add_target};
     pub use crate::economics::who_pays_whom;
     pub use crate::founding::FirstNodes;
     pub use crate::successor::{init_successor, preset_of};

@@ -12,12 +12,22 @@ use crate::planner::{Planner, bisect};
 
 /// The events from a block on, oldest first.
 pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64) -> Result<Vec<E>> {
+    if are_pruned(planner, contract.chain, from)? {
+        let chain = contract.chain;
+        planner.note(format!("the endpoint of chain {chain} has pruned old logs, so this list may be incomplete"));
+    }
     let remote = planner.fork(contract.chain)?.remote();
     let Header { number: to, hash, .. } = remote.head;
     let filter =
         LogFilter { address: vec![contract.address], topics: vec![vec![E::SIGNATURE_HASH]], from: from.min(to), to };
     let logs = Handle::current().block_on(remote.rpc.logs(BlockNumHash::new(to, hash), &filter))?;
     Ok(logs.into_iter().filter_map(|log| E::decode_log_data(log.data()).ok()).collect())
+}
+
+/// Whether the endpoint omits logs from this block on.
+pub fn are_pruned(planner: &mut Planner, chain: u64, from: u64) -> Result<bool> {
+    let remote = planner.fork(chain)?.remote();
+    Ok(Handle::current().block_on(ditto_chain::internal::has_pruned_logs(&remote.rpc, from, remote.head.number))?)
 }
 
 /// The first block that is at most `age` seconds old. Searches backwards, because nodes drop old blocks.

@@ -5,7 +5,7 @@ use std::fmt::Debug;
 
 use alloy::primitives::{Address, U256, keccak256};
 use alloy::sol_types::SolCall;
-use ditto_core::internal::{describe_slasher, noticed};
+use ditto_core::internal::{Deployer, noticed};
 use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::SlotSchedule;
 use serde::Serialize;
@@ -139,7 +139,27 @@ impl Scan<'_> {
 
     fn recent<E: alloy::sol_types::SolEvent>(&mut self, age: u64) -> Result<Vec<E>> {
         let from = logs::block_of_age(self.planner, self.contract.chain, age)?;
-        logs::events(self.planner, self.contract, from)
+        match logs::events(self.planner, self.contract, from) {
+            // The other changes must still be listed.
+            Err(Error::Rpc(error)) if error.is_pruned() => Ok(Vec::new()),
+            events => events,
+        }
+    }
+
+    /// Adds a proposal that the contract's state shows, unless its log was found.
+    fn unlogged(&mut self, name: &str, notice_ends: impl SolCall<Return = U256>, logged: &[u64]) -> Result<()> {
+        let from: u64 = self.planner.try_read(self.contract, notice_ends)?.unwrap_or_default().saturating_to();
+        if from != 0 && from.saturating_add(LAPSE) > self.now && logged.iter().all(|known| *known < from) {
+            let detail = "governance has proposed a change whose log the endpoint does not return".to_owned();
+            self.found.push(self.change(name, detail, from));
+        }
+        Ok(())
+    }
+
+    fn deployer(&mut self) -> Result<Deployer> {
+        let center = self.deployment.require(Kind::Center)?;
+        let remote = self.planner.fork(center.chain)?.remote();
+        Ok(Handle::current().block_on(Deployer::read(&remote.rpc, center.address, remote.head.hash))?)
     }
 
     fn change(&self, name: &str, detail: String, from: u64) -> Pending {
@@ -192,6 +212,8 @@ impl Scan<'_> {
 
     fn task_definitions(&mut self) -> Result<()> {
         let events = self.recent::<AttestationCenter::TaskDefinitionProposed>(OLDEST_PROPOSAL)?;
+        let logged: Vec<u64> = events.iter().map(|event| event.from.saturating_to()).collect();
+        self.unlogged("task_definition", AttestationCenter::definitionNoticeEndsCall {}, &logged)?;
         let latest: BTreeMap<_, _> = events.into_iter().map(|event| (event.id, event)).collect();
         for (id, event) in latest {
             let (from, proposed) = (event.from.saturating_to::<u64>(), event.definition);
@@ -238,8 +260,10 @@ impl Scan<'_> {
         let (next, delay) = self.planner.eventual(self.contract, &AvsGovernance::slasherCall {})?;
         if delay > 0 {
             let keep = AvsGovernance::proposeSlasherCall { slasher_: self.read(AvsGovernance::slasherCall {})? };
+            let deployer = self.deployer()?;
             let remote = self.planner.fork(self.contract.chain)?.remote();
-            let detail = Handle::current().block_on(describe_slasher(&remote.rpc, next, remote.head.hash))?;
+            let review = deployer.slasher(&remote.rpc, self.contract.address, next, remote.head.hash);
+            let detail = Handle::current().block_on(review)?.detail;
             self.found.push(self.change("slasher", detail, self.now + delay).withdrawn_by(keep));
         }
         Ok(())
@@ -247,6 +271,8 @@ impl Scan<'_> {
 
     fn announced_calls(&mut self) -> Result<()> {
         let events = self.recent::<AvsGovernance::CallAnnounced>(OLDEST_PROPOSAL)?;
+        let logged: Vec<u64> = events.iter().map(|event| event.from.saturating_to()).collect();
+        self.unlogged("call", AvsGovernance::noticeEndsCall {}, &logged)?;
         let calls: BTreeMap<_, _> = events.into_iter().map(|event| (keccak256(&event.data), event.data)).collect();
         for (hash, data) in calls {
             let from: u64 = self.read(AvsGovernance::announcedFromCall { hash })?.saturating_to();
@@ -326,9 +352,17 @@ impl Scan<'_> {
                 rescue.from,
             ));
         }
-        self.delayed("challenges", InternalTaskHandler::challengesCall {}, |challenges_| {
-            InternalTaskHandler::setChallengesCall { challenges_ }
-        })
+        let (next, delay) = self.planner.eventual(self.contract, &InternalTaskHandler::challengesCall {})?;
+        if delay > 0 {
+            let current = self.read(InternalTaskHandler::challengesCall {})?;
+            let deployer = self.deployer()?;
+            let wiring = (self.deployment.address(Kind::Center)?, self.contract.address);
+            let remote = self.planner.fork(self.contract.chain)?.remote();
+            let review = Handle::current().block_on(deployer.manager(&remote.rpc, wiring, next, remote.head.hash))?;
+            let change = self.change("challenges", review.detail, self.now + delay);
+            self.found.push(change.withdrawn_by(InternalTaskHandler::setChallengesCall { challenges_: current }));
+        }
+        Ok(())
     }
 
     fn rewards(&mut self) -> Result<()> {

@@ -8,6 +8,7 @@ use ditto_protocol::network::{Changes, NetworkConfig};
 use serde::{Deserialize, Serialize};
 
 use crate::layout::Layout;
+use crate::revisions::Revisions;
 
 /// The schema of a number that may be too large for a TOML integer.
 #[derive(schemars::JsonSchema)]
@@ -51,6 +52,8 @@ tables! {
         /// announces it.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         pub revised_entry_point: bool,
+        #[serde(default, skip_serializing_if = "Revisions::is_default")]
+        pub revisions: Revisions,
         pub stake: Option<Stake>,
         pub rewards: Option<Rewards>,
         pub challenges: Option<Challenges>,
@@ -208,7 +211,7 @@ impl Spec {
     pub fn layout(&self) -> Layout {
         let l1_chain = self.stake.as_ref().map(|stake| stake.chain);
         let layout = Layout::new(self.founder, &self.network.name, self.network.target_chain, l1_chain);
-        let layout = layout.with_revised_entry_point(self.revised_entry_point);
+        let layout = layout.with_revisions(self.revisions, self.revised_entry_point);
         self.predecessor
             .as_ref()
             .map_or(layout, |predecessor| layout.around(crate::contracts::Kind::Registry, predecessor.registry))

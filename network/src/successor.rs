@@ -85,6 +85,7 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let timing = |of: &NetworkConfig| (of.schedule(), of.edition_2_from, of.validity_slots, of.attempts);
     let is_same = timing(network) == timing(&old.network)
         && old.network.edition_3_from.is_none_or(|from| network.edition_3_from.is_some_and(|own| own <= from))
+        && old.network.edition_5_from.is_none_or(|from| network.edition_5_from.is_some_and(|own| own <= from))
         && old.pin_lags.iter().all(|(id, lag)| lags.clone().any(|own| own == (*id, *lag)))
         && without_aggregators(&old.changes).iter().all(|(slot, change)| spec.changes.get(slot) == Some(change));
     require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them");

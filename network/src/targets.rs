@@ -13,13 +13,16 @@ impl Spec {
         let Some(target) = targets.remove(&chain) else { return Cow::Borrowed(self) };
         let (stake, challenges, stakers) = (first.stake.take(), first.challenges.take(), first.stakers.take());
         let stake = stake.map(|stake| Stake { rescuer: target.rescuer.unwrap_or_default(), ..stake });
+        let revisions = target.revisions.sharing(first.revisions);
         targets.insert(first.network.target_chain, first);
-        Cow::Owned(Self { stake, challenges, stakers, targets, ..target })
+        Cow::Owned(Self { stake, challenges, stakers, revisions, targets, ..target })
     }
 
     /// Names the table of a further target in an error about one of its keys.
     pub(crate) fn locate(&self, chain: u64, error: Error) -> Error {
-        let is_shared = |key: &str| ["stake", "challenges", "targets", "--"].iter().any(|start| key.starts_with(start));
+        let is_shared = |key: &str| {
+            ["stake", "challenges", "revisions.slasher", "targets", "--"].iter().any(|start| key.starts_with(start))
+        };
         match error {
             Error::Invalid { key, problem } if self.targets.contains_key(&chain) && !is_shared(&key) => {
                 Error::invalid(format!("targets.{chain}.{key}"), problem)
@@ -47,6 +50,11 @@ pub(crate) fn check(spec: &Spec) -> Result<()> {
             (target.founder, &target.network.name) == (spec.founder, &spec.network.name),
             key,
             "write the first chain's `founder` and `network.name`, from which the stake's addresses derive"
+        );
+        require!(
+            target.revisions == target.revisions.sharing(Default::default()),
+            format!("{key}.revisions.slasher"),
+            "all chains share the slasher; write `revisions.slasher` at the top of the file"
         );
         require!(
             target.stake.is_none()

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use alloy::primitives::Address;
+use ditto_core::internal::with_priority;
 use ditto_core::keystore;
 use ditto_core::terminal::with_causes;
 
@@ -21,7 +22,7 @@ impl Position {
     pub(super) fn new(directory: Option<&Path>, chain: u64, center: Address) -> Self {
         let directory = directory.map(Path::to_owned).or_else(default_directory);
         if directory.is_none() {
-            eprintln!("warning: without `--state-dir`, a restart begins at the latest block");
+            warn("without `--state-dir`, a restart begins at the latest block");
         }
         Self { file: directory.map(|directory| directory.join(format!("{chain}-{center}.next"))), is_failing: false }
     }
@@ -34,10 +35,7 @@ impl Position {
             read => read.ok().and_then(|text| text.trim().parse().ok()),
         };
         if next.is_none() {
-            eprintln!(
-                "warning: cannot read a block number from {}; `--from-block` checks earlier blocks",
-                file.display()
-            );
+            warn(&format!("cannot read a block number from {}; `--from-block` checks earlier blocks", file.display()));
         }
         next
     }
@@ -47,7 +45,7 @@ impl Position {
         let written = keystore::replace(file, format!("{next}\n").as_bytes());
         let was_failing = std::mem::replace(&mut self.is_failing, written.is_err());
         if let (Err(error), false) = (written, was_failing) {
-            eprintln!("warning: a restart will not continue at block {next}: {}", with_causes(&error.into()));
+            warn(&format!("a restart will not continue at block {next}: {}", with_causes(&error.into())));
         }
     }
 }
@@ -56,4 +54,8 @@ fn default_directory() -> Option<PathBuf> {
     let configured = env::var_os("XDG_STATE_HOME").map(PathBuf::from);
     let home = env::home_dir().map(|home| home.join(".local/state"));
     configured.into_iter().chain(home).find(|base| base.is_absolute()).map(|base| base.join("ditto-verifier"))
+}
+
+fn warn(message: &str) {
+    eprintln!("{}", with_priority(std::io::stderr(), tracing::Level::WARN, &format!("warning: {message}")));
 }

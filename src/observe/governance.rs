@@ -6,13 +6,14 @@ use std::time::Duration;
 use alloy::primitives::Address;
 use alloy::rpc::types::Header;
 use ditto_chain::{ContractsConfig, Request, Rpc};
-use ditto_core::internal::{NOTICE_SECONDS, NOTICED_KINDS, Noticed, noticed, noticed_on_l1};
+use ditto_core::internal::{NOTICE_SECONDS, NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1};
 use ditto_core::onchain_config::Announcement;
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
 use tokio_util::sync::CancellationToken;
 
 const METRIC: &str = "ditto_operator_governance_pending";
+const POWERS: &str = "ditto_governance_power_used";
 /// Notice periods last a day or more.
 const INTERVAL: Duration = Duration::from_secs(300);
 
@@ -20,6 +21,10 @@ pub(crate) fn describe() {
     describe_gauge!(
         METRIC,
         "1 while governance's change of this kind has not taken effect, or for a week after the power source changed."
+    );
+    describe_gauge!(
+        POWERS,
+        "1 for a week after governance used a power that the contracts do not limit, or while another slasher is proposed."
     );
 }
 
@@ -35,21 +40,33 @@ pub(crate) fn follow(
         loop {
             ticks.tick().await;
             // The task that follows the chain reports an outage.
-            if let Ok((pending, mut changes, now)) = read(&rpc, &contracts).await {
-                if let Some((l1, governance)) = &l1 {
-                    changes.extend(noticed_on_l1(l1, *governance).await.unwrap_or_default());
-                }
-                exporter.export(&pending, changes, now);
+            if let Err(error) = update(&mut exporter, &rpc, &contracts, l1.as_ref()).await {
+                tracing::debug!(%error, "cannot read governance's changes");
             }
         }
     }));
 }
 
-async fn read(rpc: &Rpc, contracts: &ContractsConfig) -> anyhow::Result<(Pending, Vec<Noticed>, u64)> {
+async fn update(
+    exporter: &mut Exporter,
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    l1: Option<&(Arc<Rpc>, Address)>,
+) -> anyhow::Result<()> {
     let head: Header = rpc.ask_for(Request::latest_block()).await?;
     let announcement = Announcement::at(rpc, contracts.attestation_center, head.hash).await?;
-    let changes = noticed(rpc, &announcement, head.hash).await?;
-    Ok((Pending::read(rpc, contracts, head.hash, head.timestamp).await?, changes, head.timestamp))
+    let mut changes = noticed(rpc, &announcement, head.hash).await?;
+    // While L1 does not answer, its last changes stay reported.
+    if let Some((l1, governance)) = l1
+        && let Ok(on_l1) = noticed_on_l1(l1, deployer_of(&announcement), *governance).await
+    {
+        exporter.on_l1 = on_l1;
+    }
+    changes.extend(exporter.on_l1.clone());
+    exporter.export(&Pending::read(rpc, contracts, head.hash, head.timestamp).await?, changes, head.timestamp);
+    let has_stake = l1.is_some() || announcement.addresses().avs_governance.is_some();
+    exporter.export_powers(UsedPowers::read(rpc, contracts, has_stake, head.hash).await?);
+    Ok(())
 }
 
 #[derive(Default)]
@@ -58,9 +75,21 @@ struct Exporter {
     /// Earlier contracts do not store when the power source changed.
     reported_until: u64,
     logged: Vec<String>,
+    on_l1: Vec<Noticed>,
 }
 
 impl Exporter {
+    fn export_powers(&self, used: UsedPowers) {
+        for (power, is_used) in [
+            ("handler_changed", used.handler_changed),
+            ("set_withdrawn", used.set_withdrawn),
+            ("slasher_changed", self.on_l1.iter().any(|change| change.kind == "slasher")),
+            ("successor_announced", used.successor_announced),
+        ] {
+            gauge!(POWERS, "power" => power).set(f64::from(is_used));
+        }
+    }
+
     fn export(&mut self, pending: &Pending, changes: Vec<Noticed>, now: u64) {
         if self.power_source.replace(pending.power_source).is_some_and(|old| old != pending.power_source) {
             self.reported_until = now + NOTICE_SECONDS;
@@ -89,6 +118,21 @@ mod tests {
     use ditto_core::telemetry::measured;
 
     use super::*;
+
+    #[test]
+    fn each_used_power_has_its_own_series() {
+        let exported = || {
+            ["handler_changed", "set_withdrawn", "slasher_changed"]
+                .map(|power| measured("ditto_governance_power_used", &[("power", power)]) > 0.0)
+        };
+        assert_eq!(exported(), [false; 3]);
+        let on_l1 = vec![Noticed { kind: "slasher", detail: String::new(), from: 9 }];
+        Exporter { on_l1, ..Exporter::default() }
+            .export_powers(UsedPowers { set_withdrawn: true, ..Default::default() });
+        assert_eq!(exported(), [false, true, true]);
+        Exporter::default().export_powers(UsedPowers::default());
+        assert_eq!(exported(), [false; 3]);
+    }
 
     #[test]
     fn changes_are_exported_until_they_are_over() {

@@ -61,6 +61,8 @@ mod newest_logs;
 mod outcomes;
 #[cfg(unix)]
 mod priority_queues;
+#[cfg(unix)]
+mod pruning;
 mod refusals;
 mod refused;
 #[cfg(unix)]
@@ -127,6 +129,7 @@ pub mod internal {
     pub use crate::{
         heads::{read_head, subscribe_heads, unconfirmed_pin},
         log_reader::{LastLog, last_log},
+        pruning::{has_pruned_logs, require_logs},
         registration::registration,
         released_code::released,
     };

@@ -162,8 +162,11 @@ pub async fn last_log<T>(
     requests: usize,
     mut select: impl FnMut(&Log) -> Option<T>,
 ) -> Result<LastLog<T>, RpcError> {
-    let (reader, usual) = (Reader::new(rpc, anchor), rpc.limits().log_blocks);
-    let (mut to, mut blocks, mut growth) = (filter.to, usual, 2);
+    let reader = Reader::new(rpc, anchor);
+    let usual = rpc.limits().log_blocks;
+    let mut to = filter.to;
+    let mut blocks = usual;
+    let mut growth = 2;
     for _ in 0..requests {
         let from = filter.from.max(to.saturating_sub(blocks - 1));
         match reader.read(LogFilter { from, to, ..filter.clone() }).await {
@@ -174,7 +177,8 @@ pub async fn last_log<T>(
                 if from == filter.from {
                     return Ok(LastLog::NotReturned);
                 }
-                (to, blocks) = (from - 1, blocks.saturating_mul(growth));
+                to = from - 1;
+                blocks = blocks.saturating_mul(growth);
             }
             Err(error) => {
                 // A long page may just time out.
@@ -182,7 +186,8 @@ pub async fn last_log<T>(
                 if !is_refusal || from >= to {
                     return Err(error);
                 }
-                (blocks, growth) = ((to - from).div_ceil(2), 1);
+                blocks = (to - from).div_ceil(2);
+                growth = 1;
             }
         }
     }

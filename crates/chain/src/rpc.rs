@@ -43,6 +43,8 @@ pub struct Rpc {
     pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
     pub(super) block_logs: BlockLogs,
+    /// The last block whose logs were found to be kept, and the last whose logs were pruned, with the tests' times.
+    pub(super) kept_logs: tokio::sync::Mutex<[Option<(u64, std::time::Instant)>; 2]>,
     /// Runs calls at pins and heads.
     pub(super) evm: Option<Arc<Evm>>,
     /// The same for mirrors. Simulated chains deliver only the state that those watch.
@@ -120,6 +122,7 @@ impl Rpc {
             mirrored,
             mock_transport,
             headers,
+            kept_logs: Default::default(),
             block_logs: BlockLogs::default(),
         })
     }

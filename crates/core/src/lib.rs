@@ -17,6 +17,8 @@ pub mod exposed;
 #[cfg(unix)]
 pub mod hardening;
 #[cfg(unix)]
+mod instance;
+#[cfg(unix)]
 pub mod keystore;
 #[cfg(unix)]
 pub mod onchain_config;
@@ -33,16 +35,16 @@ pub mod top;
 #[doc(hidden)]
 #[cfg(unix)]
 pub mod internal {
-    pub use crate::config::instance::{InstanceCommand, Role, as_service, locate_files};
+    pub use crate::instance::{InstanceCommand, Role, as_service, locate_files};
     pub use crate::onchain_config::extensions::announced_changes;
     pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
-    pub use crate::onchain_config::powers::UsedPowers;
     pub use crate::onchain_config::pending::{
         NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
         with_any_registry,
     };
+    pub use crate::onchain_config::powers::UsedPowers;
     pub use crate::telemetry::journald::with_priority;
 }
 

@@ -4,16 +4,23 @@
 //! The AttestationCenter itself uses the other contracts' addresses, the genesis time and the slots' length, so
 //! these are certain. Its governance announced the rest there: the network's name, its aggregator, the registry,
 //! rules that differ from the defaults, and the bootstrap addresses. Governance is not trusted with these: a registry
-//! must have a release's code, and some values apply only after a [notice](guarded).
+//! must be [a release's](origin), some values apply only after a [notice](guarded), and none changes [the past](past).
 
 pub(crate) mod extensions;
 mod flags;
-mod follow;
+pub(crate) mod follow;
 pub(crate) mod guarded;
-mod last_good;
+mod history;
 mod notice;
+pub(crate) mod origin;
 mod past;
 pub(crate) mod pending;
+pub(crate) mod powers;
+#[cfg(test)]
+mod properties;
+mod reads;
+mod search;
+mod tracker;
 mod validation;
 
 use alloy::primitives::{Address, B256, U64};
@@ -32,8 +39,13 @@ use self::extensions::Extensions;
 pub use self::extensions::{Addresses, change_settings, extension_lines};
 pub use self::flags::{ContractFlags, parse_with_contract};
 pub use self::follow::Follower;
-use self::guarded::{Rules, is_guarded};
-use self::notice::{NODE_SEARCH, Notice, QUICK_SEARCH};
+use self::guarded::is_guarded;
+use self::history::{Entry, History, Text, followed};
+use self::notice::{Notice, Settled};
+use self::origin::Deployer;
+use self::past::Timeline;
+use self::search::{Depth, Search};
+use self::validation::parse;
 pub use self::validation::{Announced, NOTICE_SLOTS, check_rules, validate};
 use crate::config::{ConfigError, Difference, Layers};
 
@@ -76,13 +88,23 @@ pub struct Announcement {
     /// The text in force; `None` if the stored one is broken, and no earlier one was found.
     text: Option<String>,
     broken: Option<String>,
+    /// The Unix time of the stored text, which earlier releases' contracts lack.
+    announced_at: Option<u64>,
+    /// The texts that were read, the oldest first.
+    entries: Vec<Entry>,
     notice: Option<Notice>,
-    /// The end of the notice, if the text before this one was not found.
-    unexplained_until: Option<u64>,
-    /// The changes that apply if the text would alter past slots, and the Unix time of the text.
-    corrected: Option<(Changes, u64)>,
-    /// The announced registry in force, if it does not have a release's code.
-    foreign_registry: Option<Address>,
+    /// Whether it was read for a command that signs no votes, and so works without the earlier texts.
+    is_for_report: bool,
+    /// The announced registry in force, if nodes do not trust it.
+    foreign_registry: Option<(Address, RegistryFault)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+enum RegistryFault {
+    #[error("does not have the code of any release")]
+    Code,
+    #[error("was not created by the network's deployer, and the endpoint's logs do not show it as the first registry")]
+    Origin,
 }
 
 #[derive(Deserialize)]
@@ -96,10 +118,10 @@ impl Announcement {
     /// # Errors
     /// Names the flag to correct.
     pub async fn read(node: &RpcUrl, contract: Address) -> Result<Self, AnnouncementError> {
-        Self::latest(node, contract, NODE_SEARCH).await
+        Self::latest(node, contract, Depth::Node).await
     }
 
-    async fn latest(node: &RpcUrl, contract: Address, requests: usize) -> Result<Self, AnnouncementError> {
+    async fn latest(node: &RpcUrl, contract: Address, depth: Depth) -> Result<Self, AnnouncementError> {
         let table = ChainConfig::new(vec![node.clone()]);
         let client = |chain| {
             Rpc::new(chain, &table).map_err(|error| match error {
@@ -114,7 +136,7 @@ impl Announcement {
         let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
         let rpc = client(chain)?;
         let Block { hash } = rpc.ask_for(latest).await.map_err(unanswered)?;
-        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, requests).await.map_err(unanswered)
+        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, depth).await.map_err(unanswered)
     }
 
     /// Reads the announcement at a block. The last good text replaces a broken one.
@@ -122,24 +144,75 @@ impl Announcement {
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.
     pub async fn at(rpc: &Rpc, contract: Address, block: B256) -> Result<Self, AnnouncementError> {
-        Self::stored(rpc, contract, block).await?.in_force(rpc, block, QUICK_SEARCH).await.map_err(unanswered)
+        Self::stored(rpc, contract, block).await?.in_force(rpc, block, Depth::Report).await.map_err(unanswered)
     }
 
-    /// Adds what follows from earlier texts, with at most `requests` requests for each, and checks the registry's code.
-    async fn in_force(self, rpc: &Rpc, block: B256, requests: usize) -> Result<Self, RpcError> {
-        let mut announcement = self.or_last_good(rpc, block).await?;
-        let mut recent = Vec::new();
-        let notice = announcement.find_notice(rpc, block, requests, &mut recent).await?;
-        announcement.corrected = past::corrected(&recent).zip(recent.first().map(|newest| newest.time));
-        announcement.unexplained_until = notice.as_ref().filter(|it| it.settled.is_none()).map(|it| it.ends);
-        // Only a node needs the earlier text to be safe.
-        announcement.notice = notice.filter(|notice| notice.settled.is_some() || requests == NODE_SEARCH);
-        let registry = announcement.announced().ok().and_then(|layers| layers.address(&announcement.registry_key()));
-        if let Some(registry) = registry {
-            let is_foreign = released(rpc, "WorkflowRegistry", registry, block).await?.is_none();
-            announcement.foreign_registry = is_foreign.then_some(registry);
+    /// Adds what follows from earlier texts, and checks the registry.
+    async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth) -> Result<Self, RpcError> {
+        let history = Search::at(&self, rpc, block).await?.read(depth).await?;
+        let mut announcement = Self { is_for_report: depth == Depth::Report, ..self.clone() }.with_history(&history);
+        let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
+        let Some(registry) = registry else { return Ok(announcement) };
+        if released(rpc, "WorkflowRegistry", registry, block).await?.is_none() {
+            announcement.foreign_registry = Some((registry, RegistryFault::Code));
+        } else if depth != Depth::Report && !announcement.is_trusted_registry(rpc, registry, block).await? {
+            // It may be the first one of a network that was deployed by other means.
+            let history = Search::at(&self, rpc, block).await?.read(Depth::Whole).await?;
+            // On earlier contracts, governance can become the quorum sooner than it could replace the registry.
+            let is_first = self
+                .with_history(&history)
+                .first_registry()
+                .map_or(history.announced_at.is_none(), |first| first == registry);
+            announcement.foreign_registry = (!is_first).then_some((registry, RegistryFault::Origin));
         }
         Ok(announcement)
+    }
+
+    /// Replaces the contract's text by the last one of this history that nodes follow.
+    fn with_history(mut self, history: &History) -> Self {
+        let texts = followed(&history.entries);
+        let good = texts.last().map(|newest| newest.entry.text.clone());
+        if good != self.text {
+            let parsed = parse(self.contract, self.text(), self.chain, self.schedule);
+            let meanwhile = if good.as_ref().is_some_and(|text| !text.is_empty()) {
+                "The last good one applies"
+            } else {
+                "The endpoint's logs have no good one"
+            };
+            self.broken = parsed.map_or_else(Some, |parsed| parsed.missing).map(|error| {
+                format!("the network's announcement is broken: {error}. {meanwhile}; ask governance to correct it")
+            });
+        }
+        Self { text: good, notice: notice::at(&texts, history.time), entries: history.entries.clone(), ..self }
+    }
+
+    fn texts(&self) -> Vec<Text<'_>> {
+        followed(&self.entries)
+    }
+
+    fn deployer(&self) -> Deployer {
+        Deployer::of(self.chain, self.text())
+    }
+
+    /// The registry with which the network began, if the texts reach back that far.
+    fn first_registry(&self) -> Option<Address> {
+        let mut known = self.texts().into_iter().take_while(|text| text.unknown_since.is_none());
+        known.find(|text| text.content.is_complete).map(|text| text.content.announced.registry)
+    }
+
+    /// Whether no constructor can have published workflows for existing accounts in a registry with a release's code.
+    async fn is_trusted_registry(&self, rpc: &Rpc, registry: Address, block: B256) -> Result<bool, RpcError> {
+        if !self.gives_notice() || self.first_registry() == Some(registry) {
+            return Ok(true);
+        }
+        if Deployer::of(self.chain, self.guarded_text())
+            .arguments(rpc, "WorkflowRegistry", registry, block)
+            .await?
+            .is_some()
+        {
+            return Ok(true);
+        }
+        origin::is_recorded_registry(rpc, self.contract, registry, block).await
     }
 
     /// Reads the contract's state without checking the text.
@@ -154,7 +227,10 @@ impl Announcement {
             center.read(AttestationCenter::slotSecondsCall {}),
             center.read(AttestationCenter::announcementCall {}),
         )?;
-        let module = Reader { contract: hook, ..center }.read(DittoHook::moduleCall {}).await?;
+        let of_hook = Reader { contract: hook, ..center };
+        let (module, announced_at) = futures::try_join!(of_hook.read(DittoHook::moduleCall {}), async {
+            reads::optional(rpc, contract, AttestationCenter::announcedAtCall {}, block).await.map_err(unanswered)
+        })?;
         let of_chain = |key: &str| format!("chains.{chain}.contracts.{key}");
         let facts = vec![
             ("network.target_chain".to_owned(), json!(chain)),
@@ -176,8 +252,9 @@ impl Announcement {
             text: Some(text),
             broken: None,
             notice: None,
-            unexplained_until: None,
-            corrected: None,
+            announced_at: announced_at.map(|time| time.saturating_to()),
+            entries: Vec::new(),
+            is_for_report: false,
             foreign_registry: None,
         })
     }
@@ -211,17 +288,31 @@ impl Announcement {
         Extensions::read(self.contract, text).unwrap_or_default()
     }
 
-    fn settled(&self) -> Option<&str> {
-        self.notice.as_ref()?.settled.as_deref()
+    /// During a notice, the earlier text whose guarded values apply.
+    fn settled(&self) -> Option<Text<'_>> {
+        let Settled::Text(index) = self.notice?.settled else { return None };
+        self.texts().get(index).copied()
     }
 
     /// The text whose guarded values apply. The first one needs no notice.
     fn guarded_text(&self) -> &str {
-        self.settled().filter(|text| !text.is_empty()).unwrap_or(self.text())
+        let first = self
+            .notice
+            .filter(|it| it.settled != Settled::Unknown)
+            .and_then(|_| self.texts().into_iter().find(|text| !text.entry.text.is_empty()));
+        let settled = self.settled().filter(|text| !text.entry.text.is_empty());
+        settled.or(first).map_or(self.text(), |text| &text.entry.text)
     }
 
+    fn gives_notice(&self) -> bool {
+        self.entries.last().is_some_and(|entry| entry.needs_notice)
+    }
+
+    /// Whether the rules depend on a text that the endpoint did not return.
     fn lacks_history(&self) -> bool {
-        self.notice.is_some() && self.settled().is_none()
+        let has_gap = self.entries.iter().any(|entry| entry.unknown_since.is_some());
+        let lacks_text = self.text.is_none() && self.gives_notice() && has_gap;
+        lacks_text || self.notice.is_some_and(|notice| notice.settled == Settled::Unknown)
     }
 
     fn registry_key(&self) -> String {
@@ -235,8 +326,7 @@ impl Announcement {
     /// The announced values that apply.
     fn announced(&self) -> Result<Layers, ConfigError> {
         let (mut layers, mut current, mut settled) = (Layers::new(), Layers::new(), Layers::new());
-        // An edition that has begun stays.
-        for (edition, from) in (2..).zip(self.notice.iter().flat_map(|notice| notice.editions)) {
+        for (edition, from) in (2..).zip(past::editions(&self.texts())) {
             from.iter().try_for_each(|from| {
                 layers.suggest(self.contract, &format!("network.edition_{edition}_from"), json!(from))
             })?;
@@ -252,30 +342,18 @@ impl Announcement {
     }
 
     /// The editions and changes for a node with these rules.
-    fn rules_for(&self, network: &NetworkConfig) -> Result<(Later, Changes), ConfigError> {
-        let applied = self.announced()?;
-        let changes = match &self.corrected {
-            Some((changes, _)) => changes.clone(),
-            None => self.extensions(self.text()).changes,
-        };
-        let Some(notice) = &self.notice else { return Ok((applied.later(), changes)) };
-        let mut current = Layers::new();
-        current.announced(self.contract, self.text())?;
-        let Later { edition_2_pre_verification_gas, edition_2_priority_fee_wei, .. } = current.later();
-        let later = Later { edition_2_pre_verification_gas, edition_2_priority_fee_wei, ..applied.later() };
-        // Without an earlier text, the node's own rules are the limit.
-        let is_known = self.settled().is_some_and(|text| !text.is_empty());
-        let own = Later { edition_2_pre_verification_gas: None, edition_2_priority_fee_wei: None, ..later };
-        let old = self.extensions(self.settled().unwrap_or_default()).changes;
-        let settled = Rules::new(network, if is_known { applied.later() } else { own }, old);
-        Ok((later, Rules::new(network, later, changes).within(&settled, self.slot_at(notice.ends) + 1)))
+    fn rules_for(&self, network: &NetworkConfig) -> (Later, Changes) {
+        Timeline::new(network, &self.texts()).rules(self.notice.filter(|_| !self.is_for_report))
     }
 
     /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
     /// they have.
     pub fn adopt(&self, network: &NetworkConfig) {
         self.adopt_route(network);
-        let (Some(_), Ok((later, changes))) = (&self.text, self.rules_for(network)) else { return };
+        if self.text.is_none() {
+            return;
+        }
+        let (later, changes) = self.rules_for(network);
         let lines = extension_lines(&Addresses::default(), &changes);
         if network.adopted.replace(later) {
             tracing::info!(rules = %json!(later), "adopted the announced rules of the network");
@@ -347,17 +425,17 @@ impl Announcement {
     /// When the announcement is not a valid configuration, or contains a node-specific value.
     pub fn lay(&self, layers: &mut Layers) -> Result<(), ConfigError> {
         let broken = || ConfigError::Announcement(self.broken.clone().unwrap_or_default());
-        self.text.as_ref().ok_or_else(broken)?;
+        self.text.as_ref().filter(|text| !text.is_empty() || self.broken.is_none()).ok_or_else(broken)?;
         if !layers.has(&self.registry_key()) {
-            if let Some(registry) = self.foreign_registry {
+            if self.lacks_history() && !self.is_for_report {
+                return Err(ConfigError::Announcement(NO_HISTORY.to_owned()));
+            }
+            if let Some((registry, fault)) = self.foreign_registry {
                 return Err(ConfigError::Announcement(format!(
-                    "the announced registry {registry} does not have the code of any release, so it could publish workflows \
-                     for other people's accounts. Ask governance; to trust it anyway, set `{}`",
+                    "the announced registry {registry} {fault}, so it could publish workflows for other people's accounts. \
+                     Ask governance; to trust it anyway, set `{}`",
                     self.registry_key()
                 )));
-            }
-            if self.lacks_history() {
-                return Err(ConfigError::Announcement(NO_HISTORY.to_owned()));
             }
         }
         layers.certain(self.contract, self.facts.iter().cloned())?.suggest_all(self.contract, &self.announced()?)?;
@@ -424,78 +502,4 @@ impl Reader<'_> {
 }
 
 #[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use super::*;
-
-    const CENTER: Address = Address::repeat_byte(0xac);
-    const OBLS: Address = Address::repeat_byte(0x0b);
-
-    /// A network whose announcement has one rule that differs from the default.
-    fn announced() -> Announcement {
-        let facts = vec![
-            ("network.target_chain".to_owned(), json!(31_337)),
-            ("network.genesis_seconds".to_owned(), json!(1_700_000_000)),
-            ("chains.31337.contracts.obls".to_owned(), json!(OBLS)),
-        ];
-        let text = "[network]\nname = 'ditto'\nfallback_delay_ms = 750\n[p2p]\nbootstrap = ['/ip4/192.0.2.1/tcp/1']\n";
-        let schedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 2 };
-        let (text, broken, notice, foreign_registry) = (Some(text.to_owned()), None, None, None);
-        Announcement {
-            chain: 31_337,
-            contract: CENTER,
-            obls: OBLS,
-            facts,
-            schedule,
-            text,
-            broken,
-            notice,
-            unexplained_until: None,
-            corrected: None,
-            foreign_registry,
-        }
-    }
-
-    fn network(more: Value) -> NetworkConfig {
-        let mut rules = json!({
-            "name": "ditto", "target_chain": 31_337, "genesis_seconds": 1_700_000_000, "slot_seconds": 2, "aggregator": CENTER,
-            "fallback_delay_ms": 750,
-        });
-        rules.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
-        serde_json::from_value(rules).unwrap()
-    }
-
-    #[test]
-    fn every_rule_that_differs_is_named_with_both_values() {
-        let config = |network: NetworkConfig, obls: String| json!({ "network": network, "chains": { "31337": { "contracts": { "obls": obls } } }, "p2p": { "bootstrap": [] } });
-        let differing = |config: &Value| {
-            let found = announced().differing(config).unwrap();
-            found.into_iter().map(|one| (one.key, one.found, one.told)).collect::<Vec<_>>()
-        };
-        let good = config(network(json!({})), OBLS.to_string().to_uppercase().replace("0X", "0x"));
-        assert_eq!(differing(&good), [], "nodes may have different bootstrap addresses, and case does not matter");
-        let wrong = config(network(json!({ "fallback_delay_ms": 500, "genesis_seconds": 1 })), CENTER.to_string());
-        assert_eq!(
-            differing(&wrong),
-            [
-                ("chains.31337.contracts.obls".to_owned(), json!(CENTER.to_string()), json!(OBLS)),
-                ("network.fallback_delay_ms".to_owned(), json!(500), json!(750)),
-                ("network.genesis_seconds".to_owned(), json!(1), json!(1_700_000_000)),
-            ]
-        );
-    }
-
-    #[test]
-    fn an_unannounced_rule_is_reported_unless_it_is_the_default() {
-        let mut target = ChainConfig::new(Vec::new());
-        assert_eq!(announced().unannounced(&network(json!({})), &target).unwrap(), []);
-        target.pin_lag_seconds = 3;
-        let found = announced().unannounced(&network(json!({ "set_settles_blocks": 900 })), &target).unwrap();
-        let found: Vec<_> = found.iter().map(|one| (one.key.as_str(), one.found.clone(), one.told.clone())).collect();
-        let settles = ("network.set_settles_blocks", json!(900), json!(128));
-        assert_eq!(found, [settles, ("chains.31337.pin_lag_seconds", json!(3), json!(1))]);
-        let later =
-            announced().unannounced(&network(json!({ "edition_2_from": 9 })), &ChainConfig::new(Vec::new())).unwrap();
-        assert_eq!((later[0].key.as_str(), &later[0].told), ("network.edition_2_from", &Value::Null));
-    }
-}
+mod tests;

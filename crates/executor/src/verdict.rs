@@ -109,6 +109,9 @@ impl Half {
         if !chain.logs(until, &attempts).await?.is_empty() {
             return Ok(false);
         }
+        if ditto_chain::internal::has_pruned_logs(chain.rpc(), self.from, until.number).await? {
+            return Ok(false);
+        }
         let vaults = self.due.iter().take(LOOKED_FOR).map(|(vault, _)| vault.into_word()).collect();
         let topics = vec![vec![Succeeded::SIGNATURE_HASH], vaults];
         let later = LogFilter { address, topics, from: self.slot.last + 1, to: until.number };

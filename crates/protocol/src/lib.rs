@@ -69,7 +69,9 @@ pub mod wire;
 pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
     pub use crate::network::batch_gas::{batched_gas, gas_excess};
-    pub use crate::network::changes::{added_chains, adopt_founding_chains, announced_chains, reads_chain};
+    pub use crate::network::changes::{
+        added_chains, adopt_founding_chains, announced_chains, knows_rules, reads_chain, set_rules_unknown_from,
+    };
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
     pub use crate::proposed_pins::proposed_pins;

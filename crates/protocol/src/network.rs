@@ -152,6 +152,7 @@ pub struct Adopted(
     Arc<RwLock<Changes>>,
     Arc<RwLock<route::Known>>,
     Arc<RwLock<Option<BTreeSet<u64>>>>,
+    Arc<RwLock<Option<Slot>>>,
 );
 
 impl Adopted {

@@ -66,7 +66,7 @@ impl<'a> Backing<'a> {
         // Reading stake is expensive, and matters only for a new set.
         if !self.chain.waits && (!follows(&state, self.chain) || self.chain.rescue.is_some()) {
             let parent = L1Block::read(l1, state.block.number.saturating_sub(1)).await?;
-            let before = L1State::read(l1, governance, parent).await?.stakes;
+            let before = crate::l1::read_registered(l1, governance, parent).await?.stakes;
             let before: BTreeMap<_, _> = before.iter().map(|stake| (stake.key, stake.power)).collect();
             for stake in &mut state.stakes {
                 stake.power = stake.power.min(before.get(&stake.key).copied().unwrap_or_default());

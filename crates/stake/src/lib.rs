@@ -43,6 +43,13 @@ pub use round::{Certified, RemoteMessages, Round};
 pub use target::{ChainState, Registration, Rescue, Seat};
 pub use vote::{Vote, VoteError};
 
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::l1::{add_barred, read_registered};
+    pub use crate::target::jailable_keys;
+}
+
 // Released names.
 #[doc(hidden)]
 pub use {round::RemoteMessages as Elsewhere, signers::L1Signers};

@@ -1,8 +1,8 @@
 //! The operators' state on a target chain, at one block.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::{Rpc, RpcError};
 
@@ -10,6 +10,9 @@ use crate::L1State;
 use crate::bindings::handler::InternalTaskHandler::{
     jailedCall, lastBlocksCall, oblsCall, pendingRescueCall, setInForceCall,
 };
+
+/// The newest sets whose members can be jailed. With the usual settling time, no older one is within its grace period.
+const RECENT_SETS: usize = 16;
 
 /// An operator as it registered on the target chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -91,6 +94,34 @@ impl ChainState {
             rescue: (rescue.from != 0).then_some(Rescue { hash: rescue.rescue, from: rescue.from }),
         })
     }
+}
+
+/// The keys for which a bar on L1 matters on this chain: those in the accepted and waiting sets, and in the jail list.
+///
+/// # Errors
+/// When there is no answer.
+pub async fn jailable_keys(chain: &Rpc, handler: Address, block: B256) -> Result<BTreeSet<B256>, RpcError> {
+    let (obls, in_force, jailed) = futures::try_join!(
+        chain.call(handler, &oblsCall {}, block),
+        chain.call(handler, &setInForceCall {}, block),
+        chain.call(handler, &jailedCall {}, block),
+    )?;
+    let last = chain.call(obls, &OBLS::currentSetIdCall {}, block).await?;
+    let ids: BTreeSet<u32> = (1..=in_force).rev().take(RECENT_SETS).chain([last]).collect();
+    let sets = ids.into_iter().map(|id| async move {
+        if id < in_force && !chain.call(obls, &OBLS::isAcceptedCall { setId: id }, block).await? {
+            return Ok(Vec::new());
+        }
+        chain.call(obls, &OBLS::membersOfCall { setId: id }, block).await
+    });
+    let listed = jailed.into_iter().map(|controller| async move {
+        chain.call(obls, &OBLS::operatorOfCall { controller }, block).await.map(|operator| operator.member)
+    });
+    let (sets, listed) =
+        futures::try_join!(futures::future::try_join_all(sets), futures::future::try_join_all(listed))?;
+    // An operator that has left this chain has its key only in the sets.
+    let members = sets.into_iter().flatten().chain(listed).filter(|member| !member.key.is_empty());
+    Ok(members.map(|member| keccak256(member.key)).collect())
 }
 
 /// The members of a set.

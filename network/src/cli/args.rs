@@ -163,7 +163,7 @@ pub struct Found {
     /// The directory for the nodes' keys, configuration and state
     #[arg(long, value_name = "DIR", default_value = "nodes")]
     pub nodes: PathBuf,
-    /// The ether that the aggregator and the operator's signer each get for gas. Default: 0.15 and 0.05
+    /// The ether that the aggregator and the operator's signer each get for gas. Default: 0.05, and 0.15 for a local chain's aggregator
     #[arg(long, value_name = "ETHER", value_parser = parse_amount)]
     pub gas_money: Option<U256>,
     #[command(flatten)]

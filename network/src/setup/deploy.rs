@@ -11,6 +11,7 @@ use crate::error::{Error, Result, require};
 use crate::fork::Message;
 use crate::layout::{CREATE2_PROXY, Layout};
 use crate::planner::Planner;
+use crate::revisions::Revisions;
 use crate::spec::Spec;
 
 /// `S` is the file, or the part of it that is planned.
@@ -33,7 +34,7 @@ impl<S> Setup<'_, S> {
         let (name, code) = (kind.name(), kind.artifact().bytecode.clone());
         if !self.planner.exists(contract)? {
             let shown = decode::creation(kind, &arguments);
-            let deployed_name = self.layout.deployed_name(kind).into();
+            let deployed_name = self.layout.deployed_name(kind);
             let data = NetworkDeployer::deployCall { name: deployed_name, code, arguments: arguments.into() }
                 .abi_encode()
                 .into();
@@ -47,14 +48,17 @@ impl<S> Setup<'_, S> {
             self.planner.note(format!("{name} does not have this release's code, so its fixed keys were not compared"));
             return Ok(contract);
         }
+        let replace =
+            Revisions::default().of(kind).map(|(key, _)| format!(", or raise `{key}` to replace the contract"));
         for (parameter, key) in fixed {
             let deployed = argument(kind, &record.arguments, parameter)?;
             let unchanged = deployed == argument(kind, &arguments, parameter)?;
             require!(
                 unchanged,
                 *key,
-                "it cannot change; restore it ({name} has {parameter} = {})",
-                decode::value(&deployed)
+                "it cannot change; restore it ({name} has {parameter} = {}){}",
+                decode::value(&deployed),
+                replace.as_deref().unwrap_or_default()
             );
         }
         Ok(contract)

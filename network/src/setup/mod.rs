@@ -6,6 +6,7 @@ mod base;
 mod deploy;
 mod incentives;
 mod prerequisites;
+mod replace;
 mod stake;
 mod vaults;
 
@@ -50,6 +51,7 @@ fn plan_target(planner: &mut Planner, spec: &Spec, entry_point: &Path) -> Result
     prerequisites::entry_point(setup, entry_point)?;
     base::plan(setup)?;
     vaults::plan(setup)?;
+    replace::check(setup)?;
     stake::plan(setup)?;
     incentives::rewards(setup)?;
     incentives::service_fee(setup)?;

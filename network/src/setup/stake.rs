@@ -167,6 +167,14 @@ pub fn activate(setup: &mut Setup) -> Result<()> {
     if setup.spec.stake.is_none() || planner.read(obls, OBLS::powerSourceCall {})? == handler.address {
         return Ok(());
     }
+    let appoint = OBLS::setPowerSourceCall { powerSource_: handler.address };
+    let source = planner.read(obls, OBLS::powerSourceCall {})?;
+    if crate::deployment::revisions(planner, setup.layout, Kind::Handler)?.iter().any(|old| old.address == source) {
+        planner.call("replace the handler", obls, appoint)?;
+        let notice = crate::govern::notice(planner, obls)?;
+        planner.note(format!("the new handler's first operator set waits for {}", duration(notice)));
+        return Ok(());
+    }
     let operators = planner.read(avs, AvsGovernance::operatorsCall {})?;
     let stakes = planner.read(avs, AvsGovernance::stakesOfCall { operators_: operators })?;
     let (mut staked, mut total) = (U256::ZERO, U256::ZERO);
@@ -186,5 +194,5 @@ pub fn activate(setup: &mut Setup) -> Result<()> {
     while planner.read(l1_obls, OBLS::currentSetIdCall {})? == 0 {
         planner.call_as(None, "commit the first operator set on L1", powers, StakePowers::syncCall {})?;
     }
-    planner.call("make stake the power source", obls, OBLS::setPowerSourceCall { powerSource_: handler.address })
+    planner.call("make stake the power source", obls, appoint)
 }

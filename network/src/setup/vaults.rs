@@ -67,8 +67,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
 /// Only a DittoEntryPoint of an earlier release needs a second one, and a network cannot return from that.
 fn check_revision(setup: &mut Setup) -> Result<()> {
     const KEY: &str = "revised_entry_point";
-    let [first, second] =
-        [false, true].map(|is| setup.layout.with_revised_entry_point(is).contract(Kind::DittoEntryPoint));
+    let [first, second] = [1, 2].map(|number| setup.layout.revision(Kind::DittoEntryPoint, number));
     let planner = &mut *setup.planner;
     let takeover = DittoEntryPoint::takeoverAtCall { blockNumber: U256::ZERO };
     let is_outdated = planner.exists(first)? && planner.try_read(first, takeover)?.is_none();

@@ -8,6 +8,7 @@ mod founding;
 mod governing;
 mod guide;
 mod notice;
+mod replacing;
 mod revision;
 mod safe;
 mod stake;

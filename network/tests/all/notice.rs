@@ -74,11 +74,10 @@ impl Network {
 }
 
 #[test]
-fn a_registry_a_fee_and_an_older_edition_wait_seven_days() {
+fn a_registry_and_a_fee_wait_seven_days_and_an_edition_stays() {
     let network = Network::found();
     let (chain, before) = (&network.founder.chain, network.used().unwrap());
-    // Its code is genuine, but a constructor could have written its storage.
-    let registry = chain.deploy(format!("{REPOSITORY}/abi/WorkflowRegistry.json"), &[]);
+    let registry = crate::replacing::through_deployer(&network.founder, "WorkflowRegistry", Vec::new());
     let hostile =
         network.with_registry(registry).replace("#: network.edition_4_from = 0\n#: network.edition_5_from = 0\n", "")
             + "#: changes.0.priority_fee_wei = 45000000000\n";
@@ -98,10 +97,12 @@ fn a_registry_a_fee_and_an_older_edition_wait_seven_days() {
         network.announce(&format!("{hostile}#: changes.{}.ranks = 2\n", 1_000_000 + days));
     }
     chain.skip_days(1);
-    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: Edition::Three });
+    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: Edition::Five });
     assert!(!is_reported("registry") && !is_reported("fees"));
 
     network.announce(&hostile.replace("45000000000", "7"));
+    // A minute, in which running nodes read the text.
+    chain.skip_days(0);
     assert_eq!(network.used().unwrap().tip, 7, "a lower fee needs no notice");
 }
 
@@ -155,6 +156,17 @@ fn a_registry_with_other_code_is_never_used() {
     assert_eq!(network.used().unwrap(), before);
     network.founder.chain.skip_days(7);
     assert!(network.used().unwrap_err().contains("does not have the code of any release"));
+}
+
+#[test]
+fn a_registry_of_unknown_origin_is_never_used() {
+    let network = Network::found();
+    // Its code is genuine, but a constructor could have written its storage.
+    let registry = network.founder.chain.deploy(format!("{REPOSITORY}/abi/WorkflowRegistry.json"), &[]);
+    network.announce(&network.with_registry(registry));
+    assert!(network.founder.run("pending").to_string().contains("has NOT created"));
+    network.founder.chain.skip_days(7);
+    assert!(network.used().unwrap_err().contains("was not created by the network's deployer"));
 }
 
 #[test]

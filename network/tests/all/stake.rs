@@ -8,7 +8,7 @@ use crate::founder::{Founder, REPOSITORY, column};
 use crate::safe::Safe;
 
 /// Uncomments the optional tables, and fills in their addresses, which it returns.
-fn enable_stake(founder: &Founder, l1: &Chain) -> [Address; 6] {
+pub fn enable_stake(founder: &Founder, l1: &Chain) -> [Address; 6] {
     let deploy = |name: &str, arguments: Vec<u8>| l1.deploy(format!("{REPOSITORY}/abi/{name}.json"), &arguments);
     let delegation = deploy("DevnetDelegationManager", 100_800.abi_encode());
     let allocations = deploy("DevnetAllocationManager", (delegation, 100_800, 126_000).abi_encode());

@@ -2,14 +2,14 @@
 
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::bindings::obls::OBLS;
-use ditto_chain::internal::released;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Heads;
-use ditto_core::internal::{describe_slasher, noticed_on_l1};
+use ditto_core::internal::{Deployer, Review, noticed_on_l1};
 use ditto_stake::bindings::governance::AvsGovernance::slasherCall;
 use ditto_stake::bindings::handler::InternalTaskHandler::{isConvictedCall, oblsCall};
 use ditto_stake::convictions::{Conviction, challenges, convictions};
+use ditto_stake::internal::{add_barred, read_registered};
 use ditto_stake::{L1Block, L1State};
 use serde_json::json;
 
@@ -23,13 +23,19 @@ const SECTION: &str = "stake";
 /// Checks L1, this operator's registration there, and that stake gives power on the target chain.
 pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Option<&NodeKeys>, heads: &Heads) {
     let Some(stake) = &config.stake else { return };
-    if let Some((rpc, l1)) = l1(findings, config, stake).await {
-        let latest = async { L1State::read(&rpc, stake.governance, L1Block::latest(&rpc).await?).await }.await;
+    let own = keys.map(|keys| own_key(&keys.consensus.public()));
+    if let Some((rpc, mut l1)) = l1(findings, config, stake).await {
+        if let Err(error) = add_barred(&mut l1, &rpc, stake.governance, own.into_iter().collect()).await {
+            findings.skip(SECTION, "standing on L1", error.to_string());
+        }
+        let latest = async { read_registered(&rpc, stake.governance, L1Block::latest(&rpc).await?).await }.await;
         registration(findings, &l1, latest.as_ref().unwrap_or(&l1), keys);
-        governance(findings, &rpc, stake.governance, &l1).await;
+        match deployer(config, heads).await {
+            Some(deployer) => governance(findings, &rpc, deployer, stake.governance, &l1).await,
+            None => findings.skip(SECTION, "slasher", "needs the network's announcement on the target chain"),
+        }
     }
     if let Some((rpc, handler, block)) = power_source(findings, config, heads).await {
-        let own = keys.map(|keys| own_key(&keys.consensus.public()));
         match convicted(&rpc, handler, own, block).await {
             Ok(None) => findings.ok(SECTION, "convictions", "this operator is not convicted"),
             Ok(Some(own)) => {
@@ -47,6 +53,12 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
             Err(error) => findings.skip(SECTION, "convictions", error.to_string()),
         }
     }
+}
+
+async fn deployer(config: &OperatorConfig, heads: &Heads) -> Option<Deployer> {
+    let target = config.network.target_chain;
+    let rpc = Rpc::new(target, config.chains.get(&target)?).ok()?;
+    Deployer::read(&rpc, config.contracts()?.attestation_center, heads.get(&target)?.hash).await.ok()
 }
 
 /// The conviction for which this key's operator is jailed, if there is one.
@@ -87,7 +99,7 @@ async fn l1(findings: &mut Findings, config: &OperatorConfig, stake: &StakeConfi
         Err(error) => Err(error),
     };
     let state = match block {
-        Ok(block) => L1State::read(&rpc, governance, block).await,
+        Ok(block) => read_registered(&rpc, governance, block).await,
         Err(error) => Err(error),
     };
     match state {
@@ -149,21 +161,17 @@ fn registration(findings: &mut Findings, l1: &L1State, latest: &L1State, keys: O
 }
 
 /// Whether the slasher in force and a proposed one need proofs, and what else governance has announced on L1.
-async fn governance(findings: &mut Findings, rpc: &Rpc, governance: Address, l1: &L1State) {
+async fn governance(findings: &mut Findings, rpc: &Rpc, deployer: Deployer, governance: Address, l1: &L1State) {
     const FIX: &str = "Ask the network's governance. To leave in time, run `ditto-operator stake leave`.";
     let read = async {
         let slasher = rpc.call(governance, &slasherCall {}, l1.block.hash).await?;
-        let is_known = slasher.is_zero() || released(rpc, "Slasher", slasher, l1.block.hash).await?.is_some();
-        Ok::<_, RpcError>((
-            is_known,
-            describe_slasher(rpc, slasher, l1.block.hash).await?,
-            noticed_on_l1(rpc, governance).await?,
-        ))
+        let review = deployer.slasher(rpc, governance, slasher, l1.block.hash).await?;
+        Ok::<_, RpcError>((review, noticed_on_l1(rpc, deployer, governance).await?))
     };
     let what = "slasher";
     match read.await {
-        Ok((is_known, detail, changes)) => {
-            if is_known {
+        Ok((Review { is_verified, detail }, changes)) => {
+            if is_verified {
                 findings.ok(SECTION, what, detail)
             } else {
                 findings.warn(SECTION, what, detail, FIX)

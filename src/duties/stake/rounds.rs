@@ -11,7 +11,8 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::clock::SlotClock;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_stake::bindings::handler::InternalTaskHandler::oblsCall;
-use ditto_stake::{Backing, ChainState, Domain, L1Block, L1State, ReadError, finalized_at, follows};
+use ditto_stake::internal::{add_barred, jailable_keys, read_registered};
+use ditto_stake::{Backing, ChainState, Domain, L1Block, ReadError, finalized_at, follows};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
@@ -101,7 +102,7 @@ impl Reader {
         if self.config.is_announced {
             StakeConfig::check_announced(&self.l1, self.config.governance, block.hash).await?;
         }
-        let l1 = L1State::read(&self.l1, self.config.governance, block).await.map_err(ReadError::from)?;
+        let mut l1 = read_registered(&self.l1, self.config.governance, block).await.map_err(ReadError::from)?;
 
         let patience = Duration::from_secs(self.config.round_seconds) / 2;
         // This pin needs a later block. Without a lag, a short round would wait too long for that.
@@ -115,6 +116,8 @@ impl Reader {
             }
             Err(error) => return Err(error.into()),
         }
+        let keys = jailable_keys(&self.target, handler, pin.hash).await?;
+        add_barred(&mut l1, &self.l1, self.config.governance, keys).await.map_err(ReadError::from)?;
         let chain = ChainState::read(&self.target, handler, &l1, pin.hash, pin.timestamp).await?;
         let set = self.sets.set(chain.in_force, pin.hash).await?;
         let valid_until = time.saturating_add(self.config.round_seconds).saturating_add(VALID_SECONDS);

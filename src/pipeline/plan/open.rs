@@ -40,6 +40,8 @@ const RESULTS_PERMILLE: u64 = 1_500;
 pub(super) enum NoPlan {
     #[error("{0}")]
     NoPin(String),
+    #[error("this operator cannot establish the slot's rules: see the check `announcement`")]
+    NoRules,
     #[error(transparent)]
     Set(#[from] SetError),
     #[error(transparent)]
@@ -102,6 +104,9 @@ impl Opener {
         (head, pins): (Head, Vec<Pin>),
         end: Deadline,
     ) -> Result<Opened, NoPlan> {
+        if !ditto_protocol::internal::knows_rules(&self.network, slot) {
+            return Err(NoPlan::NoRules);
+        }
         let target = &self.chains[&self.network.target_chain];
         let reading = async {
             futures::try_join!(

@@ -130,7 +130,7 @@ impl Handler for Plan {
                 match error {
                     NoPlan::NoPin(_) => "no_pin",
                     NoPlan::Set(_) => "no_set",
-                    NoPlan::Rpc(_) => "rpc",
+                    NoPlan::Rpc(_) | NoPlan::NoRules => "rpc",
                 }
             }
         }

@@ -2,7 +2,7 @@
 
 use alloy::primitives::Address;
 use ditto_chain::Rpc;
-use ditto_core::internal::{Noticed, noticed, noticed_on_l1, remaining_faults};
+use ditto_core::internal::{Noticed, deployer_of, noticed, noticed_on_l1, remaining_faults};
 use ditto_core::onchain_config::Announcement;
 use ditto_workflow::governance::{Pending, PendingSet};
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ pub(crate) async fn read(network: &Network) -> anyhow::Result<Changes> {
     if let Some((chain, governance)) = addresses.l1_chain.zip(addresses.avs_governance)
         && let Some(endpoints) = chains.get(&chain).filter(|endpoints| !endpoints.rpc.is_empty())
     {
-        let on_l1 = noticed_on_l1(&Rpc::new(chain, endpoints)?, governance).await?;
+        let on_l1 = noticed_on_l1(&Rpc::new(chain, endpoints)?, deployer_of(&announcement), governance).await?;
         // A slasher concerns operators only.
         noticed.extend(on_l1.into_iter().filter(|change| change.kind != "slasher"));
     }

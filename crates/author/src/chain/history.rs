@@ -5,9 +5,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolEvent;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    CursorRecorded, isSpentCall, predecessorCall, recordsCursorsCall,
-};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_evaluator::internal::{AtSlot, Executed, Execution, History, Position, Trailer, Unknown};
 use ditto_protocol::clock::Slot;
@@ -27,7 +25,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::published::{self, Found};
-use crate::chain::{holding, recent};
+use crate::chain::{holding, recent, residence};
 use crate::model::decoder::Decoder;
 
 /// Most requests for one search of logs, if an endpoint does not return them at once.
@@ -48,6 +46,7 @@ pub(crate) struct Chains<'a> {
     pub operations: Vec<(Occurrence, Share)>,
     endpoints: BTreeMap<u64, Arc<Rpc>>,
     pins: Vec<Pin>,
+    modules: Mutex<Vec<Address>>,
     reverted: Mutex<Option<Operations>>,
     trailers: Mutex<BTreeMap<Occurrence, Arc<Trailer>>>,
     /// The first block after a time, by chain and time.
@@ -91,6 +90,7 @@ impl<'a> Chains<'a> {
             operations,
             endpoints: [(chain, network.rpc.clone())].into(),
             pins: vec![Pin { chain_id: chain, number, hash }],
+            modules: Mutex::default(),
             reverted: Mutex::default(),
             trailers: Mutex::default(),
             blocks: Mutex::default(),
@@ -128,6 +128,14 @@ impl<'a> Chains<'a> {
     /// The time of an event, in Unix seconds.
     pub(crate) async fn time_of(&self, event: &Event) -> Option<u64> {
         recent::time_of(self.endpoints.get(&event.chain_id)?, event.block_number).await
+    }
+
+    async fn modules(&self) -> Result<Vec<Address>, Unknown> {
+        let mut modules = self.modules.lock().await;
+        if modules.is_empty() {
+            *modules = residence::modules(self.network).await?;
+        }
+        Ok(modules.clone())
     }
 
     fn endpoint(&self, chain: u64) -> Result<&Rpc, Unknown> {
@@ -187,14 +195,18 @@ impl History for Before<'_> {
     }
 
     async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
-        let Network { rpc, contracts, block, .. } = self.chains.network;
-        let earlier = optional(rpc.call(contracts.validator_module, &predecessorCall {}, block.hash).await);
-        let Some(module) = earlier.or(Err(Unknown))?.filter(|module| !module.is_zero()) else { return Ok(false) };
+        let Network { rpc, block, .. } = self.chains.network;
+        let Some(&module) = self.chains.modules().await?.get(1) else { return Ok(false) };
         let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
         rpc.call(module, &isSpentCall { account, sessionNonce: number }, block.hash).await.or(Err(Unknown))
     }
 
     async fn trailer(&self, account: Address, execution: Occurrence) -> Result<Arc<Trailer>, Unknown> {
+        self.has_trailer(account, execution).await?;
+        self.chains.trailers.lock().await.get(&execution).cloned().ok_or(Unknown)
+    }
+
+    async fn has_trailer(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
         let Chains { network, rules, .. } = self.chains;
         let mut trailers = self.chains.trailers.lock().await;
         if !trailers.contains_key(&execution) {
@@ -203,13 +215,13 @@ impl History for Before<'_> {
             let from = self.chains.first_after(pin, earliest).await?;
             let end = self.chains.first_after(pin, rules.valid_until(rules.last_attempt(execution.slot))).await?;
             let topics = [CursorRecorded::SIGNATURE_HASH, account.into_word()];
-            let filter = json!({ "address": network.contracts.validator_module, "topics": topics });
+            let filter = json!({ "address": self.chains.modules().await?, "topics": topics });
             let found =
                 logs(&network.rpc, &filter, (from, end.saturating_sub(1)), MAX_REQUESTS).await.or(Err(Unknown))?;
             let logged = found.logs.iter().filter_map(|log| Trailer::logged(log.topics(), &log.data().data));
             trailers.extend(logged.map(|(_, occurrence, trailer)| (occurrence, Arc::new(trailer))));
         }
-        trailers.get(&execution).cloned().ok_or(Unknown)
+        Ok(trailers.contains_key(&execution))
     }
 
     async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {

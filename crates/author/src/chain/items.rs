@@ -16,7 +16,7 @@ use serde_json::json;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
-use crate::chain::{nodes, revision};
+use crate::chain::{nodes, residence, revision};
 use crate::model::decoder::Decoder;
 
 /// Most requests for each of the two searches, if an endpoint does not return the logs at once.
@@ -94,8 +94,8 @@ impl Runs {
         let Network { rpc, contracts, block, first_block, .. } = network;
         let account = found.workflow.account.into_word();
         let from = nodes::first_after(rpc, second, block.number + 1).await?.max(*first_block);
-        let trailers =
-            json!({ "address": contracts.validator_module, "topics": [CursorRecorded::SIGNATURE_HASH, account] });
+        let modules = residence::modules(network).await.ok().context("cannot read the module's predecessors")?;
+        let trailers = json!({ "address": modules, "topics": [CursorRecorded::SIGNATURE_HASH, account] });
         let results =
             json!({ "address": contracts.entry_point, "topics": [UserOperationEvent::SIGNATURE_HASH, null, account] });
         let range = (from, block.number);
@@ -103,8 +103,7 @@ impl Runs {
             futures::try_join!(logs(rpc, &trailers, range, MAX_REQUESTS), logs(rpc, &results, range, MAX_REQUESTS));
         let (trailers, results) = both.context("cannot fetch the logs of the workflow's operations")?;
         let searched_from = Some(trailers.from.max(results.from)).filter(|searched| *searched > from);
-        let mut runs =
-            Self { runs: collect(contracts.validator_module, found, &trailers.logs, &results.logs), searched_from };
+        let mut runs = Self { runs: collect(found, &trailers.logs, &results.logs), searched_from };
         let mut skipped: Vec<&mut Item> = runs.runs.iter_mut().flat_map(|run| &mut run.items).collect();
         skipped.retain(|item| item.skipped.is_some());
         for items in skipped.chunks_mut(CONCURRENCY) {
@@ -120,7 +119,7 @@ impl Runs {
 
 /// Groups the trailers by run. The module logs a trailer before the calls, so it counts only with the EntryPoint's log of
 /// their success.
-fn collect(module: Address, found: &Found, trailers: &[Log], results: &[Log]) -> Vec<Run> {
+fn collect(found: &Found, trailers: &[Log], results: &[Log]) -> Vec<Run> {
     let mut by_transaction: BTreeMap<Option<B256>, Vec<&Log>> = BTreeMap::new();
     for result in results {
         by_transaction.entry(result.transaction_hash).or_default().push(result);
@@ -128,7 +127,7 @@ fn collect(module: Address, found: &Found, trailers: &[Log], results: &[Log]) ->
     let succeeded = |log: &Log, occurrence: Occurrence| {
         let mut later =
             by_transaction.get(&log.transaction_hash)?.iter().filter(|result| result.log_index > log.log_index);
-        later.find_map(|result| outcome_in(module, result.topics(), &result.data().data, occurrence))
+        later.find_map(|result| outcome_in(log.address(), result.topics(), &result.data().data, occurrence))
     };
     let versions = found.options().replaces;
     let mut runs: BTreeMap<Slot, Run> = BTreeMap::new();

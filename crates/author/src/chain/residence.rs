@@ -3,6 +3,7 @@
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, predecessorCall};
+use ditto_evaluator::internal::{Unknown, predecessors};
 
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
@@ -40,4 +41,13 @@ impl Residence {
             ),
         }
     }
+}
+
+/// The network's module, followed by those of the networks that it succeeds.
+pub(crate) async fn modules(network: &Network) -> Result<Vec<Address>, Unknown> {
+    let Network { rpc, contracts, block, .. } = network;
+    let of = |module| async move { optional(rpc.call(module, &predecessorCall {}, block.hash).await).or(Err(Unknown)) };
+    let mut modules = predecessors(contracts.validator_module, of).await?;
+    modules.insert(0, contracts.validator_module);
+    Ok(modules)
 }

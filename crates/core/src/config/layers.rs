@@ -23,9 +23,9 @@ pub(super) struct Ambiguous {
 pub struct Layers {
     // JSON values, because their reader accepts the numeric keys of a table (`[chains.31337]`) as numbers, and
     // TOML's does not.
-    pub(super) tree: Map<String, Value>,
+    pub(crate) tree: Map<String, Value>,
     /// The source of each value, by dotted key.
-    pub(super) origins: BTreeMap<String, Origin>,
+    pub(crate) origins: BTreeMap<String, Origin>,
     /// Values from environment or flags that were read as something other than text.
     pub(super) ambiguous: BTreeMap<String, Ambiguous>,
     /// Variables that are not configuration.
@@ -162,7 +162,7 @@ impl Layers {
     }
 
     /// Sets a value unless another source has set it.
-    pub(super) fn under(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
+    pub(crate) fn under(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
         let mut at = &self.tree;
         let mut levels = key.split('.').peekable();
         while let Some(level) = levels.next() {
@@ -195,7 +195,7 @@ impl Layers {
         self.today(key, origin).map_or(Ok(()), |key| self.set(&key, value, origin))
     }
 
-    pub(super) fn set(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
+    pub(crate) fn set(&mut self, key: &str, value: Value, origin: &Origin) -> Result<(), ConfigError> {
         // Also for keys that are refused below.
         exposed::typed(key);
         note(&value);
@@ -233,7 +233,7 @@ impl Layers {
     }
 
     /// The value of a key.
-    pub(super) fn get(&self, key: &str) -> Option<&Value> {
+    pub(crate) fn get(&self, key: &str) -> Option<&Value> {
         let mut levels = key.split('.');
         let first = self.tree.get(levels.next()?)?;
         levels.try_fold(first, |value, level| value.get(level))

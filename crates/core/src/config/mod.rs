@@ -18,7 +18,6 @@ mod announced;
 mod changes;
 mod distance;
 mod error;
-pub(crate) mod instance;
 mod layers;
 mod lints;
 mod magnitude;

@@ -1,23 +1,30 @@
 //! Keeps a running node's rules up to date with the announcement.
 
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_chain::{Heads, Rpc};
-use ditto_protocol::internal::{adopt_route, announced_route, await_route};
-use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::internal::{adopt_route, announced_route, await_route, set_rules_unknown_from};
+use ditto_protocol::network::{Later, NetworkConfig};
 use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
 
 use super::extensions::Extensions;
-use super::notice::NODE_SEARCH;
+use super::tracker::Tracker;
 use super::validation::NOTICE_SLOTS;
 use super::{Announcement, AnnouncementError, NO_HISTORY};
+use crate::config::Origin;
 
 /// Pause after an endpoint did not answer.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
-/// Longest wait for the first reading. Without it, the node uses its own configuration meanwhile.
+/// Pause after a search that did not find the earlier texts. Only time or another endpoint changes its result.
+const SEARCH_DELAY: Duration = Duration::from_secs(60);
+/// An operator's file in `state_dir`.
+const FILE: &str = "announcements.json";
+/// Longest wait for the first reading, in a node that signs no votes. It uses its own configuration meanwhile.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Polls an AttestationCenter, and adopts the editions and changes that it announces.
@@ -31,6 +38,45 @@ pub struct Follower {
     pub check: Check,
 }
 
+struct Polling {
+    signs: bool,
+    tracker: Tracker,
+    /// The contract's state at the last established reading.
+    last: Option<Announcement>,
+    has_rules: CancellationToken,
+}
+
+/// As [`Follower::start`], for a node that signs votes. It stores the texts, and returns only once its rules are
+/// established, or at `stop`. Later, it marks the slots whose rules it cannot establish.
+pub async fn follow_for_signing(
+    follower: Follower,
+    state_dir: &Path,
+    on_change: impl Fn(Result<&Announcement, &AnnouncementError>) + Send + Sync + 'static,
+    stop: CancellationToken,
+) {
+    follower.check.not_ready("reading the network's announcements");
+    set_rules_unknown_from(&follower.network, Some(0));
+    let has_rules = follower.spawn(Some(state_dir.join(FILE)), on_change, stop.clone());
+    stop.run_until_cancelled(has_rules.cancelled()).await;
+}
+
+/// Turns the editions that a configuration took from the announcement into adopted ones. As configured values, they
+/// would override what a [`Follower`] establishes later.
+pub fn follow_announced_editions(network: &mut NetworkConfig, origins: &BTreeMap<String, Origin>) {
+    let mut later = Later::default();
+    for (number, configured, adopted) in [
+        (2, &mut network.edition_2_from, &mut later.edition_2_from),
+        (3, &mut network.edition_3_from, &mut later.edition_3_from),
+        (4, &mut network.edition_4_from, &mut later.edition_4_from),
+        (5, &mut network.edition_5_from, &mut later.edition_5_from),
+    ] {
+        if matches!(origins.get(&format!("network.edition_{number}_from")), Some(Origin::Contract(_))) {
+            *adopted = configured.take();
+        }
+    }
+    network.adopted.replace(later);
+}
+
 impl Follower {
     /// Returns after the first reading, and polls until `stop`. `on_change` gets each new announcement, or the error
     /// if the address has another contract.
@@ -40,56 +86,95 @@ impl Follower {
         stop: CancellationToken,
     ) {
         self.check.ready();
-        await_route(&self.network.adopted);
-        let has_read = CancellationToken::new();
-        let first = has_read.clone();
-        let interval = Duration::from_secs(self.network.slot_seconds.saturating_mul(NOTICE_SLOTS / 3));
-        tokio::spawn(stop.clone().run_until_cancelled_owned(async move {
-            let mut last = None;
-            if self.heads.latest().is_none() {
-                tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();
-            }
-            loop {
-                let answered = self.poll(&mut last, &on_change).await;
-                if answered {
-                    has_read.cancel();
-                }
-                tokio::time::sleep(if answered { interval } else { RETRY_DELAY }).await;
-            }
-        }));
-        if tokio::time::timeout(TIMEOUT, stop.run_until_cancelled(first.cancelled())).await.is_err() {
+        let has_rules = self.spawn(None, on_change, stop.clone());
+        if tokio::time::timeout(TIMEOUT, stop.run_until_cancelled(has_rules.cancelled())).await.is_err() {
             tracing::warn!("the network's announcement cannot be read; the configured rules apply until then");
         }
     }
 
-    /// Returns `false` if the endpoint does not answer.
+    /// The returned token is cancelled once the node has rules. One that signs votes has a `file`.
+    fn spawn(
+        self,
+        file: Option<PathBuf>,
+        on_change: impl Fn(Result<&Announcement, &AnnouncementError>) + Send + Sync + 'static,
+        stop: CancellationToken,
+    ) -> CancellationToken {
+        await_route(&self.network.adopted);
+        let has_rules = CancellationToken::new();
+        let mut state =
+            Polling { signs: file.is_some(), tracker: Tracker::new(file), last: None, has_rules: has_rules.clone() };
+        tokio::spawn(stop.run_until_cancelled_owned(async move {
+            if self.heads.latest().is_none() {
+                tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();
+            }
+            loop {
+                let pause = self.poll(&mut state, &on_change).await;
+                tokio::time::sleep(pause).await;
+            }
+        }));
+        has_rules
+    }
+
+    /// Returns the pause before the next poll.
     async fn poll(
         &self,
-        last: &mut Option<Announcement>,
+        state: &mut Polling,
         on_change: &impl Fn(Result<&Announcement, &AnnouncementError>),
-    ) -> bool {
-        let Some(head) = self.heads.latest() else { return false };
-        match Announcement::stored(&self.rpc, self.contract, head.hash).await {
-            Ok(stored) if last.as_ref() == Some(&stored) => {}
-            Ok(stored) => {
-                let Ok(announcement) = stored.clone().in_force(&self.rpc, head.hash, NODE_SEARCH).await else {
-                    // Submissions wait for the route, which needs no earlier text.
-                    if announced_route(&self.network.adopted).is_none() {
-                        stored.adopt_route(&self.network);
-                    }
-                    return false;
-                };
-                self.adopt(&announcement);
-                on_change(Ok(&announcement));
-                *last = Some(stored);
-            }
+    ) -> Duration {
+        let interval = Duration::from_secs(self.network.slot_seconds.saturating_mul(NOTICE_SLOTS / 3));
+        let Some(head) = self.heads.latest() else { return RETRY_DELAY };
+        let stored = match Announcement::stored(&self.rpc, self.contract, head.hash).await {
+            Ok(stored) => stored,
             Err(error @ AnnouncementError::Contract { .. }) => {
                 adopt_route(&self.network.adopted, announced_route(&self.network.adopted).unwrap_or_default());
                 on_change(Err(&error));
+                // The node starts, so that its other checks can name the wrong address.
+                state.has_rules.cancel();
+                return interval;
             }
-            Err(_) => return false,
+            Err(_) => return RETRY_DELAY,
+        };
+        if state.last.as_ref() == Some(&stored) {
+            state.tracker.confirm(&stored, head.number, head.timestamp).await;
+            return interval;
         }
-        true
+        let read = state.tracker.read(&self.rpc, &stored, head.hash).await;
+        let problem = match &read {
+            Ok(read) => read.lacks_history().then(|| read.broken().unwrap_or(NO_HISTORY).to_owned()),
+            Err(error) => Some(format!("cannot read the network's earlier announcements: {error}")),
+        };
+        if let Some(problem) = problem.as_ref().filter(|_| state.signs) {
+            self.stop_signing(state, &stored, problem);
+        } else if let Ok(announcement) = &read {
+            self.adopt(announcement);
+            on_change(Ok(announcement));
+            set_rules_unknown_from(&self.network, None);
+            state.has_rules.cancel();
+        } else if announced_route(&self.network.adopted).is_none() {
+            // Submissions wait for the route, which needs no earlier text.
+            stored.adopt_route(&self.network);
+        }
+        if problem.is_none() {
+            state.last = Some(stored);
+            return interval;
+        }
+        state.last = None;
+        // A new text's log may only be late.
+        let age = head.timestamp.saturating_sub(stored.announced_at.unwrap_or(head.timestamp));
+        if read.is_ok() { Duration::from_secs(age).clamp(RETRY_DELAY, SEARCH_DELAY) } else { RETRY_DELAY }
+    }
+
+    /// Slots that were signed under the stored rules could otherwise get other rules when the text is established.
+    fn stop_signing(&self, state: &Polling, stored: &Announcement, problem: &str) {
+        // An operator that has not adopted any text knows no slot's rules.
+        if state.last.is_some() {
+            set_rules_unknown_from(&self.network, Some(state.tracker.first_unknown_slot(stored)));
+        }
+        let reason = format!("this operator signs nothing: {problem}");
+        if self.check.failure().as_ref() != Some(&reason) {
+            tracing::warn!("{reason}");
+        }
+        self.check.not_ready(reason);
     }
 
     fn adopt(&self, announcement: &Announcement) {

@@ -25,15 +25,18 @@ pub(super) fn is_guarded(key: &str, target: u64) -> bool {
     }
 }
 
-/// The part of a text that needs notice, for comparing texts. Editions belong to it, because they could be withdrawn.
+/// The part of a text that needs notice, for comparing texts. The editions that release 0.4 knows belong to it,
+/// so that its nodes compute the same notice.
 pub(super) fn of(announced: &Announced) -> Value {
-    let (network, Addresses { l1_chain, avs_governance, .. }) = (&announced.network, announced.addresses);
+    let network = &announced.network;
+    let Addresses { l1_chain, avs_governance, l1_obls, .. } = announced.addresses;
+    let later = Later { edition_5_from: None, ..network.later() };
     let mut lags = announced.pin_lags.clone();
     lags.remove(&network.target_chain);
     let changes = announced.changes.iter().map(|(slot, change)| (slot, guarded_part(change, network.target_chain)));
     let changes: BTreeMap<_, _> = changes.filter(|(_, change)| *change != Change::default()).collect();
     let charges = (network.pre_verification_gas, network.priority_fee_wei);
-    json!([announced.registry, l1_chain, avs_governance, charges, network.later(), lags, changes])
+    json!([announced.registry, l1_chain, avs_governance, l1_obls, charges, later, lags, changes])
 }
 
 fn guarded_part(change: &Change, target: u64) -> Change {
@@ -58,8 +61,8 @@ pub fn needs_notice(network: &NetworkConfig, slot: Slot, change: &Change) -> boo
 /// A node's rules under one text.
 #[derive(Debug)]
 pub(super) struct Rules {
-    network: NetworkConfig,
-    changes: Changes,
+    pub network: NetworkConfig,
+    pub changes: Changes,
 }
 
 impl Rules {
@@ -68,6 +71,14 @@ impl Rules {
         network.adopted.replace(later);
         network.adopt_changes(changes.clone());
         Self { network, changes }
+    }
+
+    /// Adds a change, unless it is empty.
+    pub(super) fn add(&mut self, slot: Slot, change: Change) {
+        if change != Change::default() {
+            self.changes.insert(slot, change);
+            self.network.adopt_changes(self.changes.clone());
+        }
     }
 
     /// These changes, but before slot `end` with no higher charges than `settled` has, and with its lags of other chains.

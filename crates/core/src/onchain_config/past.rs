@@ -1,146 +1,237 @@
 //! Keeps an announcement from changing the rules of slots that have passed. Another pin lag would move their events to
-//! other slots, in which they would be paid again.
+//! other slots, in which they would be paid again, and another edition would hide their executions.
 //!
-//! Each slot follows the text that was in force then. Nodes read only the texts of the last seven days and the one before
-//! them, which is far longer than they look back. [Guarded values](super::guarded) have their own rule.
+//! Each slot follows the text that was in force then, with the [notice](super::guarded) that this text had.
 
 use std::collections::BTreeSet;
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::network::{ChainChange, Change, Changes};
+use ditto_protocol::network::{ChainChange, Change, Changes, Later, NetworkConfig};
+use serde_json::json;
 
-use super::validation::{Announced, NOTICE_SLOTS};
+use super::guarded::Rules;
+use super::history::Text;
+use super::notice::{self, Notice, Settled};
+use super::validation::NOTICE_SLOTS;
 
 /// A text applies this many slots after its block, when running nodes have polled it. An ordinary change is announced
 /// twice as far ahead, so it is not moved.
-const DELAY_SLOTS: u64 = NOTICE_SLOTS / 2;
+pub(super) const DELAY_SLOTS: u64 = NOTICE_SLOTS / 2;
 
-/// An announcement, with the Unix time of its block.
-#[derive(Clone, Debug)]
-pub(super) struct Text {
-    pub time: u64,
-    pub announced: Announced,
-}
+/// The first slots of editions 2 to 5.
+pub(super) type Editions = [Option<Slot>; 4];
 
-impl Text {
-    pub(super) fn first_slot(&self) -> Slot {
-        self.announced.network.schedule().slot_at_ms(self.time.saturating_mul(1_000)).unwrap_or_default() + DELAY_SLOTS
+impl Text<'_> {
+    fn slot_at(&self, time: u64) -> Slot {
+        self.content.announced.network.schedule().slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default()
     }
 
-    /// Its value of every rule that needs no notice.
-    fn rules_in(&self, slot: Slot) -> Change {
-        let Announced { network, pin_lags, .. } = &self.announced;
-        let rules = network.at(slot);
-        let target = network.target_chain;
-        let founding_lag = pin_lags.get(&target).copied().unwrap_or_default();
-        let pin_lag_seconds = network.pin_times(target, founding_lag).announced_lag(slot);
-        Change {
-            aggregator: Some(rules.aggregator),
-            ranks: Some(rules.ranks),
-            fallback_delay_ms: Some(rules.fallback_delay_ms),
-            batch_tasks: Some(rules.batch_tasks),
-            batch_gas: Some(rules.batch_gas),
-            verification_gas: Some(rules.terms(network.edition(slot)).verification_gas),
-            pre_verification_gas: None,
-            priority_fee_wei: None,
-            validity_slots: Some(rules.validity_slots),
-            attempts: Some(rules.attempts),
-            event_catch_up_slots: Some(rules.event_catch_up_slots),
-            chains: [(target, ChainChange { pin_lag_seconds })].into(),
+    /// It also stands for the unknown texts before it.
+    fn first_slot(&self) -> Slot {
+        self.slot_at(self.unknown_since.unwrap_or(self.entry.time)) + DELAY_SLOTS
+    }
+
+    fn later(&self) -> Later {
+        self.content.announced.network.later()
+    }
+}
+
+fn starts(later: Later) -> Editions {
+    [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from]
+}
+
+/// An edition that has begun stays, and another one begins no sooner than its text applies.
+pub(super) fn editions(texts: &[Text]) -> Editions {
+    // The first text states the editions that nodes had in their files until then.
+    let mut texts = texts.iter().skip_while(|text| text.entry.text.is_empty());
+    let mut editions = texts.next().map(|first| starts(first.later())).unwrap_or_default();
+    for text in texts {
+        let first = text.first_slot();
+        for (kept, announced) in editions.iter_mut().zip(starts(text.later())) {
+            *kept = kept.filter(|from| *from < first).or(announced.map(|from| from.max(first)));
         }
     }
+    editions
 }
 
-/// The changes that apply in place of the newest text's, if that contradicts an earlier one. `texts` begins with the newest.
-pub(super) fn corrected(texts: &[Text]) -> Option<Changes> {
-    let (newest, oldest) = texts.first().zip(texts.last())?;
-    let mut slots = BTreeSet::from([0]);
-    for text in texts {
-        slots.insert(text.first_slot());
-        slots.extend(text.announced.changes.keys());
-        slots.extend(text.announced.network.later().edition_2_from);
-    }
-    let in_force = |slot: Slot| texts.iter().find(|text| text.first_slot() <= slot).unwrap_or(oldest).rules_in(slot);
-    if slots.iter().all(|slot| in_force(*slot) == newest.rules_in(*slot)) {
-        return None;
-    }
-    let correct = |slot: Slot| {
-        let announced = newest.announced.changes.get(&slot).cloned().unwrap_or_default();
-        let Change { pre_verification_gas, priority_fee_wei, mut chains, .. } = announced;
-        let rules = in_force(slot);
-        chains.extend(&rules.chains);
-        (slot, Change { pre_verification_gas, priority_fee_wei, chains, ..rules })
-    };
-    Some(slots.into_iter().map(correct).collect())
+/// Whether a text contradicts the one before it about a past slot. Past fees harm nobody, and do not count.
+pub(super) fn rewrites(earlier: Text, text: Text) -> bool {
+    let first = text.first_slot();
+    let begun = |of: Text| starts(of.later()).map(|from| from.filter(|from| *from < first));
+    let pair = [earlier, text];
+    let timeline = Timeline::new(&text.content.announced.network, &pair);
+    let old = timeline.as_written(&earlier);
+    let new = timeline.as_written(&text);
+    let moves_edition = !earlier.entry.text.is_empty() && begun(earlier) != begun(text);
+    let in_slot =
+        |rules: &Rules, slot| Change { pre_verification_gas: None, priority_fee_wei: None, ..values(rules, slot) };
+    let mut slots = turning_points(&old).chain(turning_points(&new)).filter(|slot| *slot < first);
+    let differs =
+        |slot| in_slot(&old, slot) != in_slot(&new, slot) || new_validity(&old, slot) != new_validity(&new, slot);
+    moves_edition || slots.any(differs)
 }
 
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use std::collections::BTreeMap;
+/// A node's rules under a sequence of texts.
+pub(super) struct Timeline<'a> {
+    /// The node's configuration.
+    own: &'a NetworkConfig,
+    texts: &'a [Text<'a>],
+    editions: Editions,
+    /// The founding rules on which the texts differ. A node has one of their values, whichever it started with.
+    edited_rules: BTreeSet<String>,
+    /// The chains on whose founding pin lag they differ.
+    edited_lags: BTreeSet<u64>,
+}
 
-    use alloy::primitives::Address;
-    use proptest::prelude::*;
-
-    use super::*;
-
-    const SLOTS: Slot = 120;
-
-    /// A text in this slot.
-    fn text(slot: Slot, changes: Changes) -> Text {
-        let network = crate::config::rules(1, "#: network.edition_2_from = 7").unwrap();
-        network.adopt_changes(changes.clone());
-        let time = network.schedule().start_seconds(slot);
-        let announced = Announced {
-            pin_lags: [(network.target_chain, 1)].into(),
-            network,
-            registry: Address::ZERO,
-            first_block: None,
-            addresses: Default::default(),
-            changes,
-            p2p: Default::default(),
-        };
-        Text { time, announced }
+impl<'a> Timeline<'a> {
+    pub(super) fn new(own: &'a NetworkConfig, texts: &'a [Text<'a>]) -> Self {
+        let complete = || texts.iter().filter(|text| text.content.is_complete).map(|text| &text.content.announced);
+        let tables: Vec<_> = complete().map(|announced| json!(announced.network)).collect();
+        let changeable = json!(Change::default());
+        let names = changeable.as_object().into_iter().flat_map(|rules| rules.keys());
+        let edited_rules = names
+            .flat_map(|name| [name.clone(), format!("edition_2_{name}")])
+            .filter(|name| tables.windows(2).any(|pair| pair[0][name] != pair[1][name]))
+            .collect();
+        let changes = complete().flat_map(|announced| announced.changes.values());
+        let changed: BTreeSet<u64> = changes.flat_map(|change| change.chains.keys().copied()).collect();
+        let mut edited_lags: BTreeSet<u64> =
+            complete().flat_map(|announced| announced.pin_lags.keys().copied()).collect();
+        edited_lags.retain(|chain| {
+            let lags = complete().map(|announced| announced.pin_lags.get(chain));
+            // A chain without a table has no lag, unless a change adds it.
+            lags.filter(|lag| lag.is_some() || changed.contains(chain)).collect::<BTreeSet<_>>().len() > 1
+        });
+        Self { own, texts, editions: editions(texts), edited_rules, edited_lags }
     }
 
-    fn changes() -> impl Strategy<Value = Changes> {
-        let target = text(0, Changes::new()).announced.network.target_chain;
-        let value = || prop::option::of(1..9_u64);
-        let change =
-            (value(), value(), value()).prop_map(move |(lag, event_catch_up_slots, verification_gas)| Change {
-                chains: lag.map(|pin_lag_seconds| (target, ChainChange { pin_lag_seconds })).into_iter().collect(),
-                event_catch_up_slots,
-                verification_gas,
-                ..Change::default()
-            });
-        prop::collection::btree_map(0..SLOTS, change, 0..4)
-    }
-
-    /// The rules of a node that has read these texts.
-    fn node(texts: &[Text]) -> Text {
-        text(0, corrected(texts).unwrap_or_else(|| texts[0].announced.changes.clone()))
-    }
-
-    proptest! {
-        #![proptest_config(ProptestConfig::with_cases(64))]
-
-        #[test]
-        fn a_text_decides_only_the_slots_after_it(drawn in prop::collection::btree_map(0..SLOTS, changes(), 2..5)) {
-            let texts: Vec<Text> = drawn.into_iter().rev().map(|(slot, changes)| text(slot, changes)).collect();
-            let before = node(&texts[1..]);
-            let after = node(&texts);
-            for slot in 0..SLOTS + NOTICE_SLOTS {
-                let expected = if slot < texts[0].first_slot() { &before } else { &texts[0] };
-                prop_assert_eq!(after.rules_in(slot), expected.rules_in(slot), "slot {}", slot);
+    /// The editions and the changes that give each slot its rules. `running` is the last text's notice.
+    pub(super) fn rules(&self, running: Option<Notice>) -> (Later, Changes) {
+        let Some(newest) = self.texts.last() else { return Default::default() };
+        let later = self.later(newest);
+        let announced = Rules::new(self.own, later, newest.content.announced.changes.clone());
+        let mut spliced = Rules::new(self.own, later, Changes::new());
+        let mut is_as_announced = true;
+        for (index, text) in self.texts.iter().enumerate() {
+            let first = if index == 0 { 0 } else { text.first_slot() };
+            let next = self.texts.get(index + 1).map(Text::first_slot);
+            let term = first..next.unwrap_or(Slot::MAX);
+            if term.is_empty() {
+                continue;
+            }
+            let known = notice::at(&self.texts[..=index], text.entry.time).filter(|it| it.settled != Settled::Unknown);
+            let notice = known.or(running.filter(|_| next.is_none()));
+            let rules = self.with_notice(text, notice);
+            let unguarded = notice.map_or(first, |notice| text.slot_at(notice.ends) + 1);
+            let slots = turning_points(&rules).chain(turning_points(&announced)).chain([first, unguarded]);
+            for slot in slots.filter(|slot| term.contains(slot)).collect::<BTreeSet<_>>() {
+                let mut wanted = values(&rules, slot);
+                is_as_announced &= wanted == values(&announced, slot);
+                is_as_announced &= new_validity(&rules, slot) == new_validity(&announced, slot);
+                let current = values(&spliced, slot);
+                // A lag whose change was removed returns to the founding value.
+                for (chain, &pin_lag_seconds) in &text.content.announced.pin_lags {
+                    if current.chains.contains_key(chain) && (*chain == self.own.target_chain || slot >= unguarded) {
+                        wanted.chains.entry(*chain).or_insert(ChainChange { pin_lag_seconds });
+                    }
+                }
+                let mut change = difference(wanted, &current);
+                change.validity_slots = change.validity_slots.or(new_validity(&rules, slot));
+                spliced.add(slot, change);
             }
         }
+        (later, if is_as_announced { announced.changes } else { spliced.changes })
     }
 
-    #[test]
-    fn a_change_that_is_announced_in_time_needs_no_correction() {
-        let at = |slot| BTreeMap::from([(slot, Change { ranks: Some(9), ..Change::default() })]);
-        let founding = text(0, Changes::new());
-        assert_eq!(corrected(&[text(50, at(50 + NOTICE_SLOTS)), founding.clone()]), None);
-        assert!(corrected(&[text(50, at(50)), founding]).is_some());
+    fn later(&self, text: &Text) -> Later {
+        let [edition_2_from, edition_3_from, edition_4_from, edition_5_from] = self.editions;
+        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, ..text.later() }
+    }
+
+    fn as_written(&self, text: &Text) -> Rules {
+        let announced = &text.content.announced;
+        let mut changes = announced.changes.clone();
+        let mut table = json!(self.own);
+        if text.content.is_complete {
+            let written = json!(announced.network);
+            for name in &self.edited_rules {
+                table[name] = written[name].clone();
+            }
+            for (chain, &pin_lag_seconds) in &announced.pin_lags {
+                if self.edited_lags.contains(chain) {
+                    changes.entry(0).or_default().chains.entry(*chain).or_insert(ChainChange { pin_lag_seconds });
+                }
+            }
+        }
+        // Every value comes from a table of the same type.
+        let network = serde_json::from_value(table).unwrap_or_else(|_| self.own.clone());
+        Rules::new(&network, self.later(text), changes)
+    }
+
+    fn with_notice(&self, text: &Text, notice: Option<Notice>) -> Rules {
+        let rules = self.as_written(text);
+        let Some(Notice { ends, settled }) = notice else { return rules };
+        let later = self.later(text);
+        let settled = match settled {
+            Settled::Text(index) => self.as_written(&self.texts[index]),
+            // Without an earlier text, the node's own rules are the limit.
+            Settled::Unknown => {
+                let own = Later { edition_2_pre_verification_gas: None, edition_2_priority_fee_wei: None, ..later };
+                Rules::new(self.own, own, Changes::new())
+            }
+        };
+        Rules::new(&rules.network, later, rules.within(&settled, text.slot_at(ends) + 1))
+    }
+}
+
+/// The slots in which a value can differ from the slot before.
+fn turning_points(rules: &Rules) -> impl Iterator<Item = Slot> {
+    rules.changes.keys().copied().chain(starts(rules.network.later()).into_iter().flatten()).chain([0])
+}
+
+/// A line that sets the validity interrupts the periods of overlapping workflows, even if its value is the old one.
+fn new_validity(rules: &Rules, slot: Slot) -> Option<u64> {
+    rules.changes.get(&slot)?.validity_slots
+}
+
+/// Every rule of a slot, and the lags that changes have set.
+fn values(Rules { network, changes }: &Rules, slot: Slot) -> Change {
+    let rules = network.at(slot);
+    let terms = rules.terms(network.edition(slot));
+    Change {
+        aggregator: Some(rules.aggregator),
+        ranks: Some(rules.ranks),
+        fallback_delay_ms: Some(rules.fallback_delay_ms),
+        batch_tasks: Some(rules.batch_tasks),
+        batch_gas: Some(rules.batch_gas),
+        verification_gas: Some(terms.verification_gas),
+        pre_verification_gas: Some(terms.pre_verification_gas),
+        priority_fee_wei: Some(terms.priority_fee_wei),
+        validity_slots: Some(rules.validity_slots),
+        attempts: Some(rules.attempts),
+        event_catch_up_slots: Some(rules.event_catch_up_slots),
+        chains: changes.range(..=slot).flat_map(|(_, change)| change.chains.clone()).collect(),
+    }
+}
+
+/// The wanted values that are not the current ones.
+fn difference(mut wanted: Change, current: &Change) -> Change {
+    fn changed<T: PartialEq>(wanted: Option<T>, current: Option<T>) -> Option<T> {
+        if wanted == current { None } else { wanted }
+    }
+    wanted.chains.retain(|chain, lag| current.chains.get(chain) != Some(lag));
+    Change {
+        aggregator: changed(wanted.aggregator, current.aggregator),
+        ranks: changed(wanted.ranks, current.ranks),
+        fallback_delay_ms: changed(wanted.fallback_delay_ms, current.fallback_delay_ms),
+        batch_tasks: changed(wanted.batch_tasks, current.batch_tasks),
+        batch_gas: changed(wanted.batch_gas, current.batch_gas),
+        verification_gas: changed(wanted.verification_gas, current.verification_gas),
+        pre_verification_gas: changed(wanted.pre_verification_gas, current.pre_verification_gas),
+        priority_fee_wei: changed(wanted.priority_fee_wei, current.priority_fee_wei),
+        validity_slots: changed(wanted.validity_slots, current.validity_slots),
+        attempts: changed(wanted.attempts, current.attempts),
+        event_catch_up_slots: changed(wanted.event_catch_up_slots, current.event_catch_up_slots),
+        chains: wanted.chains,
     }
 }

@@ -7,10 +7,14 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revisionOfCall;
 use ditto_chain::internal::released;
 use ditto_chain::{Request, Rpc, RpcError, RpcUrl};
+use ditto_protocol::network::Edition;
 
-use super::guarded::{NOTICE_SECONDS, charges};
-use super::notice::{Block, QUICK_SEARCH, optional};
-use super::validation::parse;
+use super::guarded::{NOTICE_SECONDS, Rules, charges};
+use super::origin::{Deployer, Review};
+use super::past;
+use super::reads::{Block, optional};
+use super::search::Depth;
+use super::validation::Announced;
 use super::{Announcement, AnnouncementError};
 
 alloy::sol! {
@@ -38,7 +42,6 @@ pub const NOTICED_KINDS: [&str; 11] = [
 ];
 /// OBLS's `_source`, whose low 64 bits are the `maxSetLifetime` that its power source has claimed.
 const SOURCE_SLOT: B256 = B256::with_last_byte(4);
-const FOREIGN_MANAGER: &str = ", which is NOT this network's ChallengeManager, and may choose the set";
 /// Ethereum's, on which a slasher waits for a number of blocks.
 const L1_BLOCK_SECONDS: u64 = 12;
 
@@ -56,7 +59,7 @@ pub struct Noticed {
 /// # Errors
 /// Names the flag to correct.
 pub async fn read_quickly(node: &RpcUrl, contract: Address) -> Result<Announcement, AnnouncementError> {
-    Announcement::latest(node, contract, QUICK_SEARCH).await
+    Announcement::latest(node, contract, Depth::Report).await
 }
 
 /// The announcement for a program that never reads the registry, and so need not trust it.
@@ -68,7 +71,13 @@ pub fn with_any_registry(announcement: &Announcement) -> Announcement {
 /// During a notice, the earlier text whose fees and contracts nodes still use.
 #[must_use]
 pub fn settled_text(announcement: &Announcement) -> Option<&str> {
-    announcement.settled()
+    announcement.settled().map(|text| text.entry.text.as_str())
+}
+
+/// The deployer that proves the origin of the network's contracts.
+#[must_use]
+pub fn deployer_of(announcement: &Announcement) -> Deployer {
+    announcement.deployer()
 }
 
 /// The changes in a network's announcement and in its OBLS, at a block.
@@ -77,24 +86,32 @@ pub fn settled_text(announcement: &Announcement) -> Option<&str> {
 /// When the endpoint does not answer.
 pub async fn noticed(rpc: &Rpc, announcement: &Announcement, block: B256) -> Result<Vec<Noticed>, RpcError> {
     let now: u64 = Block::of(rpc, block).await?.timestamp.to();
+    let deployer = announcement.deployer();
     let mut all = announcement.noticed(now);
+    if let Some(change) = all.iter_mut().find(|change| change.kind == "registry")
+        && let Some(registry) = announcement.texts().last().map(|newest| newest.content.announced.registry)
+        // A predecessor's hook can be any contract, and must not make the report fail.
+        && !announcement.is_trusted_registry(rpc, registry, block).await.unwrap_or(false)
+    {
+        change.detail += ", which the network's deployer has NOT created from a release's code";
+    }
     if let Some(grace) = optional(rpc, announcement.obls, OBLS::nextGraceSecondsCall {}, block).await? {
         let detail = format!("a replaced operator set stays accepted for {} seconds", grace.next);
         all.push(Noticed { kind: "grace", detail, from: grace.from });
     }
     let contracts = (announcement.contract, announcement.obls);
     let source = optional(rpc, announcement.obls, OBLS::powerSourceCall {}, block).await?.unwrap_or_default();
-    if let Some(from) = optional(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await? {
-        let doubt = doubt(rpc, contracts, source, block).await?.map(|doubt| format!("; {doubt}")).unwrap_or_default();
-        all.push(Noticed { kind: "power_source", detail: format!("{source} chooses the operator sets{doubt}"), from });
+    let appointed = optional(rpc, announcement.obls, OBLS::powerSourceNoticeEndsCall {}, block).await?;
+    if let Some(from) = appointed.filter(|from| *from > now) {
+        let mut detail = format!("{source} chooses the operator sets");
+        for review in review_source(rpc, deployer, contracts, source, block).await? {
+            detail = format!("{detail}; {}", review.detail);
+        }
+        all.push(Noticed { kind: "power_source", detail, from });
     }
     if let Some(next) = of_source(rpc, source, nextChallengesCall {}, block).await?.filter(|next| next.from > now) {
-        let doubt = if is_manager(rpc, contracts, (source, next.next), block).await? { "" } else { FOREIGN_MANAGER };
-        all.push(Noticed {
-            kind: "challenges",
-            detail: format!("{} jails operators{doubt}", next.next),
-            from: next.from,
-        });
+        let Review { detail, .. } = deployer.manager(rpc, (announcement.contract, source), next.next, block).await?;
+        all.push(Noticed { kind: "challenges", detail, from: next.from });
     }
     all.retain(|change| change.from > now);
     // Anybody can apply a rescue for another week.
@@ -119,45 +136,31 @@ async fn of_source<C: SolCall>(
     }
 }
 
-/// Why a power source that claims to follow stake could choose any set.
-async fn doubt(
+/// Reviews a power source that claims to follow stake, and its ChallengeManager. Either could choose any set.
+async fn review_source(
     rpc: &Rpc,
-    contracts: (Address, Address),
+    deployer: Deployer,
+    (center, obls): (Address, Address),
     source: Address,
     block: B256,
-) -> Result<Option<String>, RpcError> {
+) -> Result<Vec<Review>, RpcError> {
     // The source could give OBLS another answer than it gives others.
-    let slot = Request::new("eth_getStorageAt", &serde_json::json!([contracts.1, SOURCE_SLOT, ditto_chain::at(block)]));
+    let slot = Request::new("eth_getStorageAt", &serde_json::json!([obls, SOURCE_SLOT, ditto_chain::at(block)]));
     if rpc.ask_for::<U256>(slot).await?.wrapping_to::<u64>() == 0 {
-        return Ok(None);
+        return Ok(Vec::new());
     }
-    if released(rpc, "InternalTaskHandler", source, block).await?.is_none() {
-        return Ok(Some("the power source is NOT a release's handler, and its sets do not wait seven days".to_owned()));
+    let mut reviews = vec![deployer.handler(rpc, obls, source, block).await?];
+    if let Some(manager) = of_source(rpc, source, challengesCall {}, block).await? {
+        reviews.push(deployer.manager(rpc, (center, source), manager, block).await?);
     }
-    let manager = of_source(rpc, source, challengesCall {}, block).await?.unwrap_or_default();
-    let is_known = is_manager(rpc, contracts, (source, manager), block).await?;
-    Ok((!is_known).then(|| format!("{manager} jails operators{FOREIGN_MANAGER}")))
-}
-
-/// Whether it is none, or a release's ChallengeManager that asks only this network's contracts.
-async fn is_manager(
-    rpc: &Rpc,
-    (center, obls): (Address, Address),
-    (handler, manager): (Address, Address),
-    block: B256,
-) -> Result<bool, RpcError> {
-    // Its other immutables are periods and amounts.
-    let is_own =
-        |word: &B256| word[..20] == [0; 20] || [center, obls, handler].map(|own| own.into_word()).contains(word);
-    let immutables = released(rpc, "ChallengeManager", manager, block).await?;
-    Ok(manager.is_zero() || immutables.is_some_and(|words| words.iter().all(is_own)))
+    Ok(reviews)
 }
 
 /// The changes in an AvsGovernance, at L1's latest block.
 ///
 /// # Errors
 /// When the endpoint does not answer.
-pub async fn noticed_on_l1(l1: &Rpc, governance: Address) -> Result<Vec<Noticed>, RpcError> {
+pub async fn noticed_on_l1(l1: &Rpc, deployer: Deployer, governance: Address) -> Result<Vec<Noticed>, RpcError> {
     let head: alloy::rpc::types::Header = l1.ask_for(Request::latest_block()).await?;
     let mut all = Vec::new();
     let from = optional(l1, governance, noticeEndsCall {}, head.hash).await?.unwrap_or_default().saturating_to::<u64>();
@@ -182,7 +185,7 @@ pub async fn noticed_on_l1(l1: &Rpc, governance: Address) -> Result<Vec<Noticed>
     let next = optional(l1, governance, nextSlasherCall {}, head.hash).await?;
     if let Some(next) = next.filter(|next| next.fromBlock > head.number) {
         let blocks = next.fromBlock.saturating_to::<u64>() - head.number;
-        let detail = describe_slasher(l1, next.next, head.hash).await?;
+        let detail = deployer.slasher(l1, governance, next.next, head.hash).await?.detail;
         all.push(Noticed {
             kind: "slasher",
             detail,
@@ -190,18 +193,6 @@ pub async fn noticed_on_l1(l1: &Rpc, governance: Address) -> Result<Vec<Noticed>
         });
     }
     Ok(all)
-}
-
-/// Says whether a slasher needs proofs.
-///
-/// # Errors
-/// When the endpoint does not answer.
-pub async fn describe_slasher(l1: &Rpc, slasher: Address, block: B256) -> Result<String, RpcError> {
-    Ok(match released(l1, "Slasher", slasher, block).await? {
-        _ if slasher.is_zero() => "nobody slashes".to_owned(),
-        Some(_) => format!("{slasher} slashes, which has the code of a release's Slasher"),
-        None => format!("{slasher} slashes, which is NOT a release's Slasher, and may take all stake without a proof"),
-    })
 }
 
 /// The faults that the contracts of an earlier release have, or a foreign power source.
@@ -228,64 +219,73 @@ pub async fn remaining_faults(
         return Ok(Some(text));
     }
     let obls = rpc.call(center, &oblsCall {}, block).await?;
-    doubt(rpc, (center, obls), rpc.call(obls, &OBLS::powerSourceCall {}, block).await?, block).await
+    let (deployer, source) =
+        futures::try_join!(Deployer::read(rpc, center, block), rpc.call(obls, &OBLS::powerSourceCall {}, block))?;
+    let reviews = review_source(rpc, deployer, (center, obls), source, block).await?;
+    Ok(reviews.into_iter().find(|review| !review.is_verified).map(|review| review.detail))
 }
 
 impl Announcement {
-    fn noticed(&self, now: u64) -> Vec<Noticed> {
-        let parse = |text: &str| parse(self.contract, text, self.chain, self.schedule).ok();
-        let Some(current) = parse(self.text()).map(|parsed| parsed.announced) else { return Vec::new() };
-        let mut all = Vec::new();
-        if let Some(from) = self.unexplained_until {
-            let detail = "the announcement was replaced, and the earlier one was not found, so the registry and the fees may change";
-            all.push(Noticed { kind: "announcement", detail: detail.to_owned(), from });
-        } else if let Some((_, time)) = self.corrected {
-            let detail = "the announcement changes rules of past slots; nodes apply those rules only to later slots";
-            all.push(Noticed { kind: "announcement", detail: detail.to_owned(), from: time + NOTICE_SECONDS });
-        }
-        let settled = self.settled().and_then(parse).filter(|parsed| parsed.missing.is_none());
-        if let Some((old, notice)) = settled.as_ref().map(|parsed| &parsed.announced).zip(self.notice.as_ref()) {
+    /// The changes in the announcement itself.
+    pub(super) fn noticed(&self, now: u64) -> Vec<Noticed> {
+        let mut all: Vec<Noticed> = self.irregularity(now).into_iter().collect();
+        let Some(current) = self.texts().last().map(|newest| &newest.content.announced) else { return all };
+        if let Some((settled, notice)) = self.settled().filter(|text| text.content.is_complete).zip(self.notice) {
+            let old = &settled.content.announced;
             let mut add = |kind, detail| all.push(Noticed { kind, detail, from: notice.ends });
             if current.registry != old.registry {
                 add("registry", format!("workflows come from the registry {}", current.registry));
             }
-            let stake = |of: &super::Announced| of.addresses.l1_chain.zip(of.addresses.avs_governance);
-            if let Some((chain, governance)) = stake(&current).filter(|new| Some(*new) != stake(old)) {
+            for (chain, lag) in current.pin_lags.iter().filter(|(chain, _)| !old.pin_lags.contains_key(chain)) {
+                add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
+            }
+            // The edition itself needs no notice, so these could apply at any time afterwards.
+            let [new_terms, old_terms] = [current, old].map(|of| of.network.terms(Edition::Two));
+            let gas = new_terms.pre_verification_gas;
+            let tip = new_terms.priority_fee_wei;
+            let is_higher = gas > old_terms.pre_verification_gas || tip > old_terms.priority_fee_wei;
+            if is_higher && current.network.edition(self.slot_at(notice.ends)) == Edition::One {
+                add("fees", format!("operations of later editions pay {gas} extra gas and a tip of {tip} wei"));
+            }
+            let has_other_keys = current.addresses.l1_obls != old.addresses.l1_obls;
+            let stake = |of: &Announced| of.addresses.l1_chain.zip(of.addresses.avs_governance);
+            if let Some((chain, governance)) = stake(current).filter(|new| Some(*new) != stake(old) || has_other_keys) {
                 add("stake", format!("voting power follows {governance} on chain {chain}"));
             }
-            let last_lag = |of: &super::Announced, chain| {
-                let changed = of.changes.values().rev().find_map(|change| change.chains.get(&chain));
-                changed.map(|change| change.pin_lag_seconds).or(of.pin_lags.get(&chain).copied())
-            };
-            let changed = current.changes.values().flat_map(|change| change.chains.keys());
-            let chains: std::collections::BTreeSet<u64> = old.pin_lags.keys().chain(changed).copied().collect();
-            for chain in chains.into_iter().filter(|chain| *chain != self.chain) {
-                if let Some(lag) = last_lag(&current, chain).filter(|lag| Some(*lag) != last_lag(old, chain)) {
-                    add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
-                }
+        }
+        let (later, changes) = self.rules_for(&current.network);
+        let Rules { network, changes } = Rules::new(&current.network, later, changes);
+        let present = self.slot_at(now);
+        let (old_gas, old_tip) = charges(&network, present);
+        for (slot, change) in changes.range(present + 1..) {
+            let mut add = |kind, detail| all.push(Noticed { kind, detail, from: self.schedule.start_seconds(*slot) });
+            let others = change.chains.iter().filter(|(chain, _)| **chain != self.chain && self.gives_notice());
+            for (chain, lag) in others.map(|(chain, change)| (chain, change.pin_lag_seconds)) {
+                add("pin_lag", format!("workflows read chain {chain} as it was {lag} seconds earlier"));
+            }
+            let (gas, tip) = charges(&network, *slot);
+            if gas > old_gas || tip > old_tip {
+                let new = format!("operations pay {gas} extra gas and a tip of {tip} wei");
+                add("fees", format!("{new}, instead of {old_gas} and {old_tip}"));
             }
         }
-        // A node that starts after the notice also has the new founding values.
-        let before = settled.map_or_else(|| current.network.clone(), |parsed| parsed.announced.network);
-        let adopted = ditto_protocol::network::NetworkConfig { adopted: Default::default(), ..before };
-        let (later, changes) = self.rules_for(&adopted).unwrap_or_default();
-        adopted.adopted.replace(later);
-        adopted.adopt_changes(changes.clone());
-        let (slot, end) = (self.slot_at(now), self.notice.as_ref().map_or(0, |notice| self.slot_at(notice.ends) + 1));
-        let today = charges(&adopted, slot);
-        let rise = changes.keys().copied().chain([end]).filter(|later| *later > slot).filter_map(|later| {
-            let (gas, tip) = charges(if later < end { &adopted } else { &current.network }, later);
-            (gas > today.0 || tip > today.1).then_some((later, gas, tip))
-        });
-        let rises: std::collections::BTreeMap<_, _> = rise.map(|(slot, gas, tip)| (slot, (gas, tip))).collect();
-        all.extend(rises.into_iter().map(|(slot, (gas, tip))| Noticed {
-            kind: "fees",
-            detail: format!(
-                "operations pay {gas} extra gas and a tip of {tip} wei, instead of {} and {}",
-                today.0, today.1
-            ),
-            from: self.schedule.start_seconds(slot),
-        }));
         all
+    }
+
+    /// A recent text that a node without the earlier ones would follow differently after seven days.
+    fn irregularity(&self, now: u64) -> Option<Noticed> {
+        let newest = self.entries.last().filter(|entry| entry.needs_notice && !entry.is_founding)?;
+        let mut from = self.announced_at.unwrap_or(newest.time) + NOTICE_SECONDS;
+        let detail = if self.lacks_history() {
+            "the announcement was replaced, and the earlier one was not found, so the registry, the fees and past rules may change"
+        } else if self.broken.is_some() {
+            "the announcement is broken or incomplete; nodes that know an earlier one follow that"
+        } else {
+            let texts = self.texts();
+            let mut recent = texts.windows(2).rev().take_while(|pair| pair[1].entry.time + NOTICE_SECONDS > now);
+            from = recent.find(|pair| past::rewrites(pair[0], pair[1]))?[1].entry.time + NOTICE_SECONDS;
+            "the announcement changes rules of past slots; nodes apply those rules only to later slots"
+        };
+        (from > now).then(|| Noticed { kind: "announcement", detail: detail.to_owned(), from })
     }
 }

@@ -101,6 +101,17 @@ pub fn adopt_founding_chains(network: &NetworkConfig, chains: BTreeSet<u64>) {
     *network.adopted.3.write() = Some(chains);
 }
 
+/// Stores the first slot whose rules depend on an announcement that the node could not verify.
+pub fn set_rules_unknown_from(network: &NetworkConfig, slot: Option<Slot>) {
+    *network.adopted.4.write() = slot;
+}
+
+/// Whether the node knows a slot's rules. An operator signs nothing in another slot.
+#[must_use]
+pub fn knows_rules(network: &NetworkConfig, slot: Slot) -> bool {
+    network.adopted.4.read().is_none_or(|unknown| slot < unknown)
+}
+
 /// The chains that changes add, each with the slot from which it is read.
 #[must_use]
 pub fn added_chains(network: &NetworkConfig) -> BTreeMap<u64, Slot> {

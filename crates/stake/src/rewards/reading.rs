@@ -46,6 +46,7 @@ pub(super) struct Reading<'a> {
 impl Reading<'_> {
     /// The earnings from the certificates from this block on.
     pub async fn earnings(&self, first: u64) -> Result<Epoch, ReadError> {
+        ditto_chain::internal::require_logs(self.books.chain.rpc(), first, self.books.latest().await?.number).await?;
         let mut earnings = Epoch::default();
         let (mut rates, mut sets) = (BTreeMap::new(), BTreeMap::new());
         // By batch, for exposures: they come after the certificate.

@@ -13,6 +13,7 @@ use ditto_stake::bindings::governance::AvsGovernance;
 use ditto_stake::bindings::handler::InternalTaskHandler;
 use ditto_stake::bindings::powers::StakePowers;
 use ditto_stake::bindings::slasher::Slasher;
+use ditto_stake::internal::{add_barred, jailable_keys, read_registered};
 use ditto_stake::{
     Backing, Certified, ChainState, Domain, L1State, Message, ReadError, RemoteMessages, Round, Vote, finalized_at,
 };
@@ -285,7 +286,9 @@ impl Network {
     pub async fn plan_of(&self, operator: &Operator, time: u64) -> Result<(Arc<OperatorSet>, Vec<Message>), ReadError> {
         let (hash, timestamp) = self.target.latest().await;
         let block = finalized_at(&operator.l1, time).await?;
-        let l1 = L1State::read(&operator.l1, self.governance, block).await?;
+        let mut l1: L1State = read_registered(&operator.l1, self.governance, block).await?;
+        let keys = jailable_keys(&operator.target, self.handler, hash).await?;
+        add_barred(&mut l1, &operator.l1, self.governance, keys).await?;
         let chain = ChainState::read(&operator.target, self.handler, &l1, hash, timestamp).await?;
         let set = SetReader::new(operator.target.clone(), self.obls, 0).set(chain.in_force, hash).await?;
         let backing = Backing::read(&operator.target, self.obls, &chain, hash, timestamp + 600).await?;

@@ -1,0 +1,40 @@
+//! Small reads that several modules share.
+
+use alloy::primitives::{Address, B256, U64};
+use alloy::sol_types::SolCall;
+use ditto_chain::{Anchor, Request, Rpc, RpcError};
+use serde::Deserialize;
+use serde_json::json;
+
+#[derive(Clone, Copy, Deserialize)]
+pub(super) struct Block {
+    pub number: U64,
+    pub timestamp: U64,
+}
+
+impl Block {
+    pub(super) async fn of(rpc: &Rpc, hash: B256) -> Result<Self, RpcError> {
+        rpc.ask_for(Request::new("eth_getBlockByHash", &json!([hash, false])).anchored(Anchor::Hash(hash))).await
+    }
+}
+
+/// A block's Unix time; `None` if the endpoint has dropped the block.
+pub(super) async fn time_of(rpc: &Rpc, number: u64) -> Result<Option<u64>, RpcError> {
+    match rpc.ask_for::<Option<Block>>(Request::block(number)).await {
+        Err(error) if error.is_pruned() => Ok(None),
+        answer => Ok(answer?.map(|block| block.timestamp.to())),
+    }
+}
+
+/// `None` if the contract is from a release without this function.
+pub(super) async fn optional<C: SolCall>(
+    rpc: &Rpc,
+    contract: Address,
+    call: C,
+    block: B256,
+) -> Result<Option<C::Return>, RpcError> {
+    match rpc.call(contract, &call, block).await {
+        Err(RpcError::Reverted(_)) => Ok(None),
+        answer => answer.map(Some),
+    }
+}

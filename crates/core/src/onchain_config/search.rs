@@ -1,0 +1,285 @@
+//! Reads a contract's earlier announcements from its logs.
+//!
+//! An endpoint may have pruned logs without saying so. So a history is complete only if it reaches a text from before the
+//! first operator set, the log of the contract's creation, or a history that the node has stored.
+
+use std::sync::Arc;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::B256;
+use alloy::rpc::types::Log;
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, OwnershipTransferred};
+use ditto_chain::bindings::obls::OBLS;
+use ditto_chain::internal::{LastLog, has_pruned_logs, last_log};
+use ditto_chain::{LogFilter, Rpc, RpcError};
+
+use super::Announcement;
+use super::guarded::NOTICE_SECONDS;
+use super::history::{Content, Entry, History, followed};
+use super::notice::{self, Settled};
+use super::reads::{Block, optional, time_of};
+use super::validation::parse;
+
+/// Requests of a search on which a node depends: in pages of 2,000 blocks, 15 years of Ethereum or three months of Base.
+const LONG_SEARCH: usize = 20_000;
+/// Requests of any other search. Pages double in size, so they cover every chain at an endpoint without a limit.
+const QUICK_SEARCH: usize = 32;
+/// Requests behind an incomplete text. That is normal in a network whose nodes all have files, so it must be cheap.
+const SHORT_SEARCH: usize = 8;
+/// Most texts that are read at a time. Governance can only stop new nodes by announcing more within a notice.
+const MAX_TEXTS: usize = 256;
+/// The first step back in the search for a block from before the notice: two days of Ethereum.
+const FIRST_STEP: u64 = 16_384;
+/// So many blocks of a stored history are searched again, because a reorganisation may have added a text to them.
+const REORG_BLOCKS: u64 = 32;
+
+/// How far a history is read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Depth {
+    /// To the text before a running notice, with few requests. For commands that only report.
+    Report,
+    /// To that text with many requests, and beyond it with few.
+    Node,
+    /// To the founding, with many requests.
+    Whole,
+}
+
+/// Why a search ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum End {
+    /// It has found the texts that were asked for.
+    Enough,
+    Creation,
+    /// It has reached the first block of its range.
+    Range,
+    /// The endpoint refused, or the requests ran out.
+    Abandoned,
+}
+
+/// Reads a contract's announcements backwards from a block.
+pub(super) struct Search<'a> {
+    of: &'a Announcement,
+    rpc: &'a Rpc,
+    head: BlockNumHash,
+    now: u64,
+    needs_notice: bool,
+    /// The block of the first operator set; the largest number before there is one.
+    founded: u64,
+    /// The entries so far, the oldest first.
+    found: Vec<Entry>,
+    /// The block and log index of the oldest.
+    before: (u64, u64),
+}
+
+impl Announcement {
+    pub(super) fn content_of(&self, text: &str) -> Option<Arc<Content>> {
+        parse(self.contract, text, self.chain, self.schedule).ok().map(|parsed| Arc::new(parsed.into()))
+    }
+}
+
+impl<'a> Search<'a> {
+    /// `of` is the contract's state at this block.
+    pub(super) async fn at(of: &'a Announcement, rpc: &'a Rpc, hash: B256) -> Result<Self, RpcError> {
+        let (settle_seconds, first_set, head) = futures::try_join!(
+            optional(rpc, of.obls, OBLS::settleSecondsCall {}, hash),
+            first_set_block(of, rpc, hash),
+            Block::of(rpc, hash),
+        )?;
+        let number = head.number.to();
+        Ok(Self {
+            of,
+            rpc,
+            head: BlockNumHash { number, hash },
+            now: head.timestamp.to(),
+            // Where sets do not wait, governance needs no announcement to take control.
+            needs_notice: settle_seconds.unwrap_or_default() != 0,
+            founded: first_set.unwrap_or(u64::MAX),
+            found: Vec::new(),
+            before: (number, u64::MAX),
+        })
+    }
+
+    /// The history for a caller that has stored none.
+    pub(super) async fn read(mut self, depth: Depth) -> Result<History, RpcError> {
+        let stored = self.stored_entry();
+        if self.of.announced_at == Some(0) {
+            return Ok(self.history(vec![Entry { is_founding: true, ..stored }]));
+        }
+        // Earlier contracts do not store the time, and their last text may be years old.
+        if self.of.announced_at.is_none() && self.needs_notice {
+            let requests = if depth == Depth::Report { QUICK_SEARCH } else { LONG_SEARCH };
+            self.extend(self.block_before_notice().await?, requests, 1).await?;
+        }
+        let mut end = End::Enough;
+        while end == End::Enough && self.found.len() < MAX_TEXTS {
+            let Some((requests, texts)) = self.next_step(&self.entries(&stored, Some(0)), depth) else { break };
+            end = self.extend(0, requests, texts).await?;
+        }
+        let mut entries = self.entries(&stored, (end != End::Creation).then_some(0));
+        if end == End::Creation && !entries[0].is_founding {
+            // Until the first text, nodes followed their files.
+            entries.insert(0, Entry { is_founding: true, ..self.entry("") });
+        } else if self.found.is_empty() && end != End::Enough && self.founded != u64::MAX {
+            let founded_at = time_of(self.rpc, self.founded).await?;
+            entries[0].is_founding = self.of.announced_at.is_some_and(|time| Some(time) < founded_at);
+        }
+        Ok(self.history(entries))
+    }
+
+    /// A history with the texts that were announced since it was read.
+    pub(super) async fn resume(mut self, known: &History) -> Result<History, RpcError> {
+        let stored = self.stored_entry();
+        let mut entries = known.entries.clone();
+        let ends_in_stored = |entries: &[Entry]| entries.last().is_some_and(|last| last.text == stored.text);
+        if ends_in_stored(&entries) && known.announced_at == self.of.announced_at {
+            return Ok(self.history(entries));
+        }
+        while let Some(block) = entries.last().and_then(|last| last.block)
+            && self.was_replaced(block).await?
+        {
+            entries.pop();
+        }
+        let after_last = entries.last().and_then(|last| last.block).map_or(0, |block| block.number + 1);
+        let first = known.block.min(self.head.number).saturating_sub(REORG_BLOCKS).max(after_last);
+        let mut end = End::Enough;
+        while end == End::Enough && self.found.len() < MAX_TEXTS {
+            end = self.extend(first, LONG_SEARCH, MAX_TEXTS).await?;
+        }
+        let is_complete = matches!(end, End::Range | End::Creation)
+            && !has_pruned_logs(self.rpc, known.block + 1, self.head.number).await?;
+        // A reorganisation may only have removed a text.
+        let is_unchanged = self.found.is_empty() && is_complete && ends_in_stored(&entries);
+        if !is_unchanged {
+            let has_gap = !is_complete || self.found.is_empty();
+            entries.extend(self.entries(&stored, has_gap.then_some(known.time)));
+        }
+        Ok(self.history(entries))
+    }
+
+    async fn was_replaced(&self, block: BlockNumHash) -> Result<bool, RpcError> {
+        if block.number > self.head.number {
+            return Ok(true);
+        }
+        let is_kept = time_of(self.rpc, block.number).await?.is_some();
+        Ok(is_kept && !self.rpc.is_ancestor(block, self.head).await?)
+    }
+
+    /// The requests and the texts of the next search; `None` if these entries suffice.
+    fn next_step(&self, entries: &[Entry], depth: Depth) -> Option<(usize, usize)> {
+        let texts = followed(entries);
+        let Some(newest) = texts.last() else { return Some((LONG_SEARCH, 1)) };
+        let is_unexplained = notice::at(&texts, self.now).is_some_and(|notice| notice.settled == Settled::Unknown);
+        match depth {
+            _ if texts[0].entry.is_founding && newest.content.is_complete => None,
+            Depth::Whole if !texts[0].entry.is_founding => Some((LONG_SEARCH, MAX_TEXTS)),
+            Depth::Node if is_unexplained => Some((LONG_SEARCH, 1)),
+            Depth::Report if is_unexplained => Some((QUICK_SEARCH, 1)),
+            _ if !newest.content.is_complete => Some((SHORT_SEARCH, 1)),
+            Depth::Report => None,
+            Depth::Node | Depth::Whole => Some((QUICK_SEARCH, MAX_TEXTS)),
+        }
+    }
+
+    /// Adds up to so many earlier texts from block `first` on. It stops at one from before the first operator set.
+    async fn extend(&mut self, first: u64, requests: usize, texts: usize) -> Result<End, RpcError> {
+        if first > self.before.0 {
+            return Ok(End::Range);
+        }
+        let texts = texts.min(MAX_TEXTS - self.found.len());
+        let mut logged = Vec::new();
+        let select = |log: &Log| {
+            let position = log.block_number.zip(log.log_index).filter(|position| *position < self.before)?;
+            // Only the constructor transfers the ownership from nobody.
+            if log.topics().starts_with(&[OwnershipTransferred::SIGNATURE_HASH, B256::ZERO]) {
+                return Some(End::Creation);
+            }
+            // The decoder replaces bytes that are no UTF-8, as it does for the stored text.
+            let text = Announced::decode_log_data(log.data()).ok()?.text;
+            let block = BlockNumHash { number: position.0, hash: log.block_hash? };
+            let is_founding = block.number <= self.founded;
+            logged.push((position, Entry { block: Some(block), is_founding, ..self.entry(&text) }));
+            (logged.len() >= texts || is_founding).then_some(End::Enough)
+        };
+        let topics = vec![vec![Announced::SIGNATURE_HASH, OwnershipTransferred::SIGNATURE_HASH]];
+        let filter = LogFilter { address: vec![self.of.contract], topics, from: first, to: self.before.0 };
+        let end = match last_log(self.rpc, self.head, &filter, self.limited(requests), select).await {
+            Ok(LastLog::Found(end)) => end,
+            Ok(LastLog::NotReturned) => End::Range,
+            Ok(LastLog::Abandoned) | Err(RpcError::Node { .. } | RpcError::TooLarge { .. }) => End::Abandoned,
+            Err(_) if requests < LONG_SEARCH => End::Abandoned,
+            Err(error) => return Err(error),
+        };
+        for (position, entry) in logged {
+            let Some(time) = time_of(self.rpc, position.0).await? else { return Ok(End::Abandoned) };
+            self.found.insert(0, Entry { time, ..entry });
+            self.before = position;
+        }
+        Ok(end)
+    }
+
+    /// No text is much older than the first operator set, so an endpoint that omits old logs is not searched to block 0.
+    fn limited(&self, requests: usize) -> usize {
+        /// The smallest pages that providers allow.
+        const LEAST_PAGE_BLOCKS: u64 = 10;
+        let pages = self.before.0.saturating_sub(self.founded) / LEAST_PAGE_BLOCKS;
+        requests.min(usize::try_from(pages).unwrap_or(usize::MAX).saturating_add(8 * QUICK_SEARCH))
+    }
+
+    fn entry(&self, text: &str) -> Entry {
+        let content = self.of.content_of(text);
+        Entry {
+            text: if content.is_some() { text.to_owned() } else { String::new() },
+            is_broken: content.is_none(),
+            time: 0,
+            block: None,
+            unknown_since: None,
+            is_founding: self.founded == u64::MAX,
+            needs_notice: self.needs_notice,
+            content,
+        }
+    }
+
+    /// The text in the contract's state.
+    fn stored_entry(&self) -> Entry {
+        Entry { time: self.of.announced_at.unwrap_or_default(), ..self.entry(self.of.text()) }
+    }
+
+    /// The entries that were found, followed by the stored text if its log is missing.
+    fn entries(&self, stored: &Entry, unknown_since: Option<u64>) -> Vec<Entry> {
+        let mut entries = self.found.clone();
+        if entries.last().is_none_or(|last| last.text != stored.text) {
+            let previous = entries.last().map(|last| last.time);
+            // A text without a time is no older than what precedes it.
+            let time = stored.time.max(previous.or(unknown_since).unwrap_or_default());
+            entries.push(Entry { time, unknown_since: previous, ..stored.clone() });
+        }
+        entries[0].unknown_since = unknown_since;
+        entries
+    }
+
+    fn history(&self, entries: Vec<Entry>) -> History {
+        let announced_at = self.of.announced_at;
+        let mut history = History { entries, announced_at, block: self.head.number, time: self.now };
+        history.compact();
+        history
+    }
+
+    /// A block that is at least a notice old, or the first one.
+    async fn block_before_notice(&self) -> Result<u64, RpcError> {
+        let mut step = FIRST_STEP;
+        while step < self.head.number {
+            let time = time_of(self.rpc, self.head.number - step).await?;
+            if time.is_none_or(|time| time + NOTICE_SECONDS <= self.now) {
+                break;
+            }
+            step *= 2;
+        }
+        Ok(self.head.number.saturating_sub(step))
+    }
+}
+
+async fn first_set_block(of: &Announcement, rpc: &Rpc, block: B256) -> Result<Option<u64>, RpcError> {
+    let set = optional(rpc, of.obls, OBLS::setOfCall { setId: 1 }, block).await?;
+    Ok(set.map(|set| set.createdAtBlock))
+}

@@ -1,0 +1,116 @@
+//! Keeps the history of announcements that a node has established, also across restarts.
+
+use std::io::ErrorKind;
+use std::path::PathBuf;
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::{Rpc, RpcError};
+use ditto_protocol::clock::Slot;
+use serde::{Deserialize, Serialize};
+
+use super::Announcement;
+use super::history::History;
+use super::past::DELAY_SLOTS;
+use super::search::{Depth, Search};
+use crate::keystore;
+
+const VERSION: u32 = 1;
+/// An unchanged history is written this often. After a restart, the logs since then are needed only if the text is new.
+const SAVE_SECONDS: u64 = 600;
+
+#[derive(Serialize, Deserialize)]
+struct File {
+    version: u32,
+    /// The chain, the AttestationCenter and its genesis time.
+    network: (u64, Address, u64),
+    history: History,
+}
+
+pub(super) struct Tracker {
+    /// `None` for a node that signs no votes.
+    file: Option<PathBuf>,
+    established: Option<History>,
+    /// The time of the history in the file.
+    saved: u64,
+}
+
+impl Tracker {
+    pub(super) fn new(file: Option<PathBuf>) -> Self {
+        Self { file, established: None, saved: 0 }
+    }
+
+    /// Reads the texts up to `stored`, the contract's state at this block. It stores them unless the result lacks history.
+    pub(super) async fn read(
+        &mut self,
+        rpc: &Rpc,
+        stored: &Announcement,
+        block: B256,
+    ) -> Result<Announcement, RpcError> {
+        let search = || Search::at(stored, rpc, block);
+        if self.established.is_none()
+            && let Some(mut history) = self.load(stored)
+        {
+            // This endpoint may have the texts that an earlier one lacked.
+            if history.has_gap() {
+                let again = search().await?.read(Depth::Node).await?;
+                history = if again.has_gap() { history } else { again };
+            }
+            self.established = Some(history);
+        }
+        let history = match &self.established {
+            Some(known) => search().await?.resume(known).await?,
+            None => search().await?.read(if self.file.is_some() { Depth::Whole } else { Depth::Node }).await?,
+        };
+        let announcement = stored.clone().with_history(&history);
+        if !announcement.lacks_history() {
+            self.established = Some(history);
+            self.save(stored).await;
+        }
+        Ok(announcement)
+    }
+
+    /// The first slot to which a text could apply that the established history lacks.
+    pub(super) fn first_unknown_slot(&self, of: &Announcement) -> Slot {
+        self.established.as_ref().map_or(0, |history| of.slot_at(history.time) + DELAY_SLOTS)
+    }
+
+    /// Records that the contract still has the established text at this block and Unix time.
+    pub(super) async fn confirm(&mut self, stored: &Announcement, block: u64, time: u64) {
+        let Some(history) = &mut self.established else { return };
+        history.block = block;
+        history.time = time;
+        if time >= self.saved + SAVE_SECONDS {
+            self.save(stored).await;
+        }
+    }
+
+    fn load(&self, of: &Announcement) -> Option<History> {
+        let path = self.file.as_ref()?;
+        let file = match std::fs::read(path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => return None,
+            read => read.ok().and_then(|bytes| serde_json::from_slice::<File>(&bytes).ok()),
+        };
+        let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == network(of)) else {
+            tracing::warn!(file = %path.display(), "the stored announcements are damaged or another network's; reading the logs");
+            return None;
+        };
+        for entry in file.history.entries.iter_mut().filter(|entry| !entry.is_broken) {
+            entry.content = of.content_of(&entry.text);
+        }
+        Some(file.history)
+    }
+
+    async fn save(&mut self, of: &Announcement) {
+        let Some((path, history)) = self.file.clone().zip(self.established.clone()) else { return };
+        self.saved = history.time;
+        let content = serde_json::json!(File { version: VERSION, network: network(of), history }).to_string();
+        let written = tokio::task::spawn_blocking(move || keystore::replace(&path, content.as_bytes())).await;
+        if let Ok(Err(error)) = written {
+            tracing::warn!(%error, "cannot store the announcements; a restart needs an endpoint with their logs");
+        }
+    }
+}
+
+fn network(of: &Announcement) -> (u64, Address, u64) {
+    (of.chain, of.contract, of.schedule.genesis_seconds)
+}
