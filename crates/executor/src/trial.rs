@@ -8,7 +8,6 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use alloy::primitives::{Address, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolError, SolValue};
 use ditto_chain::{Anchor, Request, RpcError, at};
-use ditto_protocol::internal::Chain;
 use ditto_tx::Fees;
 use futures::{StreamExt, TryStreamExt};
 use serde_json::{Value, json};
@@ -183,7 +182,7 @@ pub(crate) async fn measure(
     };
     state[node.signer.to_string()] = json!({ "code": RunMeter::DEPLOYED_BYTECODE });
     state[CALLER.to_string()] = json!({ "balance": PLENTY });
-    let request = next_block(node, now, fees, (CALLER, node.signer), data, MOST_GAS, &state);
+    let request = next_block(now, fees, (CALLER, node.signer), data, MOST_GAS, &state);
     decoded::<RunMeter::tryRunsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
@@ -210,14 +209,13 @@ pub(crate) async fn check_batch(node: &Node, now: &Situation, fees: Fees, batch:
 async fn check_call(node: &Node, now: &Situation, fees: Fees, data: Vec<u8>, gas: u64) -> Result<Vec<bool>, RpcError> {
     let state = json!({ node.signer.to_string(): { "balance": PLENTY } });
     let gas = gas.saturating_add(ditto_tx::internal::offered_data_gas(node.chain.rpc().chain(), data.len(), fees));
-    let request = next_block(node, now, fees, (node.signer, node.entry_point), data, gas, &state);
+    let request = next_block(now, fees, (node.signer, node.entry_point), data, gas, &state);
     decoded::<runMultipleWorkflowsCall>(node.chain.rpc().chain(), Some(node.chain.rpc().ask(request).await))
 }
 
 /// A call on this state, as part of the next block, at the highest price that the transaction may be mined with: a vault
 /// that accepts this one accepts every lower one.
 fn next_block(
-    node: &Node,
     now: &Situation,
     fees: Fees,
     (from, to): (Address, Address),
@@ -228,11 +226,10 @@ fn next_block(
     let call = json!({
         "from": from, "to": to, "data": Bytes::from(data), "gas": U256::from(gas), "gasPrice": U256::from(fees.max),
     });
-    // Where several blocks share a second, a payment that is due in the next one would be refused.
-    let has_later_time = Chain::of(node.chain.rpc().chain()).is_none_or(Chain::has_unique_times);
+    // The next block may have the same timestamp, and would then refuse a payment that is due a second later.
     let block = json!({
         "number": U256::from(now.head.number + 1),
-        "time": U256::from(now.head.timestamp + u64::from(has_later_time)),
+        "time": U256::from(now.head.timestamp),
         "baseFeePerGas": U256::from(fees.max - fees.priority),
     });
     let hash = now.head.hash;

@@ -18,8 +18,23 @@ use crate::commands::executor::{ExecutorTarget, NotConnected};
 
 const SECTION: &str = "vaults";
 
-/// Checks the `DittoEntryPoint`, and the signer's status there. `counted`: the running executor's statistics.
+/// Checks each `DittoEntryPoint`, and the signer's status there. `counted`: the running executor's statistics.
 pub async fn examine(
+    findings: &mut Findings,
+    target: &ExecutorTarget,
+    config: &ExecutorConfig,
+    signer: Option<Address>,
+    head: Option<&Head>,
+    counted: Option<&ExecutorStatus>,
+) {
+    examine_one(findings, target, config, signer, head, counted).await;
+    if let Some(entry_point) = config.earlier_entry_point {
+        let earlier = ExecutorTarget { entry_point, ..target.clone() };
+        examine_one(findings, &earlier, config, signer, head, None).await;
+    }
+}
+
+async fn examine_one(
     findings: &mut Findings,
     target: &ExecutorTarget,
     config: &ExecutorConfig,
@@ -136,7 +151,10 @@ fn funds(findings: &mut Findings, config: &ExecutorConfig, signer: Address, now:
         None => findings.ok(
             SECTION,
             WHAT,
-            format!("{signer} has {} ether, enough to run workflows", format_ether(now.balance)),
+            format!(
+                "{signer} has {} ether, enough to run workflows with the lowest gas limits",
+                format_ether(now.balance)
+            ),
         ),
         Some(why @ SkipReason::TooDear { .. }) => findings.warn(SECTION, WHAT, why.cause(), sentence(&why.remedy())),
         Some(why) => findings.fail(SECTION, WHAT, why.cause(), sentence(&why.remedy())),

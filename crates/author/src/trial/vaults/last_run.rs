@@ -26,6 +26,9 @@ const LEFT_BIT: usize = 72;
 const MOST_GAS: u64 = 10_000_000;
 /// The result is a multiple of this.
 const STEP: u64 = 10_000;
+/// Once another workflow is registered behind it, ending a workflow also moves the entry point's last entry. This covers
+/// three changed slots at Glamsterdam's price.
+const MOVED_ENTRY_GAS: u64 = 40_000;
 
 /// A workflow at its next due time.
 pub(super) struct Simulation<'a> {
@@ -44,7 +47,7 @@ struct Storage {
 }
 
 impl Simulation<'_> {
-    /// The lowest limit with which executors make the last run, if its own is too low. `None` also if no limit helps.
+    /// A limit with which executors make the last run, if its own is too low. `None` also if no limit helps.
     pub(super) async fn missing_limit(&self, next: &Next) -> Option<u64> {
         let storage = self.storage(next).await?;
         if self.runs(&storage, next, next.gas_limit).await? || !self.runs(&storage, next, MOST_GAS).await? {
@@ -57,7 +60,7 @@ impl Simulation<'_> {
             let steps = fails.midpoint(works).min(2 * fails + 8);
             if self.runs(&storage, next, steps * STEP).await? { works = steps } else { fails = steps }
         }
-        Some(works * STEP)
+        Some((works * STEP + MOVED_ENTRY_GAS).min(MOST_GAS))
     }
 
     /// `None` unless the contract has the expected values there.
