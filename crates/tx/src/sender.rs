@@ -102,7 +102,9 @@ impl Payer {
     pub async fn estimate(&self, intent: &Intent) -> Result<u64, RpcError> {
         let asked = json!([{ "from": self.address, "to": intent.to, "value": intent.value, "data": intent.data }]);
         let gas = self.rpc.ask_for::<U64>(Request::new("eth_estimateGas", &asked)).await?.to::<u64>();
-        Ok(gas.saturating_add(gas / 5))
+        // The margin must not lift a transaction that fits above the cap.
+        let cap = if gas <= TRANSACTION_GAS { TRANSACTION_GAS } else { u64::MAX };
+        Ok(gas.saturating_add(gas / 5).min(cap))
     }
 }
 

@@ -214,9 +214,7 @@ async fn upload_gas(intent: &Intent, storage: StoragePrice, payer: &Payer, known
             grouped(TRANSACTION_GAS)
         );
     }
-    // The endpoint's estimate gets a margin, which must not lift it above the cap.
-    let cap = if storage.is_dear() { u64::MAX } else { TRANSACTION_GAS };
-    payer.estimate(intent).await.map(|gas| gas.min(cap)).map_err(|error| match would_fail(&intent.what, error, known) {
+    payer.estimate(intent).await.map_err(|error| match would_fail(&intent.what, error, known) {
         error if estimate <= TRANSACTION_GAS => error,
         error => error.context(format!(
             "storing {what} takes about {} gas, more than the endpoint or a block allows. {REMEDY}",
