@@ -131,7 +131,7 @@ impl FirstNodes {
         });
         let operator = json!({
             "keys": { "signer": file("signer"), "consensus": file("consensus") },
-            "p2p": { "listen": listen(if is_local { 0 } else { port.wrapping_add(1) }), "bootstrap": [format!("{LOOPBACK}{port}")] },
+            "p2p": { "listen": listen(if is_local { local_port(port) } else { port.wrapping_add(1) }), "bootstrap": [format!("{LOOPBACK}{port}")] },
         });
         self.write("aggregator", aggregator, spec, node_url)?;
         self.write("operator", operator, spec, node_url)
@@ -154,6 +154,14 @@ impl FirstNodes {
         let text = toml::to_string(&config).map_err(|error| Error::invalid("network", error))?;
         keystore::write_new(&path, text.as_bytes()).map_err(|error| Error::invalid("--nodes", error))
     }
+}
+
+/// A free port for a local operator. It is fixed, so that peers find the operator after a restart without the aggregator.
+fn local_port(aggregator: u16) -> u16 {
+    /// The ports in between stay free for the aggregators of further chains.
+    const DISTANCE: u16 = 1_000;
+    let is_free = |port: &u16| std::net::TcpListener::bind((std::net::Ipv4Addr::LOCALHOST, *port)).is_ok();
+    (aggregator.saturating_add(DISTANCE)..=u16::MAX).find(is_free).unwrap_or_default()
 }
 
 /// The aggregator's port: that of the first announced address.

@@ -313,6 +313,11 @@ impl Propose {
                 }
                 Err(error) => {
                     tracing::warn!(%error, "a proposal reached no peer");
+                    // Its own vote may be a quorum, which its standby submits.
+                    let own_power = context.own_index.map_or(0, |index| context.set.members[index].power);
+                    if error == PublishError::NoPeers && own_power > context.set.total_power / 2 {
+                        break;
+                    }
                     return;
                 }
             }
