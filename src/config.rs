@@ -191,6 +191,30 @@ impl OperatorConfig {
         "/var/lib/ditto-operator".into()
     }
 
+    /// The settings of the file, the flags and the environment.
+    fn own_layers(file: Option<&Path>, overrides: &[(String, String)]) -> Result<Layers, ConfigError> {
+        let mut layers = Layers::new();
+        if let Some(file) = file {
+            layers.file(file)?;
+        }
+        layers.overrides(overrides)?;
+        layers.ignore(&ditto_core::config::OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
+        locate_files(&mut layers, Role::Operator, file)?;
+        Ok(layers)
+    }
+
+    /// The state directory, before the announcement is read. `None` after a mistake, which [`Self::load`] reports.
+    pub(crate) fn find_state_dir(file: Option<&Path>, overrides: &[(String, String)]) -> Option<PathBuf> {
+        #[derive(Deserialize)]
+        struct Own {
+            #[serde(default = "OperatorConfig::default_state_dir")]
+            state_dir: PathBuf,
+        }
+        // A pipe can be read only once.
+        let file = file.filter(|file| file.is_file());
+        Some(Self::own_layers(file, overrides).ok()?.load::<Own>().ok()?.value.state_dir)
+    }
+
     /// Loads and checks the configuration. `network` holds the settings from the network's contract, if it was
     /// read.
     ///
@@ -201,13 +225,7 @@ impl OperatorConfig {
         overrides: &[(String, String)],
         network: Option<&Announcement>,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = Layers::new();
-        if let Some(file) = file {
-            layers.file(file)?;
-        }
-        layers.overrides(overrides)?;
-        layers.ignore(&ditto_core::config::OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
-        locate_files(&mut layers, Role::Operator, file)?;
+        let mut layers = Self::own_layers(file, overrides)?;
         if let Some(network) = network {
             network.lay(&mut layers)?;
         }

@@ -70,7 +70,7 @@ enum Command {
         source: Source,
         #[command(flatten)]
         options: doctor::DoctorOptions,
-        /// Also fail while the operator waits for voting power, or for the first slot that it may sign
+        /// Also fail while the operator is stopped, or waits for voting power or for the first slot that it may sign
         #[arg(long)]
         require_votes: bool,
     },

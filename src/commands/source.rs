@@ -66,7 +66,11 @@ impl Source {
         if !self.preset.is_empty() {
             overrides.push(("preset".to_owned(), serde_json::to_string(&self.preset)?));
         }
-        let network = self.contract.read(&mut overrides)?;
+        let state_dir = self
+            .contract
+            .contract_addr
+            .and_then(|_| OperatorConfig::find_state_dir(self.config.as_deref(), &overrides));
+        let network = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
         // The packages' file is an example until somebody edits it: ignore it when flags name the network.
         let file = self.config.as_deref().or(network.is_none().then_some(Path::new(FILE)));
         Ok(OperatorConfig::load(file, &overrides, network)?)

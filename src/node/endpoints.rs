@@ -40,7 +40,13 @@ impl Endpoints {
         let l1 = config.stake.as_ref().and_then(|stake| {
             Some((Arc::new(Rpc::new(stake.chain, &stake.l1(&config.chains)?).ok()?), stake.governance))
         });
-        crate::observe::governance::follow(target.rpc().clone(), process.contracts, l1, stop.clone());
+        crate::observe::governance::follow(
+            target.rpc().clone(),
+            process.contracts,
+            l1,
+            config.state_dir.clone(),
+            stop.clone(),
+        );
         Ok(Self { chains: Arc::new(chains), heads, target, target_heads })
     }
 

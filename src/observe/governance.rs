@@ -1,13 +1,15 @@
 //! Exports governance's pending changes as a metric.
 
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
 use alloy::rpc::types::Header;
 use ditto_chain::{ContractsConfig, Request, Rpc};
-use ditto_core::internal::{NOTICE_SECONDS, NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1};
-use ditto_core::onchain_config::Announcement;
+use ditto_core::internal::{
+    NOTICE_SECONDS, NOTICED_KINDS, Noticed, UsedPowers, deployer_of, noticed, noticed_on_l1, report_with_state,
+};
 use ditto_workflow::governance::Pending;
 use metrics::{describe_gauge, gauge};
 use tokio_util::sync::CancellationToken;
@@ -33,6 +35,7 @@ pub(crate) fn follow(
     rpc: Arc<Rpc>,
     contracts: ContractsConfig,
     l1: Option<(Arc<Rpc>, Address)>,
+    state_dir: PathBuf,
     stop: CancellationToken,
 ) {
     tokio::spawn(stop.run_until_cancelled_owned(async move {
@@ -40,7 +43,7 @@ pub(crate) fn follow(
         loop {
             ticks.tick().await;
             // The task that follows the chain reports an outage.
-            if let Err(error) = update(&mut exporter, &rpc, &contracts, l1.as_ref()).await {
+            if let Err(error) = update(&mut exporter, &rpc, &contracts, l1.as_ref(), &state_dir).await {
                 tracing::debug!(%error, "cannot read governance's changes");
             }
         }
@@ -52,9 +55,10 @@ async fn update(
     rpc: &Rpc,
     contracts: &ContractsConfig,
     l1: Option<&(Arc<Rpc>, Address)>,
+    state_dir: &Path,
 ) -> anyhow::Result<()> {
     let head: Header = rpc.ask_for(Request::latest_block()).await?;
-    let announcement = Announcement::at(rpc, contracts.attestation_center, head.hash).await?;
+    let announcement = report_with_state(rpc, contracts.attestation_center, head.hash, state_dir).await?;
     let mut changes = noticed(rpc, &announcement, head.hash).await?;
     // While L1 does not answer, its last changes stay reported.
     if let Some((l1, governance)) = l1

@@ -19,6 +19,8 @@ pub mod hardening;
 #[cfg(unix)]
 mod instance;
 #[cfg(unix)]
+mod journald;
+#[cfg(unix)]
 pub mod keystore;
 #[cfg(unix)]
 pub mod onchain_config;
@@ -36,6 +38,7 @@ pub mod top;
 #[cfg(unix)]
 pub mod internal {
     pub use crate::instance::{InstanceCommand, Role, as_service, locate_files};
+    pub use crate::journald::with_priority;
     pub use crate::onchain_config::extensions::announced_changes;
     pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
@@ -45,7 +48,7 @@ pub mod internal {
         with_any_registry,
     };
     pub use crate::onchain_config::powers::UsedPowers;
-    pub use crate::telemetry::journald::with_priority;
+    pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
 }
 
 // Released paths of modules that are in other crates or have another name: docs/promises.md.

@@ -22,6 +22,9 @@ mod reads;
 mod search;
 mod tracker;
 mod validation;
+pub(crate) mod with_state;
+
+use std::path::Path;
 
 use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolCall;
@@ -118,10 +121,15 @@ impl Announcement {
     /// # Errors
     /// Names the flag to correct.
     pub async fn read(node: &RpcUrl, contract: Address) -> Result<Self, AnnouncementError> {
-        Self::latest(node, contract, Depth::Node).await
+        Self::latest(node, contract, Depth::Node, None).await
     }
 
-    async fn latest(node: &RpcUrl, contract: Address, depth: Depth) -> Result<Self, AnnouncementError> {
+    async fn latest(
+        node: &RpcUrl,
+        contract: Address,
+        depth: Depth,
+        state_dir: Option<&Path>,
+    ) -> Result<Self, AnnouncementError> {
         let table = ChainConfig::new(vec![node.clone()]);
         let client = |chain| {
             Rpc::new(chain, &table).map_err(|error| match error {
@@ -136,7 +144,7 @@ impl Announcement {
         let latest = Request::new("eth_getBlockByNumber", &json!(["latest", false]));
         let rpc = client(chain)?;
         let Block { hash } = rpc.ask_for(latest).await.map_err(unanswered)?;
-        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, depth).await.map_err(unanswered)
+        Self::stored(&rpc, contract, hash).await?.in_force(&rpc, hash, depth, state_dir).await.map_err(unanswered)
     }
 
     /// Reads the announcement at a block. The last good text replaces a broken one.
@@ -144,12 +152,16 @@ impl Announcement {
     /// # Errors
     /// When the endpoint does not answer, or the address has another contract.
     pub async fn at(rpc: &Rpc, contract: Address, block: B256) -> Result<Self, AnnouncementError> {
-        Self::stored(rpc, contract, block).await?.in_force(rpc, block, Depth::Report).await.map_err(unanswered)
+        Self::stored(rpc, contract, block).await?.in_force(rpc, block, Depth::Report, None).await.map_err(unanswered)
     }
 
-    /// Adds what follows from earlier texts, and checks the registry.
-    async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth) -> Result<Self, RpcError> {
-        let history = Search::at(&self, rpc, block).await?.read(depth).await?;
+    /// Adds what follows from earlier texts, and checks the registry. It continues the history in `state_dir`, if any.
+    async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth, state_dir: Option<&Path>) -> Result<Self, RpcError> {
+        let search = Search::at(&self, rpc, block).await?;
+        let history = match state_dir.and_then(|directory| tracker::load(&directory.join(tracker::FILE), &self)) {
+            Some(known) => search.resume(&known).await?,
+            None => search.read(depth).await?,
+        };
         let mut announcement = Self { is_for_report: depth == Depth::Report, ..self.clone() }.with_history(&history);
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
         let Some(registry) = registry else { return Ok(announcement) };

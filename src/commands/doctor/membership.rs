@@ -28,7 +28,7 @@ const WAIT: &str = "Nothing to fix here: its votes count once that set is in for
 /// The warning for an operator with voting power that does not run on this machine.
 pub const NOT_RUNNING: &str = "it is not running on this machine, and the network misses its voting power";
 pub const START: &str = "Start it: `systemctl start ditto-operator`, or `ditto-operator run`. If it runs on another machine, leave it \
-                         there: never run two operators with one key.";
+                         there: never run two operators with one key. `instance list` names a further instance's service.";
 
 /// `idle`: no operator runs on this machine. Returns whether `keys.signer` is not the registered key: then nothing should be sent to
 /// its address, or registered for it.
@@ -126,7 +126,7 @@ async fn counted(
     } else {
         findings.ok(SECTION, "registration", detail);
         if idle {
-            findings.warn(SECTION, "process", NOT_RUNNING, START);
+            findings.wait(SECTION, "process", NOT_RUNNING, START);
         }
     }
     if member.controller == signer {

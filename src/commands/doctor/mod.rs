@@ -2,6 +2,7 @@
 //! an operator, and proposes fixes. It changes nothing, and may run beside a running operator.
 
 pub(super) mod announced_chains;
+mod announcements;
 mod both_chains;
 mod journal;
 mod keys;
@@ -133,6 +134,10 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     if node_answers {
         network::examine(&mut findings, config.shared(), &config.p2p).await;
         announced_chains::examine(&mut findings, &config).await;
+        // A running operator reports this itself.
+        if absent {
+            announcements::examine(&mut findings, &config).await;
+        }
         let (standby, head) = (&config.standby, &heads[&config.network.target_chain]);
         storage::examine(&mut findings, &config.network, &config.chains, head).await;
         fee_check::examine_room(&mut findings, &config.network, &config.chains, head).await;

@@ -123,10 +123,7 @@ async fn drive(
         _ => Some(vaults::setup::prepare(&network, options).await?),
     };
     if let Some(vaults) = &vaults {
-        let (count, at) = (vaults.vaults.len(), vaults.entry_point);
-        say.step(&format!(
-            "{count} vaults, one of which follows a curator, and the DittoEntryPoint {at} with the operators as executors"
-        ));
+        say.step(&describe_vaults(vaults.vaults.len(), vaults.entry_point));
     }
     let watchers = options.watchers.unwrap_or(options.age_days.map_or(0, |_| options.workflows));
     if watchers > 0 {
@@ -162,8 +159,7 @@ async fn drive(
         Some(aged) => aged,
         None => {
             let window = starting_with_a_liar(&network, window(options, &network)).await?;
-            let published = workflows::publish(&mut network, window).await?;
-            (window, published)
+            (window, workflows::publish(&mut network, window).await?)
         }
     };
     say.step(&format!("{} workflows published, in operations that the accounts' owners signed", published.len()));
@@ -210,6 +206,12 @@ async fn drive(
         stay(options, &network, &nodes, dir, children, delegating.as_deref()).await?;
     }
     Ok(outcome)
+}
+
+fn describe_vaults(count: usize, at: alloy::primitives::Address) -> String {
+    format!(
+        "{count} vaults, one of which follows a curator, and the DittoEntryPoint {at} with the operators as executors"
+    )
 }
 
 /// Registers the vaults' workflows for the counted slots, and watches them.

@@ -16,7 +16,7 @@ use super::redact::unquoted;
 use super::renamed::renamed;
 use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
-use crate::telemetry::journald::with_priority;
+use crate::journald::with_priority;
 
 /// A configuration and where each of its values came from.
 #[derive(Debug)]

@@ -6,16 +6,12 @@ use std::time::Duration;
 
 use super::finding::Findings;
 use super::holder::{Holder, is_shared};
+pub use super::service::{NOT_IN_THE_SET, SIGNS_SOON};
 use crate::telemetry::status::Status;
 use crate::top::fetch;
 use ditto_p2p::P2pConfig;
 
 const SECTION: &str = "ports";
-
-/// The beginning of the reason why an operator that waits for governance has no peers.
-pub const NOT_IN_THE_SET: &str = "not in the operator set yet";
-/// The beginning of the reason why an operator signs nothing just after a pause.
-pub const SIGNS_SOON: &str = "nothing is signed before slot";
 
 /// `running`: the status of the service that answers at `at`, its `telemetry.listen`. `node_works`: whether the target
 /// chain can be read and has new blocks, without which a service does not get far.
@@ -104,7 +100,7 @@ fn bind(findings: &mut Findings, what: &str, at: SocketAddr, protocol: Protocol,
         return hangs(findings, what, &format!("{name} {at}"), own);
     }
     match bound {
-        Ok(()) if runs => {
+        Ok(()) if runs && at.port() != 0 => {
             let fix = "It runs with another configuration: restart it, or look at the one it was started with.";
             findings.warn(SECTION, what, format!("the running service does not use {name} {at}"), fix);
         }

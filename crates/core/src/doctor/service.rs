@@ -3,12 +3,15 @@
 use ditto_runtime::internal::Condition;
 
 use super::finding::Findings;
-use super::ports::{NOT_IN_THE_SET, SIGNS_SOON};
 use crate::telemetry::status::Status;
 
 const SECTION: &str = "ports";
 /// A start takes seconds unless it waits for something, and then another check fails.
 const START_SECONDS: u64 = 60;
+/// The beginning of the reason why an operator that waits for governance has no peers.
+pub const NOT_IN_THE_SET: &str = "not in the operator set yet";
+/// The beginning of the reason why an operator signs nothing just after a pause.
+pub const SIGNS_SOON: &str = "nothing is signed before slot";
 
 /// `node_works`: whether the target chain can be read and has new blocks. If not, the section "chains" has the failure,
 /// and its consequences are skipped here.

@@ -16,8 +16,8 @@ use super::error::InstanceError;
 use super::layout::{CONFIG_DIR, Instance, PRIVATE_STATE_ROOT, Role, STATE_ROOT, is_config_dir, text};
 use crate::config::{ConfigError, Layers, Origin};
 use crate::exposed::shown;
+use crate::journald::with_priority;
 use crate::keystore;
-use crate::telemetry::journald::with_priority;
 
 /// The units' `RuntimeDirectory=` includes a directory below this one, named after the instance.
 const COPIES: &str = "ditto-keys";

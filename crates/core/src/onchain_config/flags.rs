@@ -1,6 +1,7 @@
 //! The flags that name a network by its contract, for the operator and the aggregator.
 
 use std::ffi::OsString;
+use std::path::Path;
 use std::sync::OnceLock;
 
 use alloy::primitives::Address;
@@ -11,6 +12,7 @@ use ditto_chain::RpcUrl;
 use serde_json::json;
 
 use super::Announcement;
+use super::search::Depth;
 use crate::config::ConfigError;
 
 #[derive(Args)]
@@ -81,6 +83,16 @@ impl ContractFlags {
     /// # Errors
     /// Names the flag to correct.
     pub fn read(&self, overrides: &mut Vec<(String, String)>) -> Result<Option<&Announcement>, ConfigError> {
+        self.read_with_state(overrides, None)
+    }
+
+    /// As [`Self::read`], with the history of announcements that an operator has stored.
+    #[doc(hidden)]
+    pub fn read_with_state(
+        &self,
+        overrides: &mut Vec<(String, String)>,
+        state_dir: Option<&Path>,
+    ) -> Result<Option<&Announcement>, ConfigError> {
         if let Some(problem) =
             unpaired(self.node_url.is_some(), self.contract_addr.is_some()).filter(|_| self.node_url.is_none())
         {
@@ -91,7 +103,8 @@ impl ContractFlags {
             Some(announcement) => announcement,
             None => {
                 let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(unread)?;
-                let read = runtime.block_on(Announcement::read(node, contract)).map_err(unread)?;
+                let read =
+                    runtime.block_on(Announcement::latest(node, contract, Depth::Node, state_dir)).map_err(unread)?;
                 self.announcement.get_or_init(|| read)
             }
         };

@@ -13,8 +13,9 @@ use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
 
 use super::extensions::Extensions;
-use super::tracker::Tracker;
+use super::tracker::{FILE, Tracker};
 use super::validation::NOTICE_SLOTS;
+use super::with_state::missing_history;
 use super::{Announcement, AnnouncementError, NO_HISTORY};
 use crate::config::Origin;
 
@@ -22,8 +23,6 @@ use crate::config::Origin;
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Pause after a search that did not find the earlier texts. Only time or another endpoint changes its result.
 const SEARCH_DELAY: Duration = Duration::from_secs(60);
-/// An operator's file in `state_dir`.
-const FILE: &str = "announcements.json";
 /// Longest wait for the first reading, in a node that signs no votes. It uses its own configuration meanwhile.
 const TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -140,7 +139,7 @@ impl Follower {
         }
         let read = state.tracker.read(&self.rpc, &stored, head.hash).await;
         let problem = match &read {
-            Ok(read) => read.lacks_history().then(|| read.broken().unwrap_or(NO_HISTORY).to_owned()),
+            Ok(read) => missing_history(read).map(str::to_owned),
             Err(error) => Some(format!("cannot read the network's earlier announcements: {error}")),
         };
         if let Some(problem) = problem.as_ref().filter(|_| state.signs) {

@@ -59,7 +59,7 @@ pub struct Noticed {
 /// # Errors
 /// Names the flag to correct.
 pub async fn read_quickly(node: &RpcUrl, contract: Address) -> Result<Announcement, AnnouncementError> {
-    Announcement::latest(node, contract, Depth::Report).await
+    Announcement::latest(node, contract, Depth::Report, None).await
 }
 
 /// The announcement for a program that never reads the registry, and so need not trust it.

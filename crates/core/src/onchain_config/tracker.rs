@@ -1,7 +1,7 @@
 //! Keeps the history of announcements that a node has established, also across restarts.
 
 use std::io::ErrorKind;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{Rpc, RpcError};
@@ -14,6 +14,8 @@ use super::past::DELAY_SLOTS;
 use super::search::{Depth, Search};
 use crate::keystore;
 
+/// An operator's file in `state_dir`.
+pub(super) const FILE: &str = "announcements.json";
 const VERSION: u32 = 1;
 /// An unchanged history is written this often. After a restart, the logs since then are needed only if the text is new.
 const SAVE_SECONDS: u64 = 600;
@@ -48,7 +50,7 @@ impl Tracker {
     ) -> Result<Announcement, RpcError> {
         let search = || Search::at(stored, rpc, block);
         if self.established.is_none()
-            && let Some(mut history) = self.load(stored)
+            && let Some(mut history) = self.file.as_ref().and_then(|file| load(file, stored))
         {
             // This endpoint may have the texts that an earlier one lacked.
             if history.has_gap() {
@@ -84,22 +86,6 @@ impl Tracker {
         }
     }
 
-    fn load(&self, of: &Announcement) -> Option<History> {
-        let path = self.file.as_ref()?;
-        let file = match std::fs::read(path) {
-            Err(error) if error.kind() == ErrorKind::NotFound => return None,
-            read => read.ok().and_then(|bytes| serde_json::from_slice::<File>(&bytes).ok()),
-        };
-        let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == network(of)) else {
-            tracing::warn!(file = %path.display(), "the stored announcements are damaged or another network's; reading the logs");
-            return None;
-        };
-        for entry in file.history.entries.iter_mut().filter(|entry| !entry.is_broken) {
-            entry.content = of.content_of(&entry.text);
-        }
-        Some(file.history)
-    }
-
     async fn save(&mut self, of: &Announcement) {
         let Some((path, history)) = self.file.clone().zip(self.established.clone()) else { return };
         self.saved = history.time;
@@ -109,6 +95,22 @@ impl Tracker {
             tracing::warn!(%error, "cannot store the announcements; a restart needs an endpoint with their logs");
         }
     }
+}
+
+/// The history in a file, if it is this network's.
+pub(super) fn load(path: &Path, of: &Announcement) -> Option<History> {
+    let file = match std::fs::read(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return None,
+        read => read.ok().and_then(|bytes| serde_json::from_slice::<File>(&bytes).ok()),
+    };
+    let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == network(of)) else {
+        tracing::warn!(file = %path.display(), "the stored announcements are damaged or another network's; reading the logs");
+        return None;
+    };
+    for entry in file.history.entries.iter_mut().filter(|entry| !entry.is_broken) {
+        entry.content = of.content_of(&entry.text);
+    }
+    Some(file.history)
 }
 
 fn network(of: &Announcement) -> (u64, Address, u64) {

@@ -8,12 +8,12 @@ use tracing_subscriber::fmt::format::{DefaultFields, Format, Json, JsonFields};
 use tracing_subscriber::fmt::{MakeWriter, SubscriberBuilder};
 use tracing_subscriber::{EnvFilter, fmt};
 
-use super::journald::{Priorities, is_journal};
 use super::log_targets::with_present_paths;
 use super::lossy::Lossy;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
 use crate::config::nearest;
 use crate::exposed::Hiding;
+use crate::journald::{Priorities, is_journal};
 
 /// The installed log, whose filter can change while it runs.
 #[derive(Clone)]

@@ -17,7 +17,6 @@ pub mod disk;
 mod error;
 pub(crate) mod free_space;
 mod http;
-pub(crate) mod journald;
 pub mod kernel_clock;
 pub mod log;
 mod log_targets;

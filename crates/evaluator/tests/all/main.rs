@@ -7,7 +7,7 @@ mod run;
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::SolError;
 use ditto_chain::bindings::EntryPoint::FailedOp;
-use ditto_evaluator::internal::{Evaluation, Item, Key, List};
+use ditto_evaluator::internal::{Evaluation, Item, Key, List, Position};
 use ditto_sandbox_api::{Call, Event};
 
 use crate::ledger::{ACCOUNT, GRANT, charge, pay, redeem};
@@ -87,6 +87,20 @@ fn a_later_list_of_a_run_does_not_redeem_its_grant_again() {
     run.progress.handled.clear();
     run.finish();
     assert_eq!(run.ledger.balance(ACCOUNT), GRANT - 4);
+}
+
+#[test]
+fn a_new_run_that_continues_a_list_repeats_only_the_redemption() {
+    let opening = || vec![redeem(), pay(TREASURY, 1)];
+    let mut run = Run::new(&[], move |_| list(opening(), (0..2).map(|index| vec![pay(person(index), 1)])));
+    run.progress.handled = [Key::default(), Key::new("0")].into();
+    run.events = events(2);
+    run.progress.listed_until = [(1, Position::after(5))].into_iter().collect();
+    run.finish();
+    assert_eq!(
+        [person(0), person(1), TREASURY, ACCOUNT].map(|holder| run.ledger.balance(holder)),
+        [0, 1, 0, GRANT - 1]
+    );
 }
 
 #[test]

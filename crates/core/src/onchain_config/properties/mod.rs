@@ -119,11 +119,15 @@ struct Config {
 impl Config {
     /// As an operator without a file loads it; `None` if that refuses to start.
     async fn load(chain: &Chain, endpoint: Endpoint) -> Option<Self> {
+        Self::load_with(chain, endpoint, None).await
+    }
+
+    async fn load_with(chain: &Chain, endpoint: Endpoint, state_dir: Option<&std::path::Path>) -> Option<Self> {
         let rpc = chain.rpc(endpoint);
         let head = chain.hash(chain.head);
         let stored = Announcement::stored(&rpc, CENTER, head).await.unwrap();
         let mut layers = Layers::new();
-        stored.in_force(&rpc, head, Depth::Node).await.unwrap().lay(&mut layers).ok()?;
+        stored.in_force(&rpc, head, Depth::Node, state_dir).await.unwrap().lay(&mut layers).ok()?;
         let loaded = layers.load::<Value>().unwrap();
         let mut network = serde_json::from_value(loaded.value["network"].clone()).ok()?;
         follow_announced_editions(&mut network, &loaded.origins);
@@ -229,7 +233,16 @@ async fn run(steps: Vec<Step>, has_file: bool, watched_at: Endpoint) {
             }
             may_lack_texts |= endpoint.kept_blocks.is_some() && !(keeps_state && signed);
             tracker = Tracker::new(Some(state.clone()));
-            config = if has_file { Some(file.clone()) } else { Config::load(&chain, endpoint).await };
+            config = if has_file {
+                Some(file.clone())
+            } else {
+                Config::load_with(&chain, endpoint, Some(directory.path())).await
+            };
+            let names_foreign_registry = chain.texts.iter().any(|(_, text)| text.contains(&REGISTRIES[2].to_string()));
+            assert!(
+                config.is_some() || may_lack_texts || names_foreign_registry,
+                "an operator that can know the rules starts"
+            );
         }
         assert!(veteran.poll(&mut veteran_tracker, &chain, Endpoint::default()).await);
         let mut signers = vec![(&veteran, false)];

@@ -10,7 +10,7 @@ use tracing_subscriber::fmt::MakeWriter;
 
 /// Whether a stream is connected to the journal. The variable alone does not tell: a service's children inherit it, even
 /// if their output is redirected.
-pub(super) fn is_journal(stream: impl AsFd) -> bool {
+pub(crate) fn is_journal(stream: impl AsFd) -> bool {
     std::env::var("JOURNAL_STREAM").is_ok_and(|id| has_id(stream, &id))
 }
 
@@ -36,13 +36,13 @@ fn prefixed(level: Level, message: &str) -> String {
 }
 
 /// The log's output, with priorities if it is the journal.
-pub(super) struct Priorities<M> {
+pub(crate) struct Priorities<M> {
     pub output: M,
     pub is_journal: bool,
 }
 
 /// Expects a whole event in each write.
-pub(super) struct EventWriter<W> {
+pub(crate) struct EventWriter<W> {
     output: W,
     level: Option<Level>,
 }
