@@ -69,6 +69,14 @@ impl Feed {
         self.send("own_vote", || Heard::Own(ballot.clone(), until));
     }
 
+    /// Reports an own vote that found no peer as gossip, because no other vote will arrive. It may be a quorum alone.
+    pub(crate) fn isolated(&self, ballot: &Ballot) {
+        // The empty multihash: nobody has forwarded it.
+        if let Ok(nobody) = PeerId::from_bytes(&[0, 0]) {
+            self.gossiped(ballot.id, ballot.bytes.clone(), nobody, Role::Operator([0; 20]));
+        }
+    }
+
     /// Reports a gossiped vote.
     pub fn gossiped(&self, batch: BatchId, bytes: Vec<u8>, from: PeerId, role: Role) {
         self.send("gossiped_vote", || Heard::Gossiped(batch, bytes, from, role));

@@ -59,6 +59,7 @@ impl Cast {
         let ballot = Arc::new(ballot);
         self.sent.note(ballot.clone(), deadline);
         self.standby.own(&ballot, deadline);
+        let mut is_isolated = false;
         loop {
             match self.transport.send_vote(ballot.bytes.clone()).await {
                 Ok(_) => return "direct",
@@ -74,6 +75,10 @@ impl Cast {
                 Ok(()) | Err(PublishError::Duplicate) => {
                     ballot.gossiped.store(true, Ordering::Relaxed);
                     return "gossiped";
+                }
+                Err(PublishError::NoPeers) if !is_isolated => {
+                    is_isolated = true;
+                    self.standby.isolated(&ballot);
                 }
                 Err(error) => tracing::debug!(%error, "cannot gossip a vote"),
             }

@@ -53,6 +53,17 @@ fn a_vote_that_is_faster_than_our_judgement_goes_ahead_and_the_batch_follows() {
 }
 
 #[test]
+fn a_vote_without_peers_passes_its_batch_on() {
+    let mut intake = Intake::new(PeerId::random());
+    let own = ballot(7, vec![1]);
+    intake.hear(Heard::Own(own.clone(), soon()));
+    let (feed, mut heard) = Feed::new();
+    feed.isolated(&own);
+    let events = intake.hear(heard.try_recv().unwrap());
+    assert_eq!(shape(&events)[..2], [(Topic::Proposals, vec![]), (Topic::Votes, vec![1])]);
+}
+
+#[test]
 fn expired_batches_are_forgotten_and_memory_is_bounded() {
     let mut intake = Intake::new(PeerId::random());
     let mut batches = HashSet::new();
