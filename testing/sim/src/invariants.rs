@@ -291,13 +291,15 @@ impl InvariantChecker {
             self.violation(format!("(3) the ledger forgot task {index} of {batch}"));
         }
         let Some(latest) = end else { return };
-        let on_chain: BTreeMap<B256, bool> =
-            latest.state.executed.iter().map(|executed| (executed.hash, executed.success)).collect();
+        let on_chain: BTreeMap<B256, _> =
+            latest.state.executed.iter().map(|executed| (executed.hash, executed)).collect();
         for task in tasks {
             let name = format!("task {} of {} (slot {})", task.occurrence, task.batch, task.slot);
-            let shown = on_chain.get(&task.user_op_hash);
+            let executed = on_chain.get(&task.user_op_hash);
+            // With `overlap`, a later slot's retry can have the hash of the attempt that failed.
+            let shown = executed.filter(|executed| executed.slot <= task.slot).map(|executed| &executed.success);
             let right = match &task.state {
-                TaskState::Executed { .. } => shown == Some(&true),
+                TaskState::Executed { .. } => executed.is_some_and(|executed| executed.success),
                 TaskState::FailedOnChain { reason } => !reason.is_empty() && shown != Some(&true),
                 // A dishonest member that signs both verdicts can complete both quorums: a third, and more than two thirds.
                 TaskState::Rejected { reason } if self.was_rejected_dishonestly(task) => !reason.is_empty(),
