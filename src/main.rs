@@ -21,7 +21,7 @@ use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::worker::{self, WorkerOptions};
 use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
 use ditto_operator::config::OperatorConfig;
-use ditto_operator::internal::{VerifyOptions, verify};
+use ditto_operator::internal::{VerifyOptions, doctor_requiring_votes, verify};
 use ditto_operator::observe::metrics;
 use ditto_sandbox::HostAllocator;
 use mimalloc::MiMalloc;
@@ -258,7 +258,8 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Doctor { source, options, require_votes } => {
             return match source.entry_point()? {
                 Some(target) => doctor::run_alone(&options, &target, source.overrides()),
-                None => doctor::run_with(&options, source.loaded(), require_votes),
+                None if require_votes => doctor_requiring_votes(&options, source.loaded()),
+                None => doctor::run(&options, source.loaded()),
             };
         }
         Command::Workflow { what: WorkflowTool::Author(what) } => return what.act(),

@@ -44,8 +44,7 @@ pub fn run(options: &DoctorOptions, config: anyhow::Result<Loaded<OperatorConfig
 }
 
 /// As [`run`]. With `requires_votes`, it also fails during expected waits, such as that for voting power.
-#[doc(hidden)]
-pub fn run_with(
+pub(crate) fn run_with(
     options: &DoctorOptions,
     config: anyhow::Result<Loaded<OperatorConfig>>,
     requires_votes: bool,

@@ -95,6 +95,7 @@ fn a_new_run_that_continues_a_list_repeats_only_the_redemption() {
     let mut run = Run::new(&[], move |_| list(opening(), (0..2).map(|index| vec![pay(person(index), 1)])));
     run.progress.handled = [Key::default(), Key::new("0")].into();
     run.events = events(2);
+    run.progress.open_before = 3;
     run.progress.listed_until = [(1, Position::after(5))].into_iter().collect();
     run.finish();
     assert_eq!(
