@@ -98,10 +98,12 @@ class PacedChain(Chain):
         """Mines these calls in as few blocks as possible, and returns their receipts."""
         with self.lock:
             nonce = int(self.ask("eth_getTransactionCount", sender, "latest"), 16)
+            # anvil admits a transaction by its own estimate of the next base fee.
+            price = max(2 * self.base_fee, int(self.ask("eth_gasPrice"), 16))
             hashes = []
             for index, (to, data) in enumerate(calls):
                 transaction = {"from": sender, "to": to, "data": f"0x{data.hex()}", "gas": hex(gas), "nonce": hex(nonce + index)}
-                hashes.append(self.ask("eth_sendTransaction", transaction | {"gasPrice": hex(2 * self.base_fee)}))
+                hashes.append(self.ask("eth_sendTransaction", transaction | {"gasPrice": hex(price)}))
             while not self.ask("eth_getTransactionReceipt", hashes[-1]):
                 self.mine_block()
         receipts = [self.ask("eth_getTransactionReceipt", one) for one in hashes]
