@@ -12,20 +12,19 @@ fn announced() -> Announcement {
     ];
     let text = "[network]\nname = 'ditto'\nfallback_delay_ms = 750\n[p2p]\nbootstrap = ['/ip4/192.0.2.1/tcp/1']\n";
     let schedule = SlotSchedule { genesis_seconds: 1_700_000_000, slot_seconds: 2 };
-    let (text, broken, notice, foreign_registry) = (Some(text.to_owned()), None, None, None);
     Announcement {
         chain: 31_337,
         contract: CENTER,
         obls: OBLS,
         facts,
         schedule,
-        text,
-        broken,
-        notice,
+        text: Some(text.to_owned()),
+        broken: None,
+        notice: None,
         announced_at: None,
         entries: Vec::new(),
         is_for_report: false,
-        foreign_registry,
+        foreign_registry: None,
     }
 }
 
