@@ -27,9 +27,9 @@ use crate::model::sentence;
 use crate::model::state::State;
 use crate::model::units::{counted, date};
 use crate::send::permits;
-use crate::trial::report;
 use crate::trial::status::{FullStatus, Status};
 use crate::trial::summary::{REPEATED, Summary};
+use crate::trial::{losses, report};
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
@@ -38,7 +38,7 @@ const SCRIPT: usize = 20_000;
 
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
-    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, true).await?;
+    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, Some(losses::RUNS)).await?;
     let found = published::find(network, id).await?;
     let session = (full.status.account, full.status.session_key);
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };

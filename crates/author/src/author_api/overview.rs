@@ -225,7 +225,13 @@ mod tests {
             failing: true,
         };
         let summary = Some(Summary { sentence: evil.clone(), last: Some(evil.clone()), ..Summary::default() });
-        let entries = vec![Entry { line, diagnostics: Vec::new(), dates: Default::default(), summary }];
+        let entries = vec![Entry {
+            line,
+            session_key: Address::ZERO,
+            diagnostics: Vec::new(),
+            dates: Default::default(),
+            summary,
+        }];
         let account = Account { address: Address::ZERO, kind: String::new(), entries, has_sessions: true };
         let shown = render(Address::ZERO, &[account], &[], &[format!("`{evil}`")]).into_string();
         assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=\"good\""), "{shown}");

@@ -39,6 +39,8 @@ pub(crate) struct Run {
     /// The slot of its first operation, which identifies it.
     pub first: Slot,
     pub operations: usize,
+    /// The last operation that handled items.
+    pub last: Option<Occurrence>,
     pub items: Vec<Item>,
     /// The number of items that were open after the last operation that handled any.
     pub open: u64,
@@ -148,6 +150,7 @@ impl Run {
     fn add(&mut self, session_key: Address, occurrence: Occurrence, part: Part, log: &Log) {
         if part.keys().next().is_some() {
             self.open = part.left;
+            self.last = Some(occurrence);
         }
         let item = |key: Key, skipped| Item {
             // Each list of a run with events has its own keys, so the operation is part of the identity.

@@ -13,7 +13,7 @@ use ditto_sandbox::{Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequ
 use serde::Serialize;
 
 use crate::model::decoder::Decoder;
-use crate::model::project::{Declared, EDITION, Project};
+use crate::model::project::{Declared, EDITION, MAX_UPLOAD, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
 use crate::trial::compile::build;
@@ -147,7 +147,7 @@ fn check(project: &Project) -> Vec<Coded> {
     }
     let compiles = code(project);
     let runs = compiles.status != Status::Failed;
-    findings.push(compiles.coded(Code::ScriptFails));
+    findings.push(compiles.coded(if runs { Code::CodeMistake } else { Code::ScriptFails }));
     findings.push(types(project).coded(Code::CodeMistake));
     if runs {
         findings.push(start(project).coded(Code::ScriptFails));
@@ -278,6 +278,14 @@ fn code(project: &Project) -> Finding {
         return finding;
     }
     match build(project) {
+        Ok(built) if built.code.len() > MAX_UPLOAD => {
+            let detail = format!(
+                "compiles, but has {}, and before Glamsterdam a transaction can publish only about {} (EIP-7825)",
+                bytes(built.code.len() as u64),
+                bytes(MAX_UPLOAD as u64)
+            );
+            Finding::new("code", Status::Warning, detail)
+        }
         Ok(built) => {
             let detail =
                 format!("compiles; {} are published, with hash {}", bytes(built.code.len() as u64), built.hash);

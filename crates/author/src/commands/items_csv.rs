@@ -1,4 +1,4 @@
-//! `workflow status --csv`: writes the outcome of every item and skipped event.
+//! `workflow status --csv`: writes the outcome of every item, and the events and due times that did not execute.
 
 use std::path::{Path, PathBuf};
 
@@ -10,7 +10,10 @@ use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::model::decoder::Decoder;
 use crate::model::units::timestamp;
+use crate::trial::losses::{Loss, Losses};
 
+/// Work that was given up is searched in this many runs, because each needs several requests.
+pub(crate) const RUNS: usize = 100;
 /// Spreadsheets read a file as UTF-8 only if it begins with this.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 const COLUMNS: [&str; 5] = ["due", "key", "outcome", "reason", "transaction"];
@@ -28,6 +31,7 @@ pub(crate) async fn write(
     path: &Path,
     network: &Network,
     found: &Found,
+    losses: &Losses,
     known: &Decoder,
 ) -> anyhow::Result<Option<String>> {
     let schedule = network
@@ -49,11 +53,27 @@ pub(crate) async fn write(
             ])?;
         }
     }
+    for row in losses.given_up.iter().flat_map(rows) {
+        file.write_record(row)?;
+    }
     std::fs::write(path, file.into_inner()?).with_context(|| format!("--csv: cannot write {}", path.display()))?;
     let warning = |block| {
         format!("{} lacks the runs before block {block}: the endpoint returns too few logs at once", path.display())
     };
     Ok(runs.searched_from.map(warning))
+}
+
+/// Items that cannot be named share one row without a key.
+fn rows(loss: &Loss) -> Vec<[String; COLUMNS.len()]> {
+    let row = |due: u64, key: &str, outcome: &str| {
+        [timestamp(due), as_text(key.to_owned()), outcome.to_owned(), loss.text.clone(), String::new()]
+    };
+    let of_items = if loss.is_uncertain { "open" } else { "given_up" };
+    let mut rows = Vec::from_iter(loss.items.iter().map(|key| row(loss.from, key, of_items)));
+    rows.extend(loss.has_unnamed_items().then(|| row(loss.from, "", of_items)));
+    rows.extend(loss.events.iter().map(|key| row(loss.from, key, "expired")));
+    rows.extend(loss.due_times.iter().map(|due| row(*due, "", "missed")));
+    rows
 }
 
 /// Keeps a spreadsheet from evaluating a key as a formula.

@@ -27,14 +27,14 @@ use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
-use crate::trial::losses::Losses;
+use crate::trial::losses::{self, Losses};
 use crate::trial::notes::Notes;
 use crate::trial::status::{FullStatus, Status};
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
-/// Most skipped items that are shown.
-const SKIPPED: usize = 10;
+/// Most items that are named in one entry.
+const NAMED: usize = 10;
 
 #[derive(Args)]
 pub struct StatusOptions {
@@ -91,12 +91,13 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
             None => Ok(None),
         }
     };
-    let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, true);
+    let searched_runs = if later.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
+    let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, Some(searched_runs));
     let (full, runs) = tokio::join!(reading, runs);
     let mut full = full?;
     if let Some(path) = &later.csv {
         let found = published::read(&network, id).await?;
-        let incomplete = items_csv::write(path, &network, &found, &full.known).await?;
+        let incomplete = items_csv::write(path, &network, &found, &full.losses, &full.known).await?;
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
     if let Some(mut report) = runs? {
@@ -233,12 +234,12 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
     if let Some(progress) = &losses.progress {
         entry("progress", &progress.in_words());
     }
-    for (index, item) in losses.skipped.iter().rev().take(SKIPPED).enumerate() {
+    for (index, item) in losses.skipped.iter().rev().take(NAMED).enumerate() {
         let text = format!("{:?}, due at {}: {}", item.key, date(item.due), item.reason).replace(char::is_control, " ");
         entry(if index == 0 { "skipped" } else { "" }, &format!("{WARNING}{text}{WARNING:#}"));
     }
-    if losses.skipped.len() > SKIPPED {
-        entry("", &format!("and {} more; `--csv FILE` lists all", losses.skipped.len() - SKIPPED));
+    if losses.skipped.len() > NAMED {
+        entry("", &format!("and {} more; `--csv FILE` lists all", losses.skipped.len() - NAMED));
     }
     let mut selections: Vec<&str> = losses.skipped.iter().map(|item| item.retry_flags.as_str()).collect();
     selections.dedup();
@@ -248,9 +249,20 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
     }
     for loss in &losses.given_up {
         entry("given up", &format!("{BAD}{}{BAD:#}", loss.text));
+        show_keys("items", &loss.items);
+        show_keys("events", &loss.events);
     }
     if losses.is_incomplete {
         entry("given up", "not fully known: an endpoint is missing, or does not return the logs");
+    }
+}
+
+fn show_keys(what: &str, keys: &[String]) {
+    let named = Vec::from_iter(keys.iter().take(NAMED).map(|key| format!("{key:?}"))).join(", ");
+    match keys.len() {
+        0 => {}
+        1..=NAMED => entry("", &format!("{what} {named}")),
+        all => entry("", &format!("{what} {named} and {} more; `--csv FILE` lists all", all - NAMED)),
     }
 }
 

@@ -35,7 +35,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
-use crate::trial::losses::Losses;
+use crate::trial::losses::{self, Losses, Search};
 use crate::trial::missed::Memory;
 use crate::trial::notes::Notes;
 use crate::trial::overdue::{OverdueCheck, patience};
@@ -389,7 +389,8 @@ impl<'a> Watcher<'a> {
             return Vec::new();
         }
         let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue);
-        let losses = Losses::of(network, status, Some(&self.options.rpc), &self.nearby.known, is_overdue).await;
+        let search = Search { runs: losses::RUNS, nodes: Some(&self.options.rpc), names_items: false, is_overdue };
+        let losses = Losses::of(network, status, &self.nearby.known, search).await;
         if !losses.is_incomplete {
             self.searched.insert(id, seen);
         }

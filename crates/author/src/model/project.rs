@@ -79,7 +79,7 @@ impl Project {
             manifest.code = Some(script.into());
         }
         let dir = manifest_path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
-        let generated = expansion::expand(&mut manifest, dir, MAX_CODE)?;
+        let generated = expansion::expand(&mut manifest, dir, MAX_UPLOAD)?;
         let declared = complete(&mut manifest).with_context(|| manifest_path.display().to_string())?;
         let dir = dir.to_owned();
         if manifest.follow.is_some() && (declared.is_some() || manifest.code.is_some()) {
@@ -257,6 +257,8 @@ fn read(path: &Path) -> anyhow::Result<String> {
 
 /// Limits of the registry, in bytes: its own constants.
 pub const MAX_CODE: usize = 128 * 1024;
+/// The code that one transaction can store within its gas cap (EIP-7825).
+pub(crate) const MAX_UPLOAD: usize = 70 * 1024;
 
 /// The calls that the manifest declares instead of TypeScript; `None` without steps.
 ///

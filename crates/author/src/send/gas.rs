@@ -35,6 +35,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_largest_upload_fits_a_transaction() {
+        // The selector, the offset and the length.
+        let bytes = 4 + 2 * 32 + crate::model::project::MAX_UPLOAD;
+        assert!(content(StoragePrice::CHEAP, bytes) <= ditto_tx::sender::TRANSACTION_GAS);
+    }
+
+    #[test]
     fn estimates_cover_the_prices_of_glamsterdam() {
         let storage = StoragePrice(110_020);
         assert!(content(storage, 10_000) > 10_000 * 1_530);

@@ -59,6 +59,8 @@ pub(crate) struct Attempted {
     pub warnings: Vec<Diagnostic>,
     /// Whether only today's spending prevents the run.
     pub renews: bool,
+    /// The keys of the open items, if the script returned a list.
+    pub keys: Vec<String>,
 }
 
 /// As [`attempt`], with the events and items of a due run.
@@ -91,7 +93,7 @@ pub(super) async fn of_owed(
     let published = Some(Published { sdk, subject, is_owed });
     let run = simulate_with(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, .. } = run;
+    let DryRun { mut report, mut warnings, keys, .. } = run;
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
@@ -126,7 +128,7 @@ pub(super) async fn of_owed(
         watching: report.watching.iter().map(|line| plain(line)).collect(),
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
-    Ok(Attempted { attempt, problems, warnings, renews })
+    Ok(Attempted { attempt, problems, warnings, renews, keys })
 }
 
 /// What operators would attempt now, if that depends on waiting events or on an unfinished run.

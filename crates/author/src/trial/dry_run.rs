@@ -10,6 +10,8 @@ pub(crate) struct DryRun {
     pub warnings: Vec<Diagnostic>,
     /// Why operators would refuse the run, unless the report is good.
     pub refusal: Code,
+    /// The keys of the open items, if the script returned a list.
+    pub keys: Vec<String>,
 }
 
 impl DryRun {

@@ -47,7 +47,7 @@ pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, reset
     let (mut threw, mut watching) = (false, Vec::new());
     let (cost, changes, warnings) = match crate::trial::simulation::simulate(project, &options, &Notes::default()).await
     {
-        Ok(DryRun { report, mut warnings, refusal }) => {
+        Ok(DryRun { report, mut warnings, refusal, .. }) => {
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, B256};
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::REVERTS;
+use futures::{StreamExt, stream};
 use serde::Serialize;
 
 use crate::chain::index::published;
@@ -22,6 +23,10 @@ use crate::trial::summary::Summary;
 
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
 pub(crate) const SHOWN_AFTER_END: u64 = 86_400;
+/// The same if it has skipped or given up work. Its last run may wait for a week before it does that.
+const SHOWN_AFTER_LOSS: u64 = 30 * SHOWN_AFTER_END;
+/// The number of workflows that are checked at the same time, unless their scripts run.
+const CONCURRENCY: usize = 8;
 
 /// A publication in the report.
 #[derive(Debug, Serialize)]
@@ -59,6 +64,7 @@ pub struct Line {
 /// A [`Line`], and what only its text form needs.
 pub(crate) struct Entry {
     pub line: Line,
+    pub session_key: Address,
     /// The line's hindrances, and findings that prevent nothing.
     pub diagnostics: Vec<Diagnostic>,
     pub dates: DueDates,
@@ -74,6 +80,18 @@ pub(crate) enum View {
     DryRun,
     /// Also describes ended workflows whose last run was within a day.
     Page,
+}
+
+impl Entry {
+    /// What it has skipped or given up.
+    pub(crate) fn losses(&self) -> impl Iterator<Item = &Diagnostic> {
+        self.diagnostics.iter().filter(|found| matches!(found.code, Code::ItemsSkipped | Code::GivenUp))
+    }
+
+    pub(crate) fn has_recent_losses(&self, now: u64) -> bool {
+        let has_ended_lately = self.line.ended.is_some_and(|ended| now < ended.saturating_add(SHOWN_AFTER_LOSS));
+        self.losses().next().is_some() && (has_ended_lately || !self.line.state.is_over())
+    }
 }
 
 impl Line {
@@ -112,32 +130,59 @@ pub(crate) async fn entries(
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
     let statuses = inspect::all(network, account, published, REVERTS, &nearby.known).await?;
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);
-    let mut entries = Vec::with_capacity(statuses.len());
-    for mut status in statuses {
-        let health = health::check(network, &mut status, &nearby.known).await;
-        match &health {
-            #[cfg(unix)]
-            Some(health) if view == View::DryRun && (status.state != State::Active || health.is_refused) => {}
-            #[cfg(unix)]
-            Some(_) if view == View::DryRun => {
-                let problems = crate::trial::next_attempt::problems(network, &status).await;
-                status.add_hindrances(problems);
-            }
-            Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
-            None => {}
+    let checks = Vec::from_iter(statuses.into_iter().map(|status| entry(network, status, nearby, view, &left_open)));
+    Ok(stream::iter(checks).buffered(if view == View::DryRun { 1 } else { CONCURRENCY }).collect().await)
+}
+
+async fn entry(
+    network: &Network,
+    mut status: WorkflowStatus,
+    nearby: &Nearby,
+    view: View,
+    left_open: &BTreeSet<WorkflowId>,
+) -> Entry {
+    let health = health::check(network, &mut status, &nearby.known).await;
+    match &health {
+        #[cfg(unix)]
+        Some(health) if view == View::DryRun && (status.state != State::Active || health.is_refused) => {}
+        #[cfg(unix)]
+        Some(_) if view == View::DryRun => {
+            let problems = crate::trial::next_attempt::problems(network, &status).await;
+            status.add_hindrances(problems);
         }
-        let mut summary = health.map(|health| health.summary);
-        let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
-        if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
-            summary = Some(Summary::of(network, &status, &nearby.known).await);
-        }
-        let session_left_open = left_open.contains(&status.found.id);
-        let dates = status.found.due_dates();
-        let diagnostics = status.diagnostics.clone();
-        let line = Line { session_left_open, ..line(network, status, nearby) };
-        entries.push(Entry { line, diagnostics, dates, summary });
+        Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
+        None => {}
     }
-    Ok(entries)
+    #[cfg(unix)]
+    add_losses(network, &mut status, nearby, view).await;
+    let mut summary = health.map(|health| health.summary);
+    let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
+    if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
+        summary = Some(Summary::of(network, &status, &nearby.known).await);
+    }
+    let session_left_open = left_open.contains(&status.found.id);
+    let session_key = status.found.workflow.sessionKey;
+    let dates = status.found.due_dates();
+    let diagnostics = status.diagnostics.clone();
+    let line = Line { session_left_open, ..line(network, status, nearby) };
+    Entry { line, session_key, diagnostics, dates, summary }
+}
+
+#[cfg(unix)]
+async fn add_losses(network: &Network, status: &mut WorkflowStatus, nearby: &Nearby, view: View) {
+    use crate::trial::losses::{self, Losses, Search};
+    use crate::trial::next_attempt;
+
+    // The version that replaced it reports them.
+    if status.state == State::Cancelled {
+        return;
+    }
+    let runs_script = view == View::DryRun;
+    let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue)
+        || (runs_script && status.is_failing() && next_attempt::missed(network, status, &[]).await.is_some());
+    let search = Search { runs: losses::RUNS, nodes: runs_script.then_some(&[]), names_items: false, is_overdue };
+    let losses = Box::pin(Losses::of(network, status, &nearby.known, search)).await;
+    status.diagnostics.extend(losses.diagnostics());
 }
 
 /// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.

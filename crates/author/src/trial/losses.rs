@@ -1,6 +1,6 @@
 //! Finds what a workflow has skipped or given up lately: items, events and due times.
 
-use ditto_evaluator::internal::{Code, Diagnostic, History, Join, Owed, Progress, pace};
+use ditto_evaluator::internal::{Code, Diagnostic, History, Join, Key, Owed, Progress, pace};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
@@ -13,15 +13,30 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
+use crate::model::payments::script::is_generated;
 use crate::model::state::State;
 use crate::model::units::{counted, date, timestamp};
 use crate::trial::attempt;
+use crate::trial::open_items::OpenList;
 use crate::trial::overdue::patience;
 
-/// The report covers the time since this many runs ago.
-const RUNS: usize = 3;
+/// A report usually covers the time since this many runs ago.
+pub(crate) const RUNS: usize = 3;
 /// Most due times that are counted between two runs.
 const MAX_DUE_TIMES: usize = 1_000;
+
+/// How thoroughly a view searches.
+#[derive(Clone, Copy)]
+pub(crate) struct Search<'a> {
+    /// The search covers the time since this many runs ago.
+    pub runs: usize,
+    /// With endpoints the script runs, and expired events are reported only if it acts on them.
+    pub nodes: Option<&'a [RpcFlag]>,
+    /// Whether the script also runs to name the items that were given up.
+    pub names_items: bool,
+    /// Whether the script is known to have had work at its latest due time.
+    pub is_overdue: bool,
+}
 
 /// What the latest runs did with their items and events.
 #[derive(Debug, Default, Serialize)]
@@ -47,7 +62,10 @@ pub(crate) struct RunSummary {
     pub executed: usize,
     pub skipped: usize,
     pub paid_later: usize,
+    /// Items and events.
     pub open: u64,
+    /// The open events for which the script has returned no items yet.
+    pub open_events: u64,
 }
 
 /// An item or event that was skipped, and has not been paid since.
@@ -66,7 +84,7 @@ pub(crate) struct SkippedItem {
     pub skipped_in_run: usize,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct Loss {
     /// `items`, `events` or `due_times`.
     pub code: &'static str,
@@ -74,26 +92,47 @@ pub(crate) struct Loss {
     /// The time of the first one, in Unix seconds.
     pub from: u64,
     pub text: String,
+    /// The keys of the items that were not handled, if they are known.
+    pub items: Vec<String>,
+    /// The events for which nothing was executed, as `chain:block:index`.
+    pub events: Vec<String>,
+    /// In Unix seconds.
+    pub due_times: Vec<u64>,
+    /// Whether nothing may be lost: the script may ignore the events, or a later version may continue the run.
+    #[serde(rename = "uncertain")]
+    pub is_uncertain: bool,
+    #[serde(skip)]
+    list: Option<OpenList>,
+}
+
+impl Loss {
+    pub(crate) fn has_unnamed_items(&self) -> bool {
+        self.list.is_some() && self.items.is_empty()
+    }
+
+    async fn name_items(&mut self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) {
+        let Some(list) = &self.list else { return };
+        let Some(open) = list.items(network, chains, nodes).await else {
+            self.text += ". The items cannot be named, because the script no longer returns that list";
+            return;
+        };
+        if open.is_from_present {
+            self.text += ". The keys are from the script's present list, which may have changed since";
+        }
+        self.items = open.keys;
+    }
 }
 
 impl Losses {
-    /// With `nodes`, expired events are reported only if the script acts on them. `is_overdue` says that the
-    /// script is known to have had work at its latest due time.
-    pub(crate) async fn of(
-        network: &Network,
-        status: &WorkflowStatus,
-        nodes: Option<&[RpcFlag]>,
-        known: &Decoder,
-        is_overdue: bool,
-    ) -> Self {
+    pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder, search: Search<'_>) -> Self {
         let mut losses = Self::default();
-        let chains = match Chains::open(network, &status.found).await {
+        let mut chains = match Chains::open(network, &status.found).await {
             Ok(Some(chains)) => chains,
             Ok(None) => return losses,
             Err(_) => return Self { is_incomplete: true, ..losses },
         };
         let beginnings = beginnings(&chains);
-        let latest = &beginnings[beginnings.len().saturating_sub(RUNS)..];
+        let latest = &beginnings[beginnings.len().saturating_sub(search.runs)..];
         if let Some(first) = latest.first().filter(|_| network.block.rules.edition.rules().parts) {
             let since = chains.now().history.pin_times(network.rpc.chain()).at(*first);
             match Runs::since(network, &status.found, since).await {
@@ -107,50 +146,92 @@ impl Losses {
         let Ok(code) = published::code(network, &status.found).await else { return losses };
         if chains.workflow.events().next().is_none() {
             // Any other script may have had nothing to do.
-            if declared_calls(&code).is_some() || losses.progress.is_some() {
+            if declared_calls(&code).is_some() || is_generated(&code) || losses.progress.is_some() {
                 losses.given_up.extend(ends.iter().filter_map(|end| due_times(network, &chains, *end)));
-            } else if is_overdue {
+            } else if search.is_overdue {
                 losses.given_up.extend(due_times(network, &chains, chains.slot));
             }
-            return losses;
-        }
-        let Some(chains) = chains.with_sources(nodes.unwrap_or_default()).await else {
-            return Self { is_incomplete: true, ..losses };
-        };
-        for end in ends {
-            let Some(Expired { events: expired, listed, open_items }) = expired_before(&chains, end).await else {
-                losses.is_incomplete = true;
-                continue;
+        } else {
+            let Some(with_sources) = chains.with_sources(search.nodes.unwrap_or_default()).await else {
+                return Self { is_incomplete: true, ..losses };
             };
-            let Some((first, last)) = expired.first().zip(expired.last()) else { continue };
-            if let Some(nodes) = nodes
-                && is_ignored(network, status, &code, nodes, &expired).await
-            {
-                continue;
+            chains = with_sources;
+            for end in ends {
+                losses.add_expired(network, status, &chains, &code, search.nodes, end).await;
             }
-            let from = chains.time_of(first).await.unwrap_or_default();
-            let mut text = format!(
-                "{} expired without a run, from {} (block {} of chain {}) to block {} of chain {}",
-                counted(expired.len(), "event"),
-                date(from),
-                first.block_number,
-                first.chain_id,
-                last.block_number,
-                last.chain_id,
-            );
-            if listed > 0 {
-                text += &format!(
-                    ". Some are paid: the list for the first {listed} was executed except for {}. Check `workflow status \
-                     --csv FILE` before you pay any by hand",
-                    counted(open_items as usize, "item")
-                );
+            losses.add_open_events(&chains).await;
+        }
+        if let Some(nodes) = search.nodes.filter(|_| search.names_items) {
+            for loss in &mut losses.given_up {
+                loss.name_items(network, &chains, nodes).await;
             }
-            if let Some(progress) = losses.progress.as_mut().filter(|_| end == chains.slot) {
-                progress.finished = true;
-            }
-            losses.given_up.push(Loss { code: "events", count: expired.len() as u64, from, text });
         }
         losses
+    }
+
+    /// Adds the events that had expired when the slot `end` began.
+    async fn add_expired(
+        &mut self,
+        network: &Network,
+        status: &WorkflowStatus,
+        chains: &Chains<'_>,
+        code: &[u8],
+        nodes: Option<&[RpcFlag]>,
+        end: Slot,
+    ) {
+        let Some(Expired { events, list }) = expired_before(chains, end).await else {
+            self.is_incomplete = true;
+            return;
+        };
+        let Some((first, last)) = events.first().zip(events.last()) else { return };
+        let may_be_ignored = list.is_none() && declared_calls(code).is_none();
+        if let Some(nodes) = nodes.filter(|_| may_be_ignored)
+            && is_ignored(network, status, code, nodes, &events).await
+        {
+            return;
+        }
+        let from = chains.time_of(first).await.unwrap_or_default();
+        let mut text = format!(
+            "{} expired without a run, from {} (block {} of chain {}) to block {} of chain {}",
+            counted(events.len(), "event"),
+            date(from),
+            first.block_number,
+            first.chain_id,
+            last.block_number,
+            last.chain_id,
+        );
+        if let Some(list) = &list {
+            text += &format!(
+                ". Some are paid: the list for the first {} was executed except for {}. Check `workflow status --csv \
+                 FILE` before you pay any by hand",
+                list.events.len(),
+                counted(list.open as usize, "item")
+            );
+        }
+        let is_uncertain = may_be_ignored && nodes.is_none();
+        if is_uncertain {
+            text += ". The script was not run, and may have had nothing to do for them";
+        }
+        if let Some(progress) = self.progress.as_mut().filter(|_| end == chains.slot) {
+            progress.finished = true;
+        }
+        let count = events.len() as u64;
+        let unlisted = events.iter().filter(|event| list.as_ref().is_none_or(|list| !list.events.contains(event)));
+        let events = unlisted.map(|event| Key::of_event(event).to_string()).collect();
+        self.given_up.push(Loss { code: "events", count, from, text, events, is_uncertain, list, ..Loss::default() });
+    }
+
+    /// A script receives a limited number of events at once, so its list may cover only a part of the run.
+    async fn add_open_events(&mut self, chains: &Chains<'_>) {
+        let Some(progress) = self.progress.as_mut().filter(|progress| !progress.finished) else { return };
+        let (Ok(past), Ok(waiting)) = (chains.past().await, chains.waiting().await) else {
+            self.is_incomplete = true;
+            return;
+        };
+        let Some(part) = past.part() else { return };
+        let is_unlisted = |event: &&Event| part.end.has_passed(event) && !part.listed_until.has_passed(event);
+        progress.open_events = waiting.iter().filter(is_unlisted).count() as u64;
+        progress.open += progress.open_events;
     }
 
     pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
@@ -162,9 +243,17 @@ impl Losses {
             skipped.command(Join::Semicolon, format!("`workflow retry{}` pays them", of_run[0].retry_flags))
         });
         let given_up = |loss: &Loss| {
-            Code::GivenUp.warning(&loss.text).with("what", loss.code).with("count", loss.count).with("from", loss.from)
+            Code::GivenUp
+                .warning(&loss.text)
+                .with("what", loss.code)
+                .with("count", loss.count)
+                .with("from", loss.from)
+                .with("uncertain", loss.is_uncertain)
         };
-        skipped.chain(self.given_up.iter().map(given_up)).collect()
+        let unknown =
+            "what it skipped or gave up is not fully known: an endpoint is missing, or does not return the logs";
+        let unknown = self.is_incomplete.then(|| Code::EndpointIncomplete.note(unknown));
+        skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
     }
 
     fn add_runs(&mut self, chains: &Chains<'_>, status: &WorkflowStatus, runs: &Runs, known: &Decoder) {
@@ -192,15 +281,25 @@ impl Losses {
             // The items of events wait for the next run.
             if run.open > 0 && is_finished(run) && !has_events {
                 let open = counted(run.open as usize, "item");
-                let text = match status.state {
-                    State::Cancelled => format!(
+                let is_uncertain = status.state == State::Cancelled && latest == Some(run.first);
+                let text = match is_uncertain {
+                    true => format!(
                         "the run that was due at {} had {open} open when this version was cancelled. If another version \
                          replaced it, that one continues the run",
                         date(due)
                     ),
-                    _ => format!("the run that was due at {} ended with {open} that it had not handled", date(due)),
+                    false => format!("the run that was due at {} ended with {open} that it had not handled", date(due)),
                 };
-                self.given_up.push(Loss { code: "items", count: run.open, from: due, text });
+                let list = run.last.map(|last| OpenList { last, events: Vec::new(), open: run.open });
+                self.given_up.push(Loss {
+                    code: "items",
+                    count: run.open,
+                    from: due,
+                    text,
+                    is_uncertain,
+                    list,
+                    ..Loss::default()
+                });
             }
             self.progress = Some(RunSummary {
                 due,
@@ -210,6 +309,7 @@ impl Losses {
                 skipped: run.count("skipped"),
                 paid_later: run.count("paid_later"),
                 open: run.open,
+                open_events: 0,
             });
         }
     }
@@ -228,7 +328,11 @@ impl RunSummary {
             counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, outcome)| format!("{count} {outcome}"));
         let counts = counts.reduce(|all, next| format!("{all}, {next}")).map(|counts| format!(": {counts}"));
         let operations = counted(self.operations, "operation");
-        format!("the run that was due at {} {state} {operations}{}", date(self.due), counts.unwrap_or_default())
+        let events = match self.open_events {
+            0 => String::new(),
+            events => format!(", including {}", counted(events as usize, "waiting event")),
+        };
+        format!("the run that was due at {} {state} {operations}{}{events}", date(self.due), counts.unwrap_or_default())
     }
 }
 
@@ -250,10 +354,8 @@ fn beginnings(chains: &Chains<'_>) -> Vec<Slot> {
 #[derive(Default)]
 struct Expired {
     events: Vec<Event>,
-    /// The number of them for which the script had returned a list that was partly executed.
-    listed: usize,
-    /// The number of that list's items that were not handled.
-    open_items: u64,
+    /// The list that the script had returned for the first of them, if it was partly executed.
+    list: Option<OpenList>,
 }
 
 /// The events that had expired unhandled when this slot began.
@@ -264,9 +366,11 @@ async fn expired_before(chains: &Chains<'_>, slot: Slot) -> Option<Expired> {
     }
     let past = at.past(&chains.workflow).await.ok()?;
     let events = at.expired_events(&chains.workflow, &past).await.ok()?;
-    let part = past.part();
-    let listed = events.iter().filter(|event| part.is_some_and(|part| part.listed_until.has_passed(event))).count();
-    Some(Expired { events, listed, open_items: part.map_or(0, |part| part.left) })
+    let list = past.part().zip(past.handled).map(|(part, (last, _))| {
+        let listed = events.iter().filter(|event| part.listed_until.has_passed(event));
+        OpenList { last, events: listed.cloned().collect(), open: part.left }
+    });
+    Some(Expired { events, list: list.filter(|list| !list.events.is_empty()) })
 }
 
 /// Whether the script has nothing to do for these events.
@@ -316,5 +420,6 @@ fn due_times(network: &Network, chains: &Chains<'_>, end: Slot) -> Option<Loss> 
     }
     let from = pace.schedule.start_seconds(*missed.last()?);
     let text = format!("{} passed without a run, the first at {}", counted(missed.len(), "due time"), date(from));
-    Some(Loss { code: "due_times", count: missed.len() as u64, from, text })
+    let due_times = missed.iter().rev().map(|due| pace.schedule.start_seconds(*due)).collect();
+    Some(Loss { code: "due_times", count: missed.len() as u64, from, text, due_times, ..Loss::default() })
 }

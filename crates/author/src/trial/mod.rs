@@ -29,6 +29,8 @@ pub(crate) mod next_run;
 pub(crate) mod no_address;
 #[cfg(unix)]
 pub(crate) mod notes;
+#[cfg(unix)]
+pub(crate) mod open_items;
 pub(crate) mod open_run;
 pub(crate) mod operation;
 pub(crate) mod overdue;

@@ -115,7 +115,7 @@ pub(crate) async fn simulate_with(
         && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
     {
         let report = described(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits);
-        return Ok(DryRun { report, warnings: Vec::new(), refusal: Code::ScriptFails });
+        return Ok(DryRun { report, warnings: Vec::new(), refusal: Code::ScriptFails, keys: Vec::new() });
     }
     let chains = nodes::connect(manifest).await?;
     let target = target(manifest.network, manifest, options.slot)?;
@@ -205,7 +205,12 @@ pub(crate) async fn simulate_with(
     }
     described.warnings = rendered(&warnings);
     described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
-    Ok(DryRun { report: described, warnings, refusal })
+    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()) })
+}
+
+fn keys(returned: Option<&[ditto_sandbox::Call]>) -> Vec<String> {
+    let items = returned.and_then(List::read).unwrap_or_default().items;
+    items.iter().filter(|item| !item.key.is_opening()).map(|item| item.key.to_string()).collect()
 }
 
 /// The warnings that do not depend on what a run returns.

@@ -31,7 +31,7 @@ use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
 use crate::trial::attempt::Attempted;
 use crate::trial::health::{self, Health};
-use crate::trial::losses::Losses;
+use crate::trial::losses::{Losses, Search};
 use crate::trial::summary::{REPEATED, Summary};
 use crate::trial::{attempt, next_attempt};
 
@@ -139,7 +139,7 @@ pub async fn look(
     nearby: &Nearby,
     nodes: Option<&Vec<RpcFlag>>,
 ) -> anyhow::Result<Status> {
-    Ok(FullStatus::read(network, id, last, nearby, nodes, false).await?.status)
+    Ok(FullStatus::read(network, id, last, nearby, nodes, None).await?.status)
 }
 
 /// A [`Status`], with what views need besides its released fields.
@@ -159,14 +159,14 @@ pub(crate) struct FullStatus {
 }
 
 impl FullStatus {
-    /// Like [`look`]. Skipped and expired work is searched only `with_losses`.
+    /// Like [`look`]. Skipped and expired work is searched in the last `searched_runs` runs.
     pub(crate) async fn read(
         network: &Network,
         id: WorkflowId,
         last: usize,
         nearby: &Nearby,
         nodes: Option<&Vec<RpcFlag>>,
-        with_losses: bool,
+        searched_runs: Option<usize>,
     ) -> anyhow::Result<Self> {
         let found = published::find(network, id).await?;
         let code = published::code(network, &found).await;
@@ -179,6 +179,8 @@ impl FullStatus {
         let mut status = inspect::at(network, found, last.max(REPEATED), &known).await?;
         status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
         let health = health::check(network, &mut status, &known).await;
+        // A workflow that has ended may have given up items too.
+        let nodes_for_losses = nodes.map(Vec::as_slice);
         let nodes = nodes.filter(|_| !status.state.is_over());
         for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
             let Some(nodes) = nodes else { break };
@@ -197,9 +199,10 @@ impl FullStatus {
             (None, Some(health)) => health::overdue_without_script(network, &mut status, &health.summary).await,
             (None, None) => None,
         };
-        let losses = match with_losses {
-            true => Losses::of(network, &status, nodes.map(Vec::as_slice), &known, missed.is_some()).await,
-            false => Losses::default(),
+        let search = |runs| Search { runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
+        let losses = match searched_runs {
+            Some(runs) => Losses::of(network, &status, &known, search(runs)).await,
+            None => Losses::default(),
         };
         let (feeds, mut warnings) = outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));

@@ -135,7 +135,7 @@ impl Listed {
         let lines = found.iter().map(|entry| &entry.line);
         let left_open = lines.filter(|line| line.session_left_open).map(|line| line.workflow).collect();
         let (entries, hidden): (Vec<Entry>, Vec<Entry>) =
-            found.into_iter().partition(|entry| all || entry.line.is_of_interest(now));
+            found.into_iter().partition(|entry| all || entry.line.is_of_interest(now) || entry.has_recent_losses(now));
         Self { account, entries, hidden: hidden.len(), left_open, flags: network.flags.clone() }
     }
 
@@ -200,7 +200,8 @@ fn heading(line: &Line) -> String {
     format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.label(line.failing))
 }
 
-fn show(Entry { line, dates, diagnostics, .. }: &Entry) {
+fn show(entry: &Entry) {
+    let Entry { line, dates, diagnostics, .. } = entry;
     println!("\n  {}", heading(line));
     println!("         {}", hanging(&line.triggers.join(", and "), 9));
     if let Some(next) = line.next {
@@ -220,7 +221,10 @@ fn show(Entry { line, dates, diagnostics, .. }: &Entry) {
     for blocker in line.hindrances.iter().filter(|_| !line.state.is_over()) {
         println!("         {}", hanging(&format!("{BAD}{blocker}{BAD:#}"), 9));
     }
-    for note in diagnostics.iter().filter(|found| found.code == Code::ScriptNotRun) {
+    for loss in entry.losses() {
+        println!("         {}", hanging(&format!("{WARNING}{loss}{WARNING:#}"), 9));
+    }
+    for note in diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete)) {
         println!("         {DIM}{note}{DIM:#}");
     }
 }

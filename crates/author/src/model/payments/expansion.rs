@@ -31,11 +31,8 @@ pub(crate) enum PaymentsError {
     NoDecimals,
     #[error(transparent)]
     List(#[from] ListError),
-    #[error(
-        "`payments`: {recipients} recipients take {size} bytes of code, and the registry takes {max_code}: split the list \
-         between workflows of up to 2,000"
-    )]
-    CodeTooLarge { recipients: usize, size: usize, max_code: usize },
+    #[error(transparent)]
+    TooLong(#[from] script::TooLong),
     #[error(
         "`payments`: the chain can store {MAX_LISTED} recipients of a session, and the list has {}. Split it between \
          several workflows, or add this entry, with which the chain limits only the total:\n{}",
@@ -63,10 +60,7 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals)?;
     let summary = list.summary();
     table.summary = Some(summary);
-    let code = script::of(&list);
-    if code.len() > max_code {
-        return Err(PaymentsError::CodeTooLarge { recipients: summary.recipients, size: code.len(), max_code });
-    }
+    let code = script::of(&list, max_code)?;
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if !manifest.policy.allow.iter().any(is_own) {
         if summary.recipients > MAX_LISTED {

@@ -15,7 +15,7 @@ pub(crate) mod list;
 #[cfg(unix)]
 mod records;
 #[cfg(unix)]
-mod script;
+pub(crate) mod script;
 #[cfg(test)]
 mod tests;
 

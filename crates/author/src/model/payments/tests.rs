@@ -9,7 +9,7 @@ use proptest::prelude::*;
 use super::expansion::{MAX_LISTED, budget_entry};
 use super::list::List;
 use crate::model::limits::enforced::Enforced;
-use crate::model::project::{MANIFEST, Project};
+use crate::model::project::{MANIFEST, MAX_UPLOAD, Project};
 use crate::model::{limits, publication};
 
 const TOKEN: Address = Address::repeat_byte(0x77);
@@ -223,8 +223,19 @@ fn a_longer_list_needs_an_entry_of_its_own() {
     assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap()));
     let limits = limits::of(&manifest).unwrap().unwrap().encoded;
     assert!(limits.rules.len() == 1 && limits.rules[0].recipients.is_empty() && limits.budgets.len() == 1);
-    open(2_000, "9999.123456789012345678", "", entry).unwrap();
-    assert!(open(4_000, "1", "", entry).unwrap_err().contains("split the list"));
+}
+
+#[test]
+fn a_list_that_cannot_be_published_is_refused_with_the_size_that_can() {
+    let entry = format!("[[policy.allow]]\ntarget = '{TOKEN}'\ncall = 'transfer(address to, uint256 amount)'");
+    for (amount, least) in [("1", 2_400), ("99999.123456", 2_000), ("9999.123456789012345678", 1_700)] {
+        let refusal = open(3_000, amount, "", &entry).unwrap_err();
+        let fitting: usize = refusal.split_once("holds ").unwrap().1.split(' ').next().unwrap().parse().unwrap();
+        assert!(fitting >= least, "{refusal}");
+        let code = open(fitting, amount, "", &entry).unwrap().code;
+        assert!(code.len() <= MAX_UPLOAD && super::script::is_generated(code.as_bytes()));
+        assert!(open(fitting + 2, amount, "", &entry).is_err());
+    }
 }
 
 #[test]
