@@ -57,7 +57,7 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
 
     let mut history = Vec::new();
     for execution in status.executions.iter().chain(&status.earlier_executions).take(EXECUTIONS) {
-        history.push((execution, moved::of(network, session, execution).await));
+        history.push((execution, moved::of_run(network, session, execution, &full.continued).await));
     }
     let (intro, calls) =
         match (&declared, history.iter().find_map(|(of, moved)| moved.as_ref().filter(|_| of.workflow == id))) {

@@ -77,6 +77,8 @@ pub struct WorkflowStatus {
     pub(crate) uncounted: Uncounted,
     /// Its last run, if that needs further operations.
     pub(crate) unfinished: Option<Unfinished>,
+    /// The further operations of its latest runs, by the slot of their first.
+    pub(crate) continued: BTreeMap<Slot, Vec<Execution>>,
     /// The wallet's permission that funds it.
     pub(crate) grant: Option<GrantStatus>,
     /// The cost of a run, estimated from the latest ones.
@@ -332,11 +334,13 @@ fn evaluate(
     let ending = |occurrence: &Occurrence| {
         Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
     };
+    let mut continued: BTreeMap<Slot, Vec<Execution>> = BTreeMap::new();
     let of_run = |first: &Occurrence| {
         let mut run = ending(first)?;
         for further in acted.continued.get(&first.slot).into_iter().flatten().filter_map(ending) {
             run.cost_wei = [run.cost_wei, further.cost_wei].into_iter().flatten().reduce(U256::saturating_add);
             run.at = further.at.or(run.at);
+            continued.entry(first.slot).or_default().push(further);
         }
         Some(run)
     };
@@ -372,6 +376,7 @@ fn evaluate(
         done,
         uncounted: acted.uncounted,
         unfinished: acted.unfinished,
+        continued,
         grant: None,
         run_wei,
         prefund,

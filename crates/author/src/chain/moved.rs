@@ -8,6 +8,7 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account::{self, executeCall};
@@ -47,7 +48,7 @@ impl Changes {
             let amount = match token.map(|token| units.here(token)) {
                 None => Amount(size).to_string(),
                 Some(Some(unit)) => unit.in_words(size),
-                Some(None) => format!("{size} smallest units"),
+                Some(None) => "an unknown token".to_owned(),
             };
             (format!("{sign}{amount}"), *token)
         };
@@ -55,9 +56,28 @@ impl Changes {
     }
 }
 
+#[derive(Default)]
 pub(crate) struct Moved {
     pub calls: Vec<Call>,
     pub changes: Changes,
+}
+
+/// Adds up the successful operations of a run; `None` if there is none, or one is unknown.
+pub(crate) async fn of_run(
+    network: &Network,
+    session: (Address, Address),
+    first: &Execution,
+    continued: &BTreeMap<Slot, Vec<Execution>>,
+) -> Option<Moved> {
+    let further = continued.get(&first.slot).into_iter().flatten().filter(|further| further.ended != Ended::Reverted);
+    let reads = Vec::from_iter([first].into_iter().chain(further).map(|operation| of(network, session, operation)));
+    let mut run = Moved::default();
+    for moved in futures::future::join_all(reads).await {
+        let Moved { calls, changes } = moved?;
+        run.calls.extend(calls);
+        changes.0.into_iter().for_each(|(token, change)| run.changes.add(token, change));
+    }
+    Some(run)
 }
 
 /// Reads a successful execution from its transaction; `None` if the endpoint no longer has that.

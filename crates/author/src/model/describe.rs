@@ -207,7 +207,7 @@ fn wanted(params: &Value, comparison: Comparison) -> String {
     format!("{} {shown}", self::comparison(comparison))
 }
 
-fn comparison(comparison: Comparison) -> &'static str {
+pub(crate) fn comparison(comparison: Comparison) -> &'static str {
     match comparison {
         Comparison::Equal => "is",
         Comparison::NotEqual => "is not",

@@ -15,10 +15,14 @@ impl DueDates {
         Self(triggers)
     }
 
-    /// The due time of the slot that begins at `start`, in UTC and in the schedule's zone.
+    /// The due time of the slot that begins at `start`, which may be before its scheduled minute.
+    pub(crate) fn seconds(&self, start: i64) -> u64 {
+        start.unsigned_abs().next_multiple_of(if self.0.is_empty() { 1 } else { 60 })
+    }
+
+    /// The same in UTC and in the schedule's zone.
     pub(crate) fn in_words(&self, start: i64) -> String {
-        // A slot may begin before its scheduled minute.
-        let due = start.unsigned_abs().next_multiple_of(if self.0.is_empty() { 1 } else { 60 });
+        let due = self.seconds(start);
         let local = due::zoned(&self.0).and_then(|calendar| {
             let local = due::wall_clock(calendar, i64::try_from(due).ok()?)?;
             Some(format!(" ({} in {})", local.format("%a %H:%M"), calendar.zone()))

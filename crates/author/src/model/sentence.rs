@@ -8,12 +8,12 @@ use alloy::sol_types::SolCall;
 use chrono::DateTime;
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
-use ditto_workflow::registry::triggers::{Condition, KIND_CRON, Trigger};
+use ditto_workflow::registry::triggers::{Comparison, Condition, KIND_CRON, Trigger};
 
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::describe;
-use crate::model::erc20::{transferCall, transferFromCall};
+use crate::model::erc20::{balanceOfCall, transferCall, transferFromCall};
 use crate::model::grant::Grant;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, in_groups};
@@ -22,6 +22,31 @@ const DAY: i64 = 86_400;
 const WEEKDAYS: [&str; 7] = ["Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday", "Sunday"];
 /// Longer lists are only counted.
 const LISTED: usize = 4;
+
+alloy::sol! {
+    /// Chainlink's price feeds. The second word of a round is its price.
+    function latestRoundData();
+    function latestAnswer();
+}
+
+/// A payment from the account.
+pub(crate) struct Transfer {
+    /// `None` is ether.
+    pub token: Option<Address>,
+    pub to: Address,
+    pub amount: U256,
+}
+
+impl Transfer {
+    pub(crate) fn of(call: &Call) -> Option<Self> {
+        let target = Address::from(call.to);
+        let value = U256::from_be_bytes(call.value);
+        match transferCall::abi_decode(&call.data) {
+            Ok(transferCall { to, amount }) if value.is_zero() => Some(Self { token: Some(target), to, amount }),
+            _ => call.data.is_empty().then_some(Self { token: None, to: target, amount: value }),
+        }
+    }
+}
 
 /// The payments of calls that do nothing else.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -36,12 +61,7 @@ impl Payments {
     pub(crate) fn of(calls: &[Call]) -> Option<Self> {
         let mut payments = Self::default();
         for call in calls.iter().filter(|call| Grant::redeemed_by(call).is_none()) {
-            let (target, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
-            let (token, to, amount) = match transferCall::abi_decode(&call.data) {
-                Ok(transferCall { to, amount }) if value.is_zero() => (Some(target), to, amount),
-                _ if call.data.is_empty() => (None, target, value),
-                _ => return None,
-            };
+            let Transfer { token, to, amount } = Transfer::of(call)?;
             payments.add(token, to, amount);
         }
         (!payments.sums.is_empty()).then_some(payments)
@@ -89,6 +109,11 @@ pub(crate) fn amount(token: Option<Address>, amount: U256, units: &Units) -> Str
         Some((token, Some(unit))) => format!("{} of token {}", unit.in_words(amount), short(token)),
         Some((token, None)) => format!("{amount} units of token {}", short(token)),
     };
+    with_groups(&text)
+}
+
+/// Groups the digits with which a text begins.
+fn with_groups(text: &str) -> String {
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     format!("{}{}", in_groups(&text[..digits]), &text[digits..])
 }
@@ -110,6 +135,27 @@ pub(crate) fn grant(grant: &Grant, units: &Units) -> String {
 
 /// One sentence about a workflow. `steps` are its calls, unless a script decides them.
 pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64, known: &Decoder) -> String {
+    with_conditions(workflow, steps, slot_seconds, known, &|of| exact_condition(of, known))
+}
+
+/// As [`of`], without the numbers whose unit is unknown. `prices` has the names of price feeds.
+pub(crate) fn plain(
+    workflow: &Workflow,
+    steps: Option<&[Call]>,
+    slot_seconds: u64,
+    known: &Decoder,
+    prices: &BTreeMap<Address, String>,
+) -> String {
+    with_conditions(workflow, steps, slot_seconds, known, &|of| plain_condition(of, known, prices))
+}
+
+fn with_conditions(
+    workflow: &Workflow,
+    steps: Option<&[Call]>,
+    slot_seconds: u64,
+    known: &Decoder,
+    condition: &dyn Fn(&Condition) -> String,
+) -> String {
     let what = match (steps, steps.and_then(|steps| paid(steps, &known.units))) {
         (_, Some(payments)) => format!("Pays {payments}"),
         (Some([call]), None) => {
@@ -122,13 +168,14 @@ pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64,
     let feeds = workflow.options.iter().flat_map(|options| &options.feed_triggers);
     let mut when: Vec<String> = feeds.map(|name| format!("on each new value of {name}")).collect();
     let mut times = Vec::new();
+    let mut calendars = Vec::new();
     let (crossing, mut limits) = (workflow.crossing().map(|crossing| crossing.trigger), String::new());
     for (index, trigger) in (0..=u8::MAX).zip(workflow.triggers.as_deref().unwrap_or_default()) {
         match trigger {
             Trigger::Interval { every: 1, .. } => {}
             Trigger::Interval { every, .. } => times.push(self::every(every.saturating_mul(slot_seconds))),
-            Trigger::Cron(cron) => times.push(schedule(cron.as_str(), "UTC")),
-            Trigger::Calendar(calendar) => times.push(schedule(calendar.fields(), calendar.zone())),
+            Trigger::Cron(cron) => calendars.push((cron.as_str(), "UTC")),
+            Trigger::Calendar(calendar) => calendars.push((calendar.fields(), calendar.zone())),
             Trigger::Event(event) => {
                 let name = known.event(event.signature).unwrap_or_else(|| "an event".to_owned());
                 when.push(format!("after {} of {}", name.split('(').next().unwrap_or_default(), short(event.emitter)));
@@ -137,7 +184,7 @@ pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64,
                 when.push(format!(
                     "{} {}",
                     if crossing == Some(index) { "as soon as" } else { "while" },
-                    condition(of, known)
+                    condition(of)
                 ));
             }
             Trigger::Limit(limit) => {
@@ -152,6 +199,7 @@ pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64,
             }
         }
     }
+    times.splice(..0, schedules(&calendars));
     let has_any = workflow.options.as_ref().is_ok_and(|options| options.any_event);
     let (times, when) = (times.join(", if also "), when.join(if has_any { ", or " } else { " and " }));
     match (times.is_empty(), when.is_empty()) {
@@ -162,13 +210,51 @@ pub(crate) fn of(workflow: &Workflow, steps: Option<&[Call]>, slot_seconds: u64,
     }
 }
 
-fn condition(condition: &Condition, known: &Decoder) -> String {
-    let name = condition.data.first_chunk().and_then(|selector| known.name(*selector)).unwrap_or("a value");
+/// Whether a condition compares the price of one of Chainlink's feeds.
+pub(crate) fn reads_price(condition: &Condition) -> bool {
+    match condition.position {
+        0 => condition.data[..] == latestAnswerCall::SELECTOR,
+        1 => condition.data[..] == latestRoundDataCall::SELECTOR,
+        _ => false,
+    }
+}
+
+fn plain_condition(condition: &Condition, known: &Decoder, prices: &BTreeMap<Address, String>) -> String {
+    let is_price = reads_price(condition);
+    let unit =
+        if is_price { known.units.of(condition.chain_id, condition.target) } else { describe::unit(condition, known) };
+    let level = match &condition.operands[..] {
+        // The highest bit is a sign.
+        [only] => U256::try_from_be_slice(only).filter(|level| !level.bit(255)),
+        _ => None,
+    };
+    let level = match (level, unit) {
+        (Some(level), Some(unit)) => with_groups(&unit.in_words(level)),
+        (Some(U256::ZERO), None) => "0".to_owned(),
+        _ if condition.comparison == Comparison::OneOf => "the chosen values".to_owned(),
+        _ => "the chosen value".to_owned(),
+    };
+    let subject = match (prices.get(&condition.target), balanceOfCall::abi_decode(&condition.data)) {
+        (Some(name), _) if is_price => format!("the price of {name}"),
+        (None, _) if is_price => format!("the price at {}", short(condition.target)),
+        (_, Ok(balanceOfCall { account })) if unit.is_some() => format!("the balance of {}", short(account)),
+        _ => compared(condition, known, "a reading"),
+    };
+    format!("{subject} {} {level}", describe::comparison(condition.comparison))
+}
+
+fn exact_condition(condition: &Condition, known: &Decoder) -> String {
+    format!("{} {}", compared(condition, known, "a value"), describe::threshold(condition, known))
+}
+
+/// The function and the contract that a condition reads.
+fn compared(condition: &Condition, known: &Decoder, unnamed: &str) -> String {
+    let name = condition.data.first_chunk().and_then(|selector| known.name(*selector)).unwrap_or(unnamed);
     let subject = match known.arguments(&condition.data).as_ref().map(|(_, arguments)| &arguments[..]) {
         Some([DynSolValue::Address(holder), ..]) => format!("{} at ", short(*holder)),
         _ => String::new(),
     };
-    format!("{name} of {subject}{} {}", short(condition.target), describe::threshold(condition, known))
+    format!("{name} of {subject}{}", short(condition.target))
 }
 
 /// `every 5 minutes`.
@@ -185,6 +271,24 @@ fn values(index: usize, field: &str, (first, seconds): (i64, i64), count: usize)
     let Ok(Trigger::Cron(cron)) = Trigger::parse(KIND_CRON, fields.join(" ").as_bytes()) else { return Vec::new() };
     let times = (0..).map_while(|step| DateTime::from_timestamp(first + step * seconds, 0)).take(count);
     times.enumerate().filter(|(_, time)| cron.is_time_matching(time).unwrap_or(false)).map(|(at, _)| at).collect()
+}
+
+/// Describes schedules, each with its zone. The days `29L` and `30L` are published as two schedules.
+fn schedules(all: &[(&str, &str)]) -> Vec<String> {
+    if let [(first, zone), (second, second_zone)] = all
+        && zone == second_zone
+    {
+        for day in [29, 30] {
+            let with_days = |days: &str| first.replace(&format!(" {day},L "), &format!(" {days} "));
+            if first != second && with_days(&format!("28-{day}")) == *second {
+                return vec![format!(
+                    "{} (or on a shorter month's last day)",
+                    schedule(&with_days(&day.to_string()), zone)
+                )];
+            }
+        }
+    }
+    all.iter().map(|(fields, zone)| schedule(fields, zone)).collect()
 }
 
 /// `on the last day of each month, 09:00 Berlin`.
@@ -249,12 +353,12 @@ fn ordinal(day: usize) -> String {
 }
 
 /// `a, b and c`.
-fn list(mut items: Vec<String>) -> String {
+pub(crate) fn list(mut items: Vec<String>) -> String {
     let last = items.pop().unwrap_or_default();
     if items.is_empty() { last } else { format!("{} and {last}", items.join(", ")) }
 }
 
-fn short(address: Address) -> String {
+pub(crate) fn short(address: Address) -> String {
     let text = address.to_string();
     format!("{}…{}", &text[..6], &text[38..])
 }
@@ -263,6 +367,33 @@ fn short(address: Address) -> String {
 mod tests {
     use super::*;
     use crate::model::tokens::Unit;
+
+    #[test]
+    fn a_late_day_of_the_month_is_one_schedule() {
+        let words = "on the 30th day of each month, 09:00 UTC (or on a shorter month's last day)";
+        assert_eq!(schedules(&[("0 9 30,L * *", "UTC"), ("0 9 28-30 * *", "UTC")]), [words]);
+        assert_eq!(schedules(&[("0 9 30,L * *", "UTC"), ("0 9 28-29 * *", "UTC")]).len(), 2);
+    }
+
+    #[test]
+    fn a_condition_has_a_number_only_with_its_unit() {
+        let feed = Address::repeat_byte(0x33);
+        let mut condition = Condition {
+            chain_id: 1,
+            target: feed,
+            data: latestRoundDataCall::SELECTOR.into(),
+            position: 1,
+            reading: ditto_workflow::registry::triggers::Reading::Signed,
+            comparison: Comparison::LessThan,
+            operands: vec![U256::from(250_000_000_000_u64).to_be_bytes::<32>().into()],
+        };
+        let mut known = Decoder::standard();
+        known.units.asked.insert((1, feed), Some(Unit { decimals: 8, symbol: None }));
+        let prices = [(feed, "ETH/USD".to_owned())].into();
+        assert_eq!(plain_condition(&condition, &known, &prices), "the price of ETH/USD is below 2,500");
+        condition.position = 3;
+        assert_eq!(plain_condition(&condition, &known, &prices), "a reading of 0x3333…3333 is below the chosen value");
+    }
 
     #[test]
     fn schedules_have_no_fields() {

@@ -2,18 +2,26 @@
 
 use alloy::primitives::Address;
 use ditto_evaluator::internal::{Code, Diagnostic, Severity};
-use ditto_workflow::registry::REVERTS;
+use ditto_sandbox_api::Call;
 use ditto_workflow::registry::options::for_script;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::wording::{for_dapp, sentence};
+use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
+use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::{index, inspect};
+use crate::chain::{index, inspect, moved};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
+use crate::model::sentence::{self, Transfer};
+use crate::model::tokens::Units;
 use crate::trial::health;
+use crate::trial::summary::Summary;
+
+/// The number of runs in a workflow's history: a year of monthly payments.
+const HISTORY: usize = 12;
 
 #[derive(Deserialize)]
 pub(super) struct Listing {
@@ -28,10 +36,13 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
-    for mut status in inspect::all(network, account, published, REVERTS, &known).await? {
-        if let Some(health) = health::check(network, &mut status, &known).await {
-            health::add_overdue(network, &mut status, &health.summary).await;
-        }
+    for mut status in inspect::all(network, account, published, HISTORY, &known).await? {
+        let mut summary = match health::check(network, &mut status, &known).await {
+            Some(health) => health.summary,
+            None => Summary::of(network, &status, &known).await,
+        };
+        health::add_overdue(network, &mut status, &summary).await;
+        let history = history(network, &status, &mut summary).await;
         let diagnostics = for_dapp(status.diagnostics.clone());
         let is_hindrance =
             |found: &&Diagnostic| found.severity != Severity::Warning && found.code != Code::ScriptNotRun;
@@ -48,6 +59,11 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "sessionKey": found.workflow.sessionKey,
             "validAfter": found.window().0,
             "validUntil": found.window().1,
+            "description": summary.sentence,
+            "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.known.units),
+            "next": status.next(network, 1).first().map(|next| found.due_dates().seconds(next.at)),
+            "history": history,
+            "runsLeft": status.runs_left().map(|runs| runs.saturating_to::<u32>()),
             "failing": status.is_failing(),
             "hindrances": hindrances,
             "diagnostics": diagnostics,
@@ -55,6 +71,41 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
         }));
     }
     Ok(listed)
+}
+
+/// The latest runs of all versions, newest first. Adds the units of their tokens and the steps' to the summary.
+async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summary) -> Vec<Value> {
+    let session = (status.found.workflow.account, status.found.workflow.sessionKey);
+    let runs = Vec::from_iter(status.executions.iter().chain(&status.earlier).take(HISTORY));
+    let steps = summary.is_certain.then_some(&summary.calls);
+    // A curator can change the steps of one version.
+    let steps = steps.filter(|_| !summary.is_curated);
+    let reads = runs.iter().map(async |run| match (&run.ended, steps) {
+        (Ended::Succeeded, Some(steps)) if run.workflow == status.found.id => steps.clone(),
+        _ => moved::of_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
+    });
+    let calls = futures::future::join_all(reads).await;
+    let tokens =
+        Vec::from_iter(calls.iter().flatten().chain(&summary.calls).filter_map(|call| Transfer::of(call)?.token));
+    let units = &mut summary.known.units;
+    units.learn(&network.rpc, network.block.hash, tokens).await;
+    let described = runs.iter().zip(&calls).map(|(run, calls)| {
+        json!({
+            "at": run.at.unwrap_or(run.due),
+            "outcome": run.ended,
+            "transaction": run.transaction,
+            "payments": payments(calls, units),
+        })
+    });
+    described.collect()
+}
+
+fn payments(calls: &[Call], units: &Units) -> Vec<Value> {
+    let transfers = calls.iter().filter_map(Transfer::of);
+    let described = transfers.map(|Transfer { token, to, amount }| {
+        json!({ "token": token, "to": to, "amount": Amount(amount), "text": sentence::amount(token, amount, units) })
+    });
+    described.collect()
 }
 
 fn grant(GrantStatus { state, wallet, token, left, grant, .. }: &GrantStatus) -> Value {

@@ -1,8 +1,11 @@
 //! Everything that is known about a published workflow, with dry runs of its code.
 
+use std::collections::BTreeMap;
+
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_evaluator::internal::{Code, Diagnostic, Severity, rendered};
+use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_settlement::block_space::BlockSpace;
 use ditto_workflow::history::recent::Run;
@@ -152,6 +155,8 @@ pub(crate) struct FullStatus {
     pub grant: Option<GrantStatus>,
     pub dates: DueDates,
     pub losses: Losses,
+    /// The further operations of its latest runs, by the slot of their first.
+    pub continued: BTreeMap<Slot, Vec<Execution>>,
     /// Whether the dry run fails only because of a budget that renews before the next run.
     pub budget_renews: bool,
     /// `None` for a workflow that has ended.
@@ -225,6 +230,7 @@ impl FullStatus {
         if let Some(Err(error)) = &attempt {
             diagnostics.push(Code::NotTried.note(format!("a dry run was not possible: {error:#}")));
         }
+        let continued = std::mem::take(&mut status.continued);
         let grant = status.grant.take();
         let dates = status.found.due_dates();
         let summary = (!status.state.is_over()).then_some(summary);
@@ -237,7 +243,7 @@ impl FullStatus {
             warnings: rendered(&warnings),
             ..assemble(network, status, &known, nearby, attempt)
         };
-        Ok(Self { status, diagnostics, known, grant, dates, losses, budget_renews, summary })
+        Ok(Self { status, diagnostics, known, grant, dates, losses, continued, budget_renews, summary })
     }
 
     pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {

@@ -1,10 +1,13 @@
 //! What a published workflow does, and whether its account can afford the next payment. It runs no script, so visitors
 //! of the web page can ask for it.
 
-use alloy::primitives::{Address, B256, U256};
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_chain::{Request, Rpc, at};
 use ditto_sandbox_api::Call;
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::state::Store;
 use serde_json::json;
 
@@ -20,11 +23,15 @@ use crate::model::restored::text_or_calls;
 use crate::model::sentence::{self, Payments};
 use crate::model::session::Opening;
 use crate::model::state::State;
-use crate::model::tokens::Units;
+use crate::model::tokens::{self, Units};
 use crate::trial::next_run;
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub(crate) const REPEATED: usize = 2;
+
+alloy::sol! {
+    function description() returns (string);
+}
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Summary {
@@ -42,8 +49,14 @@ pub(crate) struct Summary {
     pub shortfall: Option<String>,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
+    /// Whether its code is a curator's.
+    pub is_curated: bool,
     /// The end of its pause, in Unix seconds.
     pub resumes: Option<u64>,
+    /// Its declared calls, or else those of its last success.
+    pub calls: Vec<Call>,
+    /// The workflow's functions and tokens.
+    pub known: Decoder,
 }
 
 impl Summary {
@@ -61,13 +74,14 @@ impl Summary {
     ) -> (Self, Vec<Call>, Decoder) {
         let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
         let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
-        let code = published::code(network, found).await.and_then(|code| text_or_calls(&code));
-        let (script, declared) = code.unwrap_or_default();
+        let code = published::code(network, found).await;
+        let is_curated = code.as_ref().is_ok_and(|code| keccak256(code) != found.workflow.codeHash);
+        let (script, declared) = code.and_then(|code| text_or_calls(&code)).unwrap_or_default();
         let steps = declared.as_ref().map(|declared| &declared.calls[..]);
         let mut runs = Vec::new();
         let successes = status.executions.iter().filter(|execution| execution.ended == Ended::Succeeded);
         for execution in successes.take(if steps.is_some() { 1 } else { REPEATED }) {
-            runs.extend(moved::of(network, session, execution).await);
+            runs.extend(moved::of_run(network, session, execution, &status.continued).await);
         }
         let store = Store { registry: contracts.registry, session_key: session.1 };
         let paid = |calls: &[Call]| Payments::of(store.split(calls).0);
@@ -104,14 +118,18 @@ impl Summary {
         };
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        let prices = price_names(network, &workflow).await;
         let summary = Self {
-            sentence: sentence::of(&workflow, steps, slot_seconds, &known),
+            sentence: sentence::plain(&workflow, steps, slot_seconds, &known, &prices),
+            calls: steps.or(runs.first().map(|last| &last.calls[..])).unwrap_or_default().to_vec(),
+            known: known.clone(),
             grant: status.grant.as_ref().map(|grant| grant.in_words.clone()),
             last,
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
             shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),
+            is_curated,
             resumes: match found.opening(block.timestamp) {
                 Some(Opening::Paused(end)) if status.state == State::Paused => end,
                 _ => None,
@@ -119,6 +137,18 @@ impl Summary {
         };
         (summary, declared.map(|declared| declared.calls).unwrap_or_default(), known)
     }
+}
+
+/// The names of the price feeds that its conditions read on the target chain, such as `ETH/USD`.
+async fn price_names(Network { rpc, block, .. }: &Network, workflow: &Workflow) -> BTreeMap<Address, String> {
+    let mut names = BTreeMap::new();
+    for (_, condition) in workflow.conditions() {
+        if condition.chain_id == rpc.chain() && sentence::reads_price(condition) {
+            let name = rpc.call(condition.target, &descriptionCall {}, block.hash).await.unwrap_or_default();
+            names.extend(tokens::plain(&name).map(|name| (condition.target, name)));
+        }
+    }
+    names
 }
 
 /// The first payment that the account cannot make, and what it has. `for_gas` is the ether that an operation takes from
