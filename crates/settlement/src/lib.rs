@@ -17,6 +17,7 @@ pub mod ask;
 pub mod bans;
 pub mod batch;
 pub mod block_space;
+mod block_times;
 pub mod claims;
 pub mod collect;
 pub mod config;
@@ -24,6 +25,7 @@ pub mod confirm;
 pub mod evidence;
 pub mod fee_check;
 pub mod governance;
+mod latency_check;
 pub mod ledger;
 pub mod pipeline;
 pub mod report;
@@ -45,4 +47,10 @@ mod testing;
 /// Explains why the EntryPoint or an account's validator module refuses an operation.
 pub mod refusals {
     pub use ditto_chain::internal::{refusal_in_words as in_words, refusal_of_module as of_module};
+}
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::latency_check::examine as examine_latency;
 }

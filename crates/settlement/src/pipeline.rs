@@ -196,7 +196,7 @@ fn submit_stage(deps: &Deps, confirm: ditto_runtime::stage::Outbox<Watch>) -> Su
         deadline: ContractDeadline::default(),
         capped: Default::default(),
         offered: Default::default(),
-        balance: Default::default(),
+        gas_terms: Default::default(),
         backlog: Default::default(),
         ledger: deps.ledger.clone(),
         clock: deps.clock.clone(),

@@ -11,7 +11,7 @@ use futures::future::join_all;
 use serde_json::json;
 
 use crate::account::Account;
-use crate::bundles::Bundles;
+use crate::bundles::{Bundles, NextBlock};
 use crate::relay::{Relay, RelayError};
 use crate::submission::Signed;
 
@@ -21,13 +21,15 @@ pub struct Broadcast {
     rpc: Arc<Rpc>,
     relays: Arc<[Relay]>,
     bundles: Option<Arc<Bundles>>,
+    /// Known to the caller, which saves a round trip before a bundle.
+    next_block: Option<NextBlock>,
 }
 
 impl Broadcast {
     /// Uses the chain's endpoints.
     #[must_use]
     pub fn public(rpc: Arc<Rpc>) -> Self {
-        Self { rpc, relays: Arc::default(), bundles: None }
+        Self { rpc, relays: Arc::default(), bundles: None, next_block: None }
     }
 
     /// Uses these relays, in order until one answers; without any, the chain's endpoints.
@@ -51,7 +53,7 @@ impl Broadcast {
     /// `None` if the transaction belongs in the public pool.
     async fn send_privately(&self, signed: &Signed) -> Option<Answer> {
         if let Some(bundles) = &self.bundles
-            && let Some(answer) = bundles.send(&self.rpc, signed).await
+            && let Some(answer) = bundles.send(&self.rpc, signed, self.next_block).await
         {
             return Some(answer);
         }
@@ -79,6 +81,16 @@ pub trait Private {
 
     /// The only block that can include a transaction, if it was sent in a bundle.
     fn block_of(&self, signed: &Signed) -> Option<u64>;
+
+    /// Whether the route has builders at present.
+    fn has_builders(&self) -> bool;
+
+    /// The same for a caller that has just read the next block. Use it for one transaction.
+    #[must_use]
+    fn for_block(&self, next_block: Option<NextBlock>) -> Self;
+
+    /// Lets the next send of a bundled transaction be public, if the route has a fallback.
+    fn reveal(&self, signed: &Signed);
 }
 
 impl Private for Broadcast {
@@ -92,6 +104,20 @@ impl Private for Broadcast {
 
     fn block_of(&self, signed: &Signed) -> Option<u64> {
         self.bundles.as_ref()?.block_of(signed)
+    }
+
+    fn has_builders(&self) -> bool {
+        self.bundles.as_ref().is_some_and(|bundles| bundles.has_builders())
+    }
+
+    fn for_block(&self, next_block: Option<NextBlock>) -> Self {
+        Self { next_block, ..self.clone() }
+    }
+
+    fn reveal(&self, signed: &Signed) {
+        if let Some(bundles) = &self.bundles {
+            bundles.reveal(signed);
+        }
     }
 }
 
@@ -127,5 +153,21 @@ mod tests {
         let signed = Account::new(key(), CHAIN, []).sign_call(0, &call, fees, 0).unwrap();
         let error = broadcast.send(&[&signed]).await.remove(0).unwrap_err().to_string();
         assert!(error.contains("write http://") && !error.contains("SECRET"), "{error}");
+    }
+
+    #[tokio::test]
+    async fn a_bundle_that_every_builder_refuses_becomes_public_only_with_a_fallback() {
+        let node = Node::start().await;
+        node.faults().refuses = Some("eth_sendBundle");
+        for (public_after_blocks, public) in [(None, 0), (Some(2), 1)] {
+            let account = Arc::new(Account::new(key(), CHAIN, []));
+            let call = Call::new(key().address(), Default::default(), 21_000);
+            let signed = account.sign_call(0, &call, Fees { max: 9_000_000_000, priority: 1 }, 0).unwrap();
+            let route = Route { builders: vec![node.url.clone()], public_after_blocks };
+            let broadcast = Broadcast::public(node.rpc.clone()).bundling(account, move || Some(route.clone()));
+            assert_eq!(broadcast.send(&[&signed]).await[0].is_ok(), public == 1);
+            assert_eq!(node.requests("eth_sendRawTransaction").len(), public);
+            assert_eq!(broadcast.block_of(&signed).is_none(), public == 1);
+        }
     }
 }

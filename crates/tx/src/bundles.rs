@@ -11,6 +11,7 @@ use alloy::eips::Decodable2718;
 use alloy::primitives::{U64, keccak256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
+use alloy::transports::http::reqwest::StatusCode;
 use ditto_chain::{Answer, Request, Rpc, RpcError, RpcUrl};
 use ditto_protocol::internal::Route;
 use futures::future::select_ok;
@@ -21,7 +22,7 @@ use crate::account::Account;
 use crate::lookup::decode;
 use crate::relay::Relay;
 use crate::submission::Signed;
-use crate::unmined::{Unmined, add};
+use crate::unmined::{Unmined, add, reveal};
 
 /// Flashbots' limits for one bundle.
 const MAX_TRANSACTIONS: usize = 100;
@@ -29,6 +30,32 @@ const MAX_BYTES: usize = 300_000;
 
 /// The builders and the fallback, which may change while a node runs.
 pub(crate) type Routing = Box<dyn Fn() -> Option<Route> + Send + Sync>;
+
+/// The block for which a bundle is sent.
+#[derive(Clone, Copy, Debug)]
+pub struct NextBlock {
+    number: u64,
+    /// The number of the account's transactions before it.
+    mined: u64,
+    /// Whether no later block can include the transaction.
+    pub is_last_chance: bool,
+}
+
+impl NextBlock {
+    /// The requests for [`Self::decode`].
+    #[must_use]
+    pub fn requests(account: &Account) -> Vec<Request> {
+        vec![Request::new("eth_blockNumber", &json!([])), account.count()]
+    }
+
+    /// # Errors
+    /// When an answer is missing or an error.
+    pub fn decode(rpc: &Rpc, mut answers: impl Iterator<Item = Answer>) -> Result<Self, RpcError> {
+        let latest: u64 = decode::<U64>(rpc, answers.next())?.to();
+        let mined = decode::<U64>(rpc, answers.next())?.to();
+        Ok(Self { number: latest.saturating_add(1), mined, is_last_chance: false })
+    }
+}
 
 pub(crate) struct Bundles {
     account: Arc<Account>,
@@ -56,45 +83,53 @@ impl Bundles {
         unmined.iter().find(|one| one.signed.hash == signed.hash && !one.is_public).map(|one| one.block)
     }
 
+    pub(crate) fn has_builders(&self) -> bool {
+        (self.routing)().is_some_and(|route| !route.builders.is_empty())
+    }
+
+    /// Makes a bundled transaction public from now on, if the route has a fallback. Returns whether it is public.
+    pub(crate) fn reveal(&self, signed: &Signed) -> bool {
+        (self.routing)().is_some_and(|route| route.public_after_blocks.is_some())
+            && reveal(&mut self.account.bundled.lock(), signed.hash)
+    }
+
     /// Sends a transaction for the next block. `None` if it belongs in the public pool.
-    pub(crate) async fn send(&self, rpc: &Rpc, signed: &Signed) -> Option<Answer> {
+    pub(crate) async fn send(&self, rpc: &Rpc, signed: &Signed, next: Option<NextBlock>) -> Option<Answer> {
         let Some(Route { builders, public_after_blocks }) = (self.routing)() else {
             return Some(Err(refused(rpc.chain(), "the network's announcement has not been read yet".into())));
         };
         let transaction = TxEnvelope::decode_2718_exact(&signed.raw).ok().filter(|_| !builders.is_empty())?;
-        let (block, mined) = match self.position(rpc).await {
-            Ok(position) => position,
+        let NextBlock { number: block, mined, is_last_chance } = match self.next_block(rpc, next).await {
+            Ok(next) => next,
             Err(error) => return Some(Err(error)),
         };
         let (chain, nonce) = (rpc.chain(), transaction.nonce());
         if nonce < mined {
             return Some(Err(RpcError::Node { chain, code: -32_000, message: "nonce too low".into() }));
         }
-        let (call, signed) = (keccak256(transaction.input()), signed.clone());
-        let own = Unmined { call, nonce, is_public: signed.cancels, signed, first: block, block };
+        let call = keccak256(transaction.input());
+        let public_after_blocks = public_after_blocks.map(|blocks| if is_last_chance { 0 } else { blocks });
+        let own = Unmined { call, nonce, is_public: signed.cancels, signed: signed.clone(), first: block, block };
         let transactions = add(&mut self.account.bundled.lock(), own, mined, public_after_blocks)?;
         if transactions.len() > MAX_TRANSACTIONS || transactions.iter().map(|raw| raw.len()).sum::<usize>() > MAX_BYTES
         {
             return Some(Err(refused(chain, "the next block's bundle is full".into())));
         }
         let params = json!([{ "txs": transactions, "blockNumber": U64::from(block) }]);
-        Some(self.post(chain, builders, Relay::body("eth_sendBundle", &params)).await)
+        let answer = self.post(chain, builders, Relay::body("eth_sendBundle", &params)).await;
+        if answer.is_err() && self.reveal(signed) { None } else { Some(answer) }
     }
 
-    /// The next block's number, and the number of the account's mined transactions.
-    async fn position(&self, rpc: &Rpc) -> Result<(u64, u64), RpcError> {
-        let asked = vec![Request::new("eth_blockNumber", &json!([])), self.account.count()];
-        let mut answers = rpc.ask_all(asked).await;
-        let mined = decode::<U64>(rpc, answers.pop())?.to();
-        Ok((decode::<U64>(rpc, answers.pop())?.to::<u64>().saturating_add(1), mined))
+    async fn next_block(&self, rpc: &Rpc, known: Option<NextBlock>) -> Result<NextBlock, RpcError> {
+        match known {
+            Some(next) => Ok(next),
+            None => NextBlock::decode(rpc, rpc.ask_all(NextBlock::requests(&self.account)).await.into_iter()),
+        }
     }
 
     /// Posts to all builders, and returns as soon as one accepts.
     async fn post(&self, chain: u64, builders: Vec<String>, body: String) -> Answer {
-        // EIP-191 over the text of the body's hash.
-        let signature = self.identity.sign_message_sync(keccak256(&body).to_string().as_bytes());
-        let signature = signature.map_err(|error| refused(chain, error.to_string()))?;
-        let header = format!("{}:{}", self.identity.address(), alloy::hex::encode_prefixed(signature.as_bytes()));
+        let header = signature(&self.identity, &body).map_err(|error| refused(chain, error.to_string()))?;
         let post = |relay: Arc<Relay>| {
             let (body, header) = (body.clone(), header.clone());
             // A task of its own, so that it continues after another builder has answered.
@@ -129,6 +164,32 @@ impl Bundles {
         }
         known.1.clone()
     }
+}
+
+/// Checks that a builder knows `eth_sendBundle`. The bundle is empty, so a complaint about it is a success.
+///
+/// # Errors
+/// When the builder does not answer, refuses access or lacks the method.
+pub async fn probe_builder(chain: u64, url: &RpcUrl, block: u64) -> Result<(), RpcError> {
+    const METHOD_NOT_FOUND: i64 = -32_601;
+    let failed = |cause| RpcError::Transport { chain, urls: url.redacted(), cause };
+    let relay = Relay::new(0, url).map_err(|error| failed(error.to_string()))?;
+    let body = Relay::body("eth_sendBundle", &json!([{ "txs": [], "blockNumber": U64::from(block) }]));
+    let header = signature(&PrivateKeySigner::random(), &body).map_err(|error| failed(error.to_string()))?;
+    let (status, response) = relay.post(body, Some(header)).await.map_err(failed)?;
+    if !status.is_success() && status != StatusCode::BAD_REQUEST {
+        return Err(failed(format!("it responds with {status}")));
+    }
+    if response["error"]["code"] == METHOD_NOT_FOUND || response.get("result").or(response.get("error")).is_none() {
+        return Err(failed("it does not have `eth_sendBundle`".into()));
+    }
+    Ok(())
+}
+
+/// The value of `X-Flashbots-Signature`: EIP-191 over the text of the body's hash.
+fn signature(identity: &PrivateKeySigner, body: &str) -> alloy::signers::Result<String> {
+    let signature = identity.sign_message_sync(keccak256(body).to_string().as_bytes())?;
+    Ok(format!("{}:{}", identity.address(), alloy::hex::encode_prefixed(signature.as_bytes())))
 }
 
 fn refused(chain: u64, cause: String) -> RpcError {

@@ -53,5 +53,7 @@ pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
 pub mod internal {
     pub use crate::account::release_nonce;
     pub use crate::broadcast::Private;
+    pub use crate::bundles::{NextBlock, probe_builder};
     pub use crate::data_gas::{data_gas, offered_data_gas};
+    pub use crate::lookup::decode;
 }

@@ -44,7 +44,10 @@ pub(crate) async fn count_at(rpc: &Rpc, address: Address, block: impl Serialize)
 }
 
 /// Decodes one answer of a batch.
-pub(crate) fn decode<T: DeserializeOwned>(rpc: &Rpc, answer: Option<Answer>) -> Result<T, RpcError> {
+///
+/// # Errors
+/// When the answer is missing, an error, or of another type.
+pub fn decode<T: DeserializeOwned>(rpc: &Rpc, answer: Option<Answer>) -> Result<T, RpcError> {
     let answer = answer.unwrap_or_else(|| Err(RpcError::shape(rpc.chain(), "no answer")))?;
     serde_json::from_str(answer.get()).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))
 }

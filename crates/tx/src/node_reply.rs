@@ -62,6 +62,8 @@ impl NodeReply {
                 let reply = Self::by(&message);
                 match reply {
                     Self::Yes => {}
+                    // Usual for a repeated transaction whose block has not reached this process yet.
+                    Self::NonceTaken => tracing::debug!(tx = %signed.hash, message, "a transaction's nonce is used"),
                     Self::NoFunds => {
                         tracing::error!(tx = %signed.hash, message, "the submitter has too little funds; send it some")
                     }

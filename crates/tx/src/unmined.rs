@@ -28,10 +28,8 @@ pub(crate) fn add(
     unmined.retain(|one| one.nonce >= mined && (one.is_public || one.block.saturating_add(2) >= block));
     let earlier = unmined.iter().find(|one| one.call == own.call);
     own.first = earlier.map_or(block, |one| one.first);
-    // Behind a private transaction, a public one would only be revealed.
-    let is_next = || !unmined.iter().any(|one| !one.is_public && one.block == block && one.nonce < nonce);
     own.is_public |= earlier.is_some_and(|one| one.is_public)
-        || (public_after.is_some_and(|blocks| block.saturating_sub(own.first) >= blocks) && is_next());
+        || (public_after.is_some_and(|blocks| block.saturating_sub(own.first) >= blocks) && is_next(unmined, &own));
     let is_replaced = |one: &Unmined| one.nonce == nonce && (one.is_public || one.block == block);
     unmined.retain(|one| !is_replaced(one) && (one.is_public || one.call != own.call));
     let is_public = own.is_public;
@@ -41,14 +39,32 @@ pub(crate) fn add(
     (!is_public).then(|| bundle.map(|one| one.signed.raw.clone()).collect())
 }
 
+/// Makes a recorded transaction public, if it could then be mined. Returns whether it is public.
+pub(crate) fn reveal(unmined: &mut [Unmined], hash: B256) -> bool {
+    let Some(index) = unmined.iter().position(|one| one.signed.hash == hash) else { return false };
+    unmined[index].is_public |= is_next(unmined, &unmined[index]);
+    unmined[index].is_public
+}
+
+/// Whether no private transaction precedes it. Behind one, a public transaction would only be revealed.
+fn is_next(unmined: &[Unmined], own: &Unmined) -> bool {
+    !unmined.iter().any(|one| !one.is_public && one.block == own.block && one.nonce < own.nonce)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     /// Sends a call with a nonce for a block. Returns the bundle's calls.
     fn send(unmined: &mut Vec<Unmined>, (call, nonce, block): (u8, u64, u64), after: Option<u64>) -> Option<Vec<u8>> {
-        let signed =
-            Signed { hash: B256::ZERO, raw: vec![call].into(), max_fee: 1, priority_fee: 1, at_ms: 0, cancels: false };
+        let signed = Signed {
+            hash: B256::repeat_byte(call),
+            raw: vec![call].into(),
+            max_fee: 1,
+            priority_fee: 1,
+            at_ms: 0,
+            cancels: false,
+        };
         let own = Unmined { call: B256::repeat_byte(call), nonce, signed, first: block, block, is_public: false };
         add(unmined, own, 5, after).map(|bundle| bundle.iter().map(|raw| raw[0]).collect())
     }
@@ -76,5 +92,14 @@ mod tests {
         assert_eq!(send(unmined, (9, 5, 13), after), None, "its replacement is public too");
         assert_eq!(send(unmined, (7, 5, 14), after), Some(vec![7]), "a new call that takes its nonce is not");
         assert_eq!(send(unmined, (1, 6, 14), after), Some(vec![7, 1]), "it would wait for a private one");
+    }
+
+    #[test]
+    fn transactions_are_revealed_in_nonce_order() {
+        let unmined = &mut Vec::new();
+        send(unmined, (1, 5, 10), Some(2));
+        send(unmined, (2, 6, 10), Some(2));
+        assert_eq!([2, 1, 2, 3].map(|call| reveal(unmined, B256::repeat_byte(call))), [false, true, true, false]);
+        assert_eq!(send(unmined, (2, 6, 10), Some(2)), None);
     }
 }

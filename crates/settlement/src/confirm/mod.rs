@@ -32,6 +32,7 @@ use metrics::{counter, gauge, histogram};
 use serde_json::json;
 use tracing::Instrument;
 
+use crate::block_times::BlockTimes;
 use crate::claims::Claims;
 use crate::config::SubmissionConfig;
 use crate::governance::Governance;
@@ -138,6 +139,8 @@ impl Actor for Confirm {
     async fn tick(&mut self) {
         self.watched.poll_at = Instant::now() + self.config.poll();
         let Some(head) = self.heads.latest() else { return };
+        // Also before the requests, which take a large part of a short validity if the endpoint is distant.
+        self.try_again(head);
         let looks = [
             ("receipts", self.poll(head).await),
             ("expiries", self.write_off().await),
@@ -189,6 +192,8 @@ impl Confirm {
         };
         let mut failed = None;
         let mut flights = std::mem::take(&mut self.watched.flights);
+        // Batches that a block has left out return to the submit stage in this order.
+        flights.sort_by_key(Flight::valid_until);
         // Concurrently, because a missing receipt takes several requests.
         let mut statuses = Vec::with_capacity(flights.len());
         for Flight { flight, tracker, .. } in &mut flights {
@@ -207,7 +212,7 @@ impl Confirm {
             }
         }
         self.watched.last_response = Some((head.hash, poll));
-        self.send_again().await;
+        self.send_again(head).await;
         failed.map_or(Ok(()), Err)
     }
 
@@ -301,7 +306,8 @@ impl Confirm {
     /// behind. That cost nothing, so it does not count as an attempt.
     async fn left_out(&mut self, InFlight { certified, submission }: &InFlight, head: Head) -> Result<bool, PollError> {
         let asked = Request::new("eth_getTransactionCount", &json!([self.account.address(), at(head.hash)]));
-        if self.rpc.ask_for::<U64>(asked.anchored(Anchor::Hash(head.hash))).await? > U64::from(submission.nonce) {
+        let asked = self.rpc.ask_for(asked.anchored(Anchor::Hash(head.hash)));
+        if self.watched.mined.get(Some(head.hash), asked).await? > U64::from(submission.nonce) {
             return Ok(false);
         }
         if let Some(certified) = certified {
@@ -309,7 +315,6 @@ impl Confirm {
         }
         count("left_out");
         release_nonce(&self.account, submission.nonce);
-        // In the order of the flights, so that the oldest batch gets the first nonce and can fall back to the public pool.
         certified.iter().for_each(|certified| self.order(certified.clone(), submission.attempt));
         Ok(true)
     }
@@ -397,9 +402,19 @@ impl Confirm {
 
     /// Sends again everything that is in no block, all at once: an endpoint that is slow to accept one would
     /// otherwise delay the others and the rest of this stage.
-    async fn send_again(&mut self) {
+    async fn send_again(&mut self, head: Head) {
         let now = Instant::now();
         let mut due = self.watched.due_again(Duration::from_millis(self.config.rebroadcast_ms), now);
+        // An empty slot shortens the validity without leaving a bundle out.
+        let times = BlockTimes { latest: head.timestamp, ..BlockTimes::of(&self.heads) };
+        for flight in &due {
+            if flight.valid_until().is_some_and(|until| times.remaining(until, self.clock.now_ms() / 1000) == 1)
+                && let Some(last) = flight.flight.submission.signed.last()
+                && self.broadcast.block_of(last).is_some_and(|block| block > head.number)
+            {
+                self.broadcast.reveal(last);
+            }
+        }
         // Builders keep an accepted bundle until its block.
         due.retain(|Flight { flight: InFlight { submission, .. }, .. }| {
             submission.stage == Stage::Prepared
@@ -427,7 +442,7 @@ impl Confirm {
     fn requests_replacement(&self, flight: &Flight, head: Head) -> bool {
         // An endpoint that is behind does not show whether the transaction is mined.
         self.head_age(head) <= self.config.max_head_age_seconds
-            && flight.needs_replacement(head, self.clock.now_ms())
+            && flight.needs_replacement(head, BlockTimes::of(&self.heads).pause, self.clock.now_ms())
             // Never waits: otherwise the two stages could wait for each other.
             && self.submit.try_send(Order::Replace(flight.flight.clone()), Deadline::NONE).is_ok()
     }

@@ -3,20 +3,21 @@
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, B256, U256};
+use alloy::primitives::{Address, B256, U64, U256};
 use ditto_chain::{Head, LogPager};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_tx::{Poll, SentAt, Stage, Tracker};
 
 use super::waiting::Waiting;
 use crate::batch::PartId;
+use crate::block_times::BlockTimes;
 use crate::config::SubmissionConfig;
-use crate::submit::InFlight;
+use crate::submit::{AtHead, InFlight};
 
 /// Pause before retrying a batch whose outcome the nodes cannot provide. Doubles with every attempt.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(1);
 const MAX_BACKOFF: Duration = Duration::from_secs(64);
-/// How long after a transaction's expiry a block that includes it is still awaited.
+/// The least time after a transaction's expiry for which a block that includes it is still awaited.
 const LAST_BLOCK_MS: u64 = 500;
 
 pub struct Watched {
@@ -28,6 +29,8 @@ pub struct Watched {
     pub(super) pager: LogPager,
     /// The nodes' last answer, and the head at that time.
     pub(super) last_response: Option<(B256, Poll)>,
+    /// The number of the account's transactions up to the head.
+    pub(super) mined: AtHead<U64>,
     /// When to ask them again without a new head.
     pub(super) ask_at: Instant,
     pub(super) poll_at: Instant,
@@ -52,6 +55,7 @@ impl Default for Watched {
             backoff: OutcomeBackoff::default(),
             pager: LogPager::default(),
             last_response: None,
+            mined: AtHead::default(),
             ask_at: now,
             poll_at: now,
             balance_at: now,
@@ -112,20 +116,31 @@ impl Flight {
     }
 
     /// Whether a block has left the transaction out, and it has waited `stuck_ms` or half of its remaining validity, or
-    /// offers less than the base fee. An expired one needs no block: the next one would only revert it.
-    pub fn needs_replacement(&self, head: Head, now_ms: u64) -> bool {
+    /// offers less than the base fee. An expired one waits only for its last valid block: the next would revert it.
+    pub fn needs_replacement(&self, head: Head, pause: u64, now_ms: u64) -> bool {
         let InFlight { certified, submission } = &self.flight;
         let is_cancelled = submission.signed.last().is_none_or(|last| last.cancels);
         let until = certified.as_ref().filter(|_| !is_cancelled).map_or(u64::MAX, |c| c.batch.valid_until());
         let expiry_ms = until.saturating_mul(1000);
-        let expired = expiry_ms <= now_ms;
-        // The last valid block may still be on its way. Only the first try does not wait, because it may fail.
-        let is_urgent =
-            self.sent.ms < expiry_ms && (head.timestamp >= until || now_ms >= expiry_ms.saturating_add(LAST_BLOCK_MS));
-        let is_priced_out = submission.signed.last().is_some_and(|last| u128::from(last.max_fee) < head.base_fee);
         let has_waited = Instant::now() >= self.replace_at;
-        let is_stuck = has_waited || is_priced_out || now_ms >= self.sent.ms.midpoint(expiry_ms);
-        (expired && (is_urgent || has_waited)) || (is_stuck && self.sent.is_left_out(head.number, head.timestamp))
+        let is_left_out = self.sent.is_left_out(head.number, head.timestamp);
+        if expiry_ms <= now_ms {
+            let times = BlockTimes { latest: head.timestamp, pause };
+            let awaits_block = times.remaining(until, now_ms / 1000) > 0
+                || (head.timestamp < until && now_ms < expiry_ms.saturating_add(LAST_BLOCK_MS));
+            // Only the first try is immediate, because it may fail.
+            return !awaits_block && (self.sent.ms < expiry_ms || has_waited || is_left_out);
+        }
+        let is_priced_out = submission.signed.last().is_some_and(|last| u128::from(last.max_fee) < head.base_fee);
+        // Where blocks arrive late, several new ones may be older than the transaction.
+        let is_urgent =
+            now_ms >= self.sent.ms.midpoint(expiry_ms) && head.timestamp.saturating_mul(1000) >= self.sent.ms;
+        is_left_out && (has_waited || is_priced_out || is_urgent)
+    }
+
+    /// The end of its batch's validity, in Unix seconds.
+    pub fn valid_until(&self) -> Option<u64> {
+        self.flight.certified.as_ref().map(|certified| certified.batch.valid_until())
     }
 
     /// Its block was reorganised away. The same transaction is sent again at this poll, and gets the full time
@@ -201,7 +216,10 @@ impl OutcomeBackoff {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{batch, operator_set};
+    use crate::batch::Certified;
+    use crate::testing::{batch, operator_set, secret};
+    use ditto_protocol::bls::Purpose;
+    use ditto_protocol::verdict::{Verdict, VerdictVector};
     use ditto_tx::{Signed, Submission};
 
     #[test]
@@ -287,5 +305,38 @@ mod tests {
         }
         assert_eq!(backoff.due(vec![new], now), [new]);
         assert_eq!(backoff.again(old, now), INITIAL_BACKOFF, "the batch had ended, so its pauses start again");
+    }
+
+    /// Whether a transaction needs a replacement five blocks after it was sent. The times are seconds after its expiry.
+    fn is_replaced(stuck_ms: u64, pause: u64, times: [i64; 3]) -> bool {
+        let certified = Certified {
+            batch: batch(0, 1),
+            part: 0,
+            verdicts: VerdictVector(vec![Verdict::Approve]),
+            signers: vec![0],
+            members: 1,
+            signature: secret(0).sign(&[1; 32], Purpose::Vote),
+        };
+        let [sent, timestamp, now] = times.map(|time| certified.batch.valid_until().saturating_add_signed(time));
+        let (hash, raw) = Default::default();
+        let signed = vec![Signed { hash, raw, max_fee: 1, priority_fee: 1, at_ms: 0, cancels: false }];
+        let submission = Submission { signed, ..Submission::prepared(7, 21_000, 1) };
+        let flight = InFlight { certified: Some(certified.into()), submission };
+        let flight = Flight::new(flight, &SubmissionConfig { stuck_ms, ..Default::default() }, 0, sent * 1000);
+        flight.needs_replacement(Head { number: 5, hash, parent: hash, timestamp, base_fee: 1 }, pause, now * 1000)
+    }
+
+    #[test]
+    fn an_expired_transaction_is_cancelled_after_its_last_block_and_before_the_next() {
+        assert!(!is_replaced(0, 12, [-10, -13, 5]), "the block is on its way");
+        assert!(is_replaced(0, 12, [-10, -1, 1]), "the block has left it out");
+        assert!(is_replaced(0, 12, [-10, -13, 7]), "the slot is empty");
+        assert!(is_replaced(0, 0, [-3, -2, 1]), "a fast chain leaves no time to wait");
+    }
+
+    #[test]
+    fn late_blocks_from_before_a_transaction_do_not_make_it_stuck() {
+        assert!(!is_replaced(3_600_000, 0, [-3, -4, -1]));
+        assert!(is_replaced(3_600_000, 0, [-3, -2, -1]));
     }
 }

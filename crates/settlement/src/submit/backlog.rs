@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, U64};
+use alloy::primitives::{Address, B256, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
@@ -18,6 +18,7 @@ use serde_json::json;
 use tokio::sync::OnceCell;
 
 use super::SubmitError;
+use super::nonce_order::NonceOrder;
 use super::stranded::Unmined;
 use crate::batch::{Certified, PartId};
 use crate::block_space::BlockSpace;
@@ -47,27 +48,38 @@ pub(super) struct ChainView {
 /// The submitter's recent transactions, and the certificates that wait for room.
 #[derive(Debug, Default)]
 pub struct Backlog {
-    /// Locked while it is read, so that a slot's batches share the requests.
-    view: tokio::sync::Mutex<Option<Arc<ChainView>>>,
+    /// The view at the latest head, by its hash. A slot's batches share its requests.
+    view: Mutex<(B256, Arc<OnceCell<Arc<ChainView>>>)>,
     /// By nonce, with the head at which each was first seen mined.
     sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
     /// With the end of their validity.
     held: Mutex<HashMap<PartId, (Bid, u64)>>,
     pub(super) unmined: Unmined,
+    pub(super) order: NonceOrder,
 }
 
 impl Backlog {
     /// The chain at this head.
     pub(super) async fn view(&self, rpc: &Rpc, account: &Account, head: Head) -> Result<Arc<ChainView>, RpcError> {
-        let mut cached = self.view.lock().await;
-        if let Some(view) = cached.as_ref().filter(|view| view.head.hash == head.hash) {
-            return Ok(view.clone());
-        }
-        let space = BlockSpace::read(rpc, BlockNumHash::new(head.number, head.hash));
-        let (space, mined) = tokio::try_join!(space, account.mined(rpc))?;
-        let view = ChainView { head, space, mined, network_gas: OnceCell::new() };
-        self.advance(&view);
-        Ok(cached.insert(Arc::new(view)).clone())
+        // A new head does not wait for the previous one's requests.
+        let cell = {
+            let mut cached = self.view.lock();
+            if cached.0 != head.hash {
+                *cached = (head.hash, Arc::default());
+            }
+            cached.1.clone()
+        };
+        let read = async {
+            let space = BlockSpace::read(rpc, BlockNumHash::new(head.number, head.hash));
+            let (space, mined) = tokio::try_join!(space, account.mined(rpc))?;
+            if account.next_nonce().is_none() {
+                account.taken(mined);
+            }
+            let view = ChainView { head, space, mined, network_gas: OnceCell::new() };
+            self.advance(&view);
+            Ok(Arc::new(view))
+        };
+        cell.get_or_try_init(|| read).await.cloned()
     }
 
     fn advance(&self, view: &ChainView) {
@@ -154,8 +166,6 @@ impl ChainView {
 
 #[cfg(test)]
 mod tests {
-    use alloy::primitives::B256;
-
     use super::*;
     use crate::block_space::tests::space;
 

@@ -14,8 +14,10 @@ pub mod call;
 mod error;
 #[doc(hidden)]
 pub mod gas;
+mod nonce_order;
 mod order;
 pub(crate) mod pin;
+mod preflight;
 mod pricing;
 mod replace;
 mod right_of_way;
@@ -28,14 +30,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use alloy::primitives::{B256, Bytes, U256};
+use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
 use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
+use ditto_tx::internal::{NextBlock, Private, offered_data_gas};
 use ditto_tx::{
     Account, Broadcast, Call, Fees, NodeReply, NonceGuard, NonceUser, Store, Submission, TransmitError, Transmitter,
 };
 use metrics::counter;
+use parking_lot::Mutex;
 use serde_json::json;
 use tracing::{Instrument, Span};
 
@@ -46,15 +51,15 @@ pub use order::{InFlight, Order, Watch};
 pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
 
 use backlog::{Bid, ChainView};
+use preflight::Preflight;
 
 use crate::batch::{Certified, PartId};
+use crate::block_times::BlockTimes;
 use crate::config::SubmissionConfig;
 use crate::ledger::{Ledger, LedgerError};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
 const NONCE_TRIES: usize = 4;
-/// Number of pauses between blocks that are considered.
-const PAUSES: u64 = 4;
 
 pub struct Submit {
     /// The target chain.
@@ -79,8 +84,8 @@ pub struct Submit {
     pub capped: AtomicBool,
     /// The priority fee that the nodes suggest, in wei per gas.
     pub offered: AtHead<U256>,
-    /// The account's balance.
-    pub balance: AtHead<U256>,
+    /// The contract's gas terms at the last simulation.
+    pub gas_terms: Mutex<Option<GasTerms>>,
     /// Holds certificates back while the chain is full.
     pub backlog: Backlog,
     /// Records the submissions.
@@ -147,34 +152,32 @@ impl Submit {
             return Err(SubmitError::TooLate);
         }
         self.is_behind()?;
+        let mut place = Some(self.backlog.order.join(certified.batch.valid_until()));
         let turn = self.ensure_may_submit(certified).await?;
-        let view = self.view().await?;
-        if turn.is_some() {
-            self.ensure_sole_submitter(certified, &view).await?;
-        }
-        let inherited = self.inherited_gas(turn, &view).await;
+        let data = call::submit(certified);
+        let inherited = match turn {
+            Some(turn) => self.ensure_standby_is_needed(certified, turn, &data).await?,
+            None => None,
+        };
         if let Some(bid) = self.backlog.held(certified.id()) {
+            let view = self.view().await?;
             let nonce = self.backlog.unmined.stranded().map(|(nonce, _)| nonce).or(self.account.next_nonce());
             self.ensure_room(certified, &view, nonce.unwrap_or_default(), bid, inherited)?;
         }
-        let data = call::submit(certified);
-        if let Some(turn) = turn {
-            self.ensure_not_pending_elsewhere(turn, &data).await?;
-        }
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
-            let trial = self.attempt(certified, &data).await?;
+            let Preflight { view, trial, tip, balance, next_block } = self.preflight(certified, &data).await?;
             let gas = trial.gas;
-            let fees = self.first_fees(certified, &trial, &view.space).await?;
+            let fees = self.first_fees(certified, &trial, &view.space, tip)?;
             self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees)?;
-            self.can_pay(
-                gas.saturating_add(ditto_tx::internal::offered_data_gas(self.rpc.chain(), data.len(), fees)),
-                fees,
-            )
-            .await?;
-            pin::ensure_canonical(&self.rpc, certified).await?;
+            self.can_pay(balance, gas.saturating_add(offered_data_gas(self.rpc.chain(), data.len(), fees)), fees)?;
+            if let Some(place) = place.as_ref().filter(|_| next_block.is_some()) {
+                // Limited, because an older certificate's request may hang while this one's simulation ages.
+                tokio::time::timeout(Duration::from_millis(self.config.retry_ms), place.until_first()).await.ok();
+            }
             let guard = self.account.turn(&self.rpc).await?;
+            drop(place.take());
             let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));
             let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));
             // An endpoint without state overrides does not report the gas used.
@@ -189,9 +192,10 @@ impl Submit {
             let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
             // A stranded nonce counts as free until the transaction is sent, so others wait for that.
             let (guard, kept) = if nonce == guard.nonce() { (Some(guard), None) } else { (None, Some(guard)) };
-            let reply = self.push(Some(certified.id()), guard, &mut submission, &call, fees).await?;
+            let reply = self.push(Some(certified.id()), guard, &mut submission, &call, fees, next_block).await?;
             drop(kept);
             if reply == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
+                tracing::warn!(nonce, "another transaction has used the nonce; trying the next one");
                 continue;
             }
             if reply == NodeReply::TooDear {
@@ -229,9 +233,23 @@ impl Submit {
         if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid, view.head.number)) }
     }
 
+    /// Checks that no other submitter is at work, which usually saves a standby the simulation. Returns its inherited gas.
+    async fn ensure_standby_is_needed(
+        &self,
+        certified: &Certified,
+        turn: u64,
+        data: &Bytes,
+    ) -> Result<Option<u64>, SubmitError> {
+        let (view, pending) = tokio::join!(self.view(), self.ensure_not_pending_elsewhere(turn, data));
+        let view = view?;
+        self.ensure_sole_submitter(certified, &view).await?;
+        pending?;
+        Ok(self.inherited_gas(turn, &view).await)
+    }
+
     /// On a crowded chain, standbys take turns of one slot. During its own, a standby may use the gas of those before it.
-    async fn inherited_gas(&self, turn: Option<u64>, view: &ChainView) -> Option<u64> {
-        let end = turn?.saturating_add(self.clock.schedule().slot_seconds);
+    async fn inherited_gas(&self, turn: u64, view: &ChainView) -> Option<u64> {
+        let end = turn.saturating_add(self.clock.schedule().slot_seconds);
         if view.head.timestamp >= end || !view.space.is_contested() {
             return None;
         }
@@ -255,15 +273,7 @@ impl Submit {
     /// Whether its validity is over, or will be over in the next block.
     fn too_late(&self, certified: &Certified) -> bool {
         let until = certified.batch.valid_until();
-        until.saturating_mul(1000) <= self.clock.now_ms() || until < self.next_block()
-    }
-
-    /// The earliest possible time of the next block: after the shortest of the recent pauses between blocks.
-    fn next_block(&self) -> u64 {
-        let times = (0..=PAUSES).map_while(|blocks| self.heads.followed_by(blocks)).map(|head| head.timestamp);
-        let times: Vec<u64> = times.collect();
-        let pause = times.windows(2).map(|pair| pair[0].saturating_sub(pair[1])).min();
-        times.first().map_or(0, |latest| latest.saturating_add(pause.unwrap_or_default()))
+        until.saturating_mul(1000) <= self.clock.now_ms() || until < BlockTimes::of(&self.heads).next()
     }
 
     /// An endpoint that is behind would try the submission on an old state, and return used nonces.
@@ -323,9 +333,11 @@ impl Submit {
         submission: &mut Submission,
         call: &Call,
         fees: Fees,
+        next_block: Option<NextBlock>,
     ) -> Result<NodeReply, SubmitError> {
         let (store, rule) = (Record(&self.ledger, batch), self.fee_rule());
-        let transmitter = Transmitter { account: &self.account, broadcast: &self.broadcast, store, rule };
+        let broadcast = &self.broadcast.for_block(next_block);
+        let transmitter = Transmitter { account: &self.account, broadcast, store, rule };
         let sent = transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await;
         if let Some(last) = submission.signed.last() {
             self.backlog.unmined.record(submission.nonce, last);
@@ -344,7 +356,7 @@ impl Submit {
     async fn cancel(&self, batch: Option<PartId>, submission: &mut Submission) -> Result<NodeReply, SubmitError> {
         let call = Call::cancel(self.account.address());
         let fees = self.fees(call.gas).await?;
-        self.push(batch, None, submission, &call, fees).await
+        self.push(batch, None, submission, &call, fees, None).await
     }
 
     /// Checks whether a nonce that the endpoint reports as used was used by one of the submission's own

@@ -3,8 +3,9 @@
 
 use alloy::eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
 use alloy::primitives::{B256, U256};
-use ditto_chain::{Request, Rpc};
+use ditto_chain::{Answer, Request, Rpc};
 use ditto_protocol::proposal::Pin;
+use ditto_tx::internal::decode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -41,7 +42,31 @@ pub(super) fn history_override(chain: u64, certified: &Certified) -> Option<(Str
 /// When the target chain has another block in the pin's place, or the endpoint has none.
 pub(crate) async fn ensure_canonical(rpc: &Rpc, certified: &Certified) -> Result<(), SubmitError> {
     let Some(pin) = target_pin(rpc.chain(), certified) else { return Ok(()) };
-    match rpc.ask_for::<Option<Block>>(Request::block(pin.number)).await? {
+    compare(pin, rpc.ask_for(Request::block(pin.number)).await?)
+}
+
+/// Sends requests in one batch, which ends with the check of [`ensure_canonical`].
+///
+/// A fresh pin is also checked first, because on a state before it, operations would seem to be out of time.
+pub(super) async fn ask_checked(
+    rpc: &Rpc,
+    certified: &Certified,
+    is_fresh: bool,
+    requests: Vec<Request>,
+) -> Result<Vec<Answer>, SubmitError> {
+    let Some(pin) = target_pin(rpc.chain(), certified) else { return Ok(rpc.ask_all(requests).await) };
+    let block = || Request::block(pin.number);
+    let requests = is_fresh.then(block).into_iter().chain(requests).chain([block()]).collect();
+    let mut answers = rpc.ask_all(requests).await.into_iter();
+    if is_fresh {
+        compare(pin, decode(rpc, answers.next())?)?;
+    }
+    compare(pin, decode(rpc, answers.next_back())?)?;
+    Ok(answers.collect())
+}
+
+fn compare(pin: &Pin, canonical: Option<Block>) -> Result<(), SubmitError> {
+    match canonical {
         Some(block) if block.hash == pin.hash => Ok(()),
         Some(_) => Err(SubmitError::WouldRevert(format!("a reorganisation replaced its pin, block {}", pin.number))),
         None => Err(SubmitError::Node(format!("the endpoint does not have its pin, block {}", pin.number))),

@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering;
 
 use alloy::primitives::U256;
-use ditto_chain::Request;
+use ditto_chain::{Request, RpcError};
 use ditto_protocol::terms::DataPrice;
 use ditto_tx::{FeeRule, Fees};
 use serde_json::json;
@@ -19,23 +19,33 @@ const BUMPS: usize = 7;
 /// The share of its surplus that a submitter bids in crowded blocks, in percent. The rest pays for cancellations.
 const BID_PERCENT: u64 = 75;
 
+pub(super) fn tip_request() -> Request {
+    Request::new("eth_maxPriorityFeePerGas", &json!([]))
+}
+
+/// Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
+pub(super) fn suggested_tip(answer: Result<U256, RpcError>) -> u64 {
+    answer.map_or(0, |tip| tip.saturating_to())
+}
+
 impl Submit {
     /// The fees of a certificate's first transaction. In crowded blocks it outbids others as far as its operations pay.
-    pub(super) async fn first_fees(
+    pub(super) fn first_fees(
         &self,
         certified: &Certified,
         trial: &Trial,
         space: &BlockSpace,
+        tip: u64,
     ) -> Result<Fees, SubmitError> {
         let (earned, floor) = (self.earned_price(trial), self.config.min_priority_fee_wei);
         let Some(earned) = earned.filter(|_| space.is_contested()) else {
             // On a rollup, the surplus beyond the operations' own tip is for the data fee, which no trial measures.
             let own = certified.approved_operations().map(|op| op.max_priority_fee).max();
             let own = own.filter(|_| DataPrice::of(self.rpc.chain()).is_some()).and_then(|tip| u64::try_from(tip).ok());
-            return Ok(self.fees(trial.gas).await?.within(earned, floor).within(own, floor));
+            return Ok(self.fees_with(trial.gas, tip)?.within(earned, floor).within(own, floor));
         };
         let most = earned.saturating_mul(BID_PERCENT) / 100;
-        Ok(self.fees_from(trial.gas, space.sufficient_tip(most)).await?.within(Some(most), floor))
+        Ok(self.fees_with(trial.gas, tip.max(space.sufficient_tip(most)))?.within(Some(most), floor))
     }
 
     /// Refuses operations whose fee limits the base fee has passed since their pin, if the submitter would pay the
@@ -83,34 +93,31 @@ impl Submit {
 
     /// The same, with at least this tip.
     pub(super) async fn fees_from(&self, gas: u64, least_tip: u64) -> Result<Fees, SubmitError> {
-        let offered = self.rpc.ask_for::<U256>(Request::new("eth_maxPriorityFeePerGas", &json!([])));
-        let offered = self.offered.get(self.head(), offered).await;
-        // Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
-        let offered = offered.map_or(0, |fee| u64::try_from(fee).unwrap_or(u64::MAX));
+        let offered = self.offered.get(self.head(), self.rpc.ask_for(tip_request())).await;
+        self.fees_with(gas, suggested_tip(offered).max(least_tip))
+    }
+
+    fn fees_with(&self, gas: u64, tip: u64) -> Result<Fees, SubmitError> {
         let (base, ceiling) = (self.heads.latest().map_or(0, |head| head.base_fee), self.config.max_fee_wei);
         // A fee below the base fee is not mined, and would only block a nonce.
         if base > u128::from(ceiling) {
             return Err(SubmitError::Fees { table: self.right_of_way.table(), base, ceiling });
         }
-        let fees =
-            Fees::now(base, offered.max(least_tip), self.config.min_priority_fee_wei, ceiling).for_gas(gas, base);
+        let fees = Fees::now(base, tip, self.config.min_priority_fee_wei, ceiling).for_gas(gas, base);
         if self.capped.load(Ordering::Relaxed) && fees.are_too_dear_for(gas) {
             return Err(SubmitError::TooDear { gas, fee: fees.max });
         }
         Ok(fees)
     }
 
+    pub(super) fn balance_request(&self) -> Request {
+        Request::new("eth_getBalance", &json!([self.account.address(), "latest"]))
+    }
+
     /// Checked before a nonce is taken: without funds, all further transactions would wait.
-    pub(super) async fn can_pay(&self, gas: u64, fees: Fees) -> Result<(), SubmitError> {
+    pub(super) fn can_pay(&self, balance: U256, gas: u64, fees: Fees) -> Result<(), SubmitError> {
         let submitter = self.account.address();
-        let asked = json!([submitter, "latest"]);
-        let asked = || self.rpc.ask_for::<U256>(Request::new("eth_getBalance", &asked));
-        let mut balance = self.balance.get(self.head(), asked()).await?;
         let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
-        if balance < needed {
-            // It may have got funds since then.
-            balance = asked().await?;
-        }
         if balance < needed { Err(SubmitError::Funds { submitter, balance, needed }) } else { Ok(()) }
     }
 

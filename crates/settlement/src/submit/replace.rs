@@ -2,7 +2,6 @@
 
 use ditto_runtime::stage::Outcome;
 use ditto_tx::{Call, NodeReply, Submission};
-use futures::TryFutureExt;
 
 use super::backlog::Bid;
 use super::{InFlight, Submit, Watch, call, count, pin};
@@ -57,9 +56,14 @@ impl Submit {
         if !call.cancels && !pin::may_resend(&self.rpc, flight).await {
             return "not_replaced";
         }
-        if let Err(error) = self.push(batch, None, &mut flight.submission, &call, fees).await {
-            tracing::error!(nonce, %error, "cannot send a replacement");
-            return "not_replaced";
+        match self.push(batch, None, &mut flight.submission, &call, fees, None).await {
+            // It is in a block that has not arrived here yet.
+            Ok(NodeReply::NonceTaken) => return "not_replaced",
+            Ok(_) => {}
+            Err(error) => {
+                tracing::error!(nonce, %error, "cannot send a replacement");
+                return "not_replaced";
+            }
         }
         if call.cancels {
             self.backlog.sent(nonce, Bid { gas_limit: call.gas, gas_used: call.gas, tip: fees.priority });
@@ -79,12 +83,12 @@ impl Submit {
             return None;
         }
         let data = call::submit(certified);
-        match pin::ensure_canonical(&self.rpc, certified).and_then(|()| self.attempt(certified, &data)).await {
+        match self.attempt(certified, &data, Vec::new()).await {
             Err(cause) if cause.is_of_the_chain() => {
                 tracing::info!(%cause, "a stuck submission is not needed any more");
                 None
             }
-            Ok(trial) => {
+            Ok((trial, _)) => {
                 self.covers_base_fee(certified, &trial).ok()?;
                 let is_contested = self.view().await.is_ok_and(|view| view.space.is_contested());
                 let most_tip = self.earned_price(&trial).filter(|_| is_contested);

@@ -5,16 +5,19 @@
 //! submitter's own address. The probe makes the call, and reports which tasks are settled afterwards, how much gas
 //! the call used and what the submitter earned. If nothing would be settled, the operations are tried one by one to
 //! find the reasons.
+//!
+//! A submission whose operations all execute takes one round trip, which also checks the pin.
 
 use std::collections::BTreeMap;
 use std::sync::Once;
 
 use alloy::primitives::{Address, Bytes, U64, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
-use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::bindings::attestation_center::AttestationCenter::{GasTerms, gasTermsCall};
 use ditto_chain::bindings::dry_run::DryRun;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::{Answer, Request, RpcError};
 use ditto_protocol::verdict::Verdict;
+use ditto_tx::internal::decode;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
@@ -42,6 +45,12 @@ const AROUND: u64 = 500_000;
 const MORE_GAS: usize = 3;
 /// JSON-RPC error code for parameters that a method does not accept.
 const INVALID_PARAMS: i64 = -32_602;
+/// The contract's default, which is also its minimum. Assumed until its terms have been read.
+const LEAST_TERMS: GasTerms =
+    GasTerms { reserveBase: 60_000, reservePerOperation: 8_000, alone: 120_000, perOperation: 40_000, base: 150_000 };
+
+/// The probe's report. `None`: the endpoint supports no state overrides.
+type Probed = Result<Option<SubmitProbe::Outcome>, SubmitError>;
 
 /// Result of a dry run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,27 +64,80 @@ pub(super) struct Trial {
 }
 
 impl Submit {
-    /// Tries the exact call at the latest block.
+    /// Tries the exact call at the latest block. The `others` are sent with its first requests, and their answers returned.
     ///
     /// # Errors
-    /// When the call would revert or settle no operation, or no endpoint answers.
-    pub(super) async fn attempt(&self, certified: &Certified, data: &Bytes) -> Result<Trial, SubmitError> {
-        // On a state before the pin, operations would seem to be out of time.
-        if self.has_fresh_pin(certified) {
-            pin::ensure_canonical(&self.rpc, certified).await?;
+    /// When the call would revert or settle no operation, its pin was replaced, or no endpoint answers.
+    pub(super) async fn attempt(
+        &self,
+        certified: &Certified,
+        data: &Bytes,
+        others: Vec<Request>,
+    ) -> Result<(Trial, Vec<Answer>), SubmitError> {
+        let given = measuring_gas(certified, data, self.gas_terms.lock().as_ref().unwrap_or(&LEAST_TERMS));
+        let own = [
+            self.read_center(&call::required_gas(certified)),
+            self.read_center(&gasTermsCall {}.abi_encode().into()),
+            self.probe_request(certified, data, (given, probe_gas(data, given))),
+        ];
+        let mut answers = self.ask_checked(certified, own.into_iter().chain(others).collect()).await?.into_iter();
+        let required = match decode::<U256>(&self.rpc, answers.next()) {
+            Err(RpcError::Reverted(data)) => return Err(SubmitError::WouldRevert(call::reason(&data))),
+            required => required?.saturating_to(),
+        };
+        let terms = match decode::<Bytes>(&self.rpc, answers.next()) {
+            // The first deployment has fixed terms.
+            Err(RpcError::Reverted(_)) => None,
+            returned => gasTermsCall::abi_decode_returns(&returned?).ok(),
+        };
+        self.gas_terms.lock().clone_from(&terms);
+        let mut outcome = self.read_probe(certified, data, given, answers.next()).await?;
+        let gas = call::gas_limit(certified, data, required, self.config.gas_margin_percent);
+        if let Some(terms) = terms {
+            // The assumed terms may be out of date. What works with less gas works with more.
+            let right = measuring_gas(certified, data, &terms);
+            if given > right || (given < right && measured(certified, data, outcome.as_ref(), &terms).is_none()) {
+                outcome = self.probe(certified, data, right).await?;
+            }
+            if let Some(trial) = measured(certified, data, outcome.as_ref(), &terms) {
+                return Ok((Trial { gas: trial.gas.min(gas), ..trial }, answers.collect()));
+            }
         }
-        let required = self.required_gas(certified).await?;
-        let mut gas = call::gas_limit(certified, data, required, self.config.gas_margin_percent);
-        if let Some(trial) = self.attempt_measured(certified, data, required).await? {
-            return Ok(Trial { gas: trial.gas.min(gas), ..trial });
-        }
+        let trial = match outcome {
+            None => self.plain(certified, data, gas).await?,
+            Some(outcome) if !outcome.ok && call::is_done(&outcome.reason) => return Err(SubmitError::Done),
+            Some(outcome) => self.attempt_in_full(certified, data, gas, outcome.ok).await?,
+        };
+        Ok((trial, answers.collect()))
+    }
+
+    /// Tries the call with `gas`, which covers all of its operations' limits, and with more if that settles more.
+    /// If it `is_partial`, the second try is expected, and shares the round trip of the first.
+    async fn attempt_in_full(
+        &self,
+        certified: &Certified,
+        data: &Bytes,
+        mut gas: u64,
+        is_partial: bool,
+    ) -> Result<Trial, SubmitError> {
         let approved = approved_bits(certified);
+        let with_first_pass = |gas: u64| gas.saturating_add(first_pass(certified)).min(call::GAS_CAP);
+        let mut known = BTreeMap::new();
+        if is_partial && gas < call::GAS_CAP {
+            let more = with_first_pass(gas);
+            let (first, second) = tokio::join!(self.probe(certified, data, gas), self.probe(certified, data, more));
+            known.extend([(gas, first), (more, second)]);
+        }
         let (mut best, mut longer): (Option<(U256, Trial)>, bool) = (None, false);
         for _ in 0..=MORE_GAS {
-            let outcome = match (self.probe(certified, data, gas).await, best) {
+            let probed = match known.remove(&gas) {
+                Some(probed) => probed,
+                None => self.probe(certified, data, gas).await,
+            };
+            let outcome = match (probed, best) {
                 (Ok(Some(outcome)), _) => outcome,
-                (_, Some((_, trial))) => return Ok(trial),
-                (Ok(None), None) => return self.plain(data, gas).await,
+                (_, Some((_, trial))) => return pin::ensure_canonical(&self.rpc, certified).await.map(|()| trial),
+                (Ok(None), None) => return self.plain(certified, data, gas).await,
                 (Err(error), None) => return Err(error),
             };
             if !outcome.ok {
@@ -105,7 +167,7 @@ impl Submit {
                 break;
             }
             longer = true;
-            gas = gas.saturating_add(first_pass(certified)).min(call::GAS_CAP);
+            gas = with_first_pass(gas);
         }
         match best {
             Some((_, trial)) => Ok(trial),
@@ -117,59 +179,29 @@ impl Submit {
         pin::is_fresh(self.rpc.chain(), certified, self.heads.latest().map(|head| head.number))
     }
 
-    /// Tries the call with less than the `required` gas, and derives the limit from the gas that it uses. `None` if an
-    /// operation fails, or if the contract is from an earlier release and insists on the sum of all limits.
-    async fn attempt_measured(
-        &self,
-        certified: &Certified,
-        data: &Bytes,
-        required: u64,
-    ) -> Result<Option<Trial>, SubmitError> {
-        let intrinsic = call::intrinsic_gas(data);
-        // Verification uses some of it before the contract checks.
-        let given = required.saturating_add(intrinsic).min(call::GAS_CAP);
-        let Some(outcome) = self.probe(certified, data, given).await? else { return Ok(None) };
-        let open = approved_bits(certified) & !outcome.before;
-        if !outcome.ok || open.is_zero() || open & outcome.afterwards != open {
-            return Ok(None);
-        }
-        let used = outcome.gasUsed.saturating_to::<u64>().saturating_add(intrinsic);
-        let calls = certified
-            .approved_operations()
-            .map(|op| op.call_gas.saturating_add(op.paymaster.as_ref().map_or(0, |paymaster| paymaster.post_op_gas)));
-        let head = self.head().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
-        let terms = self.rpc.call(self.contracts.attestation_center, &AttestationCenter::gasTermsCall {}, head).await?;
-        let reserve = u64::from(terms.reserveBase) + u64::from(terms.reservePerOperation) * open.count_ones() as u64;
-        let handover = u64::from(terms.base) + u64::from(terms.perOperation) * open.count_ones() as u64;
-        let gas =
-            gas::measured_limit(data, used, calls.fold(0, u64::saturating_add).saturating_add(reserve).max(handover));
-        Ok(Some(Trial { gas, used, earned: outcome.earned }))
+    async fn ask_checked(&self, certified: &Certified, requests: Vec<Request>) -> Result<Vec<Answer>, SubmitError> {
+        pin::ask_checked(&self.rpc, certified, self.has_fresh_pin(certified), requests).await
     }
 
-    /// The gas with which the contract can always hand the operations over.
-    async fn required_gas(&self, certified: &Certified) -> Result<u64, SubmitError> {
-        // The latest block, as this process knows it: then the process can run the call itself.
-        let head = self.head().ok_or_else(|| SubmitError::Node("no endpoint has answered yet".into()))?;
-        let asked = Request::call(self.contracts.attestation_center, &call::required_gas(certified), head);
-        let required: U256 = match self.rpc.ask_for(asked).await {
-            Err(RpcError::Reverted(data)) => return Err(SubmitError::WouldRevert(call::reason(&data))),
-            required => required?,
-        };
-        Ok(required.saturating_to())
+    /// Names no block, because running the call in this process could take round trips to load its state.
+    fn read_center(&self, data: &Bytes) -> Request {
+        Request::new("eth_call", &json!([{ "to": self.contracts.attestation_center, "data": data }, "latest"]))
     }
 
-    /// Lets the probe make the call. `None`: the endpoint supports no state overrides.
-    async fn probe(
-        &self,
-        certified: &Certified,
-        data: &Bytes,
-        gas: u64,
-    ) -> Result<Option<SubmitProbe::Outcome>, SubmitError> {
-        let around = AROUND.saturating_add(2 * call::intrinsic_gas(data)).saturating_add(gas / 32);
-        let mut answer = self.ask_probe(certified, data, (gas, around)).await;
+    /// Lets the probe make the call.
+    async fn probe(&self, certified: &Certified, data: &Bytes, gas: u64) -> Probed {
+        let request = self.probe_request(certified, data, (gas, probe_gas(data, gas)));
+        let answer = self.ask_checked(certified, vec![request]).await?.pop();
+        self.read_probe(certified, data, gas, answer).await
+    }
+
+    async fn read_probe(&self, certified: &Certified, data: &Bytes, gas: u64, answer: Option<Answer>) -> Probed {
+        let around = probe_gas(data, gas);
+        let mut answer = decode::<Bytes>(&self.rpc, answer);
         // Under EIP-8037, geth hides a call's gas beyond the cap from `gasleft()`. What works with less gas works with more.
         if matches!(answer, Err(RpcError::Reverted(_))) && gas.saturating_add(around) > call::GAS_CAP {
-            answer = self.ask_probe(certified, data, (call::GAS_CAP.saturating_sub(around), around)).await;
+            let request = self.probe_request(certified, data, (call::GAS_CAP.saturating_sub(around), around));
+            answer = decode(&self.rpc, self.ask_checked(certified, vec![request]).await?.pop());
         }
         match answer {
             Ok(returned) if returned.is_empty() => Ok(None),
@@ -190,12 +222,7 @@ impl Submit {
     }
 
     /// `around` is the probe's own gas.
-    async fn ask_probe(
-        &self,
-        certified: &Certified,
-        data: &Bytes,
-        (gas, around): (u64, u64),
-    ) -> Result<Bytes, RpcError> {
+    fn probe_request(&self, certified: &Certified, data: &Bytes, (gas, around): (u64, u64)) -> Request {
         let given = gas.saturating_sub(call::intrinsic_gas(data));
         let id = certified.batch.id;
         let call = SubmitProbe::probeCall {
@@ -222,12 +249,12 @@ impl Submit {
         if let Some((address, account)) = history {
             asked[2][address] = account;
         }
-        self.rpc.ask_for(Request::new("eth_call", &asked)).await
+        Request::new("eth_call", &asked)
     }
 
     /// Makes the call alone, for endpoints without state overrides. It shows reverts, but not submissions that
     /// settle nothing.
-    async fn plain(&self, data: &Bytes, gas: u64) -> Result<Trial, SubmitError> {
+    async fn plain(&self, certified: &Certified, data: &Bytes, gas: u64) -> Result<Trial, SubmitError> {
         static WARNED: Once = Once::new();
         WARNED.call_once(|| {
             tracing::warn!(
@@ -237,7 +264,8 @@ impl Submit {
         let center = self.contracts.attestation_center;
         let from = self.account.address();
         let asked = json!([{ "from": from, "to": center, "data": data, "gas": U64::from(gas) }, "latest"]);
-        match self.rpc.ask(Request::new("eth_call", &asked)).await {
+        let answer = self.ask_checked(certified, vec![Request::new("eth_call", &asked)]).await?.pop();
+        match decode::<Bytes>(&self.rpc, answer) {
             Err(RpcError::Reverted(data)) => Err(reverted(&data)),
             Err(error) => Err(error.into()),
             Ok(_) => Ok(Trial { gas, used: 0, earned: U256::ZERO }),
@@ -303,6 +331,43 @@ impl Submit {
             SubmitError::SettlesNothing(reasons)
         })
     }
+}
+
+/// The probe's own gas, if it gives `gas` to the call.
+fn probe_gas(data: &Bytes, gas: u64) -> u64 {
+    AROUND.saturating_add(2 * call::intrinsic_gas(data)).saturating_add(gas / 32)
+}
+
+/// The gas of the first try: the contract's `requiredGas` under these terms. Verification uses some of it before the
+/// contract checks, so a success shows that the contract accepts less.
+fn measuring_gas(certified: &Certified, data: &Bytes, terms: &GasTerms) -> u64 {
+    let each = certified.approved_operations().map(|op| op.gas().saturating_add(terms.perOperation.into()));
+    let sum = each.fold(terms.base.into(), u64::saturating_add).min(call::GAS_CAP);
+    // Four nested calls each withhold a 64th.
+    (sum + sum * 4 / 63 + call::intrinsic_gas(data)).min(call::GAS_CAP)
+}
+
+/// Derives the limit from the gas that the first try used. `None` if an operation fails, or if the contract is from an
+/// earlier release and insists on the sum of all limits.
+fn measured(
+    certified: &Certified,
+    data: &Bytes,
+    outcome: Option<&SubmitProbe::Outcome>,
+    terms: &GasTerms,
+) -> Option<Trial> {
+    let outcome = outcome?;
+    let open = approved_bits(certified) & !outcome.before;
+    if !outcome.ok || open.is_zero() || open & outcome.afterwards != open {
+        return None;
+    }
+    let used = outcome.gasUsed.saturating_to::<u64>().saturating_add(call::intrinsic_gas(data));
+    let calls = certified
+        .approved_operations()
+        .map(|op| op.call_gas.saturating_add(op.paymaster.as_ref().map_or(0, |paymaster| paymaster.post_op_gas)));
+    let reserve = u64::from(terms.reserveBase) + u64::from(terms.reservePerOperation) * open.count_ones() as u64;
+    let handover = u64::from(terms.base) + u64::from(terms.perOperation) * open.count_ones() as u64;
+    let gas = gas::measured_limit(data, used, calls.fold(0, u64::saturating_add).saturating_add(reserve).max(handover));
+    Some(Trial { gas, used, earned: outcome.earned })
 }
 
 fn reverted(data: &[u8]) -> SubmitError {

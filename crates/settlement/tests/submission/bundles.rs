@@ -15,7 +15,11 @@ impl Private {
     /// The first builder is down, the second refuses bundles, and the third builds no block yet. The endpoint counts
     /// the transactions that it gets.
     async fn new(public_after_blocks: Option<u64>) -> Self {
-        let fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
+        Self::with_validity(public_after_blocks, 60).await
+    }
+
+    async fn with_validity(public_after_blocks: Option<u64>, validity_slots: u64) -> Self {
+        let fixture = Fixture::new(Rules { validity_slots, ..Rules::default() }).await;
         let url = &fixture.chain.anvil.url;
         let (builder, node) = (Builder::start(url, 0).await.unwrap(), Proxy::start(url).await);
         builder.lose_every(1);
@@ -99,4 +103,32 @@ async fn a_batch_becomes_public_only_after_the_stated_number_of_blocks() {
     private.node.set(Fault::None);
     private.fixture.executes(&rig, &certificate).await;
     assert!(private.builder.included().await.is_empty());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_batch_becomes_public_for_the_last_block_of_its_validity() {
+    const PAUSE: u64 = 100;
+    let Private { mut fixture, builder, node, setting } = Private::with_validity(Some(9), 600).await;
+    node.set(Fault::None);
+    let waiting = fixture.certificate();
+    let late = fixture.certificate();
+    // Two more blocks fit into the validity.
+    let latest = waiting.batch.valid_until() - 5 * PAUSE / 2;
+    for before in (0..5).rev() {
+        fixture.chain.ask("evm_mine", json!([latest - before * PAUSE])).await;
+    }
+    setting.clock.go(latest - now_ms() / 1000);
+    let rig = Rig::start(&fixture.chain, &setting);
+    rig.submit(&waiting).await;
+    until_sent(&rig, &waiting).await;
+    let hash = rig.submission(&waiting).unwrap().last_hash();
+    assert!(fixture.chain.ask("eth_getTransactionByHash", json!([hash])).await.is_null());
+
+    // The first of them is missed.
+    setting.clock.go(PAUSE * 7 / 4);
+    fixture.until_a_node_has(hash).await;
+    rig.submit(&late).await;
+    until_sent(&rig, &late).await;
+    fixture.until_a_node_has(rig.submission(&late).unwrap().last_hash()).await;
+    assert_eq!(builder.bundles(), 1);
 }

@@ -4,6 +4,7 @@
 
 mod at_once;
 mod bundles;
+mod doctor;
 mod late;
 mod missing_data;
 mod nonces;
@@ -11,6 +12,7 @@ mod proxy;
 mod relay;
 mod reorganised;
 mod rig;
+mod round_trips;
 mod useless;
 
 use std::sync::Arc;

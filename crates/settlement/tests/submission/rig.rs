@@ -62,6 +62,7 @@ impl Clock for Ahead {
 
 pub struct Rig {
     pub ledger: Ledger,
+    pub heads: Heads,
     orders: Outbox<Order>,
     watches: Outbox<Watch>,
     pipeline: Option<Pipeline>,
@@ -141,7 +142,7 @@ impl Rig {
                 deadline: Default::default(),
                 capped: Default::default(),
                 offered: Default::default(),
-                balance: Default::default(),
+                gas_terms: Default::default(),
                 backlog: Default::default(),
                 ledger: ledger.clone(),
                 clock: clock.clone(),
@@ -152,7 +153,7 @@ impl Rig {
             to_confirm,
             Confirm {
                 rpc,
-                heads,
+                heads: heads.clone(),
                 contracts: chain.contracts,
                 domain,
                 broadcast,
@@ -169,7 +170,7 @@ impl Rig {
                 watched: Watched::default(),
             },
         );
-        Self { ledger, orders, watches, pipeline: Some(pipeline), _stop: stop.drop_guard(), directory }
+        Self { ledger, heads, orders, watches, pipeline: Some(pipeline), _stop: stop.drop_guard(), directory }
     }
 
     /// Records a certificate as the earlier stages do, without passing it on.

@@ -1,0 +1,94 @@
+//! Checks that the builders of a submitter's route answer. A preset's builders are no part of a route.
+
+use std::net::IpAddr;
+use std::time::Instant;
+
+use alloy::transports::http::reqwest::Url;
+use ditto_chain::{ChainConfig, Head, Request, Rpc, RpcError, RpcUrl};
+use ditto_core::doctor::Findings;
+use ditto_core::onchain_config::Announcement;
+use ditto_protocol::internal::{Route, announced_route};
+use ditto_protocol::network::NetworkConfig;
+use ditto_tx::internal::probe_builder;
+use futures::future::join_all;
+use serde_json::json;
+
+use super::SECTION;
+use crate::config::SubmissionConfig;
+
+const FIX: &str = "Check the URL and the firewall. If the network announces this builder, tell its governance.";
+
+pub(super) async fn examine(
+    findings: &mut Findings,
+    rpc: &Rpc,
+    network: &NetworkConfig,
+    chain: &ChainConfig,
+    submission: Option<&SubmissionConfig>,
+    head: &Head,
+) {
+    let Some(submission) = submission else { return };
+    let route = match submission.route(None) {
+        Some(own) => Some(own),
+        None => announced(network, chain).await,
+    };
+    let Some(route) = route else { return findings.skip(SECTION, "builders", "cannot read the announcement") };
+    if route.builders.is_empty() {
+        return;
+    }
+    let client = rpc.ask_for::<String>(Request::new("web3_clientVersion", &json!([]))).await.ok();
+    let urls = route.builders.into_iter().map(RpcUrl::from);
+    let (probed, skipped): (Vec<_>, Vec<_>) = urls.partition(|url| may_contact(client.as_deref(), url.expose()));
+    for url in skipped {
+        let detail = "not contacted, because the endpoint is a development node or does not name its client";
+        findings.skip(SECTION, format!("builder {url}"), detail);
+    }
+    let probes = probed.iter().map(|url| async move {
+        let began = Instant::now();
+        probe_builder(rpc.chain(), url, head.number.saturating_add(1)).await.map(|()| began.elapsed())
+    });
+    for (url, result) in probed.iter().zip(join_all(probes).await) {
+        let what = format!("builder {url}");
+        match result {
+            Ok(took) => findings.ok(SECTION, what, format!("connects and answers in {} ms", took.as_millis())),
+            Err(RpcError::Transport { cause, .. }) => findings.warn(SECTION, what, cause, FIX),
+            Err(error) => findings.warn(SECTION, what, error.to_string(), FIX),
+        }
+    }
+}
+
+async fn announced(network: &NetworkConfig, chain: &ChainConfig) -> Option<Route> {
+    for node in &chain.rpc {
+        if let Ok(announcement) = Announcement::read(node, chain.contracts?.attestation_center).await {
+            // Clones share what they adopt, which would change the other checks.
+            let network = NetworkConfig { adopted: Default::default(), ..network.clone() };
+            announcement.adopt(&network);
+            return announced_route(&network.adopted);
+        }
+    }
+    None
+}
+
+/// A rehearsal may have a public chain's id and announcement, and must not reach that chain's builders.
+fn may_contact(client: Option<&str>, builder: &str) -> bool {
+    let is_for_development =
+        |client: &str| ["anvil", "hardhat"].iter().any(|name| client.to_lowercase().starts_with(name));
+    let is_loopback = |host: &str| {
+        host == "localhost" || host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok_and(|ip| ip.is_loopback())
+    };
+    !client.is_none_or(is_for_development)
+        || Url::parse(builder).is_ok_and(|url| url.host_str().is_some_and(is_loopback))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_rehearsal_contacts_only_builders_on_this_machine() {
+        for client in [Some("anvil/v1.5.0"), Some("HardhatNetwork/2.22"), None] {
+            assert!(!may_contact(client, "https://builder.example"), "{client:?}");
+            assert!(may_contact(client, "http://127.0.0.1:8000"), "{client:?}");
+        }
+        assert!(may_contact(Some("Geth/v1.17.0"), "https://builder.example"));
+    }
+}

@@ -1,0 +1,40 @@
+//! `doctor`'s checks of what delays a run: the target chain's endpoint, its subscription and the builders. None of them fails.
+
+mod builders;
+mod delay;
+mod subscription;
+
+use ditto_chain::{Head, Rpc};
+use ditto_core::doctor::Findings;
+use ditto_core::doctor::chain::Chains;
+use ditto_protocol::network::NetworkConfig;
+
+use crate::config::SubmissionConfig;
+
+const SECTION: &str = "latency";
+
+/// Runs the checks concurrently. `submission` is `None` for a node that submits nothing.
+pub async fn examine(
+    findings: &mut Findings,
+    network: &NetworkConfig,
+    chains: &Chains,
+    submission: Option<&SubmissionConfig>,
+    head: &Head,
+) {
+    let Some(chain) = chains.get(&network.target_chain) else { return };
+    let Ok(rpc) = Rpc::new(network.target_chain, chain) else { return };
+    let mut of_builders = Findings::default();
+    let (measured, is_subscribed, ()) = tokio::join!(
+        delay::measure(&rpc, head),
+        subscription::examine(findings, network.target_chain, chain),
+        builders::examine(&mut of_builders, &rpc, network, chain, submission, head),
+    );
+    of_builders.list().into_iter().for_each(|finding| findings.take(finding));
+    let lag = network.pin_times(network.target_chain, chain.pin_lag_seconds).announced_lag(u64::MAX);
+    match measured {
+        Ok(measured) => {
+            measured.report(findings, network.slot_seconds, lag, if is_subscribed { 0 } else { chain.poll_ms })
+        }
+        Err(error) => findings.skip(SECTION, "expected delay", error.to_string()),
+    }
+}
