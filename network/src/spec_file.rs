@@ -24,8 +24,13 @@ use crate::{announcement, targets};
 const VAULT_SLOT_MS: u64 = 96_000;
 /// Seconds in which an aggregator's transaction is mined and seen, however short slots are.
 const LEAST_DEADLINE: u64 = 3;
-/// With one-second slots, operations stay valid for as long as with two, and the next rank fits into the same slot.
-const SHORT_SLOTS: &str = "validity_slots = 6\nevent_catch_up_slots = 60\nfallback_delay_ms = 250\n";
+/// On a public chain, operations stay valid for at least this many seconds. A list's operation takes up to twelve if
+/// its block is 2 s late and its endpoint 500 ms away.
+const LEAST_VALIDITY: u64 = 14;
+/// The slots for which operations are valid by default.
+const USUAL_VALIDITY_SLOTS: u64 = 3;
+/// Seconds for which an event can trigger a workflow with `overlap`: several attempts.
+const EVENT_CATCH_UP: u64 = 90;
 const GWEI: u64 = 1_000_000_000;
 /// Governance can raise the vaults' fees to this multiple of their first values.
 const CEILING_FACTOR: u64 = 20;
@@ -51,7 +56,7 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
         "{name} is chain {chain}, but `--node-url` is on chain {found}; change one of them"
     );
     let head = planner.head(chain)?;
-    let text = without_builders_on_forks(planner, template(founding, head.number, head.timestamp))?;
+    let text = adapt_to_node(planner, template(founding, head.number, head.timestamp))?;
     parse(Path::new("the new file"), &text)?;
     if is_for_tests(founding.preset) {
         planner.note("`sets.settle_seconds` is 0, so governance gives no notice; keep only test funds in this network");
@@ -78,11 +83,31 @@ pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
     Ok(["anvil", "hardhat"].iter().any(|name| client.starts_with(name)))
 }
 
+/// Adapts a new file to the target chain's node and its latest block.
+pub(crate) fn adapt_to_node(planner: &mut Planner, text: String) -> Result<String> {
+    let remote = planner.fork(planner.target_chain())?.remote();
+    let has_forked = remote.head.block_access_list_hash.is_some() || remote.storage_price().is_dear();
+    without_builders_on_forks(planner, if has_forked { with_gas_terms(&text) } else { text })
+}
+
+fn with_gas_terms(text: &str) -> String {
+    text.replacen("\n[sets]\n", &format!("\n{GLAMSTERDAM_TERMS}\n[sets]\n"), 1)
+}
+
 /// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
-pub(crate) fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
+fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<String> {
     let is_local = is_local_node(planner)?;
     let commented = "# Unused, because this file was written for a local node.\n# builders = [\"";
     Ok(if is_local { text.replace("builders = [\"", commented) } else { text })
+}
+
+/// The rules that differ from the defaults if three slots are too short for a remote endpoint.
+fn short_slots(slot_seconds: u64) -> String {
+    let validity = LEAST_VALIDITY.div_ceil(slot_seconds);
+    let catch_up = EVENT_CATCH_UP.div_ceil(slot_seconds);
+    // The next rank fits into the same slot.
+    let fallback = if slot_seconds == 1 { "fallback_delay_ms = 250\n" } else { "" };
+    format!("validity_slots = {validity}\nevent_catch_up_slots = {catch_up}\n{fallback}")
 }
 
 pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> String {
@@ -100,12 +125,14 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         _ => (genesis + pin_lag).saturating_sub(slot_seconds),
     };
     let builders = known.map_or(&[][..], |chain| chain.builders);
+    let has_short_slots = USUAL_VALIDITY_SLOTS * slot_seconds < LEAST_VALIDITY && !known.is_some_and(Chain::is_local);
+    let least_deadline = if has_short_slots { LEAST_VALIDITY / 2 } else { LEAST_DEADLINE };
     let numbers = [
         ("first_block", first_block),
         ("genesis", genesis),
         ("chain", preset.chain),
         ("slot_seconds", slot_seconds),
-        ("deadline", (3 * slot_seconds).div_ceil(2).max(LEAST_DEADLINE)),
+        ("deadline", (3 * slot_seconds).div_ceil(2).max(least_deadline)),
         ("set_settles_blocks", preset.set_settles_blocks),
         ("pin_lag", pin_lag),
         ("settle", if is_for_tests(preset) { 0 } else { DAY }),
@@ -121,7 +148,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("founder", founding.founder.to_string()),
         ("aggregator", founding.aggregator.to_string()),
         ("bootstrap", toml::Value::from(founding.bootstrap.clone()).to_string()),
-        ("short_slots", if slot_seconds == 1 { SHORT_SLOTS } else { "" }.to_owned()),
+        ("short_slots", if has_short_slots { short_slots(slot_seconds) } else { String::new() }),
         ("submission", if builders.is_empty() { String::new() } else { submission(builders) }),
         ("name", toml::Value::from(founding.name.as_str()).to_string()),
     ];
@@ -347,6 +374,16 @@ mod tests {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
             assert_eq!((announced.network.later().edition_5_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
+        }
+    }
+
+    #[test]
+    fn a_file_has_gas_terms_only_after_glamsterdam() {
+        let terms = |text: &str| parse(Path::new("file"), text).unwrap().gas_terms;
+        for before in PRESETS.map(text) {
+            assert!(terms(&before).is_none());
+            let after = terms(&with_gas_terms(&before)).unwrap();
+            assert_eq!([after.reserve_base, after.alone, after.base], [170_000, 320_000, 350_000]);
         }
     }
 

@@ -31,8 +31,7 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     let own = crate::layout::Layout::new(new.founder, &new.name, old.network.target_chain, None).address(Kind::Center);
     require!(own != center, "--name", "the preceding network has this founder and name; choose another");
     let deadline = planner.read(deployment.require(Kind::Center)?, AttestationCenter::aggregatorDeadlineCall {})?;
-    let text =
-        crate::spec_file::without_builders_on_forks(planner, template(new, old.first_block.unwrap_or_default(), 0))?;
+    let text = crate::spec_file::adapt_to_node(planner, template(new, old.first_block.unwrap_or_default(), 0))?;
     let now = planner.head(old.network.target_chain)?.timestamp.saturating_mul(1_000);
     let slot = deployment.slots.slot_at_ms(now).unwrap_or_default();
     let begun = |from: Option<u64>| Some(from.map_or(slot, |from| from.min(slot)));

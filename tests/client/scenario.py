@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Founds a network on a development node, runs four workflows before and after Glamsterdam, and lets the model judge them.
 
+It then founds a second network, whose gas terms must fit the fork.
+
 NODE is a command, in which `{port}` stands for its HTTP port on 127.0.0.1. It runs in a temporary directory with an empty
 environment. Its chain needs id 1, a block in every second, the deterministic deployment proxy, ether for the test mnemonic's
 first account, and the fork about six minutes after the start. anvil cannot cross the fork, but runs the rest:
@@ -20,7 +22,7 @@ import subprocess
 import sys
 import tempfile
 import tomllib
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -42,6 +44,9 @@ PATIENCE_SLOTS = 6
 REARMS = 1 << 62
 TRANSFER = "Transfer(address indexed from, address indexed to, uint256 value)"
 OPERATION = "UserOperationEvent(bytes32,address,address,uint256,bool,uint256,uint256)"
+SENDING = ("--key", "founder.key", "--yes")
+DEFAULT_TERMS = [60_000, 8_000, 120_000, 40_000, 150_000]
+GLAMSTERDAM_TERMS = [170_000, 8_000, 320_000, 40_000, 350_000]
 Json = Any
 
 
@@ -137,19 +142,35 @@ def start_node(net: Client, command: list[str]) -> None:
     print(net.rpc("web3_clientVersion"), flush=True)
 
 
-def found(net: Client) -> None:
-    """Follows docs/founders-guide.md."""
-    bootstrap, sending = free_port(), ("--key", "founder.key", "--yes")
+def deploy(net: Client, bootstrap: int, *options: str) -> None:
+    """Writes a network file, and deploys its contracts."""
     keys = ("--founder", net.key("founder.key"), "--aggregator", net.key("submitter.key"))
-    net.run("ditto-network", "init", "--preset", "ethereum", "--bootstrap", f"/ip4/127.0.0.1/tcp/{bootstrap}", *keys)
+    net.run("ditto-network", "init", "--preset", "ethereum", "--bootstrap", f"/ip4/127.0.0.1/tcp/{bootstrap}", *keys, *options)
     # This chain has Ethereum's id, and its transactions must not reach Ethereum's builders.
     file = net.directory / "network.toml"
     file.write_text(file.read_text().replace("\nbuilders = ", "\n# builders = "))
     # `apply` takes the EntryPoint from there.
     (net.directory / "node_modules").symlink_to(ROOT / "node_modules")
-    net.run("ditto-network", "apply", *sending)
+    net.run("ditto-network", "apply", *SENDING)
     net.variables["DITTO_CONTRACT_ADDR"] = net.run("ditto-network", "address")
+    terms = words({"data": net.cast("call", net.variables["DITTO_CONTRACT_ADDR"], "gasTerms()")})
+    assert terms == (GLAMSTERDAM_TERMS if net.has_forked() else DEFAULT_TERMS), f"gas terms: {terms}"
 
+
+def found_another(net: Client) -> None:
+    """Deploys a second network under the chain's present rules."""
+    later = replace(net, directory=net.directory / "later", variables=dict(net.variables))
+    later.directory.mkdir()
+    first = later.variables.pop("DITTO_CONTRACT_ADDR")
+    deploy(later, free_port(), "--name", "later")
+    assert later.variables["DITTO_CONTRACT_ADDR"] != first, "no second network was founded"
+    print("a second network has the right gas terms")
+
+
+def found(net: Client) -> None:
+    """Follows docs/founders-guide.md."""
+    bootstrap = free_port()
+    deploy(net, bootstrap)
     powers = []
     for name in OPERATORS:
         controller, _, _ = (net.key(f"{name}.{kind}") for kind in ("controller", "signer", "consensus"))
@@ -164,7 +185,7 @@ def found(net: Client) -> None:
         net.run("ditto-operator", "register", *config, "--keystore", f"{name}.controller", "--send", "--yes")
         net.run("ditto-operator", "journal", *config, "init")
         powers.append(f"{controller}=100")
-    net.run("ditto-network", "power", *powers, *sending)
+    net.run("ditto-network", "power", *powers, *SENDING)
     net.run("ditto-network", "check")
     net.configure("aggregator", bootstrap, 'keys.submitter.file = "submitter.key"')
     net.start("aggregator", "ditto-aggregator", "run", "--config", "aggregator.toml")
@@ -396,6 +417,7 @@ def serve(net: Client, node: list[str], crosses_fork: bool) -> None:
     exercise(net, "access_lists" if crosses_fork else None)
     (net.directory / "history.log").write_text(history(net, healthy_since))
     print(net.run(judge, "history.log"))
+    found_another(net)
 
 
 def main() -> None:
