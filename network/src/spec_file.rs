@@ -31,6 +31,16 @@ const LEAST_VALIDITY: u64 = 14;
 const USUAL_VALIDITY_SLOTS: u64 = 3;
 /// Seconds for which an event can trigger a workflow with `overlap`: several attempts.
 const EVENT_CATCH_UP: u64 = 90;
+/// The values of docs/contracts.md, for a storage slot that costs 110,020 gas.
+const GLAMSTERDAM_TERMS: &str = "\
+# The gas that a submission reserves. This chain has Glamsterdam's storage prices, so the contract's defaults are too low.
+[gas_terms]
+reserve_base = 170000
+reserve_per_operation = 8000
+alone = 320000
+per_operation = 40000
+base = 350000
+";
 const GWEI: u64 = 1_000_000_000;
 /// Governance can raise the vaults' fees to this multiple of their first values.
 const CEILING_FACTOR: u64 = 20;
