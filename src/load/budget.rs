@@ -38,6 +38,7 @@ impl Budget {
             return checks;
         }
         self.measure_room(context);
+        self.control.allow_waiting(context.slot, context.delay().waiting());
         let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         self.control.quota.open(context.slot, timing, checks, self.offers.agreed(context.slot, &context.set, rule))
     }

@@ -16,6 +16,7 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use crate::load::quota::Quota;
 use crate::load::room::Room;
+use crate::pipeline::delay::OPEN_SLOTS;
 
 /// The outcome of an occurrence that is deferred for lack of time.
 pub const DEFERRED: &str = "put_off";
@@ -32,8 +33,6 @@ const BASE: usize = 16;
 const BASE_BUSY: usize = 5;
 /// This many are in progress even if fewer operations would fill the room, because most runs may have none.
 const MIN_IN_PROGRESS: usize = 8;
-/// Most slots that are remembered.
-const SLOTS: usize = 4;
 
 /// Counts occurrences that are deferred for lack of time.
 pub fn count_deferred(count: usize) {
@@ -77,11 +76,17 @@ struct State {
 struct SlotState {
     room: Arc<Room>,
     proposed: HashSet<Occurrence>,
+    /// The later slots that begin while its runs wait for a remote endpoint.
+    overlap: Slot,
 }
 
 impl State {
+    fn overlap(&self, slot: Slot) -> Slot {
+        self.slots.get(&slot).map_or(0, |of_slot| of_slot.overlap)
+    }
+
     fn slot(&mut self, slot: Slot) -> &mut SlotState {
-        self.slots.retain(|other, _| other.abs_diff(slot) < SLOTS as u64);
+        self.slots.retain(|other, _| other.abs_diff(slot) < OPEN_SLOTS as u64);
         self.slots.entry(slot).or_default()
     }
 }
@@ -106,6 +111,11 @@ impl LoadControl {
         let previous = state.slots.range(..slot).next_back().map(|(_, previous)| previous.room.clone());
         room.follow(&previous.unwrap_or_default(), validity_slots);
         state.slot(slot).room = room;
+    }
+
+    /// Lets a slot's runs wait this long for their endpoint, although later slots begin.
+    pub(super) fn allow_waiting(&self, slot: Slot, time: Duration) {
+        self.state.lock().slot(slot).overlap = time.div_duration_f64(self.slot).ceil() as Slot;
     }
 
     /// Records that a slot's occurrences have arrived. They take precedence over earlier ones.
@@ -163,6 +173,8 @@ impl LoadControl {
         let base = if self.quota.capacity().is_some() { BASE_BUSY } else { BASE };
         let parts = if self.quota.works_ahead(slot) { EARLY_PARTS } else { PARTS };
         let mut state = self.state.lock();
+        // A run that waits for its endpoint needs no processor.
+        let base = base * (1 + state.overlap(slot) as usize);
         let limited = state.slots.get(&slot).filter(|of_slot| !of_slot.proposed.contains(&occurrence));
         let room = limited.map_or(usize::MAX, |of_slot| of_slot.room.operations_left());
         if room == 0 {
@@ -180,9 +192,10 @@ impl LoadControl {
     /// Waits until beginning an occurrence has become useless.
     async fn given_up(&self, slot: Slot, occurrence: Occurrence, useful: Deadline, until: Deadline) {
         let mut newest = self.newest.subscribe();
+        let last = slot + self.state.lock().overlap(slot);
         tokio::select! {
             // The sender lives as long as `self`.
-            _ = newest.wait_for(|newest| *newest > slot) => {}
+            _ = newest.wait_for(|newest| *newest > last) => {}
             () = passed(useful) => {}
         }
         if self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence)) {

@@ -13,6 +13,8 @@ use ditto_protocol::clock::{Slot, SlotClock};
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
+use crate::pipeline::delay::OPEN_SLOTS;
+
 /// Slots in a row in which most of a kind of work must fail. One lost request does not make an operator unready.
 const STREAK: u64 = 3;
 /// Slots without such work after which its failures are forgotten: more than lie between two attempts at a due time.
@@ -94,8 +96,8 @@ impl Failures {
         }
         let mut state = self.0.lock();
         let tally = state.tallies.entry(work).or_default();
-        // Work on the previous slot may finish after this one's has begun.
-        if slot != tally.slot && slot + 1 != tally.slot {
+        // Work on earlier slots may finish after this one's has begun.
+        if !(slot..slot + OPEN_SLOTS as Slot).contains(&tally.slot) {
             *tally = Tally { slot, succeeded: 0, failed: 0, streak: tally.failed_slots(slot) };
         }
         tally.succeeded += succeeded;

@@ -1,6 +1,6 @@
 //! Statistics of the last slots, for `/status` and the log.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -106,6 +106,8 @@ pub struct SlotStats {
     slots: Mutex<BTreeMap<Slot, SlotRecord>>,
     /// The slot that is being prepared. It is not shown before it begins.
     prepared: Mutex<Option<Slot>>,
+    /// The time by which the last plan's deadlines were extended.
+    extension: Mutex<Duration>,
     /// Shows whether there are peers.
     readiness: OnceLock<Readiness>,
     vote: Mutex<Option<(Done, Instant)>>,
@@ -148,6 +150,10 @@ impl SlotStats {
     /// A slot begins: none is only prepared any more.
     pub fn begin(&self) {
         *self.prepared.lock() = None;
+    }
+
+    pub(crate) fn set_extension(&self, extension: Duration) {
+        *self.extension.lock() = extension;
     }
 
     /// Forgets the counts of discarded work.
@@ -351,6 +357,7 @@ async fn over(clock: &SlotClock, slot: Slot) -> Slot {
 /// Logs one line per finished slot: for operators, and for support requests.
 pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: CancellationToken) {
     let mut slot = clock.current().map_or(0, |slot| slot + 1);
+    let mut unlogged = VecDeque::new();
     loop {
         let current = tokio::select! {
             () = stopping.cancelled() => return,
@@ -361,10 +368,26 @@ pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: Cancel
             slot = current;
             continue;
         }
-        let counts = stats.of(slot);
-        let role = stats.role(slot);
-        let SlotCounts { due, simulated, operations, proposed, approved, rejected, abstained, .. } = counts;
-        tracing::info!(slot, role, due, simulated, operations, proposed, approved, rejected, abstained, "slot ended");
+        unlogged.push_back(slot);
+        let in_progress =
+            (stats.extension.lock().as_secs_f64() / clock.schedule().slot_seconds as f64).round() as usize;
+        for slot in unlogged.drain(..unlogged.len().saturating_sub(in_progress)) {
+            let counts = stats.of(slot);
+            let role = stats.role(slot);
+            let SlotCounts { due, simulated, operations, proposed, approved, rejected, abstained, .. } = counts;
+            tracing::info!(
+                slot,
+                role,
+                due,
+                simulated,
+                operations,
+                proposed,
+                approved,
+                rejected,
+                abstained,
+                "slot ended"
+            );
+        }
         // After the machine slept, do not report missed slots; the source of slots does.
         slot = current;
     }

@@ -110,8 +110,8 @@ impl InFlight {
     /// Records the workflows that this operator attempts in an overloaded slot.
     pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
         let attempted = &mut self.known().attempted;
-        // A late result of the previous slot.
-        if attempted.0 == slot + 1 {
+        // A late result of an earlier slot.
+        if (slot + 1..slot + super::delay::OPEN_SLOTS as Slot).contains(&attempted.0) {
             return;
         }
         if attempted.0 != slot {

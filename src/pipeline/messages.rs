@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
@@ -33,6 +33,7 @@ use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
 use crate::load::sponsors::Sponsors;
 use crate::observe::history::Event;
+use crate::pipeline::delay::Delay;
 use crate::pipeline::derived::DerivedCell;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::hints::Hints;
@@ -72,6 +73,10 @@ pub struct SlotContext {
     pub room: Arc<Room>,
     /// The chain reads of the slot's runs.
     pub reads: Arc<SlotReads>,
+    /// The time that the next three deadlines are later than usual.
+    pub extension: Duration,
+    /// The round trip to the target chain's endpoint; zero if that is nearby.
+    pub round_trip: Duration,
     /// The end of the slot. Due occurrences must be found and their code read by then.
     pub end: Deadline,
     /// Work that begins after this time is too late for the last proposal.
@@ -128,6 +133,10 @@ impl SlotContext {
         }
     }
 
+    pub(crate) fn delay(&self) -> Delay {
+        Delay { extension: self.extension, round_trip: self.round_trip }
+    }
+
     /// Whether work on the slot is ahead of time.
     #[must_use]
     pub fn is_early(&self) -> bool {
@@ -152,6 +161,8 @@ impl SlotContext {
             funds: OnceLock::new(),
             room: Arc::default(),
             reads: Arc::new(SlotReads::new(Arc::default(), &[])),
+            extension: Duration::ZERO,
+            round_trip: Duration::ZERO,
             end: Deadline::none(),
             proposed_until: Deadline::none(),
             results_until: Deadline::none(),

@@ -37,7 +37,7 @@
 //! sends it every proposed occurrence that it left out.
 //!
 //! The first three stages begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
-//! until that slot starts ([`crate::pipeline::gate`]).
+//! until that slot starts ([`crate::pipeline::gate`]). Behind a remote endpoint, they work on several slots at once (`delay`).
 //!
 //! Where voting power follows the stake on L1, operators also certify their own successors ([`crate::duties::stake`]):
 //!
@@ -58,6 +58,7 @@
 pub(crate) mod at_pin;
 pub mod attest;
 pub mod build;
+pub(crate) mod delay;
 pub(crate) mod derived;
 pub(crate) mod ending;
 pub mod engines;
@@ -126,7 +127,9 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
         Verify { feeds: feeds.clone(), file, transport: transport.clone(), simulate: waiting, judge: judging },
     );
 
-    pipeline.source("slots", |stopping| plan::slots(clock.clone(), plan, stopping));
+    let network = parts.network.clone();
+    let last_plan_ms = move |slot| delay::last_plan_ms(&network, slot);
+    pipeline.source("slots", |stopping| plan::emit_slots(clock.clone(), last_plan_ms, plan, stopping));
     pipeline.source("slot_log", |stopping| slot_stats::log_slots(stats.clone(), clock.clone(), stopping));
     let ((arrived, arrivals), sent) = (resend::arrivals(), Sent::default());
     pipeline.source("resend", |stopping| resend::resend(sent.clone(), transport.clone(), arrivals, stopping));
@@ -134,9 +137,11 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
 
     let reads = parts.prefetching_reads(&mut pipeline);
     let (unplanned, proposed) = mpsc::channel(plan::PROPOSED_QUEUE);
-    let planning = Arc::new(parts.plan((reads, deps.sets, deps.checks), unplanned, simulate, finish.clone()));
+    let (extended, to_continue) = mpsc::channel(1);
+    let planning = Arc::new(parts.plan((reads, deps.sets, deps.checks), unplanned, extended, simulate, finish.clone()));
     pipeline.io(to_plan, planning.clone());
     pipeline.source("unplanned", |stopping| plan::evaluate_proposed(planning.clone(), proposed, stopping));
+    pipeline.source("extended", |stopping| plan::continue_extended(planning.clone(), to_continue, stopping));
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
     pipeline.io(to_simulate, parts.simulate(deps.sandbox.clone(), finish.clone(), build));
     pipeline.io(to_build, parts.build(deps.sandbox, finish));

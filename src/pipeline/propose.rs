@@ -15,7 +15,7 @@ use ditto_core::telemetry::spans;
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::consent::{Proposal, SigningDomain};
-use ditto_protocol::internal::Surcharge;
+use ditto_protocol::internal::{Surcharge, largest_transaction};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, MAX_BATCHES, MAX_TASKS, ProposedBatch, hash_batches, hash_tasks};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
@@ -26,6 +26,7 @@ use tracing::Instrument;
 
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
 use crate::pipeline::surcharges;
@@ -47,8 +48,6 @@ const FEW_BATCHES: usize = 4;
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
 const TICK_INTERVAL: Duration = Duration::from_millis(100);
-/// Most open slots.
-const SLOTS: usize = 4;
 /// Size of a message without call data, per task and in total: the encodings, rounded up.
 const TASK_BYTES: usize = 320;
 const OBSERVATION_BYTES: usize = 96;
@@ -130,7 +129,8 @@ impl Actor for Propose {
             ProposeInput::Note(Note::Planned { context, due, is_listed, .. }) => {
                 let Some(rank) = context.own_rank else { return "not_performer" };
                 let slot = context.slot;
-                while self.open.len() >= SLOTS {
+                self.open.retain(|_, open| !open.context.results_until.expired());
+                while self.open.len() >= OPEN_SLOTS {
                     self.open.pop_first();
                 }
                 self.open.insert(
@@ -196,8 +196,11 @@ impl Propose {
         let delay = open.rank.saturating_mul(self.network.at(slot).fallback_delay_ms);
         let last_call = CUT_OFF_PERCENT.saturating_add(open.rank.saturating_mul(STEP_PERCENT)).min(LAST_PERCENT);
         let last_call = self.network.slot_seconds.saturating_mul(10).saturating_mul(last_call);
-        let turn = open.completed.map(|at| Duration::from_millis(delay).saturating_sub(at.elapsed()));
-        let late = self.clock.until(slot, last_call);
+        // An earlier rank may need a request more than this operator.
+        let wait =
+            Duration::from_millis(delay) + open.context.round_trip.min(open.context.extension) * open.rank as u32;
+        let turn = open.completed.map(|at| wait.saturating_sub(at.elapsed()));
+        let late = self.clock.until(slot, last_call.saturating_add(open.context.extension.as_millis() as u64));
         turn.map_or(late, |turn| turn.min(late)).max(self.clock.until(slot, delay))
     }
 
@@ -371,7 +374,7 @@ impl Propose {
                 batch.len() >= most
                     || batched + task_batched > most_batched
                     || gas + task_gas > most_gas
-                    || submitted + task_submitted > NetworkConfig::TRANSACTION_BYTES
+                    || submitted + task_submitted > largest_transaction(&rules)
                     || exceeds_fee_cap(gas + task_gas, &task)
                     || bytes + task_bytes > room
             });

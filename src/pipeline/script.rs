@@ -79,7 +79,9 @@ impl DueScript<'_> {
 
     async fn with(&self, input: Input) -> Result<(Report, Observed), Trouble> {
         let Due { workflow, context, code, .. } = self.due;
-        let limits = self.sandbox.limits_of(&input.workflow).times(self.time_factor);
+        let mut limits = self.sandbox.limits_of(&input.workflow).times(self.time_factor);
+        // The limit includes the waits for reads.
+        limits.wall_ms = limits.wall_ms.saturating_add(context.delay().waiting().as_millis() as u64);
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
         let job = Job { code: code.clone(), input, limits, until: context.results_until.instant() };
         let reader = Reader { reads: context.reads.clone(), runtime: Handle::current(), span: Span::current() };

@@ -16,6 +16,7 @@ use ditto_settlement::evidence;
 use ditto_settlement::submit::ContractDeadline;
 use ditto_tx::Signer;
 use ditto_workflow::dry_run::{self, DryRuns};
+use ditto_workflow::internal::Codes;
 use ditto_workflow::reads::{ReadCache, prefetch};
 use ditto_workflow::registry::Registry;
 use ditto_workflow::slot::Chains;
@@ -41,7 +42,7 @@ use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, JudgeInput, Judged, ProposeInput, Simulated, Unplanned};
 use crate::pipeline::plan::due::{IndexOptions, Occurrences, open_index};
-use crate::pipeline::plan::{Ahead, Checks, Delegation, Opener, Plan, Scheduler};
+use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, Plan, Scheduler};
 use crate::pipeline::propose::Propose;
 use crate::pipeline::simulate::{Runs, Simulate};
 use crate::pipeline::values::Deliveries;
@@ -70,6 +71,8 @@ pub(super) struct Wiring {
     workers: Option<Arc<Fleet>>,
     in_flight: Arc<InFlight>,
     engines: Engines,
+    /// The dry runs of the build stage.
+    operations: DryRuns,
 }
 
 impl Wiring {
@@ -106,6 +109,7 @@ impl Wiring {
             workers: deps.workers.clone(),
             in_flight: deps.turns.clone(),
             engines: Engines::with(&config.sandbox.limits),
+            operations: DryRuns::start(&target, deps.contracts, dry_run::BENEFICIARY),
             network,
             target,
             budget,
@@ -151,6 +155,7 @@ impl Wiring {
         &self,
         (reads, sets, checks): (Arc<ReadCache>, SetReader, Checks),
         unplanned: mpsc::Sender<Unplanned>,
+        extended: mpsc::Sender<Begun>,
         simulate: Outbox<Due>,
         finish: Finish,
     ) -> Plan {
@@ -163,13 +168,15 @@ impl Wiring {
         };
         Plan {
             unplanned,
+            extended,
+            codes: Codes::of(&registry),
             workers: self.workers.clone().map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
             contracts,
             domain: self.domain,
             target: target.clone(),
             registry: Mutex::new(registry),
             feeds: feeds.clone(),
-            scheduler: Scheduler::new(config.watchers, network, contracts, chains, stats.clone()),
+            scheduler: Scheduler::new(config.watchers, network, contracts, chains, stats.clone()).into(),
             occurrences: Occurrences::with_index(
                 network.clone(),
                 configs.clone(),
@@ -181,6 +188,7 @@ impl Wiring {
             )
             .with_feeds(feeds.clone()),
             dry_runs: DryRuns::start(target, contracts, dry_run::BENEFICIARY),
+            operations: self.operations.clone(),
             opener: Opener {
                 network: network.clone(),
                 configs,
@@ -220,7 +228,7 @@ impl Wiring {
             contracts: self.contracts,
             domain: self.domain,
             engines: self.engines,
-            dry_runs: DryRuns::start(&self.target, self.contracts, dry_run::BENEFICIARY),
+            dry_runs: self.operations.clone(),
             node: self.target.clone(),
             sandbox,
             costs: self.budget.costs.clone(),

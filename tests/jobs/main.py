@@ -67,7 +67,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--small", action="store_true", help="sizes for a run of a few minutes")
     parser.add_argument("--scale", type=positive, default=1, metavar="N", help="N times the size, within the limits")
     parser.add_argument("--only", action="append", choices=[kind.name for kind in KINDS], help="run this job; repeatable")
-    parser.add_argument("--latency", type=positive, default=0, metavar="MS", help="the operators' round trip to the chains")
+    parser.add_argument("--latency", type=positive, default=0, metavar="MS", help="the nodes' round trip to the chains")
     parser.add_argument("--operators", type=positive, default=4, metavar="N", help="number of operators (default: 4)")
     return parser.parse_args()
 

@@ -142,7 +142,7 @@ class Network(Processes):
         chains = (self.chain, self.other_chain) if self.latency_ms else ()
         delayed = {chain.url: Delay(chain.url, self.latency_ms).url for chain in chains}
         for name in ("aggregator", *self.operators):
-            self.start_node(name, delayed if name in self.operators else {})
+            self.start_node(name, delayed)
         for name in ("aggregator", *self.operators):
             self.wait_for(name, functools.partial(self.is_ready, name))
 

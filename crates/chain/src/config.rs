@@ -24,7 +24,7 @@ pub struct ChainConfig {
     /// Milliseconds between two polls of the chain's head, while a new block may come.
     #[serde(default = "ChainConfig::default_poll")]
     pub poll_ms: u64,
-    /// WebSocket endpoints (ws or wss) whose `newHeads` subscription triggers a poll at once. Default: the URLs of
+    /// WebSocket endpoints (ws or wss) whose `newHeads` subscription announces new blocks. Default: the URLs of
     /// `rpc`, where they accept WebSockets. An empty list disables subscriptions.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "websockets")]
     #[schemars(extend("type" = ["array", "string"]))]

@@ -1,5 +1,7 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
+mod merging;
+mod round_trips;
 mod selection;
 
 use std::num::NonZeroU32;
@@ -13,6 +15,8 @@ use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
+use self::merging::Queue;
+use self::round_trips::RoundTrips;
 pub(super) use self::selection::{batches, next};
 use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
 use super::health::{Aside, Health, PauseReason};
@@ -31,6 +35,9 @@ const OPEN_LONG: Duration = Duration::from_millis(500);
 /// slow by itself. Asking for its head would not show this, because an endpoint that is busy with calls still
 /// returns its head.
 const PROMPT: Duration = Duration::from_millis(250);
+/// From this round trip on, waiting batches are merged. A nearer endpoint answers a slot's batches one by one, which
+/// keeps slow calls apart from the others.
+const MERGING_FROM: Duration = Duration::from_millis(200);
 /// For this long, a wait for the configured rate may explain a delay: about a slot on Ethereum.
 const THROTTLED: Duration = Duration::from_secs(12);
 /// The address whose balance is requested then.
@@ -115,6 +122,9 @@ pub(super) struct Endpoint {
     permits: Semaphore,
     /// One permit fewer, for requests about a block: untrusted calls may be slow, and must not delay head requests.
     of_blocks: Semaphore,
+    /// The batches that wait for one of those, and may share it.
+    queue: Queue,
+    round_trips: RoundTrips,
     /// Most requests per second, and the limiter that counts them.
     pace: Option<(NonZeroU32, DefaultDirectRateLimiter)>,
     /// When a batch last waited for it.
@@ -209,6 +219,8 @@ impl Endpoint {
             response_bytes: limits.response_bytes,
             permits: Semaphore::new(limits.concurrency),
             of_blocks: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
+            queue: Queue::new(limits.batch_bytes),
+            round_trips: RoundTrips::default(),
             pace: NonZeroU32::new(limits.requests_per_second)
                 .map(|requests| (requests, RateLimiter::direct(Quota::per_second(requests)))),
             paced: Mutex::default(),
@@ -285,6 +297,36 @@ impl Endpoint {
     /// Sends requests as soon as the limits allow, and records how the endpoint performs. The replies are in the
     /// order of the requests. A batch that `yields` is cancelled when newer requests are answered first.
     pub(super) async fn send(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
+        if requests.iter().all(|request| request.anchor == Anchor::None) {
+            return self.send_batch(requests, yields).await;
+        }
+        // Behind a distant endpoint, a batch holds its permit mostly while it travels.
+        let may_merge = self.of_blocks.available_permits() == 0
+            && self.round_trip() >= MERGING_FROM
+            && !requests.iter().any(|request| self.slow.knows(request));
+        if may_merge && let Some(replies) = Box::pin(self.send_merged(requests)).await {
+            return Ok(replies);
+        }
+        // The semaphores are never closed.
+        let _permit = self.of_blocks.acquire().await;
+        self.send_batch(requests, yields).await
+    }
+
+    /// Sends requests together with others that wait. After `None`, each caller sends its own.
+    async fn send_merged(&self, requests: &[&Request]) -> Option<Vec<Reply>> {
+        let send = |merged: Vec<Request>| async move {
+            let merged: Vec<&Request> = merged.iter().collect();
+            self.send_batch(&merged, false).await.ok()
+        };
+        self.queue.send(requests, &self.of_blocks, self.most(), send).await
+    }
+
+    /// The time that its quickest recent answer took.
+    pub(super) fn round_trip(&self) -> Duration {
+        self.round_trips.shortest()
+    }
+
+    async fn send_batch(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
         let chain_id = Request { method: "eth_chainId", params: "[]".into(), anchor: Default::default() };
         let mut asked = requests.to_vec();
         let is_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
@@ -299,9 +341,6 @@ impl Endpoint {
         if beside {
             asked.push(&chain_id);
         }
-        // The semaphores are never closed.
-        let of_block = requests.iter().any(|request| request.anchor != Anchor::None);
-        let _block_permit = if of_block { self.of_blocks.acquire().await.ok() } else { None };
         let _permit = self.permits.acquire().await;
         self.keep_pace(asked.len() + usize::from(check && !beside)).await;
         let began = Instant::now();
@@ -326,7 +365,10 @@ impl Endpoint {
         self.meters.seconds.record(began.elapsed().as_secs_f64());
         self.meters.count(self.chain, &asked);
         match &outcome {
-            Ok(_) => self.answered(),
+            Ok(_) => {
+                self.round_trips.record(began.elapsed());
+                self.answered();
+            }
             Err(fault) => self.fault(fault),
         }
         outcome
@@ -367,7 +409,7 @@ impl Endpoint {
     async fn overtaken(&self, block: B256) {
         let balance = Request::new("eth_getBalance", &serde_json::json!([PROBE_ADDRESS, at(block)]));
         loop {
-            tokio::time::sleep(OPEN_LONG).await;
+            tokio::time::sleep(OPEN_LONG + self.round_trip()).await;
             self.keep_pace(1).await;
             let answer = tokio::time::timeout(PROMPT, self.exchange(&[&balance])).await;
             if answer.is_ok_and(|answer| answer.is_ok_and(|replies| matches!(replies.as_slice(), [Reply::Result(_)]))) {

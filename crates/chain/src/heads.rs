@@ -1,31 +1,30 @@
 //! A chain's recent heads, and the pins that follow from them.
 //!
-//! One task polls the head, at once when a [subscription](crate::subscription) reports a block, and keeps the last blocks
-//! of the node's canonical chain. A pin is known as soon as a later block has been seen or, where no two blocks share a
+//! The [`tracker`] keeps the last blocks of the node's canonical chain. A pin is known as soon as a later block has been
+//! seen or, where no two blocks share a
 //! timestamp, as soon as a block has the pin's exact time.
 
-use std::collections::{BTreeMap, HashMap};
+mod poll;
+mod tracker;
+
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::B256;
-use backon::{BackoffBuilder, ExponentialBuilder};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::internal::Chain;
 use parking_lot::Mutex;
-use tokio::sync::{Notify, watch};
+use tokio::sync::{mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
-use crate::behind::lag_pauses;
-use crate::cadence::BlockCadence;
+use self::poll::{KEPT, advance};
+use self::tracker::{Announcements, Tracker};
 pub use crate::head::Head;
 use crate::head::RawHead;
-use crate::stall::{ENOUGH, Stall, next_block, no_block_since};
-use crate::{Anchor, ChainConfig, Request, Rpc, RpcError, subscription};
+use crate::stall::{Stall, next_block, no_block_since};
+use crate::{ChainConfig, Request, Rpc, RpcError, subscription};
 
-/// Longest pause between two polls while no endpoint answers.
-const DOWN: Duration = Duration::from_secs(2);
 /// After our block was outvoted, how long to wait for the other endpoints' block before checking again.
 const OUTVOTED: Duration = Duration::from_millis(100);
 
@@ -35,10 +34,6 @@ const COMING: Duration = Duration::from_secs(30);
 /// On a healthy chain, a block arrives within this many seconds of its timestamp.
 const FRESH_SECONDS: u64 = 3;
 
-/// Blocks that are kept: more than a slot and its lag on any chain, few enough to walk back over in a reorg.
-const KEPT: u64 = 256;
-/// Blocks that are read at the start.
-const GAP: u64 = ENOUGH;
 /// Recent blocks that show whether a local chain makes several in a second.
 const PACE_BLOCKS: u64 = 8;
 
@@ -60,56 +55,16 @@ impl Heads {
     /// Follows the chain's head until `stop`. An outage is reported once, and every poll tries again.
     #[must_use]
     pub fn follow(rpc: Arc<Rpc>, poll: Duration, stop: CancellationToken) -> Self {
-        Self::poll(rpc, poll, Arc::default(), stop)
+        let (_, no_announcements) = mpsc::channel(1);
+        Self::track(rpc, poll, no_announcements, stop)
     }
 
-    fn poll(rpc: Arc<Rpc>, poll: Duration, arrived: Arc<Notify>, stop: CancellationToken) -> Self {
+    fn track(rpc: Arc<Rpc>, poll: Duration, announced: Announcements, stop: CancellationToken) -> Self {
         let (publish, seen) = watch::channel(Arc::new(BTreeMap::new()));
         let came = Arc::new(Mutex::new([None; 2]));
-        let following = Self { rpc: rpc.clone(), seen, came: came.clone(), second: 0 };
-        tokio::spawn(async move {
-            let mut blocks = BTreeMap::new();
-            let longer = ExponentialBuilder::new().with_min_delay(poll).with_max_delay(DOWN.max(poll)).with_jitter();
-            let mut cadence = BlockCadence::default();
-            // Present during an outage.
-            let mut pauses = None;
-            loop {
-                let mut pause = poll;
-                match advance(&rpc, &mut blocks).await {
-                    Ok(changed) => {
-                        if pauses.take().is_some() {
-                            tracing::info!(chain = rpc.chain(), "the node answers again");
-                        }
-                        if changed {
-                            cadence.came(Instant::now());
-                            pause = poll.max(cadence.pause());
-                            let mut came = came.lock();
-                            *came = [came[1], Some(Instant::now())];
-                            drop(came);
-                            if let Some((_, head)) = blocks.last_key_value() {
-                                rpc.follows(head.hash);
-                            }
-                            if publish.send(Arc::new(blocks.clone())).is_err() {
-                                return;
-                            }
-                        }
-                    }
-                    Err(error) => {
-                        if pauses.is_none() {
-                            tracing::warn!(chain = rpc.chain(), %error, "cannot follow the chain; retrying");
-                        }
-                        let pauses = pauses.get_or_insert_with(|| longer.without_max_times().build());
-                        pause = pauses.next().unwrap_or(DOWN);
-                    }
-                }
-                tokio::select! {
-                    () = stop.cancelled() => return,
-                    () = tokio::time::sleep(pause) => {}
-                    () = arrived.notified() => {}
-                }
-            }
-        });
-        following
+        let tracker = Tracker::new(rpc.clone(), announced, publish, came.clone());
+        tokio::spawn(stop.run_until_cancelled_owned(tracker.run(poll)));
+        Self { rpc, seen, came, second: 0 }
     }
 
     #[must_use]
@@ -252,10 +207,17 @@ impl Heads {
 /// As [`Heads::follow`], and with a subscription where an endpoint offers one.
 #[must_use]
 pub fn subscribe_heads(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationToken) -> Heads {
-    let arrived = Arc::<Notify>::default();
-    let subscribing = subscription::follow(rpc.clone(), config.clone(), arrived.clone());
+    let (arrived, announced) = mpsc::channel(subscription::QUEUE);
+    let subscribing = subscription::follow(rpc.clone(), config.clone(), arrived);
     tokio::spawn(stop.clone().run_until_cancelled_owned(subscribing));
-    Heads::poll(rpc, Duration::from_millis(config.poll_ms), arrived, stop)
+    Heads::track(rpc, Duration::from_millis(config.poll_ms), announced, stop)
+}
+
+/// When the newest block arrived. `None` for the first one, which may be of any age.
+#[must_use]
+pub fn head_arrival(heads: &Heads) -> Option<Instant> {
+    let [before, last] = *heads.came.lock();
+    before.and(last)
 }
 
 /// The block that a request returns.
@@ -283,85 +245,4 @@ pub async fn stall(rpc: &Rpc) -> Option<Stall> {
     tokio::time::sleep(next_block(&blocks)).await;
     let moves = advance(rpc, &mut blocks).await.unwrap_or_default();
     (!moves).then_some(stall)
-}
-
-/// Brings `blocks` up to the node's head; returns whether anything changed.
-async fn advance(rpc: &Rpc, blocks: &mut BTreeMap<u64, Head>) -> Result<bool, RpcError> {
-    let latest = latest(rpc, blocks).await?;
-    if blocks.last_key_value().is_some_and(|(_, head)| head.hash == latest.hash) {
-        return Ok(false);
-    }
-    // Keep new blocks only once they link to known ones: a node that fails half-way leaves no hole.
-    let mut fresh = vec![latest];
-    let mut child = latest;
-    let oldest = blocks.first_key_value().map(|(number, _)| *number);
-    let mut new_heads = between(rpc, blocks, &latest).await;
-    let mut linked = false;
-    while (fresh.len() as u64) < KEPT {
-        let Some(number) = child.number.checked_sub(1) else { break };
-        linked = blocks.get(&number).is_some_and(|parent| parent.hash == child.parent);
-        if linked {
-            break;
-        }
-        // At the start, or after a long silence, a few blocks are enough to pin the next slot.
-        let apart = oldest.is_none_or(|oldest| number < oldest);
-        if apart && fresh.len() as u64 >= GAP {
-            break;
-        }
-        child = match new_heads.remove(&child.parent) {
-            Some(parent) => parent,
-            None => {
-                let params = serde_json::json!([child.parent, false]);
-                rpc.ask_for::<RawHead>(Request::new("eth_getBlockByHash", &params).anchored(Anchor::Hash(child.parent)))
-                    .await?
-                    .into()
-            }
-        };
-        fresh.push(child);
-    }
-    if linked {
-        // Blocks above the fork were reorganised away.
-        blocks.split_off(&child.number);
-    } else {
-        blocks.clear();
-    }
-    blocks.extend(fresh.into_iter().map(|head| (head.number, head)));
-    while blocks.len() as u64 > KEPT {
-        blocks.pop_first();
-    }
-    metrics::gauge!("ditto_chain_head_number", "chain" => rpc.chain().to_string()).set(latest.number as f64);
-    metrics::gauge!("ditto_chain_head_timestamp_seconds", "chain" => rpc.chain().to_string())
-        .set(latest.timestamp as f64);
-    Ok(true)
-}
-
-/// The endpoint's head. One below the known head may come from a lagging backend, so it counts only if it persists.
-async fn latest(rpc: &Rpc, blocks: &BTreeMap<u64, Head>) -> Result<Head, RpcError> {
-    let mut pauses = lag_pauses();
-    loop {
-        let request = Request::new("eth_getBlockByNumber", &serde_json::json!(["latest", false]));
-        let head = Head::from(rpc.ask_for::<RawHead>(request).await?);
-        match pauses.next().filter(|_| blocks.last_key_value().is_some_and(|(known, _)| head.number < *known)) {
-            Some(pause) => tokio::time::sleep(pause).await,
-            None => return Ok(head),
-        }
-    }
-}
-
-/// Reads the blocks between the known ones and the latest in one batch: one by one, a distant node would be slower
-/// than a fast chain. Keyed by hash, because only blocks that link to the latest count, whatever a node has at a
-/// number.
-async fn between(rpc: &Rpc, blocks: &BTreeMap<u64, Head>, latest: &Head) -> HashMap<B256, Head> {
-    let missing = match blocks.last_key_value() {
-        Some((newest, _)) => latest.number.saturating_sub(newest.saturating_add(1)).min(KEPT - 1),
-        None => GAP - 1,
-    };
-    // A single block is as fast to read by its hash.
-    if missing < 2 {
-        return HashMap::new();
-    }
-    let asked = (latest.number.saturating_sub(missing)..latest.number).map(Request::block).collect();
-    let answers = rpc.ask_all(asked).await.into_iter();
-    let answers = answers.filter_map(|block| serde_json::from_str::<RawHead>(block.ok()?.get()).ok());
-    answers.map(|block| (block.hash, Head::from(block))).collect()
 }

@@ -20,7 +20,6 @@ mod chain_id_check;
 #[cfg(unix)]
 mod clients;
 mod config;
-#[cfg(unix)]
 mod deployment;
 #[cfg(unix)]
 mod endpoint;
@@ -48,6 +47,7 @@ mod hosted;
 pub mod http;
 mod intent;
 mod jsonrpc;
+mod last_log;
 #[cfg(unix)]
 mod log_reader;
 mod logs;
@@ -69,7 +69,6 @@ mod refused;
 mod registration;
 #[cfg(unix)]
 mod released;
-#[cfg(unix)]
 mod released_code;
 mod request;
 #[cfg(unix)]
@@ -93,18 +92,18 @@ mod wasm_rpc;
 pub use ditto_protocol::contracts::ContractsConfig;
 
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
+pub use deployment::first_block;
 pub use logs::{LogEntry, LogFilter};
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls};
 #[cfg(not(unix))]
-pub use wasm_rpc::Rpc;
+pub use wasm_rpc::{Batcher, Rpc};
 #[cfg(unix)]
 pub use {
     batcher::Batcher,
     clients::Clients,
-    deployment::first_block,
     ditto_protocol::operators::Settling,
     evm::{OwnCalls, Sender, mirror},
     gathering::Gathering,
@@ -123,15 +122,18 @@ pub use {
 pub mod internal {
     pub use crate::hosted::{Host, hosted};
     pub use crate::intent::Intent;
+    pub use crate::last_log::{LastLog, last_log};
     pub use crate::refusals::{in_words as refusal_in_words, of_module as refusal_of_module};
+    pub use crate::released_code::released;
     pub use crate::url::optional_list as optional_urls;
+    #[cfg(not(unix))]
+    pub use crate::wasm_rpc::connect_with;
     #[cfg(unix)]
     pub use crate::{
-        heads::{read_head, subscribe_heads, unconfirmed_pin},
-        log_reader::{LastLog, last_log},
+        heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
         pruning::{has_pruned_logs, require_logs},
         registration::registration,
-        released_code::released,
+        rpc::round_trip,
     };
 }
 

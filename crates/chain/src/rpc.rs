@@ -51,6 +51,12 @@ pub struct Rpc {
     mirrored: Arc<Evm>,
 }
 
+/// The time that a cheap request takes at the endpoint that is asked first.
+#[must_use]
+pub fn round_trip(rpc: &Rpc) -> Duration {
+    next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, |(endpoint, _)| endpoint.round_trip())
+}
+
 impl Rpc {
     /// Creates a client for the chain's endpoints. Sends nothing yet, because they may be down.
     ///

@@ -1,20 +1,23 @@
 //! Subscribes to `newHeads`, so that a new block is read as soon as the node has it.
 //!
-//! A notification only triggers a poll. Its content is ignored, so a subscription that is wrong or silent cannot
-//! change a pin, and costs at most one polling interval.
+//! A notification's header counts only if it matches its hash. Otherwise the block is read by its number.
 
 use std::sync::Arc;
 use std::time::Duration;
 
+use alloy::primitives::U64;
 use alloy::transports::http::reqwest::{StatusCode, Url, header};
 use futures::{SinkExt, StreamExt};
-use tokio::sync::Notify;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::protocol::{Role, WebSocketConfig};
 
-use crate::{ChainConfig, Rpc, RpcUrl, http};
+use crate::head::{Head, RawHead};
+use crate::{ChainConfig, Request, Rpc, RpcUrl, http};
 
 const SUBSCRIBE: &str = r#"{"jsonrpc":"2.0","id":1,"method":"eth_subscribe","params":["newHeads"]}"#;
 /// RFC 6455 wants 16 bytes in base64. They only keep caches from answering, and the subscription's answer shows that too.
@@ -26,7 +29,11 @@ const SILENCE: Duration = Duration::from_secs(60);
 /// The pause before connecting again doubles between these, because many endpoints have no WebSockets at all.
 const FIRST_PAUSE: Duration = Duration::from_secs(1);
 const LONGEST_PAUSE: Duration = Duration::from_secs(300);
-/// Least time between two polls that notifications trigger: a tenth of the fastest chain's block time.
+/// Most notifications that wait. A poll finds the blocks of further ones.
+pub(crate) const QUEUE: usize = 16;
+/// Most announced blocks that are read at once: those of half a second on the fastest chain.
+const CONCURRENT_READS: usize = 3;
+/// Least time between two notifications: a tenth of the fastest chain's block time.
 const SPACING: Duration = Duration::from_millis(20);
 
 /// Why a subscription ended. The URL is not part of it, because it may hold credentials.
@@ -46,8 +53,61 @@ enum Ended {
     Replaced,
 }
 
-/// Notifies `arrived` of every new block, for ever, by the first endpoint that has subscriptions.
-pub(crate) async fn follow(rpc: Arc<Rpc>, config: ChainConfig, arrived: Arc<Notify>) {
+/// What a notification says about its block.
+enum Announced {
+    Header(Head),
+    Number(u64),
+    Nothing,
+}
+
+impl Announced {
+    fn read(rpc: &Rpc, notification: &str) -> Self {
+        #[derive(Deserialize)]
+        struct Notification {
+            params: Params,
+        }
+        #[derive(Deserialize)]
+        struct Params {
+            result: Box<RawValue>,
+        }
+        #[derive(Deserialize)]
+        struct Numbered {
+            number: U64,
+        }
+        let Ok(Notification { params }) = serde_json::from_str(notification) else { return Self::Nothing };
+        rpc.headers.note(&params.result);
+        // The cache holds only headers that match their hashes.
+        let verified = crate::jsonrpc::block_hash(&params.result).and_then(|hash| rpc.headers.get(hash));
+        if let Some(head) = verified.and_then(|header| serde_json::from_str::<RawHead>(header.json.get()).ok()) {
+            return Self::Header(head.into());
+        }
+        serde_json::from_str(params.result.get()).map_or(Self::Nothing, |Numbered { number }| Self::Number(number.to()))
+    }
+
+    async fn head(self, rpc: &Rpc) -> Option<Head> {
+        match self {
+            Self::Header(head) => Some(head),
+            Self::Number(number) => rpc.ask_for::<RawHead>(Request::block(number)).await.ok().map(Head::from),
+            Self::Nothing => None,
+        }
+    }
+}
+
+/// Sends every new block to `heads`, for ever. `None` stands for a block that could not be read.
+pub(crate) async fn follow(rpc: Arc<Rpc>, config: ChainConfig, heads: mpsc::Sender<Option<Head>>) {
+    let (arrived, mut announced) = mpsc::channel::<Announced>(QUEUE);
+    let announced = futures::stream::poll_fn(|task| announced.poll_recv(task));
+    let mut read = announced.map(|block| block.head(&rpc)).buffered(CONCURRENT_READS);
+    let forwarding = async {
+        while let Some(head) = read.next().await
+            && heads.send(head).await.is_ok()
+        {}
+    };
+    tokio::join!(subscribe(&rpc, config, arrived), forwarding);
+}
+
+/// Keeps a subscription at the first endpoint that offers one.
+async fn subscribe(rpc: &Rpc, config: ChainConfig, arrived: mpsc::Sender<Announced>) {
     // A reload may replace the endpoints.
     let current =
         || config.ws.clone().unwrap_or_else(|| rpc.endpoints().iter().map(|one| one.url.as_str().into()).collect());
@@ -57,10 +117,10 @@ pub(crate) async fn follow(rpc: Arc<Rpc>, config: ChainConfig, arrived: Arc<Noti
     let mut pause = FIRST_PAUSE;
     loop {
         for url in &current() {
-            let on_block = || {
+            let on_block = |notification: &str| {
                 subscribed.set(1.0);
                 pause = FIRST_PAUSE;
-                arrived.notify_one();
+                _ = arrived.try_send(Announced::read(rpc, notification));
                 current().contains(url)
             };
             let Err(cause) = listen(url, Duration::from_millis(config.timeout_ms), on_block).await;
@@ -79,7 +139,7 @@ pub(crate) async fn follow(rpc: Arc<Rpc>, config: ChainConfig, arrived: Arc<Noti
 async fn listen(
     url: &RpcUrl,
     patience: Duration,
-    mut on_block: impl FnMut() -> bool,
+    mut on_block: impl FnMut(&str) -> bool,
 ) -> Result<std::convert::Infallible, Ended> {
     let text = url.expose();
     let text = text.strip_prefix("ws").map_or_else(|| text.to_owned(), |rest| format!("http{rest}"));
@@ -108,8 +168,8 @@ async fn listen(
         return Err(Ended::Refused);
     }
     loop {
-        timeout(SILENCE, next_text()).await.ok().flatten().ok_or(Ended::Silent)?;
-        if !on_block() {
+        let notification = timeout(SILENCE, next_text()).await.ok().flatten().ok_or(Ended::Silent)?;
+        if !on_block(&notification) {
             return Err(Ended::Replaced);
         }
         sleep(SPACING).await;

@@ -42,6 +42,8 @@ pub struct Chain {
     pub pyth: Option<Address>,
     /// The gas of a batch besides its operations and the set's members, with the service fee's transfers.
     pub certificate_gas: u64,
+    /// The largest transaction that its sequencer accepts, if that is less than geth's limit.
+    pub transaction_bytes: Option<usize>,
 }
 
 /// The contract that reports a rollup's data fee.
@@ -80,6 +82,7 @@ const ANVIL: Chain = Chain {
     osaka_from: None,
     pyth: None,
     certificate_gas: 275_000,
+    transaction_bytes: None,
 };
 
 // Final after two epochs, 64 to 96 blocks. Single late blocks are replaced several times a day, two in a row once in
@@ -134,6 +137,8 @@ const ARBITRUM: Chain = Chain {
     set_settles_blocks: 7_200,
     confirmations: 8,
     data_price: Some(DataPrice::Arbitrum),
+    // Nitro's `max-tx-data-size`.
+    transaction_bytes: Some(95_000),
     has_full_blooms: false,
     ..ANVIL
 };
@@ -189,7 +194,8 @@ pub const CHAINS: [Chain; 12] = [
     Chain { name: "holesky", id: 17_000, builders: &[], osaka_from: None, pyth: None, ..ETHEREUM },
     Chain {
         pyth: Some(address!("Dd24F84d36BF92C65F92307595335bdFab5Bbd21")),
-        builders: &["https://relay-sepolia.flashbots.net"],
+        // Its builders win too few blocks.
+        builders: &[],
         ..ETHEREUM.like("sepolia", 11_155_111)
     },
     Chain { pyth: Some(address!("A2aa501b19aff244D90cc15a4Cf739D2725B5729")), ..BASE.like("base-sepolia", 84_532) },

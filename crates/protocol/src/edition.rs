@@ -91,6 +91,10 @@ pub struct Rules {
     pub separate_chains: bool,
     /// Arbitrum's data fee is its price per byte, and `preVerificationGas` does not count towards `batch_gas`.
     pub exact_data_fees: bool,
+    /// A late block or a remote endpoint extends a slot's deadlines, within its operations' validity.
+    pub late_plans: bool,
+    /// A batch must fit the target chain's own limit on a transaction's size.
+    pub chain_size_limits: bool,
 }
 
 impl Edition {
@@ -141,6 +145,8 @@ impl Edition {
             slow_finality: fifth,
             separate_chains: fifth,
             exact_data_fees: fifth,
+            late_plans: fifth,
+            chain_size_limits: fifth,
         }
     }
 }

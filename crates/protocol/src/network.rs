@@ -4,6 +4,7 @@
 //! into [`NetworkConfig::id`], whose beginning is part of the name under which peers meet
 //! ([`NetworkConfig::realm`]).
 
+pub(crate) mod batch_bytes;
 pub(crate) mod batch_gas;
 pub(crate) mod changes;
 pub(crate) mod route;
@@ -366,7 +367,7 @@ impl NetworkConfig {
     pub fn fits(&self, tasks: &[Task]) -> bool {
         tasks.len() <= self.batch_tasks
             && batch_gas::gas_excess(self, tasks).is_none()
-            && Self::transaction_bytes(tasks) <= Self::TRANSACTION_BYTES
+            && batch_bytes::fits(self, tasks)
     }
 }
 

@@ -12,6 +12,9 @@
 
 #![warn(unreachable_pub)]
 
+#[cfg(not(unix))]
+#[path = "reads/answer.rs"]
+mod answer;
 pub mod curated;
 #[cfg(unix)]
 pub mod dry_run;
@@ -36,7 +39,19 @@ pub mod watching;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    /// Answers a script's read without a cache.
+    #[cfg(not(unix))]
+    pub async fn answer_read(
+        node: &ditto_chain::Batcher,
+        read: &ditto_sandbox_api::Read,
+        pin: &ditto_protocol::proposal::Pin,
+    ) -> Result<ditto_sandbox_api::ReadAnswer, ditto_chain::RpcError> {
+        crate::answer::ask(node, read, pin).await
+    }
+
     pub use crate::margin::with_margin;
+    #[cfg(unix)]
+    pub use crate::registry::codes::Codes;
     pub use crate::registry::published::finality;
     pub use crate::registry::run_options::RunOptions;
     pub use crate::registry::takeover::{events_start, takeover_of_events, takeover_with_parts};

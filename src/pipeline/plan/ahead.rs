@@ -70,7 +70,7 @@ impl Plan {
         };
         let Some((gate, made)) = self.ahead.enter(slot, &pins) else { return };
         self.stats.prepare(slot);
-        match self.plan_at(slot, (head, pins), gate, end).await {
+        match self.plan_at(slot, (head, pins), gate).await {
             // A void plan has no receiver.
             Ok(context) => drop(made.send(context)),
             Err(error) => tracing::debug!(slot, %error, "no early plan"),

@@ -6,17 +6,22 @@ use std::sync::Arc;
 use ditto_chain::Sender;
 use ditto_core::telemetry::spans;
 use ditto_evm::StateKey;
+use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::{nonce_keys, nonce_slot};
+use ditto_workflow::registry::Workflow;
 use tracing::Instrument;
 
 use super::Plan;
-use super::due::Candidate;
+use super::due::{Candidate, TriggerCheck};
+use super::funds::EarlyFunds;
 use crate::observe::history::Event;
 use crate::pipeline::ending::{Ending, Run};
 use crate::pipeline::messages::{Due, JudgeInput, LocalResult, SlotContext, Trouble};
 
 /// Occurrences whose code is fetched together, while the earlier ones run.
 const NEW_CODES: usize = 64;
+/// Most checks whose runs' state is read before they are known to be due: two batches.
+const FEW_CHECKS: usize = 64;
 
 impl Plan {
     /// Requests the state that these runs' operations will read: each its nonce, and much the same as its account's
@@ -24,24 +29,44 @@ impl Plan {
     pub(super) fn prefetch(&self, due: &[Candidate], context: &SlotContext) {
         // Twice the room, because some are in flight or have nothing to do.
         let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
-        let (due, contracts) = (&due[..most.min(due.len())], self.contracts);
-        let entries = due.iter().flat_map(|Candidate { workflow, occurrence, .. }| {
-            let lane = workflow.lane(*occurrence, context.edition);
+        self.expect(due.iter().take(most).map(|due| (&*due.workflow, due.occurrence)), context);
+    }
+
+    /// Behind a remote endpoint, reads what these checks' runs will need while they are checked. Many checks share the
+    /// later requests anyway, and sleepers are not expected to run.
+    pub(super) fn prefetch_for(&self, checks: &[TriggerCheck], context: &Arc<SlotContext>) -> Option<EarlyFunds> {
+        if context.round_trip.is_zero() || context.unplanned.is_none() {
+            return None;
+        }
+        let awake = checks.iter().filter(|check| !context.hints.is_rechecked(check.workflow.id));
+        if !(1..=FEW_CHECKS).contains(&awake.clone().count()) {
+            return None;
+        }
+        self.expect(awake.clone().map(|check| (&*check.workflow, check.occurrence)), context);
+        let operations = self.operations.clone();
+        let pin = context.head.hash;
+        // The build stage reports an error.
+        tokio::spawn(async move { operations.storage_price(pin).await });
+        let payers = awake.map(|check| check.workflow.payer(context.edition)).collect();
+        Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
+    }
+
+    fn expect<'a>(&self, runs: impl Iterator<Item = (&'a Workflow, Occurrence)> + Clone, context: &SlotContext) {
+        let contracts = self.contracts;
+        let entries = runs.clone().flat_map(|(workflow, occurrence)| {
+            let lane = workflow.lane(occurrence, context.edition);
             let nonce = |key| StateKey::Slot(contracts.entry_point, nonce_slot(workflow.account, key));
             let nonces = nonce_keys(contracts.validator_module, lane).map(nonce);
             nonces.into_iter().chain([StateKey::Account(workflow.account)])
         });
-        let senders = due.iter().map(|due| Sender { account: due.workflow.account, key: due.workflow.session_key });
+        let senders = runs.map(|(workflow, _)| Sender { account: workflow.account, key: workflow.session_key });
         self.target.rpc().expect(context.head.hash, entries);
         self.target.rpc().expect_senders(context.head.hash, senders);
     }
 
     /// Runs with known code do not wait for the others' code.
     pub(super) async fn dispatch(&self, due: Vec<Candidate>, context: &Arc<SlotContext>) {
-        let (known, new): (Vec<_>, Vec<_>) = {
-            let registry = self.registry.lock().await;
-            due.into_iter().partition(|due| registry.has_code(due.workflow.code_hash))
-        };
+        let (known, new): (Vec<_>, Vec<_>) = due.into_iter().partition(|due| self.codes.has(due.workflow.code_hash));
         self.dispatch_part(known, context).await;
         let mut new = new.into_iter();
         while new.len() > 0 {
@@ -56,7 +81,7 @@ impl Plan {
         // A check that used up the slot has reported that. Its code is not late.
         let needs_code = |candidate: &&Candidate| candidate.evidence.is_ok() || !context.end.expired();
         let hashes: HashSet<_> = due.iter().filter(needs_code).map(|candidate| candidate.workflow.code_hash).collect();
-        let codes = self.registry.lock().await.running(&self.target, hashes, pin, context.end).await;
+        let codes = self.codes.running(&self.target, hashes, pin, context.end).await;
         let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
         if let Some((hash, error)) = failed.next() {
             let others = failed.count();

@@ -1,11 +1,14 @@
 //! Finds the payers without funds. Otherwise anybody could let operators simulate workflows for free.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::paymaster::Payer;
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared};
 
 use super::due::Candidate;
 use crate::pipeline::messages::SlotContext;
@@ -13,15 +16,42 @@ use crate::pipeline::messages::SlotContext;
 /// Payers whose funds are read in one call: a tenth of the number that its gas allows.
 pub(super) const PAYERS_PER_CALL: usize = 512;
 
+type Funds = BTreeMap<Payer, U256>;
+
+/// Funds that are read in the background, while their workflows are checked.
+pub(super) struct EarlyFunds {
+    payers: BTreeSet<Payer>,
+    reading: Shared<BoxFuture<'static, Option<Funds>>>,
+}
+
+impl EarlyFunds {
+    pub(super) fn read(
+        node: Batcher,
+        contracts: ContractsConfig,
+        payers: BTreeSet<Payer>,
+        context: Arc<SlotContext>,
+    ) -> Self {
+        let asked = payers.clone();
+        let task = tokio::spawn(async move { read(&node, contracts, asked, &context).await });
+        Self { payers, reading: task.map(|funds| funds.ok().flatten()).boxed().shared() }
+    }
+}
+
 /// Removes and returns the runs whose accounts or paymasters cannot pay for an operation.
 pub(super) async fn unaffordable(
     node: &Batcher,
     contracts: ContractsConfig,
     due: &mut Vec<Candidate>,
+    early: Option<&EarlyFunds>,
     context: &SlotContext,
 ) -> Vec<Candidate> {
     let payer = |candidate: &Candidate| candidate.workflow.payer(context.edition);
-    let Some(funds) = read(node, contracts, due.iter().map(payer).collect(), context).await else { return Vec::new() };
+    let payers: BTreeSet<Payer> = due.iter().map(payer).collect();
+    let funds = match early {
+        Some(early) if !payers.is_empty() && payers.is_subset(&early.payers) => early.reading.clone().await,
+        _ => read(node, contracts, payers, context).await,
+    };
+    let Some(funds) = funds else { return Vec::new() };
     let least = least_prefund(context);
     let unfunded = due.extract_if(.., |due| funds.get(&payer(due)).is_some_and(|funds| *funds < least)).collect();
     // Only the slot's first results set it.
@@ -46,7 +76,7 @@ async fn read(
     contracts: ContractsConfig,
     payers: BTreeSet<Payer>,
     context: &SlotContext,
-) -> Option<BTreeMap<Payer, U256>> {
+) -> Option<Funds> {
     if !context.edition.rules().checks_funds || payers.is_empty() {
         return None;
     }

@@ -19,6 +19,7 @@ mod delegate;
 mod dispatch;
 pub mod due;
 mod early;
+mod extended;
 mod funds;
 mod open;
 mod pins;
@@ -35,9 +36,11 @@ use tokio_util::sync::CancellationToken;
 
 pub use self::stage::Delegation;
 pub use ahead::{Ahead, plan_ahead};
+pub(crate) use extended::continue_extended;
 pub use open::Opener;
 pub use proposed::{PROPOSED_QUEUE, evaluate_proposed};
 pub use sleep::Scheduler;
+pub(crate) use stage::Begun;
 pub use stage::{Checks, Plan, QueuedSlot};
 
 // Released names of two parts of the stage.
@@ -47,6 +50,18 @@ pub use stage::{Plan as Admission, Plan as Finder};
 /// Emits every slot at its start, beginning with the next one. A slot that ends before there is room is
 /// missed. If a clock that was ahead is corrected, the slots follow it back.
 pub async fn slots<T: From<Slot> + Send + 'static>(clock: SlotClock, plan: Outbox<T>, stopping: CancellationToken) {
+    let slot_ms = clock.schedule().slot_seconds.saturating_mul(1_000);
+    emit_slots(clock, move |_| slot_ms, plan, stopping).await;
+}
+
+/// As [`slots`], but a slot is missed only `last_plan_ms` after its start.
+pub(crate) async fn emit_slots<T: From<Slot> + Send + 'static>(
+    clock: SlotClock,
+    last_plan_ms: impl Fn(Slot) -> u64,
+    plan: Outbox<T>,
+    stopping: CancellationToken,
+) {
+    let left = |slot| clock.until(slot, last_plan_ms(slot));
     let mut next = clock.current().map_or(0, |slot| slot + 1);
     loop {
         let current = tokio::select! {
@@ -59,13 +74,13 @@ pub async fn slots<T: From<Slot> + Send + 'static>(clock: SlotClock, plan: Outbo
             continue;
         }
         // After the machine slept, or the clock was set, missed slots are not repeated.
-        if current > next {
+        if current > next && left(next).is_zero() {
             tracing::warn!(from = next, to = current, "missed slots");
             metrics::counter!("ditto_operator_slots_missed_total").increment(current - next);
             next = current;
         }
         metrics::histogram!("ditto_operator_slot_lag_seconds").record(clock.since_ms(next) as f64 / 1000.0);
-        if let Err(Refused::Closed(_)) = plan.send(next.into(), Deadline::at(clock.end_of(next))).await {
+        if let Err(Refused::Closed(_)) = plan.send(next.into(), Deadline::after(left(next))).await {
             return;
         }
         next += 1;

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, ContractsConfig, Head, Heads, RpcError, SetError, SetReader, task_rule};
@@ -27,6 +28,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::at_pin::terms_at;
+use crate::pipeline::delay::Delay;
 use crate::pipeline::messages::SlotContext;
 use crate::slashing_protection::Journal;
 
@@ -42,6 +44,8 @@ pub(super) enum NoPlan {
     NoPin(String),
     #[error("this operator cannot establish the slot's rules: see the check `announcement`")]
     NoRules,
+    #[error("it has ended, and later slots are waiting")]
+    Behind,
     #[error(transparent)]
     Set(#[from] SetError),
     #[error(transparent)]
@@ -97,12 +101,22 @@ pub(super) struct Opened {
 }
 
 impl Opener {
+    /// The delay of a slot whose plan begins now.
+    pub(super) fn delay(&self, slot: Slot) -> Delay {
+        let lateness = Duration::from_millis(self.clock.since_ms(slot));
+        Delay::of(&self.network, slot, lateness, self.round_trip(self.network.target_chain))
+    }
+
+    pub(super) fn round_trip(&self, chain: u64) -> Duration {
+        ditto_chain::internal::round_trip(self.chains[&chain].rpc())
+    }
+
     /// Opens a slot at these pins.
     pub(super) async fn open(
         &self,
         slot: Slot,
         (head, pins): (Head, Vec<Pin>),
-        end: Deadline,
+        delay: Delay,
     ) -> Result<Opened, NoPlan> {
         if !ditto_protocol::internal::knows_rules(&self.network, slot) {
             return Err(NoPlan::NoRules);
@@ -116,7 +130,8 @@ impl Opener {
             )
         };
         // Later, the slot's results are not used, and the next slot must not wait for an endpoint's pause.
-        let timeout = self.clock.until(slot, self.network.slot_seconds * RESULTS_PERMILLE);
+        let timeout =
+            self.clock.until(slot, self.network.slot_seconds * RESULTS_PERMILLE + delay.extension.as_millis() as u64);
         let read = tokio::time::timeout(timeout, reading).await;
         let ((set, before), rule, terms) = read.unwrap_or_else(|_| Err(NoPlan::NoPin(self.why_no_head())))?;
         // Former members stay admitted as long as their earlier votes count.
@@ -128,7 +143,7 @@ impl Opener {
             }
             self.set_changed.notify_one();
         }
-        let context = SlotContext { terms, ..self.context(slot, head, pins, set, &rule, end) };
+        let context = SlotContext { terms, ..self.context(slot, head, pins, set, &rule, delay) };
         measure_power(&context.set, context.own_index);
         Ok(Opened { context, rule })
     }
@@ -139,6 +154,7 @@ impl Opener {
         let attests = context.own_eligibility == Eligibility::Attests
             && self.journal.opens().is_ok_and(|first| first <= slot)
             && !self.network.contradicts(slot);
+        self.stats.set_extension(context.extension);
         self.stats.note(slot, |counts| {
             counts.rank = context.own_rank;
             counts.attests = attests;
@@ -183,12 +199,13 @@ impl Opener {
         pins: Vec<Pin>,
         set: Arc<OperatorSet>,
         rule: &TaskRule,
-        end: Deadline,
+        delay: Delay,
     ) -> SlotContext {
         let ranks = performers(&set, slot, self.network.at(slot).ranks);
         let own_index = set.by_key(&self.own_key).map(|(index, _)| index);
         let slot_ms = self.network.slot_seconds * 1_000;
         let validity = slot_ms * self.network.validity_in(slot);
+        let extended = |ms| Deadline::after(self.clock.until(slot, ms + delay.extension.as_millis() as u64));
         SlotContext {
             slot,
             edition: self.network.edition(slot),
@@ -206,9 +223,11 @@ impl Opener {
             ranks,
             pins,
             set,
-            end,
-            proposed_until: Deadline::after(self.clock.until(slot, slot_ms * LAST_START_PERCENT / 100)),
-            results_until: Deadline::after(self.clock.until(slot, slot_ms + slot_ms / 2)),
+            extension: delay.extension,
+            round_trip: delay.round_trip,
+            end: extended(slot_ms),
+            proposed_until: extended(slot_ms * LAST_START_PERCENT / 100),
+            results_until: extended(slot_ms * RESULTS_PERMILLE / 1_000),
             votes_until: Deadline::after(self.clock.until(slot, validity)),
             early_until: None,
             is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,

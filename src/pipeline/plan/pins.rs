@@ -15,7 +15,7 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
-use ditto_chain::internal::unconfirmed_pin;
+use ditto_chain::internal::{head_arrival, unconfirmed_pin};
 use ditto_chain::{Head, Heads, Rpc, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::reads_chain;
@@ -38,6 +38,12 @@ const SLOW_CHAIN_PERMILLE: u64 = 750;
 const FAIL_OVER_PERMILLE: u64 = 500;
 /// After this part, the chain is assumed to have missed its block. Ethereum's payloads may take half a slot (EIP-7732).
 const MISSED_PERMILLE: u64 = 600;
+/// From the fifth edition on, this much of a slot must also have passed since the last block arrived.
+const OVERDUE_PERMILLE: u64 = 1_150;
+/// The round trips that are allowed for one request.
+const REQUEST_ROUND_TRIPS: u32 = 2;
+/// The same for a contract's first call, which loads its account and code.
+const FIRST_CALL_ROUND_TRIPS: u32 = 6;
 
 impl Opener {
     /// The pins of all chains, and the target chain's with its header.
@@ -84,12 +90,22 @@ impl Opener {
         Ok((head, heads.iter().map(pin).collect()))
     }
 
+    /// Whether a slot has ended and later ones wait. Planning it would only make those late too.
+    pub(super) fn is_behind(&self, slot: Slot) -> bool {
+        let target = self.network.target_chain;
+        let later = slot + self.delay(slot).backlog_slots(self.network.slot_seconds);
+        let head = self.heads.get(&target).and_then(Heads::latest);
+        self.clock.current() >= Some(later) && head.is_some_and(|head| head.timestamp > self.pin_time(target, later))
+    }
+
     /// The pin of a chain that is only read, unless the target chain's workflows would have to wait for it.
     async fn other_pin(&self, chain: u64, heads: &Heads, slot: Slot) -> Option<Head> {
         let at = self.pin_time(chain, slot);
         let until = self.clock.until(slot, self.network.slot_seconds * OTHER_CHAIN_PERMILLE);
         // A plan that begins late still has to ask its endpoints.
         let least = Duration::from_millis(self.network.slot_seconds * PAUSE_PERMILLE);
+        let has_block = heads.latest().is_some_and(|head| head.timestamp > at);
+        let least = if has_block { least + REQUEST_ROUND_TRIPS * self.round_trip(chain) } else { least };
         let mut pin = tokio::time::timeout(until.max(least), heads.pin(at)).await.ok().flatten();
         let previous = self.pin_time(chain, slot.saturating_sub(1));
         if pin.is_none() && heads.latest().is_some_and(|head| head.timestamp > previous) {
@@ -123,6 +139,7 @@ impl Opener {
             let is_recent =
                 self.network.schedule().start_seconds(slot).saturating_sub(before) < self.network.longest_pin_lag();
             if may_be_head && is_recent && heads.latest().is_some_and(|head| head.timestamp == before) {
+                self.wait_until_overdue(heads, slot).await;
                 tracing::info!(slot, "the slot's block has not come; keeping the previous pin");
                 self.assumed_empty.store(slot, Ordering::Relaxed);
                 return pin(before).await;
@@ -134,6 +151,16 @@ impl Opener {
             pin = pin(at) => pin,
             pin = missed => pin,
         }
+    }
+
+    /// An endpoint whose blocks are always late has missed none. So this waits for a slot after its last block.
+    async fn wait_until_overdue(&self, heads: &Heads, slot: Slot) {
+        let Some(arrival) = head_arrival(heads).filter(|_| self.network.edition(slot).rules().late_plans) else {
+            return;
+        };
+        let overdue = Duration::from_millis(self.network.slot_seconds * OVERDUE_PERMILLE);
+        let polling = REQUEST_ROUND_TRIPS * self.round_trip(self.network.target_chain);
+        tokio::time::sleep_until((arrival + overdue + polling).into()).await;
     }
 
     /// Whether the contract refuses a slot's batches once their pin is replaced. The contracts that do so were released
@@ -151,6 +178,7 @@ impl Opener {
             }
         });
         let patience = self.clock.until(slot, self.network.slot_seconds * FAIL_OVER_PERMILLE);
+        let patience = patience.max(FIRST_CALL_ROUND_TRIPS * self.round_trip(self.network.target_chain));
         matches!(tokio::time::timeout(patience, asking).await, Ok(Ok(true)))
     }
 }

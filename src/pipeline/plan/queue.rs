@@ -67,6 +67,7 @@ pub(super) struct RunQueue<'a> {
     /// The runs whose checks have no result yet.
     pending: BTreeMap<Occurrence, Run>,
     results: BoxStream<'a, Checked>,
+    funds: Option<funds::EarlyFunds>,
 }
 
 impl Plan {
@@ -189,6 +190,7 @@ impl<'a> RunQueue<'a> {
         context: &'a Arc<SlotContext>,
     ) -> Self {
         let pending = checks.iter().map(|check| (check.occurrence, check.run())).collect();
+        let funds = plan.prefetch_for(&checks, context);
         let start = |mut checks: Vec<TriggerCheck>, concurrent| {
             plan.order(&mut checks, context);
             let in_time = checks.into_iter().take_while(|_| !context.end.expired() && !context.gate.is_void());
@@ -200,7 +202,14 @@ impl<'a> RunQueue<'a> {
         let heavy = start(checks.extract_if(.., |check| check.is_heavy).collect(), 1);
         let kinds = [Work::Conditions, Work::Events, Work::Schedules]
             .map(|work| start(checks.extract_if(.., |check| check.work() == work).collect(), CONCURRENT));
-        Self { plan, context, source, pending, results: stream::select_all(kinds.into_iter().chain([heavy])).boxed() }
+        Self {
+            plan,
+            context,
+            source,
+            pending,
+            funds,
+            results: stream::select_all(kinds.into_iter().chain([heavy])).boxed(),
+        }
     }
 
     /// Passes on the remaining runs as their checks finish. Results that arrive together stay together, or a slow
@@ -209,6 +218,7 @@ impl<'a> RunQueue<'a> {
         while let Some(checked) = self.results.by_ref().ready_chunks(CONCURRENT).next().await {
             let due = self.screen(checked).await;
             let due = self.admit(due).await;
+            self.plan.prefetch(&due, self.context);
             self.plan.dispatch(due, self.context).await;
         }
         // The slot ended before these checks began.
@@ -237,7 +247,7 @@ impl<'a> RunQueue<'a> {
             context.hints.found_work(&candidate.workflow, Sleep::Trigger);
         }
         plan.stats.due(context.slot, due.iter().filter(|candidate| !candidate.in_flight).count());
-        let unfunded = funds::unaffordable(&plan.target, plan.contracts, &mut due, context).await;
+        let unfunded = funds::unaffordable(&plan.target, plan.contracts, &mut due, self.funds.as_ref(), context).await;
         for (run, ending) in ended.into_iter().chain(unfunded.iter().map(|due| (due.run(), Ending::Unfunded))) {
             self.end(run, ending).await;
         }

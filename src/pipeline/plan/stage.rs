@@ -14,8 +14,10 @@ use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
+use ditto_protocol::quorum::TaskRule;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_workflow::dry_run::DryRuns;
+use ditto_workflow::internal::Codes;
 use ditto_workflow::registry::{Registry, Workflow};
 use futures::future::OptionFuture;
 use futures::{FutureExt, StreamExt, stream};
@@ -37,6 +39,8 @@ use crate::workers::Fleet;
 
 /// Pause before a slot is planned again after an endpoint failed.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
+/// The scheduler's early reads are given up after this many round trips, because schedules do not need them.
+const EARLY_ROUND_TRIPS: u32 = 3;
 /// Slots between two searches for unused code, each of which visits all workflows.
 const CODE_SWEEP_SLOTS: Slot = 1_024;
 
@@ -58,23 +62,35 @@ pub struct Plan {
     pub(crate) target: Batcher,
     pub(crate) opener: Opener,
     pub(crate) registry: Mutex<Registry>,
+    pub(crate) codes: Arc<Codes>,
     pub(crate) feeds: Arc<Feeds>,
-    pub(crate) scheduler: Scheduler,
+    pub(crate) scheduler: Arc<Scheduler>,
     /// Runs scripts on other machines first.
     pub(crate) workers: Option<Delegation>,
     /// Evaluates triggers.
     pub(crate) occurrences: Occurrences,
     /// Asks paymasters for their consent.
     pub(crate) dry_runs: DryRuns,
+    /// The build stage's dry runs, for which the plan prefetches the price of storage.
+    pub(crate) operations: DryRuns,
     pub(crate) budget: Arc<Budget>,
     pub(crate) simulate: Outbox<Due>,
     pub(crate) finish: Finish,
     /// Receives proposed occurrences that are not in their slots' plans.
     pub(crate) unplanned: mpsc::Sender<Unplanned>,
+    /// Receives the plans that may outlast their slots.
+    pub(crate) extended: mpsc::Sender<Begun>,
     /// The plan of the next slot, if it is made early.
     pub(crate) ahead: Ahead,
     pub(crate) checks: Checks,
     pub(crate) stats: Arc<SlotStats>,
+}
+
+/// A slot that is open, and whose turn at the scheduler has come.
+pub(crate) struct Begun {
+    context: Arc<SlotContext>,
+    rule: TaskRule,
+    scheduler: Reserved,
 }
 
 /// A slot that waits for the stage. It counts as missed if the queue drops it, because an earlier plan took too long.
@@ -122,13 +138,18 @@ impl Handler for Plan {
                 self.checks.set.ready();
                 "planned"
             }
+            Err(error @ NoPlan::Behind) => {
+                tracing::info!(slot, %error, "the slot has no plan");
+                self.opener.record_missed(slot);
+                "no_pin"
+            }
             Err(error) => {
                 tracing::warn!(slot, %error, "the slot has no plan");
                 self.opener.record_missed(slot);
                 let check = if matches!(error, NoPlan::Set(_)) { &self.checks.set } else { &self.checks.chain };
                 check.not_ready(error.to_string());
                 match error {
-                    NoPlan::NoPin(_) => "no_pin",
+                    NoPlan::NoPin(_) | NoPlan::Behind => "no_pin",
                     NoPlan::Set(_) => "no_set",
                     NoPlan::Rpc(_) | NoPlan::NoRules => "rpc",
                 }
@@ -170,7 +191,11 @@ impl Plan {
     }
 
     async fn plan(&self, slot: Slot, deadline: Deadline) -> Result<Arc<SlotContext>, NoPlan> {
-        self.plan_at(slot, self.opener.pins(slot, deadline).await?, Default::default(), deadline).await
+        let pins = self.opener.pins(slot, deadline).await?;
+        if self.opener.is_behind(slot) {
+            return Err(NoPlan::Behind);
+        }
+        self.plan_at(slot, pins, Default::default()).await
     }
 
     /// Plans a slot at these pins. After an error, no other stage has been notified.
@@ -179,16 +204,59 @@ impl Plan {
         slot: Slot,
         pins: (Head, Vec<Pin>),
         gate: Arc<Gate>,
-        deadline: Deadline,
     ) -> Result<Arc<SlotContext>, NoPlan> {
         record_step("block_seen", &pins.0);
-        let Opened { context, rule } = self.opener.open(slot, pins, deadline).await?;
-        let (unplanned, early_until) = ((!sits_out(&context)).then(|| self.unplanned.clone()), self.early_until(slot));
+        let (Opened { context, rule }, scheduler) = self.open(slot, pins).await?;
+        let unplanned = (!sits_out(&context)).then(|| self.unplanned.clone());
+        let early_until = self.early_until(slot);
         let sponsors = self.budget.sponsors.clone();
         let context = Arc::new(SlotContext { early_until, gate, unplanned, sponsors, ..context });
-        let scheduler = self.scheduler.reserve().await;
-        self.follow_registry(&scheduler, &context).await?;
+        self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), &context);
         self.opener.record_role(&context);
+        let begun = Begun { context: context.clone(), rule, scheduler };
+        if context.delay().waiting().is_zero() {
+            self.find_runs(begun).await;
+        } else {
+            // It is closed only while the pipeline stops.
+            drop(self.extended.send(begun).await);
+        }
+        Ok(context)
+    }
+
+    /// Opens a slot, and gives the scheduler the workflows at its pin.
+    async fn open(&self, slot: Slot, (head, pins): (Head, Vec<Pin>)) -> Result<(Opened, Reserved), NoPlan> {
+        let mut registry = self.registry.lock().await;
+        let delay = self.opener.delay(slot);
+        let opening = self.opener.open(slot, (head, pins.clone()), delay).boxed();
+        let syncing = self.sync(&mut registry, &head).boxed();
+        let mut reserved = self.scheduler.try_reserve();
+        let opened = if delay.round_trip.is_zero() {
+            let opened = opening.await?;
+            syncing.await?;
+            opened
+        } else {
+            // The scheduler's reads do not depend on these either.
+            let reading = reserved.as_mut().map(|scheduler| {
+                scheduler.read_early(&self.occurrences, slot, &pins, EARLY_ROUND_TRIPS * delay.round_trip).boxed()
+            });
+            let (opened, synced, _) = tokio::join!(opening, syncing, OptionFuture::from(reading));
+            let opened = opened?;
+            synced?;
+            opened
+        };
+        let scheduler = match reserved {
+            Some(scheduler) => scheduler,
+            None => self.scheduler.reserve().await,
+        };
+        scheduler.follow(&mut registry);
+        if slot.is_multiple_of(CODE_SWEEP_SLOTS) {
+            registry.forget_unused_code();
+        }
+        Ok((opened, scheduler))
+    }
+
+    /// Wakes an open slot's workflows, checks them, and passes the due ones on.
+    pub(super) async fn find_runs(&self, Begun { context, rule, scheduler }: Begun) {
         let (sender, mut woken) = mpsc::unbounded_channel();
         let delegating = self.workers.as_ref().filter(|_| context.unplanned.is_some()).map(|workers| {
             let (local, remaining) = mpsc::unbounded_channel();
@@ -204,26 +272,18 @@ impl Plan {
             self.work(woken.boxed().fuse(), &context, &rule).boxed(),
             self.read_funds_of_feeds(&context).boxed(),
         );
-        Ok(context)
     }
 
     /// Applies the publications and cancellations up to the slot's pin. A long synchronisation shows its progress.
-    async fn follow_registry(&self, scheduler: &Reserved<'_>, context: &SlotContext) -> Result<(), RpcError> {
-        let mut registry = self.registry.lock().await;
-        let pin = Pin { chain_id: self.network.target_chain, number: context.head.number, hash: context.head.hash };
+    async fn sync(&self, registry: &mut Registry, head: &Head) -> Result<(), RpcError> {
+        let pin = Pin { chain_id: self.network.target_chain, number: head.number, hash: head.hash };
         let progress = |block: u64| {
             self.checks.chain.not_ready(format!(
                 "nothing is voted on until the workflows are read: up to block {block} of {} so far",
                 pin.number
             ));
         };
-        registry.sync(&self.target, pin, progress).await?;
-        scheduler.follow(&mut registry);
-        self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), context);
-        if context.slot.is_multiple_of(CODE_SWEEP_SLOTS) {
-            registry.forget_unused_code();
-        }
-        Ok(())
+        registry.sync(&self.target, pin, progress).await
     }
 
     /// Tells the store of signed values which payers can pay, for the next few of them.

@@ -109,6 +109,8 @@ impl Fixture {
             own_eligibility: ditto_protocol::committee::Eligibility::Attests,
             reads: Arc::new(SlotReads::new(Arc::new(BTreeMap::new()), &pins)),
             pins,
+            extension: Default::default(),
+            round_trip: Default::default(),
             end: Deadline::none(),
             proposed_until: Deadline::none(),
             early_until: None,

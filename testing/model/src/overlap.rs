@@ -16,7 +16,7 @@ pub(crate) struct Overlapping<'a> {
     history: &'a History,
     version: &'a Version,
     executions: &'a [Execution],
-    /// The slots after the first one that sees its publication, until one sees its cancellation.
+    /// The slots from its first due time, until one sees its cancellation.
     life: Range<u64>,
 }
 
@@ -29,12 +29,9 @@ impl<'a> Overlapping<'a> {
         })?;
         let cancelled = workflow.actions.iter().find(|(_, action)| matches!(action, Action::Cancel));
         let end = cancelled.map_or(u64::MAX, |(time, _)| history.first_showing(*time));
-        Some(Self {
-            history,
-            version,
-            executions: &workflow.executions,
-            life: history.first_showing(published) + 1..end,
-        })
+        // The first slot that sees the publication also sees earlier events.
+        let start = history.first_showing(published) + u64::from(!version.filters.is_empty());
+        Some(Self { history, version, executions: &workflow.executions, life: start..end })
     }
 
     /// Its first violation. Losses are judged in the `healthy` slots.

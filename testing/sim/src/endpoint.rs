@@ -51,16 +51,20 @@ impl World {
             Some(machine) => machine.ask(os::now(), &body) - os::now(),
             None => 0,
         };
-        let there = waits + MS * self.random.within(1, 4);
+        let one_way = MS * self.distance.round_trip_ms / 2;
+        let there = waits + one_way + MS * self.random.within(1, 4);
         self.after(there, move |world| {
-            let view = world.nodes[from].view;
+            let mut view = world.nodes[from].view;
+            if chain != SOURCE {
+                view.behind += world.distance.late_blocks;
+            }
             let Some(asked) = world.chain_of(chain) else { return };
             let response = asked.answer(view, &body);
             for (sender, pins) in std::mem::take(&mut asked.received) {
                 world.checker.sent(sender, pins, &world.chain);
             }
             world.checker.answered(from, &body, &response);
-            let back = MS * world.random.within(1, 4);
+            let back = one_way + MS * world.random.within(1, 4);
             world.after(back, move |world| {
                 // The node may have stopped waiting.
                 drop(answer.send(Ok(response)));

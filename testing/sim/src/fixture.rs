@@ -146,6 +146,7 @@ impl Fixture {
         let network: NetworkConfig = serde_json::from_value(json!({
             "name": "simulated", "target_chain": TARGET, "genesis_seconds": genesis, "slot_seconds": setting.slot_seconds,
             "aggregator": keys[0].1.address(), "set_settles_blocks": 4, "edition_2_from": 0,
+            "validity_slots": setting.validity_slots,
             "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
             "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
             "edition_5_from": age.fifth_edition_after.map_or(0, |after| first_slot + after),
@@ -248,9 +249,8 @@ impl Fixture {
         let (contracts, domain, policy) =
             (self.contracts, self.domain, |session| keccak256(workflows::policy(session)));
         let pin_lag = if id == TARGET { self.chain.pin_lag_seconds } else { self.source_pin_lag };
-        // As the devnet deploys it: half a slot after the slot.
-        let slot = u32::try_from(network.slot_seconds).unwrap_or(u32::MAX);
-        let deadline = slot.saturating_add(slot.div_ceil(2));
+        // As networks are founded: half of the validity.
+        let deadline = u32::try_from((network.validity_slots * network.slot_seconds).div_ceil(2)).unwrap_or(u32::MAX);
         let terms = Terms {
             network,
             contracts,

@@ -10,3 +10,11 @@ pub struct LinkQuality {
     /// How many of a thousand requests an endpoint does not answer.
     pub silence: u64,
 }
+
+/// How far all nodes are from their endpoints. The default is a local node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Distance {
+    pub round_trip_ms: u64,
+    /// The number of the target chain's newest blocks that endpoints do not have yet.
+    pub late_blocks: usize,
+}

@@ -200,6 +200,7 @@ fn kill(at: usize, process: &mut Option<Process>) {
 
 fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     world.link_quality = setting.link_quality;
+    world.distance = setting.distance;
     world.one_node = setting.one_node;
     if let Some(scenario) = setting.full_chain {
         scenario.plan(world);
@@ -296,9 +297,12 @@ impl World {
         let well = executed.iter().filter(|executed| executed.slot > since).count() >= goal.operations;
         // Until then, a pin may not show the story's last step.
         let shown = since + 2 + lag.div_ceil(slot);
-        let owes =
-            || goal.pays_debts && now <= shown + PATIENCE_SLOTS + 1 && (now < shown || self.has_debts(since, now));
-        if if well { owes() } else { now < since + RECOVERY_SLOTS } {
+        let owes = || {
+            goal.pays_debts
+                && now <= shown + self.scaled(PATIENCE_SLOTS) + 1
+                && (now < shown || self.has_debts(since, now))
+        };
+        if if well { owes() } else { now < since + self.scaled(RECOVERY_SLOTS) } {
             self.after(slot * SECOND, move |world| world.await_recovery(since, goal));
             return;
         }
@@ -309,9 +313,9 @@ impl World {
         self.authors.cancel_all(&mut self.chain);
         // The pin of the slot after the next one contains the cancellation, or a later one if pins lag by slots.
         // Until a slot later, results may come and be proposed.
-        self.decided = os::now() + (3 + 2 * (lag / slot)) * slot * SECOND;
-        // Operations that were decided until then are valid for two more slots.
-        self.end = self.decided + 2 * slot * SECOND;
+        self.decided = os::now() + (self.chain.terms.network.validity_slots + 2 * (lag / slot)) * slot * SECOND;
+        // Operations that were decided until then may still be valid.
+        self.end = self.decided + (self.chain.terms.network.validity_slots - 1) * slot * SECOND;
     }
 }
 

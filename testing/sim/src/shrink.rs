@@ -50,7 +50,8 @@ impl Setting {
         lines.sort_by_key(|(ms, _)| *ms);
         let head = format!(
             "{members} operators, {workflows} steady workflows, slots of {slot_seconds} s, blocks of {block_seconds} s, \
-             pin lag {pin_lag} s, finality {finality} s, liars {liars:?}, {age:?}"
+             pin lag {pin_lag} s, finality {finality} s, liars {liars:?}, {age:?}, {:?}",
+            self.distance
         );
         lines.iter().fold(head, |text, (ms, line)| format!("{text}\n{:>9.1} s  {line}", *ms as f64 / 1e3))
     }

@@ -19,7 +19,7 @@ use crate::authors::Authors;
 use crate::chain::{Chain, SOURCE, TARGET, View};
 use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
-use crate::link::LinkQuality;
+use crate::link::{Distance, LinkQuality};
 use crate::machine::Machine;
 use crate::os::{self, Disk, MS, NEVER, SECOND};
 use crate::random::Random;
@@ -107,6 +107,8 @@ pub struct World {
     pub nodes: Vec<Node>,
     /// The quality of the connections.
     pub link_quality: LinkQuality,
+    /// The distance to the endpoints, during the whole run.
+    pub distance: Distance,
     /// Whether all operators ask the first one's chain node.
     pub one_node: bool,
     /// The source of random numbers.
@@ -150,6 +152,14 @@ pub fn with<R>(act: impl FnOnce(&mut World) -> R) -> R {
 }
 
 impl World {
+    /// As many periods between attempts as these slots are with the default validity.
+    #[must_use]
+    pub fn scaled(&self, slots: u64) -> u64 {
+        let network = &self.chain.terms.network;
+        let usual_period = network.attempt_every() - network.validity_slots + crate::plan::VALIDITY_SLOTS;
+        slots * network.attempt_every() / usual_period
+    }
+
     /// Creates a world without events.
     #[must_use]
     pub fn new(
@@ -169,6 +179,7 @@ impl World {
             source_outage: 0,
             nodes,
             link_quality,
+            distance: Distance::default(),
             one_node: false,
             random,
             checker,

@@ -118,13 +118,21 @@ impl Recent {
             drop_superseded(&mut keys, pin);
         }
         let likely = |read: &Read| read.last + 1 >= pin || (read.again && read.last + IDLE >= pin);
-        let (mut fetched, mut guessed) = (Vec::new(), Vec::new());
+        let mut fetched = Vec::new();
+        let mut guessed = Vec::new();
+        // A workflow that has just acted often acts again, and its state then saves a round trip.
+        let mut of_operations = Vec::new();
         for (key, read) in keys.iter() {
             if read.is_regular(pin) {
                 fetched.push((read.last, *key));
             } else if likely(read) && guessed.len() <= GUESSED {
                 guessed.push((read.last, *key));
+            } else if read.is_dry_run && read.last + IDLE >= pin && of_operations.len() <= GUESSED {
+                of_operations.push((read.last, *key));
             }
+        }
+        if guessed.len() + of_operations.len() <= GUESSED {
+            fetched.extend(of_operations);
         }
         if guessed.len() <= GUESSED {
             fetched.extend(guessed);

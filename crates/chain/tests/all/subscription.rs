@@ -62,3 +62,42 @@ async fn only_a_chain_with_unique_timestamps_has_pins_without_a_successor() {
         stop.cancel();
     }
 }
+
+/// Follows one node, with the subscription of another that has the same first block.
+async fn two_nodes(poll_ms: u64) -> (Heads, [Arc<Rpc>; 2], impl Sized) {
+    let nodes = [(); 2].map(|()| Anvil::start("--no-mining --timestamp 1000"));
+    let [polled, announcing] = nodes.each_ref().map(|node| ChainConfig::new(vec![node.url.as_str().into()]));
+    let config = ChainConfig { poll_ms, ws: Some(announcing.rpc.clone()), ..polled.clone() };
+    let stop = CancellationToken::new();
+    let mut heads = ditto_chain::internal::subscribe_heads(rpc(&config), &config, stop.clone());
+    assert!(heads.changed().await);
+    (heads, [rpc(&polled), rpc(&announcing)], (nodes, stop.drop_guard()))
+}
+
+/// Announces a first block until the subscription has delivered one.
+async fn announce_first_block(heads: &Heads, node: &Rpc) {
+    let mut seen = heads.clone();
+    let has_arrived = async || {
+        mine(node, 2_000).await;
+        let has_changed = tokio::time::timeout(Duration::from_secs(1), seen.changed()).await.is_ok();
+        node.ask(Request::new("anvil_rollback", &json!([1]))).await.unwrap();
+        has_changed
+    };
+    eventually("the announced block arrives", has_arrived).await;
+}
+
+#[tokio::test]
+async fn an_announced_header_needs_no_request() {
+    let (heads, [_, announcing], _running) = two_nodes(3_600_000).await;
+    announce_first_block(&heads, &announcing).await;
+    assert_eq!(heads.latest().map(|head| (head.number, head.timestamp)), Some((1, 2_000)));
+}
+
+#[tokio::test]
+async fn a_poll_replaces_an_announced_fork() {
+    let (heads, [polled, announcing], _running) = two_nodes(50).await;
+    announce_first_block(&heads, &announcing).await;
+    mine(&polled, 3_000).await;
+    eventually("the polled block is the head", async || heads.latest().is_some_and(|head| head.timestamp == 3_000))
+        .await;
+}

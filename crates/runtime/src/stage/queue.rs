@@ -84,13 +84,10 @@ impl<T> Outbox<T> {
         self.queue.meter.offered();
         match self.now(item, deadline) {
             Err(Refused::Full(item)) if self.queue.overflow == Overflow::Wait => {
-                let acquired = match deadline.instant() {
-                    None => self.queue.room.acquire().await,
-                    Some(at) => match tokio::time::timeout_at(at.into(), self.queue.room.acquire()).await {
-                        Ok(acquired) => acquired,
-                        Err(_elapsed) => return self.refuse(Refused::Expired(item)),
-                    },
-                };
+                let waiting = WaitingSender(&self.queue.meter);
+                let acquired = deadline.within(self.queue.room.acquire()).await;
+                std::mem::forget(waiting);
+                let Some(acquired) = acquired else { return self.refuse(Refused::Expired(item)) };
                 let Ok(permit) = acquired else { return self.refuse(Refused::Closed(item)) };
                 permit.forget();
                 self.put(item, deadline).or_else(|refused| self.refuse(refused))
@@ -199,6 +196,15 @@ impl<T> Outbox<T> {
             Refused::Closed(_) => DropReason::Closed,
         });
         Err(refused)
+    }
+}
+
+/// Counts the item of a sender that is cancelled while it waits for room.
+struct WaitingSender<'a>(&'a Meter);
+
+impl Drop for WaitingSender<'_> {
+    fn drop(&mut self) {
+        self.0.dropped(DropReason::Closed);
     }
 }
 

@@ -53,8 +53,8 @@ impl<Q, A> PendingQuery<Q, A> {
     }
 }
 
-/// Sends questions that are answered together with others. Dropping it ends the task.
-#[derive(Debug)]
+/// Sends questions that are answered together with others. Dropping the last clone ends the task.
+#[derive(Clone, Debug)]
 pub(super) struct Coalescer<Q, A> {
     chain: u64,
     queue: mpsc::Sender<PendingQuery<Q, A>>,

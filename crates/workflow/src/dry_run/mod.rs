@@ -65,7 +65,7 @@ impl Weigh for DryRun::Certified {
 type Answered<A> = (A, Option<GasProfile>);
 
 /// Dry-runs operations on one chain.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct DryRuns {
     module: Address,
     standings: Coalescer<DryRun::Question, Answered<DryRun::Standing>>,

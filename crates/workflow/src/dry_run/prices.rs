@@ -1,10 +1,15 @@
 //! The price of storage at a slot's pin, read once for all operations of the slot.
 
+use std::collections::VecDeque;
+
 use alloy::primitives::B256;
 use ditto_chain::{Batcher, RpcError, StoragePrice};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
+
+/// Behind a remote endpoint, work at several pins is in progress.
+const BLOCKS: usize = 16;
 
 type Asked = Shared<BoxFuture<'static, Result<StoragePrice, RpcError>>>;
 
@@ -12,8 +17,8 @@ type Asked = Shared<BoxFuture<'static, Result<StoragePrice, RpcError>>>;
 #[derive(Debug)]
 pub(super) struct Prices {
     pub node: Batcher,
-    /// The last block and its price.
-    last: Mutex<Option<(B256, Asked)>>,
+    /// The last blocks and their prices, the newest first.
+    last: Mutex<VecDeque<(B256, Asked)>>,
 }
 
 impl Prices {
@@ -25,13 +30,14 @@ impl Prices {
     pub(super) async fn at(&self, block: B256) -> Result<StoragePrice, RpcError> {
         let asked = {
             let mut last = self.last.lock();
-            let known = last.as_ref().filter(|(of, asked)| *of == block && !matches!(asked.peek(), Some(Err(_))));
+            let known = last.iter().find(|(of, asked)| *of == block && !matches!(asked.peek(), Some(Err(_))));
             match known {
                 Some((_, asked)) => asked.clone(),
                 None => {
                     let node = self.node.clone();
                     let asked = async move { node.storage_price(block).await }.boxed().shared();
-                    *last = Some((block, asked.clone()));
+                    last.truncate(BLOCKS - 1);
+                    last.push_front((block, asked.clone()));
                     asked
                 }
             }

@@ -11,7 +11,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, isCancelledCall};
 use ditto_chain::{Batcher, Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
-use futures::future::{join, try_join_all};
+use futures::future::{try_join, try_join_all};
 
 use super::Registry;
 use super::published::Change;
@@ -66,49 +66,80 @@ pub(super) async fn published_count(node: &Batcher, registry: Address, block: B2
     countCall::abi_decode_returns(&returned).map_err(|error| shape(error.to_string()))
 }
 
+/// The contract's state at a pin, as far as one check needs it.
+pub(super) struct Sample {
+    ids: Vec<WorkflowId>,
+    count: u64,
+    has_cancelled: bool,
+}
+
+impl Sample {
+    pub(super) async fn read(
+        node: &Batcher,
+        registry: Address,
+        ids: Vec<WorkflowId>,
+        pin: BlockNumHash,
+    ) -> Result<Self, RpcError> {
+        let (count, cancelled) =
+            try_join(published_count(node, registry, pin.hash), cancelled(node, registry, &ids, pin)).await?;
+        Ok(Self { ids, count, has_cancelled: !cancelled.is_empty() })
+    }
+}
+
+/// Those of these workflows that the contract shows as cancelled.
+async fn cancelled(
+    node: &Batcher,
+    registry: Address,
+    ids: &[WorkflowId],
+    pin: BlockNumHash,
+) -> Result<Vec<WorkflowId>, RpcError> {
+    let calls: Vec<isCancelledCall> = ids.iter().map(|id| isCancelledCall { id: *id }).collect();
+    let answers = try_join_all(calls.iter().map(|call| node.call(registry, call, pin.hash, None))).await?;
+    Ok(ids.iter().zip(answers).filter_map(|(id, is_cancelled)| is_cancelled.then_some(*id)).collect())
+}
+
 impl Registry {
-    /// Runs the checks that are due, and repairs the state.
-    pub(super) async fn verify(&mut self, node: &Batcher, pin: BlockNumHash) -> Result<(), RpcError> {
+    /// The workflows that the next check covers.
+    pub(super) fn next_sample(&self) -> Vec<WorkflowId> {
+        let unchecked = if self.audit.is_due { self.published.len() } else { self.audit.unchecked };
+        self.published.ids_after(self.audit.cursor).take(unchecked.min(SAMPLE)).collect()
+    }
+
+    /// Runs the checks that are due, and repairs the state. `early` was read together with the events.
+    pub(super) async fn verify(
+        &mut self,
+        node: &Batcher,
+        pin: BlockNumHash,
+        early: Option<Sample>,
+    ) -> Result<(), RpcError> {
         self.search(node.rpc(), pin).await?;
         if self.audit.is_due {
             self.audit.unchecked = self.published.len();
         }
-        let rotation = self.published.ids_after(self.audit.cursor);
-        let sample: Vec<WorkflowId> = rotation.take(self.audit.unchecked.min(SAMPLE)).collect();
-        let count = async {
-            match self.audit.is_due {
-                true => published_count(node, self.address, pin.hash).await,
-                false => Ok(self.published.count()),
+        let ids = self.next_sample();
+        let sample = match early {
+            Some(early) if early.ids == ids => early,
+            _ if self.audit.is_due => Sample::read(node, self.address, ids, pin).await?,
+            _ => {
+                let has_cancelled = !cancelled(node, self.address, &ids, pin).await?.is_empty();
+                Sample { ids, count: self.published.count(), has_cancelled }
             }
         };
-        let (count, cancelled) = join(count, self.cancelled(node, &sample, pin)).await;
-        self.match_count(node.rpc(), count?, pin).await?;
-        if !cancelled?.is_empty() {
+        self.match_count(node.rpc(), sample.count, pin).await?;
+        if sample.has_cancelled {
             // One missing event suggests more, so check all workflows now.
             let all: Vec<WorkflowId> = self.published.ids_after(0).collect();
-            let mut cancelled = Vec::new();
+            let mut missed = Vec::new();
             for some in all.chunks(node.rpc().batch()) {
-                cancelled.extend(self.cancelled(node, some, pin).await?);
+                missed.extend(cancelled(node, self.address, some, pin).await?);
             }
-            tracing::warn!(workflows = cancelled.len(), "the endpoint's logs left out cancellations; applying them");
-            cancelled.into_iter().for_each(|id| self.apply(pin.number, Change::Cancelled(id), &Bytes::new()));
+            tracing::warn!(workflows = missed.len(), "the endpoint's logs left out cancellations; applying them");
+            missed.into_iter().for_each(|id| self.apply(pin.number, Change::Cancelled(id), &Bytes::new()));
         }
         self.audit.is_due = false;
         self.audit.unchecked = self.audit.unchecked.saturating_sub(SAMPLE);
-        self.audit.cursor = sample.last().copied().unwrap_or(self.audit.cursor);
+        self.audit.cursor = sample.ids.last().copied().unwrap_or(self.audit.cursor);
         Ok(())
-    }
-
-    /// Those of these workflows that the contract shows as cancelled.
-    async fn cancelled(
-        &self,
-        node: &Batcher,
-        ids: &[WorkflowId],
-        pin: BlockNumHash,
-    ) -> Result<Vec<WorkflowId>, RpcError> {
-        let calls: Vec<isCancelledCall> = ids.iter().map(|id| isCancelledCall { id: *id }).collect();
-        let answers = try_join_all(calls.iter().map(|call| node.call(self.address, call, pin.hash, None))).await?;
-        Ok(ids.iter().zip(answers).filter_map(|(id, is_cancelled)| is_cancelled.then_some(*id)).collect())
     }
 
     /// Searches for missing publications: in the newest blocks, and then in all since the last known publication.

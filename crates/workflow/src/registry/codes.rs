@@ -8,6 +8,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::{Batcher, RpcError};
 use ditto_runtime::stage::Deadline;
 use futures::StreamExt;
+use parking_lot::Mutex;
 
 use super::Registry;
 
@@ -32,18 +33,39 @@ pub enum CodeError {
     Late,
 }
 
-impl Registry {
-    /// The code of these hashes, each fetched once and checked. A code that cannot be fetched, or not before
-    /// `until`, is an error of that code alone.
-    pub async fn codes(
-        &mut self,
+/// A registry's code. It is apart from the registry, so that fetching code and reading events do not wait for each other.
+pub struct Codes {
+    pub(super) registry: Address,
+    known: Mutex<HashMap<B256, Arc<[u8]>>>,
+    /// The code last in force for workflows that follow a curator, by their own code hash.
+    pub(super) followed: Mutex<HashMap<B256, B256>>,
+}
+
+impl Codes {
+    pub(super) fn new(registry: Address) -> Self {
+        Self { registry, known: Mutex::default(), followed: Mutex::default() }
+    }
+
+    #[must_use]
+    pub fn of(registry: &Registry) -> Arc<Self> {
+        registry.codes.clone()
+    }
+
+    /// Whether this code needs no request.
+    #[must_use]
+    pub fn has(&self, hash: B256) -> bool {
+        self.known.lock().contains_key(&hash)
+    }
+
+    pub(super) async fn fetch(
+        &self,
         node: &Batcher,
         hashes: HashSet<B256>,
         block: B256,
         until: Deadline,
     ) -> HashMap<B256, Result<Arc<[u8]>, CodeError>> {
-        let (known, missing): (Vec<_>, Vec<_>) = hashes.into_iter().partition(|hash| self.codes.contains_key(hash));
-        let address = self.address;
+        let (known, missing): (Vec<_>, Vec<_>) = hashes.into_iter().partition(|hash| self.has(*hash));
+        let address = self.registry;
         let fetched: Vec<_> = futures::stream::iter(missing)
             .map(|hash| async move {
                 // After the deadline, do not load the endpoint, which must answer the next slot's requests.
@@ -56,23 +78,39 @@ impl Registry {
             .buffer_unordered(CODES)
             .collect()
             .await;
-        self.codes.extend(fetched.iter().filter_map(|(hash, code)| Some((*hash, code.as_ref().ok()?.clone()))));
-        let known = known.into_iter().filter_map(|hash| Some((hash, Ok(self.codes.get(&hash)?.clone()))));
+        let mut codes = self.known.lock();
+        codes.extend(fetched.iter().filter_map(|(hash, code)| Some((*hash, code.as_ref().ok()?.clone()))));
+        let known = known.into_iter().filter_map(|hash| Some((hash, Ok(codes.get(&hash)?.clone()))));
         known.chain(fetched).collect()
+    }
+}
+
+impl Registry {
+    /// The code of these hashes, each fetched once and checked. A code that cannot be fetched, or not before
+    /// `until`, is an error of that code alone.
+    pub async fn codes(
+        &mut self,
+        node: &Batcher,
+        hashes: HashSet<B256>,
+        block: B256,
+        until: Deadline,
+    ) -> HashMap<B256, Result<Arc<[u8]>, CodeError>> {
+        self.codes.fetch(node, hashes, block, until).await
     }
 
     /// Whether [`Self::codes`] needs no request for this hash.
     #[must_use]
     pub fn has_code(&self, hash: B256) -> bool {
-        self.codes.contains_key(&hash)
+        self.codes.has(hash)
     }
 
     /// Drops code that no published workflow uses.
     pub fn forget_unused_code(&mut self) {
         let mut used: HashSet<_> = self.published.workflows().map(|workflow| workflow.code_hash).collect();
-        self.followed.retain(|hash, _| used.contains(hash));
-        used.extend(self.followed.values());
-        self.codes.retain(|hash, _| used.contains(hash));
+        let mut followed = self.codes.followed.lock();
+        followed.retain(|hash, _| used.contains(hash));
+        used.extend(followed.values());
+        self.codes.known.lock().retain(|hash, _| used.contains(hash));
     }
 }
 

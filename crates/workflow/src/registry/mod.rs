@@ -8,7 +8,7 @@
 #[cfg(unix)]
 mod audit;
 #[cfg(unix)]
-mod codes;
+pub(crate) mod codes;
 pub mod crossing;
 mod crossing_option;
 pub mod declared;
@@ -30,12 +30,8 @@ pub mod triggers;
 
 #[cfg(unix)]
 use {
-    alloy::primitives::{Address, B256},
-    audit::Audit,
-    ditto_chain::LogPager,
-    ditto_protocol::task::WorkflowId,
-    published::Published,
-    std::{collections::HashMap, sync::Arc},
+    alloy::primitives::Address, audit::Audit, ditto_chain::LogPager, ditto_protocol::task::WorkflowId,
+    published::Published, std::sync::Arc,
 };
 
 pub use declared::{DeclaredError, declared_calls};
@@ -58,9 +54,7 @@ pub struct Registry {
     audit: Audit,
     published: Published,
     store: Option<store::EventStore>,
-    codes: HashMap<B256, Arc<[u8]>>,
-    /// The code last in force for workflows that follow a curator, by their own code hash.
-    followed: HashMap<B256, B256>,
+    codes: Arc<codes::Codes>,
 }
 
 #[cfg(unix)]
@@ -75,8 +69,7 @@ impl Registry {
             audit: Audit::default(),
             published: Published::default(),
             store: None,
-            codes: HashMap::new(),
-            followed: HashMap::new(),
+            codes: Arc::new(codes::Codes::new(address)),
         }
     }
 

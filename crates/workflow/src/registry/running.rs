@@ -9,6 +9,7 @@ use ditto_protocol::network::Edition;
 use ditto_runtime::stage::Deadline;
 use futures::future::join_all;
 
+use super::codes::Codes;
 use super::{CodeError, Registry};
 use crate::curated::{self, Follow, InForce};
 
@@ -30,8 +31,21 @@ impl Registry {
         (pin, edition): (&Head, Edition),
         until: Deadline,
     ) -> HashMap<B256, Result<Code, CodeError>> {
-        let own = self.codes(node, hashes, pin.hash, until).await;
-        let registry = self.address;
+        self.codes.running(node, hashes, (pin, edition), until).await
+    }
+}
+
+impl Codes {
+    /// As [`Registry::running`].
+    pub async fn running(
+        &self,
+        node: &Batcher,
+        hashes: HashSet<B256>,
+        (pin, edition): (&Head, Edition),
+        until: Deadline,
+    ) -> HashMap<B256, Result<Code, CodeError>> {
+        let own = self.fetch(node, hashes, pin.hash, until).await;
+        let registry = self.registry;
         let follows = own.iter().filter(|_| edition.rules().curators).filter_map(|(hash, code)| {
             let follow = Follow::read(code.as_ref().ok()?)?;
             Some(async move {
@@ -43,8 +57,8 @@ impl Registry {
         let in_force =
             versions.iter().filter_map(|(hash, version)| Some((*hash, version.as_ref().ok()?.as_ref()?.code)));
         let in_force: HashMap<B256, B256> = in_force.collect();
-        let curated = self.codes(node, in_force.values().copied().collect(), pin.hash, until).await;
-        self.followed.extend(in_force);
+        let curated = self.fetch(node, in_force.values().copied().collect(), pin.hash, until).await;
+        self.followed.lock().extend(in_force);
         let running = |(hash, code): (B256, Result<Arc<[u8]>, CodeError>)| {
             let own = code.map(|bytes| Code { hash, bytes });
             let running = match versions.get(&hash) {

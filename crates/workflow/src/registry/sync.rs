@@ -9,13 +9,17 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
 use ditto_chain::{Anchor, Batcher, LogFilter, Request, Rpc, RpcError};
 use ditto_protocol::proposal::Pin;
+use futures::future::{OptionFuture, join};
 use serde::Deserialize;
 
 use super::Registry;
+use super::audit::Sample;
 use super::published::Change;
 
 /// Rewinds per sync before it fails: to the oldest checkpoint, and to the beginning.
 const REWINDS: u32 = 2;
+/// The blocks of a few slots on the fastest chain.
+const RECENT_BLOCKS: u64 = 32;
 
 /// The events that change the set of published workflows.
 const EVENTS: [B256; 2] = [WorkflowPublished::SIGNATURE_HASH, WorkflowCancelled::SIGNATURE_HASH];
@@ -35,12 +39,18 @@ impl Registry {
             // `first_block` may be wrong.
             self.audit.schedule();
         }
+        let mut early = None;
         while from <= pin.number {
             let last = if rpc.headers_exclude(pin, &self.filter(from, pin)) && self.published.synced().is_some() {
                 pin
             } else {
                 self.audit.schedule();
-                self.apply_page(rpc, from, pin).await?
+                // The newest blocks rarely have events, so their check need not wait for them.
+                let is_recent = self.published.synced().is_some() && pin.number - from < RECENT_BLOCKS;
+                let sample = is_recent.then(|| Sample::read(node, self.address, self.next_sample(), pin));
+                let (last, sample) = join(self.apply_page(rpc, from, pin), OptionFuture::from(sample)).await;
+                early = sample.and_then(Result::ok);
+                last?
             };
             self.published.reached(last.number, last.hash);
             self.save().await;
@@ -49,7 +59,7 @@ impl Registry {
             }
             from = last.number + 1;
         }
-        self.verify(node, pin).await
+        self.verify(node, pin, early).await
     }
 
     /// Rewinds until the last applied block is on the pin's chain.

@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use alloy::serde::quantity;
 use ditto_protocol::proposal::Pin;
@@ -98,8 +99,12 @@ pub(super) struct Blocks {
 struct CachedBlock {
     block: Pin,
     /// The pin among whose ancestors it was found. For that one it need not be checked again.
-    found_from: B256,
+    found_from: Option<BlockNumHash>,
     is_final: bool,
+}
+
+fn id_of(pin: Pin) -> BlockNumHash {
+    BlockNumHash::new(pin.number, pin.hash)
 }
 
 impl Blocks {
@@ -110,8 +115,7 @@ impl Blocks {
     /// Remembers the position of the last block at a time.
     pub(super) fn note(&self, block: &Pin, seconds: u64) {
         // Its position is a guess until it is checked, because a later block may be earlier than `seconds` too.
-        self.pins
-            .insert((seconds, block.chain_id), CachedBlock { block: *block, found_from: B256::ZERO, is_final: false });
+        self.pins.insert((seconds, block.chain_id), CachedBlock { block: *block, found_from: None, is_final: false });
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
@@ -119,21 +123,36 @@ impl Blocks {
         let key = (seconds, pin.chain_id);
         let of_slot = self.pins.get(&key);
         let cached = of_slot.or_else(|| self.cache.get(&key));
-        if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == pin.hash) {
+        if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(id_of(pin))) {
             return Ok(Some(cached.block));
         }
-        let likely = cached.map(|cached| cached.block.number);
+        let found = match cached {
+            Some(cached) if self.holds_at(&cached, pin) => Some(cached.block),
+            _ => self.find(pin, cached.map(|cached| cached.block.number), seconds).await?,
+        };
+        if let Some(block) = found {
+            let is_final = block.number + FINAL_DEPTH <= pin.number;
+            let checked = CachedBlock { block, found_from: Some(id_of(pin)), is_final };
+            if of_slot.is_some() { self.pins.insert(key, checked) } else { self.cache.insert(key, checked) }
+        }
+        Ok(found)
+    }
+
+    /// Whether cached headers show that a result and its successor are ancestors of this pin too.
+    fn holds_at(&self, cached: &CachedBlock, pin: Pin) -> bool {
+        let Some((checked, node)) = cached.found_from.zip(self.reads.chains().get(&pin.chain_id)) else { return false };
+        let mut pins = [checked, id_of(pin)];
+        pins.sort_by_key(|pin| pin.number);
+        let [older, newer] = pins;
+        cached.block.number < older.number && node.rpc().descends(newer, older) == Some(true)
+    }
+
+    async fn find(&self, pin: Pin, likely: Option<u64>, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let found = match self.around(pin, likely, seconds).await? {
             Some(found) => Some(found),
             None => Box::pin(self.search(pin, seconds)).await?,
         };
-        let found = found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash });
-        if let Some(block) = found {
-            let is_final = block.number + FINAL_DEPTH <= pin.number;
-            let checked = CachedBlock { block, found_from: pin.hash, is_final };
-            if of_slot.is_some() { self.pins.insert(key, checked) } else { self.cache.insert(key, checked) }
-        }
-        Ok(found)
+        Ok(found.map(|block| Pin { chain_id: pin.chain_id, number: block.number, hash: block.hash }))
     }
 
     /// Searches between the nearest blocks that earlier searches have read, and checks the result at the pin.

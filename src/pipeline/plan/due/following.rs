@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use alloy::eips::BlockNumHash;
 use ditto_chain::RpcError;
+use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::Workflow;
@@ -12,6 +14,19 @@ use crate::observe::failures::Work;
 use crate::pipeline::messages::SlotContext;
 
 impl Occurrences {
+    /// Lets the indexes read a slot's blocks before it is open. [`Self::new_events`] reports any error.
+    pub(crate) async fn read_early(&self, slot: Slot, pins: &[Pin]) {
+        let mut advances = Vec::new();
+        for pin in pins {
+            if pin.chain_id == self.network.target_chain && self.network.edition(slot).rules().one_in_flight {
+                self.executions.follow(BlockNumHash::new(pin.number, pin.hash));
+            }
+            let index = self.events.get(&pin.chain_id).filter(|index| index.triggers() > 0);
+            advances.extend(index.map(|index| index.advance(*pin, true)));
+        }
+        futures::future::join_all(advances).await;
+    }
+
     /// Matches a chain's new blocks against the event triggers, and returns the workflows whose events have changed.
     pub(crate) async fn new_events(&self, pin: Pin, context: &SlotContext) -> Result<Vec<WorkflowId>, Unknown> {
         let index = self.events.get(&pin.chain_id).ok_or(Unknown)?;

@@ -183,7 +183,7 @@ impl Occurrences {
     /// Lets the indexes follow a slot's pins.
     pub(crate) fn follow(&self, context: &SlotContext) {
         if context.edition.rules().one_in_flight {
-            self.executions.follow(context);
+            self.executions.follow(BlockNumHash::new(context.head.number, context.head.hash));
         }
         for pin in &context.pins {
             self.blocks.note(pin, self.pin_times(pin.chain_id).at(context.slot));

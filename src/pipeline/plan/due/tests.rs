@@ -120,7 +120,7 @@ impl Bench {
         let mut stats = SlotStats::default();
         stats.failures = index.failures.clone();
         let stats = Arc::new(stats);
-        let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone());
+        let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone()).into();
         let occurrences =
             Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
         Operator { scheduler, visits, stats, occurrences, reads, chain: self.chain.clone(), lag }
@@ -128,7 +128,7 @@ impl Bench {
 }
 
 struct Operator {
-    scheduler: Scheduler,
+    scheduler: Arc<Scheduler>,
     visits: Visits,
     stats: Arc<SlotStats>,
     occurrences: Occurrences,

@@ -57,6 +57,8 @@ pub(super) struct Agenda {
     unfunded: BTreeSet<(u64, WorkflowId)>,
     /// The number of the present plan.
     plan: u64,
+    /// The last plan whose findings may rest on replaced blocks or other rules.
+    outdated: u64,
     /// The last sleeper that was rechecked.
     rechecked: WorkflowId,
 }
@@ -79,6 +81,7 @@ impl Agenda {
             rotation: Rotation::default(),
             removed: BTreeMap::new(),
             plan: 0,
+            outdated: 0,
             rechecked: 0,
         }
     }
@@ -125,13 +128,19 @@ impl Agenda {
         self.added.push(id);
     }
 
-    /// Applies a hint of an earlier plan. `is_of_last` says that no other plan came between.
-    pub(super) fn hint(&mut self, workflow: &Arc<Workflow>, hint: Hint, is_of_last: bool, now: Now<'_>) {
+    /// Whether a finding about a workflow still holds, although this many plans have come after its own.
+    pub(super) fn is_unchanged(&self, id: WorkflowId, later_plans: u64) -> bool {
+        let plan = self.plan.saturating_sub(later_plans);
+        self.outdated < plan && self.entries.get(&id).is_some_and(|entry| entry.woken_in < plan)
+    }
+
+    /// Applies a hint of an earlier plan. `is_current` says that no later plan has seen a change.
+    pub(super) fn hint(&mut self, workflow: &Arc<Workflow>, hint: Hint, is_current: bool, now: Now<'_>) {
         // A follower runs as a copy with its curator's code, which may change.
         let Some(entry) = self.entries.get_mut(&workflow.id) else { return };
         let is_own = Arc::ptr_eq(&entry.workflow, workflow);
         // Waiting for finality ends with no change that would wake it.
-        let may_sleep = is_of_last && is_own && now.rules.is_continuous(workflow) && finality(workflow) == 0;
+        let may_sleep = is_current && is_own && now.rules.is_continuous(workflow) && finality(workflow) == 0;
         let is_soon = || now.rules.next_check(workflow, now.slot).is_some_and(|next| next <= now.slot + WATCH_SLOTS);
         match hint {
             Hint::NoEvents if now.rules.follows_events(workflow) => {
@@ -206,6 +215,7 @@ impl Agenda {
         for id in ids {
             if let Some(entry) = self.entries.get_mut(&id) {
                 entry.quiet = None;
+                entry.woken_in = self.plan;
                 self.woken.push(id);
             }
         }
@@ -224,6 +234,7 @@ impl Agenda {
 
     /// Wakes the workflows whose sleep may rest on an execution in this slot or later; with 0, on any evaluation.
     pub(super) fn wake_quiet(&mut self, since: Slot) {
+        self.outdated = self.plan;
         let recent = self.entries.iter().filter(|(_, entry)| entry.quiet.is_some() && entry.executed_in >= since);
         self.wake(recent.map(|(id, _)| *id).collect::<Vec<_>>());
     }
@@ -350,6 +361,7 @@ impl Agenda {
         {
             step.unsubscribe.push(entry.workflow.clone());
             entry.quiet = None;
+            entry.woken_in = self.plan;
         }
         match skip {
             None if entry.state == State::Awake => {

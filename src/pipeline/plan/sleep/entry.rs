@@ -92,6 +92,8 @@ pub(super) struct Entry {
     pub timer: Option<NonZero<Slot>>,
     /// The number of the last plan in which it was evaluated.
     pub evaluated_in: u64,
+    /// The number of the last plan in or after which something woke it.
+    pub woken_in: u64,
     pub state: State,
     /// Its last evaluation showed that it is not due before this slot, unless it is woken.
     pub quiet: Option<NonZero<Slot>>,
@@ -115,6 +117,7 @@ impl Entry {
             workflow,
             timer: None,
             evaluated_in: 0,
+            woken_in: 0,
             state: State::Timer,
             quiet: None,
             executed_in: 0,

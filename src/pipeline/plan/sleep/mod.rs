@@ -29,7 +29,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use ditto_chain::ContractsConfig;
-use ditto_chain::mirror::Mirror;
 use ditto_core::telemetry::status::WorkflowsStatus;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
@@ -48,16 +47,14 @@ use crate::config::WatchersConfig;
 use crate::load::visits::Visits;
 use crate::observe::failures::Work;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::ending::close;
 use crate::pipeline::hints::{Hint, Hints, Sleep};
 use crate::pipeline::messages::SlotContext;
 use agenda::Agenda;
 pub(super) use agenda::{depends_only_on_reads, sleeps_on_events};
-use refresh::Refresh;
+use refresh::{Mirrored, Refresh};
 use slot::{Now, Step, Timetable};
-
-/// Plans whose hints are still collected. A run may end in the slot after its own.
-const PLANS: usize = 3;
 
 /// Selects the workflows that each slot evaluates.
 pub struct Scheduler {
@@ -67,11 +64,11 @@ pub struct Scheduler {
     stats: Arc<SlotStats>,
     agenda: Mutex<Agenda>,
     /// Locked during a plan.
-    followed: tokio::sync::Mutex<Followed>,
+    followed: Arc<tokio::sync::Mutex<Followed>>,
 }
 
 struct Followed {
-    mirrors: BTreeMap<u64, Mirror>,
+    mirrors: BTreeMap<u64, Mirrored>,
     /// The last plans, the newest first.
     plans: VecDeque<Planned>,
 }
@@ -85,9 +82,9 @@ struct Planned {
 }
 
 /// The scheduler, reserved for one plan.
-pub(super) struct Reserved<'a> {
-    scheduler: &'a Scheduler,
-    followed: tokio::sync::MutexGuard<'a, Followed>,
+pub(super) struct Reserved {
+    scheduler: Arc<Scheduler>,
+    followed: tokio::sync::OwnedMutexGuard<Followed>,
 }
 
 /// The rules in one slot.
@@ -157,20 +154,26 @@ impl Scheduler {
         for kind in ["trigger", "script", "traces"] {
             metrics::counter!("ditto_operator_sleep_differences_total", "kind" => kind).increment(0);
         }
-        let mirrors = chains.iter().map(|(id, node)| (*id, node.rpc().mirror(config.trace_from))).collect();
+        let mirrors =
+            chains.iter().map(|(id, node)| (*id, Mirrored::new(node.rpc().mirror(config.trace_from)))).collect();
         Self {
             config,
             slot: Duration::from_secs(network.slot_seconds),
             chains: chains.clone(),
             stats,
             agenda: Mutex::new(Agenda::new((network.target_chain, contracts))),
-            followed: tokio::sync::Mutex::new(Followed { mirrors, plans: VecDeque::new() }),
+            followed: tokio::sync::Mutex::new(Followed { mirrors, plans: VecDeque::new() }).into(),
         }
     }
 
     /// Waits until no other plan uses the scheduler.
-    pub(super) async fn reserve(&self) -> Reserved<'_> {
-        Reserved { scheduler: self, followed: self.followed.lock().await }
+    pub(super) async fn reserve(self: &Arc<Self>) -> Reserved {
+        Reserved { scheduler: self.clone(), followed: self.followed.clone().lock_owned().await }
+    }
+
+    /// `None` while another plan uses it.
+    pub(super) fn try_reserve(self: &Arc<Self>) -> Option<Reserved> {
+        Some(Reserved { scheduler: self.clone(), followed: self.followed.clone().try_lock_owned().ok()? })
     }
 
     /// The published workflows that use feeds.
@@ -189,7 +192,22 @@ impl Scheduler {
     }
 }
 
-impl Reserved<'_> {
+impl Reserved {
+    /// Reads the chains' changes before a slot is open. [`Self::run`] reads what is missing after `patience`.
+    pub(super) async fn read_early(&mut self, occurrences: &Occurrences, slot: Slot, pins: &[Pin], patience: Duration) {
+        let trace_from = self.scheduler.config.trace_from;
+        let mut advances = Vec::new();
+        for (chain, mirrored) in &mut self.followed.mirrors {
+            let pin = pins.iter().find(|pin| pin.chain_id == *chain);
+            // A trace that is cancelled counts as failed.
+            if let Some(pin) = pin.filter(|_| (1..trace_from).contains(&mirrored.mirror.entries())) {
+                advances.push(mirrored.advance_early(*pin));
+            }
+        }
+        let reading = async { tokio::join!(occurrences.read_early(slot, pins), join_all(advances)) };
+        drop(tokio::time::timeout(patience, reading).await);
+    }
+
     /// Applies the publications and cancellations since the last plan.
     pub(super) fn follow(&self, registry: &mut Registry) {
         let changed = registry.take_changes().unwrap_or_else(|| {
@@ -211,7 +229,8 @@ impl Reserved<'_> {
         context: &SlotContext,
         checks: mpsc::UnboundedSender<TriggerCheck>,
     ) {
-        let (scheduler, slot) = (self.scheduler, InSlot { occurrences, context });
+        let scheduler = &self.scheduler.clone();
+        let slot = InSlot { occurrences, context };
         self.begin(slot, visits, occurrences.begin(context).await);
         let pass = Pass { scheduler, slot, checks, awake: AtomicUsize::new(0), unanswered: AtomicUsize::new(0) };
         pass.visit().await;
@@ -260,7 +279,8 @@ impl Reserved<'_> {
                     count_difference(if sleep == Sleep::Script { "script" } else { "trigger" });
                     is_wrong = true;
                 }
-                agenda.hint(&workflow, hint, age == 0, now);
+                let is_current = age == 0 || agenda.is_unchanged(workflow.id, age as u64);
+                agenda.hint(&workflow, hint, is_current, now);
             }
         }
         let last = plans.front();
@@ -276,7 +296,7 @@ impl Reserved<'_> {
             plans.clear();
         }
         if is_wrong {
-            mirrors.values_mut().for_each(Mirror::distrust_traces);
+            mirrors.values_mut().for_each(|mirrored| mirrored.mirror.distrust_traces());
         }
         if has_other_rules {
             agenda.wake_quiet(0);
@@ -292,7 +312,7 @@ impl Reserved<'_> {
         let step = agenda.begin(now, is_repeated, visits.awake);
         step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
-        plans.truncate(PLANS - 1);
+        plans.truncate(OPEN_SLOTS - 1);
         plans.push_front(Planned { slot, has_serial, chains, hints: context.hints.clone() });
     }
 }

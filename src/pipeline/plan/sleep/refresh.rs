@@ -1,7 +1,7 @@
 //! Brings one chain's watched reads up to a slot's pin: locally where the mirror can, and otherwise at the node.
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::mirror::{ChangeSource, FULL_GAS, Job, Mirror, Ran};
+use ditto_chain::mirror::{ChangeSource, FULL_GAS, Job, Mirror, Ran, Step};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::watching::LIGHT_GAS;
@@ -14,10 +14,31 @@ const LOCAL_PERCENT: u32 = 40;
 /// The expected gas of the reads that run together: some thousand usual ones, or one of the heaviest.
 const CHUNK_GAS: u64 = FULL_GAS;
 
+/// A chain's mirror.
+pub(super) struct Mirrored {
+    pub mirror: Mirror,
+    /// The changes of an early step, until a plan takes them.
+    early: Option<Step>,
+}
+
+impl Mirrored {
+    pub(super) fn new(mirror: Mirror) -> Self {
+        Self { mirror, early: None }
+    }
+
+    /// Moves to a pin before its plan has begun.
+    pub(super) async fn advance_early(&mut self, pin: Pin) {
+        if self.early.is_none() {
+            self.early = self.mirror.advance(BlockNumHash::new(pin.number, pin.hash)).await;
+        }
+    }
+}
+
 /// One chain's progress in a plan.
 pub(super) struct Refresh<'a> {
     pin: Pin,
     mirror: &'a mut Mirror,
+    early: &'a mut Option<Step>,
     /// Set if the mirror is at the pin.
     local_until: Option<Deadline>,
     /// Set when the first heavy read goes to the node.
@@ -26,8 +47,8 @@ pub(super) struct Refresh<'a> {
 }
 
 impl<'a> Refresh<'a> {
-    pub(super) fn new(pin: Pin, mirror: &'a mut Mirror) -> Self {
-        Self { pin, mirror, local_until: None, heavy_until: None, changes: None }
+    pub(super) fn new(pin: Pin, Mirrored { mirror, early }: &'a mut Mirrored) -> Self {
+        Self { pin, mirror, early, local_until: None, heavy_until: None, changes: None }
     }
 
     /// The chain, and how its changes were learned, if it has watched reads.
@@ -60,7 +81,13 @@ impl<'a> Refresh<'a> {
     }
 
     async fn advance(&mut self, pass: &Pass<'_>) {
-        let step = self.mirror.advance(BlockNumHash::new(self.pin.number, self.pin.hash)).await;
+        let mut step = self.mirror.advance(BlockNumHash::new(self.pin.number, self.pin.hash)).await;
+        if let Some(step) = &mut step
+            && let Some(early) = self.early.take()
+        {
+            step.stale.extend(early.stale);
+            step.missed_a_change |= early.missed_a_change;
+        }
         if step.as_ref().is_some_and(|step| step.missed_a_change) {
             count_difference("traces");
         }

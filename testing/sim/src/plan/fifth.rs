@@ -9,7 +9,7 @@ use super::{DEEPEST, DETECTION_SLOTS, FaultEvent, Setting};
 use crate::age::{FIRST_SLOT, NEVER, OLD_BLOCKS};
 use crate::chain::{FINALITY, LogFaults};
 use crate::jobs::{self, Stage};
-use crate::link::LinkQuality;
+use crate::link::{Distance, LinkQuality};
 use crate::random::Random;
 use crate::story::{Act, EARLY};
 
@@ -21,6 +21,8 @@ const HEALTHY_SLOTS: u64 = PATIENCE_SLOTS + 8;
 const SLOW_FINALITY: u64 = FINALITY + 3;
 /// The slot length, block time and pin lag with which networks are founded on Ethereum and on Base, in seconds.
 const PRESETS: [(u64, u64, u64); 2] = [(12, 12, 1), (1, 1, 1)];
+/// The least validity with which networks are founded on public chains, in seconds.
+const FOUNDING_VALIDITY: u64 = 14;
 
 impl Setting {
     pub(super) fn add_fifth_edition(&mut self, random: &mut Random) {
@@ -50,7 +52,22 @@ impl Setting {
         if self.age.fifth_edition_after != Some(NEVER) && !self.is_healthy && random.happens(80) {
             self.add_long_halt(random);
         }
+        if self.age.fifth_edition_after.is_none() && self.slots != DETECTION_SLOTS {
+            self.add_distance(&mut Random::new(self.seed, 30));
+        }
         self.happenings.sort_by_key(|(time, _)| *time);
+    }
+
+    /// Puts the endpoints of some networks 100 ms away, and of others 500 ms with blocks 2 s late.
+    fn add_distance(&mut self, random: &mut Random) {
+        if !random.happens(if self.is_healthy { 400 } else { 150 }) {
+            return;
+        }
+        self.distance.round_trip_ms = 100;
+        if random.happens(500) || self.slot_seconds == 1 {
+            self.distance = Distance { round_trip_ms: 500, late_blocks: (2 / self.block_seconds) as usize };
+            self.validity_slots = self.validity_slots.max(FOUNDING_VALIDITY.div_ceil(self.slot_seconds));
+        }
     }
 
     /// Whether its story has a time zone or a feed. Few seeds do, so jobs leave those in place.

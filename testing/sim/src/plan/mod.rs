@@ -7,7 +7,7 @@ mod options;
 use crate::age::{Age, FIRST_SLOT, NEVER};
 use crate::chain::{FINALITY, LogFaults, View};
 use crate::liar::Lie;
-use crate::link::LinkQuality;
+use crate::link::{Distance, LinkQuality};
 use crate::os::Disk;
 use crate::random::Random;
 use crate::story::{self, Stage, Step};
@@ -143,6 +143,10 @@ pub struct Setting {
     pub full_chain: Option<Scenario>,
     /// The quality of the connections in these slots.
     pub link_quality: LinkQuality,
+    /// The distance to the endpoints, during the whole run.
+    pub distance: Distance,
+    /// The slots for which operations are valid.
+    pub validity_slots: u64,
     /// The faults, with their times in milliseconds.
     pub happenings: Vec<(u64, FaultEvent)>,
     /// What authors do, in order.
@@ -156,6 +160,8 @@ pub const DEEPEST: u64 = 2;
 /// The slots for which a run may stay owed on a healthy network: operators may wait two periods for operations that they
 /// approved, an edit waits for one, and a retry comes once in each.
 pub const PATIENCE_SLOTS: u64 = 24;
+/// The default validity, for which the simulator's numbers of slots are meant.
+pub const VALIDITY_SLOTS: u64 = 3;
 
 /// A pin lag in seconds with which pins are only known at a slot's start. With a longer one, operators work ahead.
 const PIN_LAG: u64 = 1;
@@ -209,6 +215,8 @@ impl Setting {
                 delay_ms: random.within(5, 250),
                 silence: random.within(0, 20),
             },
+            distance: Distance::default(),
+            validity_slots: VALIDITY_SLOTS,
             happenings: Vec::new(),
             story: Vec::new(),
         };
@@ -285,6 +293,8 @@ impl Setting {
             one_node: false,
             full_chain: None,
             link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
+            distance: Distance::default(),
+            validity_slots: VALIDITY_SLOTS,
             happenings: Vec::new(),
             story: Vec::new(),
         }
@@ -528,6 +538,7 @@ mod tests {
                 "a change to the fifth",
                 some(|setting| setting.age.fifth_edition_after.is_some_and(|after| after < NEVER)),
             ),
+            ("remote endpoints", some(|setting| setting.distance.round_trip_ms > 0)),
             ("healthy networks", some(|setting| setting.is_healthy)),
             ("slow finality", some(|setting| setting.finality > FINALITY)),
             ("outages of the second chain", some(is_cut_off)),

@@ -31,12 +31,12 @@ pub(super) struct EventIndex {
     node: Batcher,
     watches: Mutex<Watches>,
     /// Locked during an advance. It holds the block after which the last one began.
-    advancing: tokio::sync::Mutex<Option<u64>>,
+    advancing: tokio::sync::RwLock<Option<u64>>,
 }
 
 impl EventIndex {
     pub(super) fn new(node: Batcher) -> Self {
-        Self { node, watches: Mutex::default(), advancing: tokio::sync::Mutex::default() }
+        Self { node, watches: Mutex::default(), advancing: tokio::sync::RwLock::default() }
     }
 
     /// Matches the blocks up to a pin, once for all callers. Only a new plan moves the index back to an ancestor: late
@@ -49,7 +49,7 @@ impl EventIndex {
         if is_done() {
             return Ok(());
         }
-        let mut previous = self.advancing.lock().await;
+        let mut previous = self.advancing.write().await;
         if is_done() {
             return Ok(());
         }
@@ -134,30 +134,62 @@ impl EventIndex {
     ) -> Result<Vec<Event>, RpcError> {
         self.advance(pin, false).await?;
         let after = from.block.saturating_sub(1);
-        let known = self.at(pin).map(|watches| watches.known(workflow, index, after));
-        let mut known = known.unwrap_or(Known { after, to: after, logs: Vec::new() });
+        let mut known = Known { after, to: after, logs: Vec::new() };
+        // The known events are on this block's chain. A later slot may have moved the index beyond the pin.
+        let mut tip = anchor(pin);
+        if let Some(mut watches) = self.reaching(&mut tip) {
+            known = watches.known(workflow, index, after);
+            if watches.is_live(workflow, index) && known.to == tip.number {
+                watches.keep(workflow, (index, filter), known.clone());
+                drop(watches);
+                return Ok(self.up_to(workflow, known, (from, pin), tip));
+            }
+        }
+        let mut catching_up = None;
         loop {
             // An advance in progress has chosen its requests, and would miss a new trigger.
-            let advancing = self.advancing.lock().await;
-            if let Some(mut watches) = self.at(pin) {
+            let no_advance = match catching_up.take() {
+                Some(guard) => guard,
+                None => self.advancing.read().await,
+            };
+            let mut is_kept = false;
+            if let Some(mut watches) = self.reaching(&mut tip)
+                && (tip == anchor(pin) || !watches.is_live(workflow, index))
+            {
                 watches.keep(workflow, (index, filter), known.clone());
+                is_kept = true;
             }
-            drop(advancing);
+            // Behind a remote endpoint, the index would move on during every search. So it waits for the last one.
+            catching_up = (is_kept && (pin.number..tip.number).contains(&known.to)).then_some(no_advance);
             let handled = known.logs.partition_point(|log| Position::of(log) < from);
-            if known.to >= pin.number || are_enough(&known.logs[handled..], runs) {
-                return Ok(known.logs.split_off(handled));
+            if (known.to >= pin.number && catching_up.is_none()) || are_enough(&known.logs[handled..], runs) {
+                return Ok(self.up_to(workflow, known, (from, pin), tip));
             }
-            let (from, to) = (known.to + 1, pin.number.min(known.to.saturating_add(LOG_RANGE_BLOCKS)));
-            ditto_chain::internal::require_logs(self.node.rpc(), from, pin.number).await?;
+            let from = known.to + 1;
+            let to = tip.number.min(known.to.saturating_add(LOG_RANGE_BLOCKS));
+            ditto_chain::internal::require_logs(self.node.rpc(), from, tip.number).await?;
             let search = LogFilter { address: vec![filter.emitter], topics: filter.log_topics(), from, to };
-            known.logs.extend(self.node.logs(anchor(pin), &search).await?.into_iter().map(|log| self.event(log)));
+            known.logs.extend(self.node.logs(tip, &search).await?.into_iter().map(|log| self.event(log)));
             known.to = to;
         }
     }
 
-    /// The triggers, if they are matched up to this pin.
-    fn at(&self, pin: Pin) -> Option<MutexGuard<'_, Watches>> {
-        Some(self.watches.lock()).filter(|watches| watches.tip == Some(anchor(pin)))
+    /// The known events from a position up to the pin. If later ones may exist, the workflow is woken again.
+    fn up_to(&self, workflow: &Workflow, known: Known, (from, pin): (Position, Pin), tip: BlockNumHash) -> Vec<Event> {
+        let Known { mut logs, to, .. } = known;
+        let has_later = logs.last().is_some_and(|log| log.block_number > pin.number);
+        if has_later || (pin.number..tip.number).contains(&to) {
+            self.watches.lock().changed.insert(workflow.id);
+        }
+        logs.retain(|log| Position::of(log) >= from && log.block_number <= pin.number);
+        logs
+    }
+
+    /// The triggers, if they are matched up to this block or a descendant. Then it moves `block` there.
+    fn reaching(&self, block: &mut BlockNumHash) -> Option<MutexGuard<'_, Watches>> {
+        let watches = self.watches.lock();
+        *block = watches.tip.filter(|tip| self.node.rpc().descends(*tip, *block) == Some(true))?;
+        Some(watches)
     }
 
     fn event(&self, log: LogEntry) -> Event {

@@ -42,6 +42,8 @@ use trailers::Trailers;
 
 /// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
 const WAIT_PERCENT: u64 = 50;
+/// It also waits for one of this many parts of a remote endpoint's time.
+const WAITING_PARTS: u32 = 4;
 
 /// Where executions are indexed from, stored and reported.
 #[derive(Default)]
@@ -104,8 +106,8 @@ impl Executions {
     }
 
     /// Lets the index continue up to a slot's pin.
-    pub(super) fn follow(&self, context: &SlotContext) {
-        self.pins.send_replace(pin(context));
+    pub(super) fn follow(&self, pin: BlockNumHash) {
+        self.pins.send_replace(pin);
     }
 
     /// The slot of the run that served a due time, if the index already shows it. Then its retries need no request.
@@ -189,11 +191,15 @@ impl Executions {
         let (key, pin) = ((publication.id, publication.account, Source::Lane), pin(context));
         let is_complete = |record: &Record| record.next == next && (was_always_serial || record.is_seeded);
         let (mut index, mut complete) = (self.index.subscribe(), None);
+        // On one chain, a lane's nonce determines its executions. So the index may be before or after the pin.
+        let follows_pin = |block| self.node.rpc().descends(block, pin) == Some(true);
+        let is_on_chain = |block| follows_pin(block) || self.node.rpc().descends(pin, block) == Some(true);
         let indexed = index.wait_for(|index| {
-            complete = (index.anchor == Some(pin)).then(|| index.record(key)).filter(is_complete);
-            complete.is_some() || index.finished == Some(pin)
+            complete = index.anchor.is_some_and(is_on_chain).then(|| index.record(key)).filter(is_complete);
+            complete.is_some() || index.finished.is_some_and(follows_pin)
         });
-        drop(tokio::time::timeout(Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT), indexed).await);
+        let usual = Duration::from_millis(self.network.slot_seconds * 10 * WAIT_PERCENT);
+        drop(tokio::time::timeout(usual + context.delay().waiting() / WAITING_PARTS, indexed).await);
         if let Some(record) = complete {
             return Ok(record.executed);
         }

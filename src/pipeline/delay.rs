@@ -1,0 +1,109 @@
+//! How much later than usual a slot's work may be, because its block came late or its endpoint is remote.
+//!
+//! Deadlines are this operator's own: they change when it proposes and abstains, and never what it computes.
+
+use std::time::Duration;
+
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+
+/// The most slots whose work is in progress at once.
+pub(crate) const OPEN_SLOTS: usize = 16;
+/// With slots of a second, a longer delay would exceed [`OPEN_SLOTS`].
+const LONGEST: Duration = Duration::from_secs(12);
+/// From this round trip on, an endpoint is remote, and saving a round trip is worth a request.
+const REMOTE: Duration = Duration::from_millis(25);
+/// The consecutive requests that a run gets time for: the plan's, a script's reads, and the dry runs of a list.
+const ROUND_TRIPS: u32 = 16;
+/// Polling can deliver the blocks of this many round trips at once.
+const BURST_ROUND_TRIPS: u32 = 6;
+/// A long slot absorbs a delay as long as it leaves this much for the work itself.
+const WORK: Duration = Duration::from_millis(3_500);
+
+/// A slot's delay. The default is none.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Delay {
+    /// The time that is added to its deadlines, up to the last result.
+    pub extension: Duration,
+    /// The round trip to the target chain's endpoint, if that is remote.
+    pub round_trip: Duration,
+}
+
+impl Delay {
+    /// The delay of a slot whose plan begins this long after its start.
+    pub(crate) fn of(network: &NetworkConfig, slot: Slot, lateness: Duration, round_trip: Duration) -> Self {
+        let round_trip = if round_trip < REMOTE { Duration::ZERO } else { round_trip };
+        if !network.edition(slot).rules().late_plans {
+            return Self { extension: Duration::ZERO, round_trip };
+        }
+        let length = Duration::from_secs(network.slot_seconds);
+        let absorbed = (length / 4).max(length.saturating_sub(WORK));
+        let needed = (lateness + ROUND_TRIPS * round_trip).saturating_sub(absorbed);
+        // Results usually count for a slot and a half.
+        let available = validity(network, slot).saturating_sub(length * 3 / 2);
+        Self { extension: needed.min(available).min(LONGEST), round_trip }
+    }
+
+    /// The time that a run may spend waiting for the endpoint, beyond its usual limits.
+    pub(crate) fn waiting(self) -> Duration {
+        (ROUND_TRIPS * self.round_trip).min(self.extension)
+    }
+
+    /// An ended slot is skipped once the pin of this many slots later is known.
+    pub(crate) fn backlog_slots(self, slot_seconds: u64) -> Slot {
+        1 + ((BURST_ROUND_TRIPS * self.round_trip).as_secs_f64() / slot_seconds as f64).round() as Slot
+    }
+}
+
+/// The milliseconds after a slot's start until which its plan can begin. A third of the validity remains for the work.
+pub(crate) fn last_plan_ms(network: &NetworkConfig, slot: Slot) -> u64 {
+    let has_late_plans = network.edition(slot).rules().late_plans;
+    let late = if has_late_plans { (validity(network, slot) * 2 / 3).min(LONGEST) } else { Duration::ZERO };
+    late.max(Duration::from_secs(network.slot_seconds)).as_millis() as u64
+}
+
+fn validity(network: &NetworkConfig, slot: Slot) -> Duration {
+    Duration::from_millis(network.validity_in(slot).saturating_mul(network.slot_seconds).saturating_mul(1_000))
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use super::*;
+
+    fn network(slot_seconds: u64, validity_slots: u64) -> NetworkConfig {
+        serde_json::from_value(serde_json::json!({
+            "name": "n", "target_chain": 1, "genesis_seconds": 0, "aggregator": alloy::primitives::Address::ZERO,
+            "slot_seconds": slot_seconds, "validity_slots": validity_slots,
+            "edition_2_from": 0, "edition_3_from": 0, "edition_4_from": 0, "edition_5_from": 10,
+        }))
+        .unwrap()
+    }
+
+    fn extension(network: &NetworkConfig, slot: Slot, lateness: u64, round_trip: u64) -> u128 {
+        let delay = Delay::of(network, slot, Duration::from_millis(lateness), Duration::from_millis(round_trip));
+        delay.extension.as_millis()
+    }
+
+    #[test]
+    fn a_slot_that_has_time_keeps_its_deadlines() {
+        assert_eq!(extension(&network(1, 6), 10, 200, 5), 0);
+        assert_eq!(extension(&network(12, 3), 10, 4_000, 250), 0);
+        assert_eq!(last_plan_ms(&network(12, 3), 10), 12_000);
+    }
+
+    #[test]
+    fn deadlines_follow_the_delay_and_end_with_the_validity() {
+        assert_eq!(extension(&network(1, 6), 10, 300, 100), 1_650);
+        assert_eq!(extension(&network(1, 6), 10, 2_000, 500), 4_500);
+        assert_eq!(extension(&network(1, 1), 10, 2_000, 500), 0);
+        assert_eq!(extension(&network(1, 7_200), 10, 9_000, 900), 12_000);
+        assert_eq!(last_plan_ms(&network(1, 6), 10), 4_000);
+    }
+
+    #[test]
+    fn earlier_editions_keep_their_deadlines() {
+        assert_eq!(extension(&network(1, 6), 9, 900, 500), 0);
+        assert_eq!(last_plan_ms(&network(1, 6), 9), 1_000);
+    }
+}
