@@ -20,7 +20,7 @@ struct Block {
 /// EIP-2935's getter without its check of the range: returns the storage at `calldata % 8191`.
 const ANY_HISTORY: &str = "0x611fff5f3506545f5260205ff3";
 
-fn target_pin(chain: u64, certified: &Certified) -> Option<&Pin> {
+pub(super) fn target_pin(chain: u64, certified: &Certified) -> Option<&Pin> {
     certified.batch.proposed.pins.iter().find(|pin| pin.chain_id == chain)
 }
 

@@ -1,15 +1,19 @@
 //! Reads everything that a submission depends on, in one round trip.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use alloy::primitives::{Bytes, U256};
 use ditto_tx::internal::{NextBlock, Private, decode};
 
 use super::backlog::ChainView;
 use super::trial::Trial;
-use super::{Submit, SubmitError, pricing};
+use super::{Submit, SubmitError, pin, pricing};
 use crate::batch::Certified;
 use crate::block_times::BlockTimes;
+
+/// The longest wait of a worker for a pin: enough for a distant endpoint whose blocks are two seconds late.
+const PIN_PATIENCE: Duration = Duration::from_secs(3);
 
 pub(super) struct Preflight {
     pub view: Arc<ChainView>,
@@ -23,7 +27,25 @@ pub(super) struct Preflight {
 }
 
 impl Submit {
+    /// Operators may see a block before this node's endpoint does. It is awaited here, because a retry by the confirm
+    /// stage would queue behind that stage's requests.
     pub(super) async fn preflight(&self, certified: &Certified, data: &Bytes) -> Result<Preflight, SubmitError> {
+        let pin = pin::target_pin(self.rpc.chain(), certified).map(|pin| pin.number);
+        let lacks_pin = || self.heads.latest().map(|head| head.number) < pin;
+        let was_behind = lacks_pin();
+        let first = self.read_all(certified, data).await;
+        if !was_behind || !matches!(first, Err(SubmitError::Node(_))) {
+            return first;
+        }
+        let mut heads = self.heads.clone();
+        let arrival = async { while lacks_pin() && heads.changed().await {} };
+        if tokio::time::timeout(PIN_PATIENCE, arrival).await.is_err() || self.too_late(certified) {
+            return first;
+        }
+        self.read_all(certified, data).await
+    }
+
+    async fn read_all(&self, certified: &Certified, data: &Bytes) -> Result<Preflight, SubmitError> {
         let has_builders = self.broadcast.has_builders();
         let mut requests = vec![pricing::tip_request(), self.balance_request()];
         if has_builders {
