@@ -174,10 +174,10 @@ released: programs
 paths: setup
 	scripts/public_paths.py --check
 
-# The WebAssembly module of the npm package. `make npm` needs it.
+# The WebAssembly module of the npm package, with its pages and its fallback. `make npm` needs it.
 .PHONY: module
 module: setup-rust
-	scripts/module.sh
+	scripts/pack.sh
 
 .PHONY: slither
 slither: setup

@@ -13,6 +13,8 @@ profile=${PROFILE:-maxperf}
 
 scripts/tools.sh cargo-deb cargo-about cargo-cyclonedx
 tools=target/tools/bin
+# For `workflow new`. The flags below would replace those of the module.
+scripts/pack.sh >/dev/null
 # The allocator's C code and the bill of materials would otherwise contain the time of the build.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0)
 export SOURCE_DATE_EPOCH

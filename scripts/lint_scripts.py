@@ -27,6 +27,7 @@ GENERATED = {"target", "node_modules", ".demo"}
 # Directories whose imports differ from a workflow's: the real viem, and the SDK's internal modules.
 TYPE_SETTINGS = {
     "workflows/sdk": "workflows/package-tests/tsconfig.json",
+    "scripts/engine": "workflows/package-tests/tsconfig.json",
     "workflows/dapp": "workflows/dapp/tsconfig.json",
     "crates/sandbox/src/sdk": "crates/sandbox/tsconfig.json",
 }

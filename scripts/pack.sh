@@ -2,15 +2,21 @@
 # Packs the npm package @ditto/workflow into target/npm, and prints the tarball's path.
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
-package="$(mktemp -d)"
+"$root/scripts/setup.sh" >&2
+PATH="$root/target/node/bin:$PATH"
+module="$("$root/scripts/module.sh")"
+mkdir -p "$root/target/npm"
+# Inside the repository, where scripts/engine can run it with viem.
+package="$(mktemp -d -p "$root/target/npm")"
 trap 'rm -rf "$package"' EXIT
 
 # crates/author/build.rs embeds the same directories for `workflow new`.
 cp -r "$root/workflows/sdk/." "$root"/LICENSE-* "$package"
 cp -r "$root/crates/sandbox/src/sdk" "$package/runtime"
-# As text, so that every bundler takes it without configuration.
-module="$("$root/scripts/module.sh")"
-printf 'export const MODULE = "%s";\n' "$(gzip --best --no-name <"$module" | base64 | tr -d '\n')" >"$package/engine/module.js"
-mkdir -p "$root/target/npm"
+node "$root/scripts/engine/build.js" "$module" "$package" >&2
 name="$(npm pack --silent --pack-destination "$root/target/npm" "$package")"
+# `workflow new` copies the engine from there.
+chmod 755 "$package"
+rm -rf "$root/target/npm/sdk"
+mv "$package" "$root/target/npm/sdk"
 echo "$root/target/npm/$name"

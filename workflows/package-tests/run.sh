@@ -11,6 +11,8 @@ export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=fal
 
 tarball="$("$root/scripts/pack.sh")"
 cp -r "$root/workflows/package-tests/." "$root/workflows/examples" "$root/workflows/dapp" "$project"
+mkdir "$project/released"
+cp -r "$root/tests/released/9e081520/state/workflow/sdk" "$project/released/9e081520"
 cd "$project"
 npm install "$tarball" </dev/null
 node_modules/.bin/vitest run "$@"

@@ -10,7 +10,7 @@
 #[cfg(unix)]
 pub mod author_api;
 mod chain;
-#[cfg(unix)]
+#[cfg_attr(not(unix), path = "commands/portable.rs")]
 mod commands;
 mod model;
 mod package;

@@ -10,7 +10,7 @@ use ditto_protocol::contracts::ContractsConfig;
 
 use crate::bindings::obls::OBLS;
 use crate::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall};
-use crate::{LogFilter, LogPager, Rpc, RpcError};
+use crate::{LogFilter, Rpc, RpcError};
 
 /// The first block to read the registry from: `configured`, unless that is 0. Otherwise the block of the first operator
 /// set or of the first publication, whichever is earlier.
@@ -63,13 +63,17 @@ async fn first_publication(
     };
     let topics = vec![vec![WorkflowPublished::SIGNATURE_HASH]];
     let mut filter = LogFilter { address: vec![contracts.registry], topics, from: start, to: head.number };
-    let mut pager = LogPager::default();
+    #[cfg(unix)]
+    let mut pager = crate::LogPager::default();
     while filter.from <= filter.to {
-        let page = pager.page(rpc, head, &filter).await?;
-        match page.logs.first().map(of_first) {
+        let (last, logs) = cfg_select! {
+            unix => pager.page(rpc, head, &filter).await.map(|page| (page.last.number, page.logs))?,
+            _ => rpc.first_page(head, &filter).await?,
+        };
+        match logs.first().map(of_first) {
             Some(Some(block)) => return Ok(Some(block)),
             Some(None) => break,
-            None => filter.from = page.last.number + 1,
+            None => filter.from = last + 1,
         }
     }
     rpc.find_last_log(head, &LogFilter { from: 0, to: start, ..filter }, usize::MAX, of_first).await

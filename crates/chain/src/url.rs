@@ -21,9 +21,9 @@ impl RpcUrl {
         &self.0
     }
 
-    /// WebAssembly connects to no URL, so it needs no parser.
+    /// WebAssembly leaves URLs to its host, so it has no parser.
     #[cfg(not(unix))]
-    fn redacted(&self) -> String {
+    pub fn redacted(&self) -> String {
         "…".into()
     }
 

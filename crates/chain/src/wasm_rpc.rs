@@ -1,13 +1,21 @@
 //! [`Rpc`] in WebAssembly, which has neither sockets nor timers. Failover, retries and rate limits are the host's job.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 
 use crate::hosted::Host;
 use crate::jsonrpc::{self, Reply, block_hash};
-use crate::{Answer, LogFilter, Request, RpcError, RpcLimits};
+use crate::{Answer, ChainConfig, LogEntry, LogFilter, Request, RpcConfigError, RpcError, RpcLimits, RpcUrl};
+
+type Connect = Box<dyn Fn(&[RpcUrl]) -> Arc<dyn Host> + Send + Sync>;
+static CONNECT: OnceLock<Connect> = OnceLock::new();
+
+/// Lets [`Rpc::new`] reach endpoints by their URLs. Only the first call counts.
+pub fn connect_with(connect: Connect) {
+    CONNECT.get_or_init(|| connect);
+}
 
 #[derive(Debug)]
 pub struct Rpc {
@@ -17,6 +25,29 @@ pub struct Rpc {
 }
 
 impl Rpc {
+    pub fn new(chain: u64, config: &ChainConfig) -> Result<Self, RpcConfigError> {
+        let unable = || RpcConfigError::Client { chain, index: 0, cause: "the host connects to no URLs".into() };
+        let connect = CONNECT.get().ok_or_else(unable)?;
+        Ok(Self { chain, host: connect(&config.rpc), limits: config.limits.clone() })
+    }
+
+    /// The last block of a filter's first page that the endpoint accepts, and the page's logs.
+    pub(super) async fn first_page(
+        &self,
+        anchor: BlockNumHash,
+        filter: &LogFilter,
+    ) -> Result<(u64, Vec<Log>), RpcError> {
+        let mut to = filter.to.min(filter.from.saturating_add(self.limits.log_blocks.saturating_sub(1)));
+        loop {
+            match self.read_logs(anchor, LogFilter { to, ..filter.clone() }).await {
+                Err(error @ RpcError::Node { .. }) if to > filter.from && !error.is_pruned() => {
+                    to = filter.from.midpoint(to)
+                }
+                logs => return Ok((to, logs?)),
+            }
+        }
+    }
+
     pub fn chain(&self) -> u64 {
         self.chain
     }
@@ -51,5 +82,29 @@ impl Rpc {
 
     pub(super) async fn read_logs(&self, anchor: BlockNumHash, filter: LogFilter) -> Result<Vec<Log>, RpcError> {
         filter.read(self.chain, anchor, self.ask(filter.request(anchor)).await?.get())
+    }
+}
+
+/// Sends a script's reads, one at a time.
+pub struct Batcher(pub Arc<Rpc>);
+
+impl Batcher {
+    pub fn rpc(&self) -> &Rpc {
+        &self.0
+    }
+
+    pub async fn ask(&self, request: Request) -> Answer {
+        self.0.ask(request).await
+    }
+
+    pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
+        let mut rest = filter.clone();
+        let mut found = Vec::new();
+        while rest.from <= rest.to {
+            let (last, logs) = self.0.first_page(anchor, &rest).await?;
+            found.extend(logs.into_iter().filter_map(LogEntry::from_log));
+            rest.from = last + 1;
+        }
+        Ok(found)
     }
 }

@@ -6,13 +6,11 @@
 //!
 //! Nothing here links a JavaScript engine, and only [`config::presets`] names particular chains.
 
-#[cfg(unix)]
 pub mod config;
 #[cfg(unix)]
 pub mod console;
 #[cfg(unix)]
 pub mod doctor;
-#[cfg(unix)]
 pub mod exposed;
 #[cfg(unix)]
 pub mod hardening;
@@ -22,7 +20,6 @@ mod instance;
 mod journald;
 #[cfg(unix)]
 pub mod keystore;
-#[cfg(unix)]
 pub mod onchain_config;
 #[cfg(unix)]
 pub mod secret;
@@ -35,11 +32,13 @@ pub mod top;
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
-#[cfg(unix)]
 pub mod internal {
+    #[cfg(unix)]
     pub use crate::instance::{InstanceCommand, Role, as_service, locate_files};
+    #[cfg(unix)]
     pub use crate::journald::with_priority;
     pub use crate::onchain_config::extensions::announced_changes;
+    #[cfg(unix)]
     pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
@@ -47,7 +46,9 @@ pub mod internal {
         NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
         with_any_registry,
     };
+    #[cfg(unix)]
     pub use crate::onchain_config::powers::UsedPowers;
+    #[cfg(unix)]
     pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
 }
 

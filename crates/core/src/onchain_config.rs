@@ -7,7 +7,9 @@
 //! must be [a release's](origin), some values apply only after a [notice](guarded), and none changes [the past](past).
 
 pub(crate) mod extensions;
+#[cfg(unix)]
 mod flags;
+#[cfg(unix)]
 pub(crate) mod follow;
 pub(crate) mod guarded;
 mod history;
@@ -15,13 +17,16 @@ mod notice;
 pub(crate) mod origin;
 mod past;
 pub(crate) mod pending;
+#[cfg(unix)]
 pub(crate) mod powers;
 #[cfg(test)]
 mod properties;
 mod reads;
 mod search;
+#[cfg(unix)]
 mod tracker;
 mod validation;
+#[cfg(unix)]
 pub(crate) mod with_state;
 
 use std::path::Path;
@@ -40,7 +45,9 @@ use serde_json::{Value, json};
 
 use self::extensions::Extensions;
 pub use self::extensions::{Addresses, change_settings, extension_lines};
+#[cfg(unix)]
 pub use self::flags::{ContractFlags, parse_with_contract};
+#[cfg(unix)]
 pub use self::follow::Follower;
 use self::guarded::is_guarded;
 use self::history::{Entry, History, Text, followed};
@@ -158,10 +165,13 @@ impl Announcement {
     /// Adds what follows from earlier texts, and checks the registry. It continues the history in `state_dir`, if any.
     async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth, state_dir: Option<&Path>) -> Result<Self, RpcError> {
         let search = Search::at(&self, rpc, block).await?;
+        #[cfg(unix)]
         let history = match state_dir.and_then(|directory| tracker::load(&directory.join(tracker::FILE), &self)) {
             Some(known) => search.resume(&known).await?,
             None => search.read(depth).await?,
         };
+        #[cfg(not(unix))]
+        let history = search.read(depth).await?;
         let mut announcement = Self { is_for_report: depth == Depth::Report, ..self.clone() }.with_history(&history);
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
         let Some(registry) = registry else { return Ok(announcement) };
@@ -361,6 +371,7 @@ impl Announcement {
     /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
     /// they have.
     pub fn adopt(&self, network: &NetworkConfig) {
+        #[cfg(unix)]
         self.adopt_route(network);
         if self.text.is_none() {
             return;
@@ -380,6 +391,7 @@ impl Announcement {
         }
     }
 
+    #[cfg(unix)]
     fn adopt_route(&self, network: &NetworkConfig) {
         let (known, extensions) = (announced_route(&network.adopted), self.extensions(self.text()));
         let is_good = self.text.is_some() && extensions.check_builders(self.chain).is_ok();

@@ -2,7 +2,7 @@
 import * as actions from "@ditto/workflow/actions";
 import { type Hex, concat, createWalletClient, custom, decodeFunctionData, encodeAbiParameters, encodeEventTopics, encodeFunctionResult, parseAbi, parseAbiItem, toFunctionSelector, toHex, zeroAddress, zeroHash } from "viem";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { directory, workflow } from "./support/commands";
+import { directory, removeBuiltEngine, workflow } from "./support/commands";
 import { type Devnet, type User, connect, copyChain } from "./support/devnet";
 
 const [payee, token] = ["2", "4"].map((digit) => `0x${digit.repeat(40)}` as const);
@@ -130,6 +130,7 @@ test("a wallet that knows only the usual methods, and wraps errors, gets the pla
 test("a new project's copy of the package plans the same, in the command line", async () => {
   const dir = directory();
   await workflow(dir, "new", "project");
+  removeBuiltEngine(`${dir}/project`);
   const copied: typeof actions = await import(`${dir}/project/sdk/actions/index.js`);
   const parameters = { network, manifest: manifestOf({ name: "copied", triggers: [{ cron: "* 9 * * *" }] }) };
   expect(await copied.preparePublish(user.client, parameters)).toEqual(await actions.preparePublish(user.client, parameters));

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { runWorkflow } from "@ditto/workflow/testing";
 import { expect, onTestFinished, test } from "vitest";
 import { published } from "../node_modules/@ditto/workflow/testing/published.js";
-import { directory, exec, root, workflow, workflowJson } from "./support/commands";
+import { directory, exec, removeBuiltEngine, root, workflow, workflowJson } from "./support/commands";
 
 const tsc = (dir: string) => exec(dir, `${root}/node_modules/.bin/tsc`, "--project", ".");
 const manifest = `name = "n"\ntarget_chain = 1\ntriggers = [{ every = 9 }]\npolicy = { max_fee_per_gas = "1 gwei", allow = [{ target = "0x${"2".repeat(40)}" }] }`;
@@ -144,6 +144,7 @@ test("the package needs no command line. A project's copy without one warns, and
   const test = (from: string) => `import { runWorkflow } from "${from}";\nObject.assign(process.env, { RECORD_RUNS: "runs", PATH: "" });\nprocess.on("warning", console.log);\nconsole.log((await runWorkflow("workflow.ts")).logs);`;
   const dir = directory({ ...withEffect, "packed.mjs": test("@ditto/workflow/testing"), "copied.mjs": test("./new/sdk/testing/index.js") });
   await workflow(dir, "new", "new");
+  removeBuiltEngine(`${dir}/new`);
   for (const file of ["packed.mjs", "copied.mjs"]) expect(await exec(dir, "node", file)).toBe("[ '900n' ]\n");
   rmSync(`${dir}/new/sdk/engine/.program`);
   expect(await exec(dir, "node", "copied.mjs")).toContain("may differ from what is published");

@@ -199,7 +199,6 @@ pub async fn fill(
 ///
 /// # Errors
 /// As [`fill`], or when the manifest names no registry.
-#[cfg(unix)]
 pub async fn fetch(project: &mut Project) -> anyhow::Result<()> {
     if project.manifest.follow.is_none() {
         return Ok(());

@@ -20,6 +20,7 @@ use crate::chain::block::{Block, Rules};
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::model::project::MANIFEST;
+use crate::model::system;
 
 #[derive(Args, Clone, Debug, Default)]
 pub struct NetworkFlags {
@@ -72,6 +73,11 @@ impl NetworkFlags {
             (Some(node), Some(contract)) => announced(node, contract).await?,
             _ => self.file()?,
         };
+        self.connect(layers, flags).await
+    }
+
+    /// Connects to the network that these settings name.
+    pub(crate) async fn connect(&self, layers: Layers, flags: String) -> anyhow::Result<Network> {
         let settings: NetworkSettings = layers.load()?.value;
         let chain = settings.target_chain.or(settings.network.as_ref().and_then(|network| network.target_chain));
         let chain =
@@ -143,19 +149,18 @@ impl NetworkFlags {
 
     fn file(&self) -> anyhow::Result<(Layers, String)> {
         let named = self.network.as_deref().unwrap_or(Path::new("."));
-        let path = if named.is_dir() { named.join(MANIFEST) } else { named.to_owned() };
-        if !path.is_file() {
+        let path = if system::is_dir(named) { named.join(MANIFEST) } else { named.to_owned() };
+        if !system::is_file(&path) {
             bail!(
                 "which network? There is no {}: give `--node-url URL --contract-addr ADDRESS` from the network's announcement, \
                  or `--network FILE` with a workflow's directory or a node's configuration",
                 path.display()
             );
         }
-        let mut layers = Layers::new();
-        layers.file(&path)?;
+        let mut layers = system::layers(&path)?;
         let of_workflow = path.file_name().is_some_and(|name| name == MANIFEST);
         layers.ignore(&OPERATOR_FLAG_VARIABLES);
-        layers.environment(if of_workflow { "WORKFLOW_" } else { "DITTO_" }, std::env::vars_os())?;
+        layers.environment(if of_workflow { "WORKFLOW_" } else { "DITTO_" }, system::variables())?;
         let flags = match &self.network {
             Some(file) => format!(" --network {}", file.display()),
             None => String::new(),

@@ -152,7 +152,6 @@ pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
 ///
 /// # Errors
 /// Names the chain, and what to do.
-#[cfg(unix)]
 pub async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64, Arc<Rpc>>> {
     let target = manifest.target_chain;
     if !manifest.chains.contains_key(&target) {

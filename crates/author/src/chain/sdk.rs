@@ -2,12 +2,14 @@
 
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::{Edition as Sdk, Limits, compile_module_of};
+use ditto_sandbox_api::Edition as Sdk;
+use ditto_sandbox_api::limits::Limits;
 pub(crate) use ditto_workflow::slot::sdk as of;
 
 use crate::chain::network::Network;
 use crate::chain::recent;
 use crate::model::project::EDITION;
+use crate::model::system::compile_module_of;
 
 /// Members that a script can use without an import, each with the first SDK that has it.
 const MEMBERS: [(&str, Sdk); 6] = [

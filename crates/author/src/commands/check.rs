@@ -2,25 +2,25 @@
 
 use std::ops::Range;
 use std::path::PathBuf;
-use std::sync::Arc;
 
-use anstream::println;
 use clap::Args;
 use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::internal::Code;
-use ditto_protocol::clock::{Clock, SystemClock};
-use ditto_sandbox::{Input, Job, Limits, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Sandbox, SandboxConfig};
+use ditto_sandbox_api::job::{Input, Job};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
 use crate::model::decoder::Decoder;
 use crate::model::project::{Declared, EDITION, MAX_UPLOAD, Project};
+use crate::model::system::{compile_module_of, now_ms, println};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
 use crate::trial::compile::build;
 use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards::{self, Hazard, Severity};
 use crate::trial::typecheck::{self, Types};
-use crate::trial::{policy_check, report, sample};
+use crate::trial::{policy_check, report, runner, sample};
 
 #[derive(Args)]
 pub struct CheckOptions {
@@ -151,6 +151,9 @@ fn check(project: &Project) -> Vec<Coded> {
     findings.push(types(project).coded(Code::CodeMistake));
     if runs {
         findings.push(start(project).coded(Code::ScriptFails));
+        findings.extend(
+            runner::unchecked().map(|limits| Finding::new("limits", Status::Skipped, limits).coded(Code::NotTried)),
+        );
     }
     findings
 }
@@ -270,7 +273,7 @@ fn steps(project: &Project, declared: &Declared) -> Finding {
 
 fn code(project: &Project) -> Finding {
     let limits = Limits::default();
-    if let Err(outcome) = ditto_sandbox::compile_module_of(EDITION, &project.code, limits.code_nesting) {
+    if let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting) {
         let mut finding = ending("code", project, &outcome, &limits, std::time::Duration::ZERO);
         if let Some(problem) = &project.unjoined {
             finding.detail = format!("{problem}\n{}", finding.detail);
@@ -303,16 +306,7 @@ fn types(project: &Project) -> Finding {
     }
 }
 
-/// Answers every read with a failure, to see how far a run gets without a chain.
-struct NoChain;
-
-impl Reads for NoChain {
-    fn read(&self, _request: ReadRequest, reply: ReadReply) {
-        reply.answer(ReadAnswer::Failed);
-    }
-}
-
-/// Runs the code up to its first read, in the real sandbox.
+/// Runs the code up to its first read.
 fn start(project: &Project) -> Finding {
     let manifest = &project.manifest;
     if let Some(name) = manifest.feeds.keys().next() {
@@ -322,15 +316,7 @@ fn start(project: &Project) -> Finding {
             format!("it needs values: try `workflow run --feed {name}=VALUE`"),
         );
     }
-    let config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
-    let limits = config.limits.clone();
-    let sandbox = match Sandbox::start_with(EDITION, config) {
-        Ok(sandbox) => sandbox,
-        Err(error) => {
-            let detail = format!("the sandbox does not start here ({error}); see `ditto-operator doctor`");
-            return Finding::new("start", Status::Skipped, detail);
-        }
-    };
+    let limits = Limits::default();
     // Code that does not read the events cannot fail because of them.
     let events = if project.code.contains("events") { sample::events(manifest) } else { Vec::new() };
     let is_invented = !events.is_empty();
@@ -342,7 +328,7 @@ fn start(project: &Project) -> Finding {
             account: manifest.account.unwrap_or_default().to_string(),
             slot: 0,
             // Slots begin with whole seconds.
-            timestamp_ms: SystemClock.now_ms() / 1_000 * 1_000,
+            timestamp_ms: now_ms() / 1_000 * 1_000,
             seed: [0; 32],
             args_json: manifest.args_json(),
             chains: manifest.chain_ids().into_iter().collect(),
@@ -354,13 +340,19 @@ fn start(project: &Project) -> Finding {
         limits: limits.clone(),
         until: None,
     };
-    let report = sandbox.run_blocking(job, Arc::new(NoChain));
-    sandbox.shutdown();
+    let report = match runner::without_chain(job) {
+        Ok(report) => report,
+        Err(error) => return Finding::new("start", Status::Skipped, error.to_string()),
+    };
     match &report.outcome {
-        Outcome::ReadFailed => Finding::new("start", Status::Ok, "it runs in the sandbox up to its first read"),
-        Outcome::Calls(_) | Outcome::NothingToDo => {
-            Finding::new("start", Status::Ok, "it runs in the sandbox to its end, without reading a chain")
+        Outcome::ReadFailed => {
+            Finding::new("start", Status::Ok, format!("it runs in {} up to its first read", runner::PLACE))
         }
+        Outcome::Calls(_) | Outcome::NothingToDo => Finding::new(
+            "start",
+            Status::Ok,
+            format!("it runs in {} to its end, without reading a chain", runner::PLACE),
+        ),
         outcome if is_invented => {
             let ended = ending("start", project, outcome, &limits, report.wall);
             let detail = format!(

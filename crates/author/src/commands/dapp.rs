@@ -6,8 +6,7 @@ use anstream::println;
 use anyhow::Context;
 use tokio::sync::oneshot;
 
-use crate::chain::locate::{NetworkFlags, announced_for};
-use crate::commands::account::create::announced_factory;
+use crate::chain::locate::NetworkFlags;
 use crate::package;
 use crate::package::channel::Channel;
 use crate::package::description::Description;
@@ -15,8 +14,7 @@ use crate::package::description::Description;
 /// Prints the network's description.
 pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
     let network = flags.open().await?;
-    let announced = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
-    let description = Description::of(&network, announced_factory(&network).await.ok(), announced.chains)?;
+    let description = Description::read(&network).await?;
     println!("{}", serde_json::to_string_pretty(&description)?);
     Ok(())
 }

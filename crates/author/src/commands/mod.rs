@@ -19,6 +19,7 @@ pub(crate) mod feed;
 pub(crate) mod import;
 mod items_csv;
 pub(crate) mod list;
+mod package_copy;
 pub(crate) mod pause;
 mod placeholders;
 pub(crate) mod publish;

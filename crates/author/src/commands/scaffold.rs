@@ -1,16 +1,15 @@
 //! `workflow new`: creates a directory that passes all checks and runs without changes.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::Address;
-use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, GOOD};
 
 use crate::commands::placeholders::fill;
 use crate::model::project::MANIFEST;
+use crate::model::system::{self, println};
 use crate::trial::hazards::written::STAND_IN;
 
 const WORKFLOW: &str = include_str!("template/workflow.ts");
@@ -26,8 +25,6 @@ const NPM: [(&str, &str); 2] = [
     ("package.json", include_str!("template/package.json")),
     (".gitignore", "node_modules/\ndist/\n*.key\n.feed-*\n.program\n"),
 ];
-/// The files of the package `@ditto/workflow`, under `sdk/`. `build.rs` lists them.
-const PACKAGE: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/package.rs"));
 /// The chain's endpoint if no network is named: a local anvil.
 const LOCAL: &str = "[chains.31337]\nrpc = [\"http://127.0.0.1:8545\"]\n\n\
                      # To publish: Ditto's contracts on the target chain, and when its slots begin. Your network's\n\
@@ -91,10 +88,12 @@ pub(crate) fn make(
 ) -> anyhow::Result<()> {
     make_manifest(path, network, account, table, values)?;
     let files = [("workflow.ts", script), ("tsconfig.json", TSCONFIG), ("README.md", README)];
-    // This copy of the package has no WebAssembly module, and runs the program instead.
-    let program = std::env::current_exe().unwrap_or_default();
-    write(&path.join("sdk/engine/.program"), &program.to_string_lossy())?;
-    files.iter().chain(&NPM).chain(PACKAGE).try_for_each(|(file, content)| write(&path.join(file), content))
+    let copied: std::io::Result<()> = cfg_select! {
+        unix => super::package_copy::write(path),
+        _ => system::host(&serde_json::json!(["copyPackage", path.join("sdk")])),
+    };
+    copied.with_context(|| format!("cannot write {}/sdk", path.display()))?;
+    files.iter().chain(&NPM).try_for_each(|(file, content)| write(&path.join(file), content))
 }
 
 /// Writes a directory with only a manifest and its schema. `values` fill the table's own placeholders.
@@ -112,7 +111,7 @@ pub(crate) fn make_manifest(
     if name.is_empty() || name.contains(['"', '\\']) || name.chars().any(char::is_control) {
         bail!("{} does not end in a name for the workflow", path.display());
     }
-    if path.exists() && fs::read_dir(path).map_or(true, |mut entries| entries.next().is_some()) {
+    if system::entry(path).is_ok() && !system::is_empty_dir(path) {
         bail!("{} is there already, and not an empty directory; choose another name", path.display());
     }
     let first = network.first_block.map_or_else(String::new, |first| format!("registry_first_block = {first}\n"));
@@ -133,10 +132,7 @@ pub(crate) fn make_manifest(
 }
 
 fn write(file: &Path, content: &str) -> anyhow::Result<()> {
-    if let Some(dir) = file.parent() {
-        fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
-    }
-    fs::write(file, content).with_context(|| format!("cannot write {}", file.display()))
+    system::write(file, content).with_context(|| format!("cannot write {}", file.display()))
 }
 
 /// Settings copied from a node's configuration.
@@ -160,7 +156,7 @@ impl Network {
 
 /// Reads an operator's or aggregator's configuration.
 pub(crate) fn network(file: &Path) -> anyhow::Result<Network> {
-    let text = fs::read_to_string(file).with_context(|| format!("cannot read {}", file.display()))?;
+    let text = system::read_text(file).with_context(|| format!("cannot read {}", file.display()))?;
     let mut table: toml::Table = text.parse().with_context(|| format!("{} is not TOML", file.display()))?;
     let missing = |key: &str| format!("{}: `{key}` is missing; is it a node's configuration?", file.display());
     let network = table.get("network").and_then(toml::Value::as_table).with_context(|| missing("network"))?;

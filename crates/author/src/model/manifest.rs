@@ -9,7 +9,6 @@ use alloy::sol_types::SolCall;
 use chrono::DateTime;
 use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
 use ditto_chain::{ChainConfig, ContractsConfig};
-#[cfg(unix)]
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::clock::SlotSchedule;
@@ -23,6 +22,7 @@ use crate::model::amount::Amount;
 use crate::model::document::signature::{self, Structs};
 use crate::model::grant::{Grant, GrantTable};
 use crate::model::payments::PaymentsTable;
+use crate::model::system;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
@@ -400,13 +400,15 @@ impl Manifest {
     ///
     /// # Errors
     /// Names the key, its source and the fix.
-    #[cfg(unix)]
     pub fn load(path: &Path, overrides: &[(String, String)]) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = Layers::new();
-        layers.file(path)?;
+        Self::layers(path, overrides)?.load()
+    }
+
+    pub(crate) fn layers(path: &Path, overrides: &[(String, String)]) -> Result<Layers, ConfigError> {
+        let mut layers = system::layers(path)?;
         layers.overrides(overrides)?;
-        layers.environment(PREFIX, std::env::vars_os())?;
-        layers.load()
+        layers.environment(PREFIX, system::variables())?;
+        Ok(layers)
     }
 
     /// Ditto's contracts on the target chain, if they are set.

@@ -21,6 +21,7 @@ pub(crate) mod payments;
 pub(crate) mod project;
 pub(crate) mod publication;
 pub(crate) mod restored;
+pub(crate) mod same_json;
 pub(crate) mod schedule;
 pub(crate) mod sentence;
 pub(crate) mod session;

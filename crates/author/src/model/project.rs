@@ -11,7 +11,6 @@ use ditto_sandbox_api::{Call, Edition};
 use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
-#[cfg(unix)]
 use crate::model::payments::expansion;
 use crate::model::{document, funding, schedule, system};
 
@@ -57,15 +56,14 @@ impl Project {
     ///
     /// # Errors
     /// Describes the problem and its fix.
-    #[cfg(unix)]
     pub fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
         let script = path.extension().filter(|ending| *ending == "ts" || *ending == "js").and(path.file_name());
         let manifest_path = match script {
             Some(_) => path.with_file_name(MANIFEST),
-            None if path.is_dir() => path.join(MANIFEST),
+            None if system::is_dir(path) => path.join(MANIFEST),
             None => path.to_owned(),
         };
-        if !manifest_path.is_file() {
+        if !system::is_file(&manifest_path) {
             bail!(
                 "there is no {}: go to a workflow's directory, name one, or make one with `ditto-operator workflow new`",
                 manifest_path.display()

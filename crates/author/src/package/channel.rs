@@ -45,9 +45,29 @@ impl Channel {
 
 impl Host for Channel {
     fn answer(&self, body: String) -> BoxFuture<'_, Result<Vec<u8>, String>> {
+        self.ask("null", &body)
+    }
+}
+
+/// The endpoints with these URLs, instead of a dapp's client.
+#[cfg(not(unix))]
+#[derive(Debug)]
+pub(crate) struct Remote(pub std::sync::Arc<Channel>, pub Vec<ditto_chain::RpcUrl>);
+
+#[cfg(not(unix))]
+impl Host for Remote {
+    fn answer(&self, body: String) -> BoxFuture<'_, Result<Vec<u8>, String>> {
+        let urls: serde_json::Value = self.1.iter().map(ditto_chain::RpcUrl::expose).collect();
+        self.0.ask(&urls.to_string(), &body)
+    }
+}
+
+impl Channel {
+    /// Both arguments are JSON.
+    fn ask(&self, urls: &str, body: &str) -> BoxFuture<'_, Result<Vec<u8>, String>> {
         let (id, (sender, responses)) = (self.ids.fetch_add(1, Ordering::Relaxed), oneshot::channel());
         self.waiting.lock().insert(id, sender);
-        (self.write)(&format!(r#"{{"id":{id},"batch":{body}}}"#));
+        (self.write)(&format!(r#"{{"id":{id},"urls":{urls},"batch":{body}}}"#));
         Box::pin(async { responses.await.map_err(|error| error.to_string()) })
     }
 }

@@ -13,6 +13,8 @@ use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
 
 use crate::chain::block::{Block, Rules};
+use crate::chain::factory::announced_factory;
+use crate::chain::locate::announced_for;
 use crate::chain::network::Network;
 use crate::model::manifest::ManifestError;
 
@@ -44,6 +46,11 @@ pub(crate) struct Description {
 }
 
 impl Description {
+    pub(crate) async fn read(network: &Network) -> anyhow::Result<Self> {
+        let announced = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
+        Self::of(network, announced_factory(network).await.ok(), announced.chains)
+    }
+
     pub(crate) fn of(network: &Network, account_factory: Option<Address>, chains: Vec<u64>) -> anyhow::Result<Self> {
         ensure!(network.is_in_second_edition(), "the npm package does not support networks of the first edition");
         let (schedule, in_flight_seconds) = (network.schedule.zip(network.under_way_seconds()))

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 
 use futures::executor::LocalPool;
+use futures::future::LocalBoxFuture;
 use futures::task::LocalSpawnExt;
 use serde_json::json;
 
@@ -26,10 +27,17 @@ fn fail(problem: impl ToString) {
 /// Reads the package's next line, and works until the session needs another one.
 #[unsafe(no_mangle)]
 extern "C" fn step() {
-    SESSION.with_borrow_mut(|session| advance(session).unwrap_or_else(fail));
+    serve(|request, channel| Box::pin(async move { super::answer(&request, channel).await }));
 }
 
-fn advance(session: &mut Option<(LocalPool, Arc<Channel>)>) -> anyhow::Result<()> {
+/// Turns a session's first line into its last one.
+type Answer = fn(String, Arc<Channel>) -> LocalBoxFuture<'static, String>;
+
+pub(crate) fn serve(answer: Answer) {
+    SESSION.with_borrow_mut(|session| advance(session, answer).unwrap_or_else(fail));
+}
+
+fn advance(session: &mut Option<(LocalPool, Arc<Channel>)>, answer: Answer) -> anyhow::Result<()> {
     let line: String = host(&json!(["line"]))?;
     let (pool, _) = match session {
         Some(session) => {
@@ -40,7 +48,7 @@ fn advance(session: &mut Option<(LocalPool, Arc<Channel>)>) -> anyhow::Result<()
             std::panic::set_hook(Box::new(|panic| fail(panic)));
             let (pool, channel) = (LocalPool::new(), Arc::new(Channel::new(write)));
             let asking = channel.clone();
-            pool.spawner().spawn_local(async move { write(&super::answer(&line, asking).await) })?;
+            pool.spawner().spawn_local(async move { write(&answer(line, asking).await) })?;
             session.insert((pool, channel))
         }
     };

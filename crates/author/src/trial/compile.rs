@@ -2,10 +2,11 @@
 
 use alloy::primitives::{B256, keccak256};
 use anyhow::bail;
-use ditto_sandbox::{Limits, compile_module_of};
+use ditto_sandbox_api::limits::Limits;
 
 use crate::model::manifest::Form;
 use crate::model::project::{EDITION, MAX_CODE, Project};
+use crate::model::system::compile_module_of;
 use crate::trial::explain::{Facts, explain};
 
 /// The code in its published form.
@@ -53,6 +54,10 @@ pub fn build(project: &Project) -> anyhow::Result<Built> {
     let compiled_bytes = compiled.len();
     let code = match project.manifest.publish {
         Form::Source => project.code.clone(),
+        // Another compiler would give another hash.
+        Form::Compiled if cfg!(not(unix)) => {
+            bail!("`publish`: only ditto-operator can publish compiled code; remove the key")
+        }
         Form::Compiled => {
             // Operators compile the published code again. JavaScript has the same meaning as TypeScript except for
             // a few rare expressions (`a < b > (c)`), which compiled code must not contain.

@@ -3,10 +3,13 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use ditto_sandbox::{LOG_RANGE_BLOCKS, Limits, Outcome, ReadAnswer, compile_module_of};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{LOG_RANGE_BLOCKS, ReadAnswer};
 
 use crate::model::foreign_packages;
 use crate::model::project::EDITION;
+use crate::model::system::compile_module_of;
 use crate::model::units::{bytes, counted, grouped, millis};
 use crate::trial::recorder::RecordedRead;
 use crate::trial::unread::{self, Unread};

@@ -3,14 +3,10 @@
 #[cfg(unix)]
 pub(crate) mod attempt;
 pub(crate) mod call_check;
-#[cfg(unix)]
 pub(crate) mod compile;
-#[cfg(unix)]
 pub(crate) mod dry_run;
 pub(crate) mod evaluation;
-#[cfg(unix)]
 pub(crate) mod expected;
-#[cfg(unix)]
 pub(crate) mod explain;
 #[cfg(unix)]
 pub(crate) mod failure;
@@ -25,9 +21,7 @@ pub(crate) mod missed;
 #[cfg(unix)]
 pub(crate) mod next_attempt;
 pub(crate) mod next_run;
-#[cfg(unix)]
 pub(crate) mod no_address;
-#[cfg(unix)]
 pub(crate) mod notes;
 #[cfg(unix)]
 pub(crate) mod open_items;
@@ -37,13 +31,12 @@ pub(crate) mod overdue;
 pub(crate) mod policy_check;
 pub(crate) mod recorder;
 pub(crate) mod report;
-#[cfg(unix)]
 pub(crate) mod returned;
-#[cfg(unix)]
+#[cfg_attr(not(unix), path = "runner/wasm.rs")]
+pub(crate) mod runner;
 pub(crate) mod sample;
 #[cfg(unix)]
 pub(crate) mod scheduled;
-#[cfg(unix)]
 pub(crate) mod simulation;
 #[cfg(unix)]
 pub(crate) mod sleep;
@@ -52,9 +45,7 @@ pub(crate) mod sources;
 #[cfg(unix)]
 pub(crate) mod status;
 pub(crate) mod summary;
-#[cfg(unix)]
 pub(crate) mod typecheck;
-#[cfg(unix)]
 pub(crate) mod unread;
 #[cfg(unix)]
 pub(crate) mod vaults;

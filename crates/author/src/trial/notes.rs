@@ -4,8 +4,11 @@
 use std::sync::Arc;
 
 use parking_lot::Mutex;
+#[cfg(unix)]
 use tracing::field::{Field, Visit};
+#[cfg(unix)]
 use tracing::{Event, Level, Subscriber};
+#[cfg(unix)]
 use tracing_subscriber::layer::{Context, Layer};
 
 /// Maximum number of warnings that are kept.
@@ -16,6 +19,13 @@ const MAX_NOTES: usize = 32;
 pub(crate) struct Notes(Arc<Mutex<Vec<String>>>);
 
 impl Notes {
+    pub(crate) fn add(&self, text: String) {
+        let mut kept = self.0.lock();
+        if kept.len() < MAX_NOTES && !kept.contains(&text) {
+            kept.push(text);
+        }
+    }
+
     /// Returns the captured messages, without duplicates.
     #[must_use]
     pub(crate) fn take(&self) -> Vec<String> {
@@ -23,6 +33,7 @@ impl Notes {
     }
 }
 
+#[cfg(unix)]
 impl<S: Subscriber> Layer<S> for Notes {
     fn on_event(&self, event: &Event<'_>, _context: Context<'_, S>) {
         if *event.metadata().level() > Level::WARN {
@@ -30,11 +41,7 @@ impl<S: Subscriber> Layer<S> for Notes {
         }
         let mut text = Text::default();
         event.record(&mut text);
-        let mut kept = self.0.lock();
-        let text = text.error.unwrap_or(text.message);
-        if kept.len() < MAX_NOTES && !kept.contains(&text) {
-            kept.push(text);
-        }
+        self.add(text.error.unwrap_or(text.message));
     }
 }
 
@@ -44,6 +51,7 @@ struct Text {
     error: Option<String>,
 }
 
+#[cfg(unix)]
 impl Visit for Text {
     fn record_debug(&mut self, field: &Field, value: &dyn std::fmt::Debug) {
         match field.name() {

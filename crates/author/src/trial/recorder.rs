@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use ditto_sandbox_api::outcome::{Outcome, Report};
 use ditto_sandbox_api::{ReadAnswer, ReadReply, ReadRequest, Reads};
 use parking_lot::Mutex;
 
@@ -13,6 +14,25 @@ pub struct RecordedRead {
     /// The answer; `None` when the run ended before it.
     pub answer: Option<ReadAnswer>,
     pub took: Duration,
+}
+
+/// A run and its reads.
+pub(crate) struct RecordedRun {
+    pub report: Report,
+    #[cfg(unix)]
+    pub observed: ditto_sandbox::Observed,
+    pub reads: Vec<RecordedRead>,
+}
+
+impl RecordedRun {
+    pub(crate) fn without_run(outcome: Outcome) -> Self {
+        Self {
+            report: Report::without_run(outcome),
+            #[cfg(unix)]
+            observed: ditto_sandbox::Observed::Slot,
+            reads: Vec::new(),
+        }
+    }
 }
 
 /// Passes reads on to `inner`, and records them.

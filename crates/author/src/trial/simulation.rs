@@ -5,9 +5,9 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256};
-use anyhow::{Context, bail};
+use anyhow::bail;
 use clap::Args;
-use ditto_chain::{Batcher, Rpc};
+use ditto_chain::Rpc;
 use ditto_evaluator::internal::{
     Code, Diagnostic, LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, rendered, waits_long,
 };
@@ -15,15 +15,12 @@ use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_sandbox::{
-    Edition as Sdk, Event, Input, Job, Observed, Outcome, Report, Sandbox, SandboxConfig, compile_module_of,
-    engine_id_of,
-};
-use ditto_workflow::reads::{Reader, SlotReads};
+use ditto_sandbox_api::job::{Input, Job};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Edition as Sdk, Event};
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::slot;
-use tokio::runtime::Handle;
-use tracing::Span;
 
 use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
@@ -33,6 +30,7 @@ use crate::chain::{holding, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::project::{EDITION, Project};
+use crate::model::system::compile_module_of;
 use crate::model::tokens::Units;
 use crate::model::{limits, publication};
 use crate::trial::call_check::RunContext;
@@ -41,8 +39,9 @@ use crate::trial::evaluation::{self, Subject};
 use crate::trial::explain::{Facts, explain};
 use crate::trial::hazards;
 use crate::trial::notes::Notes;
-use crate::trial::recorder::Recorder;
+use crate::trial::recorder::RecordedRun;
 use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
+use crate::trial::runner::{self, Runner};
 
 #[derive(Args, Default)]
 pub struct RunOptions {
@@ -106,8 +105,7 @@ pub(crate) async fn simulate_with(
     let manifest = &project.manifest;
     let mut known = Decoder::gather(manifest, &project.code);
     let policy = publication::policy_so_far(manifest)?;
-    let config = SandboxConfig { workers: 1, ..SandboxConfig::default() };
-    let limits = config.limits.clone();
+    let limits = Limits::default();
 
     // Code that does not compile is reported without an endpoint.
     if project.declared.is_none()
@@ -133,13 +131,10 @@ pub(crate) async fn simulate_with(
     let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::of(edition));
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
 
-    let batchers =
-        chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch))).collect();
-    let batchers: Arc<slot::Chains> = Arc::new(batchers);
-    let reads = Arc::new(SlotReads::new(batchers.clone(), &pins));
+    let runner = Runner::new(manifest, &chains, &pins, notes);
     let (subject, events) = subject_of(project, published, options.id, &chains, &blocks, &pins).await;
     let handled = subject.as_ref().and_then(|subject| subject.owed.progress.as_ref()?.handled_keys());
-    let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, reads, config, handled };
+    let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, runner: &runner, handled };
     let mut made = match &project.declared {
         Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
         None => script.with_whole_list(events).await?,
@@ -166,8 +161,7 @@ pub(crate) async fn simulate_with(
     }
     let mut described = described(project, &made, &pinned, &known, notes, &limits);
     described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
-    described.watching =
-        crate::trial::sleep::in_words(manifest, (&made.report, made.observed), &batchers, &blocks).await;
+    described.watching = runner.watching(manifest, &made, &blocks).await;
     described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
     described.discards = discards;
     described.state = state;
@@ -186,7 +180,7 @@ pub(crate) async fn simulate_with(
             None => {
                 let events =
                     own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
-                let events = ditto_sandbox::first_events(events);
+                let events = ditto_sandbox_api::event::first_events(events);
                 let next = script.record(events).await?;
                 matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
             }
@@ -208,7 +202,7 @@ pub(crate) async fn simulate_with(
     Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()) })
 }
 
-fn keys(returned: Option<&[ditto_sandbox::Call]>) -> Vec<String> {
+fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
     let items = returned.and_then(List::read).unwrap_or_default().items;
     items.iter().filter(|item| !item.key.is_opening()).map(|item| item.key.to_string()).collect()
 }
@@ -224,6 +218,7 @@ async fn static_warnings(
     let rpc = &chains[&manifest.target_chain];
     let block = &blocks[&manifest.target_chain];
     let mut warnings = written_mistakes(project);
+    warnings.extend(Code::NotTried.warnings(runner::unchecked().filter(|_| project.declared.is_none())));
     warnings.extend(hazards::chain::of_project(project, rpc, block).await);
     warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, block.rules.edition)));
     warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, chains, blocks).await));
@@ -266,7 +261,7 @@ async fn subject_of(
 fn show_plain_calls(
     outcome: &mut Outcome,
     evaluated: Option<&evaluation::Evaluated>,
-) -> Option<Vec<ditto_sandbox::Call>> {
+) -> Option<Vec<ditto_sandbox_api::Call>> {
     let is_list = matches!(&*outcome, Outcome::Calls(calls) if List::is_list(calls));
     if let Some(calls) = evaluated.and_then(evaluation::Evaluated::calls_for_events).filter(|_| !is_list) {
         *outcome = Outcome::Calls(calls.to_vec());
@@ -349,8 +344,7 @@ struct Sandboxed<'a> {
     options: &'a RunOptions,
     pinned: &'a Pinned,
     pins: &'a [Pin],
-    reads: Arc<SlotReads>,
-    config: SandboxConfig,
+    runner: &'a Runner,
     /// The addition that names the items of a list that are handled.
     handled: Option<(String, Vec<String>)>,
 }
@@ -380,7 +374,7 @@ impl Sandboxed<'_> {
             handled
                 .iter_mut()
                 .for_each(|(_, keys)| keys.extend(self.handled.iter().flat_map(|(_, keys)| keys.clone())));
-            let rest = Self { handled, reads: self.reads.clone(), config: self.config.clone(), ..*self };
+            let rest = Self { handled, ..*self };
             let next = split(&rest.record(events.clone()).await?.report.outcome);
             let Some((next, state)) = next.filter(|(next, _)| next.further < whole.further) else { break };
             whole.items.extend(next.items.into_iter().filter(|item| !progress.handled.contains(&item.key)));
@@ -394,8 +388,6 @@ impl Sandboxed<'_> {
     /// Runs the script once.
     async fn record(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
         let Self { project, options, pinned, pins, .. } = *self;
-        let reads = self.reads.clone();
-        let config = self.config.clone();
         let manifest = &project.manifest;
         let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
         let (sdk, rules) = (
@@ -417,7 +409,7 @@ impl Sandboxed<'_> {
                 timestamp_ms: pinned.seconds.saturating_mul(1_000),
                 seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
                 args_json,
-                chains: reads.chain_ids(),
+                chains: pins.iter().map(|pin| pin.chain_id).collect(),
                 edition: sdk,
                 events: events.0,
                 more_events: events.1,
@@ -427,25 +419,12 @@ impl Sandboxed<'_> {
                     options.state.as_deref().map(saved_state::parse).transpose()?,
                 ),
             },
-            limits: config.limits.clone(),
+            limits: Limits::default(),
             until: None,
         };
         job.input.additions.extend(options.feeds.for_script(manifest, pinned.seconds).await?);
         job.input.additions.extend(self.handled.clone().map(|(name, keys)| (name, keys.into())));
-        let recorder =
-            Arc::new(Recorder::new(Arc::new(Reader { reads, runtime: Handle::current(), span: Span::none() })));
-        let answers = recorder.clone();
-        let (report, observed) = tokio::task::spawn_blocking(move || -> anyhow::Result<_> {
-            let sandbox =
-                Sandbox::start_with(sdk, config).context("the sandbox does not start; see `ditto-operator doctor`")?;
-            let report = sandbox.run_observed(job, answers);
-            sandbox.shutdown();
-            Ok(report)
-        })
-        .await
-        .context("the sandbox was interrupted")??;
-
-        Ok(RecordedRun { report, observed, reads: recorder.noted() })
+        self.runner.run(job).await
     }
 }
 
@@ -491,28 +470,13 @@ pub(crate) fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
     seconds.saturating_sub(schedule.genesis_seconds).div_ceil(schedule.slot_seconds.max(1))
 }
 
-/// A run and its reads.
-struct RecordedRun {
-    report: Report,
-    observed: Observed,
-    reads: Vec<crate::trial::recorder::RecordedRead>,
-}
-
-impl RecordedRun {
-    fn without_run(outcome: Outcome) -> Self {
-        let (wall, cpu) = (std::time::Duration::ZERO, std::time::Duration::ZERO);
-        let report = Report { outcome, reads: Vec::new(), logs: Vec::new(), wall, cpu, peak_memory_bytes: 0 };
-        Self { report, observed: Observed::Slot, reads: Vec::new() }
-    }
-}
-
 fn described(
     project: &Project,
     made: &RecordedRun,
     pinned: &Pinned,
     known: &Decoder,
     notes: &Notes,
-    limits: &ditto_sandbox::Limits,
+    limits: &Limits,
 ) -> RunReport {
     let RecordedRun { report, reads, .. } = made;
     let notes = notes.take();
@@ -529,7 +493,7 @@ fn described(
         workflow: project.manifest.name.clone(),
         code_hash: project.code_hash(),
         declared: project.declared.is_some(),
-        engine_id: B256::from(engine_id_of(pinned.sdk.unwrap_or(EDITION), limits)),
+        engine_id: runner::engine_id(pinned.sdk.unwrap_or(EDITION), limits),
         blocks: pinned.blocks.iter().map(|of| ChainBlock { chain: of.chain, block: of.block }).collect(),
         slot: pinned.slot,
         timestamp_ms: pinned.seconds.saturating_mul(1_000),

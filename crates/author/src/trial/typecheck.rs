@@ -2,7 +2,8 @@
 //! without checking them, so this is a help and not a requirement.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+
+use crate::model::system;
 
 /// Maximum number of lines of errors that are displayed.
 const SHOWN: usize = 20;
@@ -22,26 +23,21 @@ pub(crate) enum Types {
 /// `PATH`.
 #[must_use]
 pub(crate) fn check(dir: &Path) -> Types {
-    if !dir.join("tsconfig.json").is_file() {
+    if !system::is_file(&dir.join("tsconfig.json")) {
         return Types::Skipped("there is no tsconfig.json here".into());
     }
     let Some(tsc) = find(dir) else {
         return Types::Skipped("there is no tsc on this machine; `npm install --save-dev typescript` brings it".into());
     };
-    let output = Command::new(&tsc)
-        .args(["--noEmit", "--pretty", "false", "--project", "."])
-        .current_dir(dir)
-        .stdin(Stdio::null())
-        .output();
-    match output {
+    let arguments = ["--noEmit", "--pretty", "false", "--project", "."].map(String::from);
+    match system::run(&tsc, &arguments, dir, "") {
         Err(error) => Types::Skipped(format!("{} cannot be run: {error}", tsc.display())),
-        Ok(output) if output.status.success() => Types::Fit,
+        Ok(output) if output.success => Types::Fit,
         Ok(output) => {
             let text = if output.stdout.is_empty() { output.stderr } else { output.stdout };
-            let text = String::from_utf8_lossy(&text);
             let mut lines: Vec<String> = text.lines().filter(|line| !line.is_empty()).map(str::to_owned).collect();
             if lines.is_empty() {
-                return Types::Skipped(format!("{} ended with {}", tsc.display(), output.status));
+                return Types::Skipped(format!("{} failed without a message", tsc.display()));
             }
             if lines.len() > SHOWN {
                 let more = lines.len() - SHOWN;
@@ -55,10 +51,8 @@ pub(crate) fn check(dir: &Path) -> Types {
 
 fn find(dir: &Path) -> Option<PathBuf> {
     // The compiler runs in this directory, so its path must not depend on the current one.
-    let dir = dir.canonicalize().ok()?;
+    let dir = system::entry(dir).ok()?.path;
     let local = dir.ancestors().map(|above| above.join("node_modules/.bin/tsc"));
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let global: Vec<PathBuf> =
-        std::env::split_paths(&path).filter(|at| at.is_absolute()).map(|at| at.join("tsc")).collect();
-    local.chain(global).find(|candidate| candidate.is_file())
+    let global = system::program_dirs().into_iter().map(|dir| dir.join("tsc"));
+    local.chain(global).find(|candidate| system::is_file(candidate))
 }

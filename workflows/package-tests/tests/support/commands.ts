@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 export const root = process.env.REPOSITORY as string;
@@ -46,4 +46,11 @@ export function serve(program: string, args: string[], ready: RegExp) {
       });
     }
   });
+}
+
+/** Makes a project's `sdk/` what a program without the built engine beside it writes. */
+export function removeBuiltEngine(project: string) {
+  rmSync(`${project}/sdk/engine/built`, { recursive: true });
+  cpSync(`${root}/workflows/sdk/engine/built`, `${project}/sdk/engine/built`, { recursive: true });
+  writeFileSync(`${project}/sdk/engine/.program`, `${root}/target/debug/ditto-operator`);
 }

@@ -1,5 +1,6 @@
 //! Signed values from outside the chain: their declaration, their values in dry runs, and `workflow feed`.
 
+#[cfg(unix)]
 pub(crate) mod client;
 
 use std::collections::BTreeMap;
@@ -15,6 +16,7 @@ use ditto_workflow::feeds::{self, Content, Feed, Missing, Source, Value, signed}
 use ditto_workflow::registry::Workflow;
 use serde::Serialize;
 
+#[cfg(unix)]
 use self::client::Operator;
 use crate::model::manifest::Manifest;
 use crate::model::publication::feed_triggers;
@@ -53,6 +55,9 @@ impl FeedFlags {
             let (feed, chain_id) = (Feed { name, source }, manifest.target_chain);
             let value = match (self.values.iter().rfind(|(given, _)| given == name), &self.operator) {
                 (Some((_, text)), _) => given(feed, chain_id, text, time).with_context(|| format!("--feed {name}"))?,
+                #[cfg(not(unix))]
+                (None, Some(_)) => bail!("only ditto-operator takes `--operator`: pass `--feed {name}=VALUE`"),
+                #[cfg(unix)]
                 (None, Some(url)) => {
                     let current = Operator::new(url, feed)?.current(feed, chain_id).await?;
                     current.with_context(|| format!("feed `{name}`"))?
@@ -88,7 +93,7 @@ fn given(feed: Feed<'_>, chain_id: u64, argument: &str, time: u64) -> anyhow::Re
 /// A flag's text, or that of the file after `@`, without surrounding white space.
 pub(crate) fn text_of(argument: &str) -> anyhow::Result<String> {
     let Some(path) = argument.strip_prefix('@').map(Path::new) else { return Ok(argument.trim().to_owned()) };
-    let text = ditto_core::text::read(path).with_context(|| format!("cannot read {}", path.display()))?;
+    let text = crate::model::system::read_text(path).with_context(|| format!("cannot read {}", path.display()))?;
     Ok(text.trim().to_owned())
 }
 
@@ -130,6 +135,7 @@ pub struct FeedStatus {
     pub detail: String,
 }
 
+#[cfg(unix)]
 impl FeedStatus {
     /// The states of a workflow's feeds at an operator.
     pub(crate) async fn of(workflow: &Workflow, chain_id: u64, operator: Option<&str>) -> Vec<Self> {

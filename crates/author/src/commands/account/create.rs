@@ -4,14 +4,13 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
-use ditto_chain::internal::released;
 use ditto_chain::{Request, at};
-use ditto_core::onchain_config::Announcement;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
 use ditto_tx::sender::{Intent, Sender};
 use serde_json::json;
 
 use crate::chain::account::NewAccount;
+use crate::chain::factory::announced_factory;
 use crate::chain::network::Network;
 use crate::chain::repeated;
 use crate::commands::addresses::recipient;
@@ -127,33 +126,6 @@ async fn plan(
         }
     }
     Ok((account, steps, already))
-}
-
-/// The network's account factory, if it has a release's code.
-pub(crate) async fn announced_factory(network: &Network) -> anyhow::Result<Address> {
-    let Network { rpc, contracts, block, .. } = network;
-    let announced = Announcement::at(rpc, contracts.attestation_center, block.hash).await?.addresses();
-    let factory = announced
-        .account_factory
-        .context("the network announces no account factory: name one with `--factory ADDRESS`")?;
-    ensure!(
-        is_released(network, factory).await?,
-        "the announced account factory {factory} does not have the code of any release, so its accounts may not be \
-                 yours. Name one that you trust with `--factory ADDRESS`"
-    );
-    Ok(factory)
-}
-
-/// Whether a factory, and the account that it clones, have a release's code. Each has one immutable, and no storage that
-/// matters.
-async fn is_released(network: &Network, factory: Address) -> anyhow::Result<bool> {
-    let immutable = async |name, address| {
-        let mut values = released(&network.rpc, name, address, network.block.hash).await?.unwrap_or_default();
-        values.dedup();
-        anyhow::Ok(<[B256; 1]>::try_from(values).ok().map(|[value]| Address::from_word(value)))
-    };
-    let Some(implementation) = immutable("DittoAccountFactory", factory).await? else { return Ok(false) };
-    Ok(immutable("DittoAccount", implementation).await? == Some(network.contracts.entry_point))
 }
 
 /// Shows the cost, and sends the transactions unless this is a dry run.

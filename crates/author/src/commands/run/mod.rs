@@ -3,12 +3,16 @@
 pub(crate) mod show;
 
 use anyhow::{Context, bail};
+#[cfg(unix)]
 use tracing_subscriber::layer::SubscriberExt;
+#[cfg(unix)]
 use tracing_subscriber::util::SubscriberInitExt;
 
 use crate::chain::{following, nodes};
 use crate::model::outcome::WithDiagnostics;
 use crate::model::project::Project;
+#[cfg(not(unix))]
+use crate::model::system::println;
 use crate::trial::notes::Notes;
 use crate::trial::simulation::{RunOptions, simulate};
 
@@ -19,6 +23,7 @@ use crate::trial::simulation::{RunOptions, simulate};
 pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
     let notes = Notes::default();
     // Tests may call this several times in one process. Then only the first call's notes are kept.
+    #[cfg(unix)]
     tracing_subscriber::registry().with(notes.clone()).try_init().ok();
     let mut project = Project::open(&options.path, &options.overrides)?;
     nodes::apply(&mut project.manifest, &options.rpc)?;

@@ -1,7 +1,6 @@
 //! Displays a run's report for people.
 
 use alloy::primitives::{Address, U256};
-use anstream::println;
 use chrono::DateTime;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::Value;
@@ -11,6 +10,7 @@ use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;
+use crate::model::system::println;
 use crate::model::units::{bytes, counted, grouped};
 use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict, in_words};
 
@@ -241,11 +241,18 @@ fn used(report: &RunReport) {
         return;
     }
     let (used, limits) = (&report.used, &report.limits);
+    // Only the sandbox measures these.
+    let measured = cfg!(unix).then(|| {
+        format!(
+            "{} of {} ms, {} of memory (the engine's included), ",
+            grouped(used.wall_ms.round() as u64),
+            grouped(limits.wall_ms),
+            bytes(used.peak_memory_bytes)
+        )
+    });
     let line = format!(
-        "{} of {} ms, {} of memory (the engine's included), {} of {} reads, {} of {} of calls, {} of {} of code",
-        grouped(used.wall_ms.round() as u64),
-        grouped(limits.wall_ms),
-        bytes(used.peak_memory_bytes),
+        "{}{} of {} reads, {} of {} of calls, {} of {} of code",
+        measured.unwrap_or_default(),
         used.reads,
         limits.reads,
         bytes(used.output_bytes as u64),

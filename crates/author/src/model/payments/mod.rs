@@ -1,20 +1,11 @@
 //! `[payments]`: a workflow without a script, which pays the recipients in a CSV file.
-//!
-//! Only the command line reads files, so WebAssembly has just the table.
 
-#[cfg(unix)]
 mod amounts;
-#[cfg(unix)]
 mod columns;
-#[cfg(unix)]
 mod error;
-#[cfg(unix)]
 pub(crate) mod expansion;
-#[cfg(unix)]
 pub(crate) mod list;
-#[cfg(unix)]
 mod records;
-#[cfg(unix)]
 pub(crate) mod script;
 #[cfg(test)]
 mod tests;

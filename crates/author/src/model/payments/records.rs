@@ -1,10 +1,10 @@
 //! Splits a CSV file into rows and cells, whatever its encoding, line ends and separator.
 
-use std::io::Read;
 use std::path::Path;
 
 use crate::model::payments::amounts::is_number;
 use crate::model::payments::error::{Cause, MAX_BYTES, MAX_ROWS, Mistake};
+use crate::model::system;
 
 /// Rows that may precede the payments: titles, and the header.
 const MAX_LEADING_ROWS: usize = 20;
@@ -49,13 +49,11 @@ pub(super) fn resembles_address(cell: &str) -> bool {
 }
 
 pub(super) fn read(path: &Path) -> Result<Vec<u8>, Cause> {
-    if !path.metadata().map_err(Cause::Unreadable)?.is_file() {
-        return Err(Cause::NotAFile);
+    match system::entry(path).map_err(Cause::Unreadable)?.bytes {
+        None => Err(Cause::NotAFile),
+        Some(bytes) if bytes > MAX_BYTES => Err(Cause::TooLarge),
+        Some(_) => system::read(path).map_err(Cause::Unreadable),
     }
-    let mut bytes = Vec::new();
-    let file = std::fs::File::open(path).map_err(Cause::Unreadable)?;
-    file.take(MAX_BYTES + 1).read_to_end(&mut bytes).map_err(Cause::Unreadable)?;
-    Ok(bytes)
 }
 
 pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {

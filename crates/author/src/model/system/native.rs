@@ -1,10 +1,13 @@
 //! The operating system.
 
+pub(crate) use std::env::vars_os as variables;
 use std::io::{Error, Result, Seek, Write};
 use std::path::Path;
 use std::process::Command;
 
+pub(crate) use anstream::println;
 use ditto_protocol::clock::{Clock, SystemClock};
+pub(crate) use ditto_sandbox::compile_module_of;
 
 use super::{Entry, Output};
 
@@ -14,7 +17,11 @@ pub(crate) fn now_ms() -> u64 {
 
 pub(crate) fn entry(path: &Path) -> Result<Entry> {
     let metadata = path.metadata()?;
-    Ok(Entry { path: path.canonicalize()?, bytes: metadata.is_file().then_some(metadata.len()) })
+    Ok(Entry {
+        path: path.canonicalize()?,
+        bytes: metadata.is_file().then_some(metadata.len()),
+        is_dir: metadata.is_dir(),
+    })
 }
 
 pub(crate) fn read(path: &Path) -> Result<Vec<u8>> {
@@ -31,4 +38,20 @@ pub(crate) fn run(program: &Path, arguments: &[String], dir: &Path, input: &str)
         stdout: String::from_utf8(output.stdout).map_err(Error::other)?,
         stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
     })
+}
+
+/// Also creates the file's directory.
+pub(crate) fn write(path: &Path, text: &str) -> Result<()> {
+    path.parent().map_or(Ok(()), std::fs::create_dir_all)?;
+    std::fs::write(path, text)
+}
+
+pub(crate) fn is_empty_dir(path: &Path) -> bool {
+    std::fs::read_dir(path).is_ok_and(|mut entries| entries.next().is_none())
+}
+
+/// The directories in `PATH`.
+pub(crate) fn program_dirs() -> Vec<std::path::PathBuf> {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    std::env::split_paths(&path).filter(|dir| dir.is_absolute()).collect()
 }

@@ -1,9 +1,12 @@
 //! Calls the host's functions, with JSON both ways: `workflows/sdk/engine/wasm.js`.
 
+use std::ffi::OsString;
 use std::io::{Error, Result};
 use std::path::Path;
 
 use alloy::primitives::Bytes;
+use ditto_sandbox_api::Edition;
+use ditto_sandbox_api::outcome::Outcome;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
@@ -42,3 +45,40 @@ pub(crate) fn read(path: &Path) -> Result<Vec<u8>> {
 pub(crate) fn run(program: &Path, arguments: &[String], dir: &Path, input: &str) -> Result<Output> {
     host(&json!(["run", program, arguments, dir, input]))
 }
+
+pub(crate) fn write(path: &Path, text: &str) -> Result<()> {
+    host(&json!(["save", path, text]))
+}
+
+pub(crate) fn is_empty_dir(path: &Path) -> bool {
+    host(&json!(["isEmptyDir", path])).unwrap_or_default()
+}
+
+pub(crate) fn program_dirs() -> Vec<std::path::PathBuf> {
+    host(&json!(["programDirs"])).unwrap_or_default()
+}
+
+pub(crate) fn variables() -> impl Iterator<Item = (OsString, OsString)> {
+    let all: Vec<(String, String)> = host(&json!(["variables"])).unwrap_or_default();
+    all.into_iter().map(|(name, value)| (name.into(), value.into()))
+}
+
+/// The host compiles with esbuild, for the newest edition.
+pub(crate) fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::result::Result<String, Outcome> {
+    let refused = |message| Err(Outcome::Threw { message, line: None });
+    if ditto_sandbox_api::internal::nests_deeper(code, brackets) {
+        return refused(format!("SyntaxError: the code nests deeper than {brackets} brackets"));
+    }
+    host(&json!(["compile", code])).unwrap_or_else(|error| refused(error.to_string()))
+}
+
+pub(crate) fn print(line: &str) {
+    // There is nowhere to report that.
+    drop(host::<()>(&json!(["print", line])));
+}
+
+macro_rules! print_line {
+    () => { $crate::model::system::print("") };
+    ($($format:tt)+) => { $crate::model::system::print(&format!($($format)+)) };
+}
+pub(crate) use print_line as println;

@@ -247,8 +247,8 @@ pub(crate) fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowR
         Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, armed_from: None, ..there };
     let of_runs = RunOptions { unexpired_since: None, ..RunOptions::read(args) };
     let args = alone.write(&for_script(args)).and_then(|args| of_runs.write(&args)).unwrap_or_else(|| args.to_owned());
-    let published = WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..published.clone() };
-    published == *wanted
+    let published = WorkflowRegistry::Workflow { args: wanted.args.clone(), ..published.clone() };
+    published == *wanted && crate::model::same_json::same(&args, &String::from_utf8_lossy(&wanted.args))
 }
 
 fn call_to(to: Address, data: Vec<u8>) -> Call {

@@ -203,7 +203,6 @@ impl Evaluated {
     }
 }
 
-#[cfg(unix)]
 impl Evaluated {
     /// Whether the first operation skips an item or event.
     pub(crate) fn skips(&self) -> bool {

@@ -25,7 +25,6 @@ const LEAST_FEE: u128 = 1_000_000_000;
 const PRECOMPILED: u32 = 0x1_0000;
 
 /// [`of_network`] for a workflow's directory.
-#[cfg(unix)]
 pub(crate) async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
     let announced = match project.manifest.contracts() {
         Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,

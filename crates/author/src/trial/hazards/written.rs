@@ -8,11 +8,10 @@ use serde_json::Value;
 
 use crate::chain::nodes::DEVNET;
 use crate::model::amount::Amount;
-use crate::model::grant::Grant;
+use crate::model::due;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError};
-use crate::model::units::{counted, date};
-use crate::model::{due, project, publication, sentence};
-use crate::trial::hazards::{Hazard, Severity, mistyped};
+use crate::model::units::date;
+use crate::trial::hazards::{Hazard, Severity, grants, mistyped};
 
 /// The recipient in the template.
 pub(crate) const STAND_IN: Address = address!("000000000000000000000000000000000000dEaD");
@@ -25,7 +24,7 @@ const HOUR_MS: u64 = 3_600_000;
 
 /// The values in a manifest's file, which is known to parse. It has none from variables and flags.
 pub(crate) fn file(path: &Path) -> Value {
-    let table = std::fs::read_to_string(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
+    let table = crate::model::system::read_text(path).ok().and_then(|text| text.parse::<toml::Table>().ok());
     serde_json::to_value(table).unwrap_or_default()
 }
 
@@ -57,8 +56,7 @@ pub(crate) fn of(manifest: &Manifest, written: &Value) -> Vec<Hazard> {
         unnamed_results(manifest).map(|error| Hazard::new(Severity::Warning, Code::ManifestMistake, error.to_string())),
     );
     found.extend(over(manifest, due::now()).map(|problem| Hazard::new(Severity::Warning, Code::Expired, problem)));
-    let of_grant = grant_too_short(manifest, due::now()).into_iter().chain(grant_too_small(manifest, due::now()));
-    found.extend(of_grant.map(|problem| Hazard::new(Severity::Warning, Code::GrantTooSmall, problem)));
+    found.extend(grants::of(manifest, due::now()));
     if let Some(interval) = manifest.interval.filter(|seconds| *seconds >= HOUR_MS && seconds.is_multiple_of(1_000)) {
         let problem = format!("`interval`: {interval} seconds are {} days; are these milliseconds?", interval / 86_400);
         found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
@@ -104,35 +102,6 @@ pub(crate) fn over(manifest: &Manifest, now: u64) -> Option<String> {
     let until = manifest.valid_until?.0;
     (until != 0 && until < now)
         .then(|| format!("`valid_until`: it was {}, which has passed, so the workflow never runs", date(until)))
-}
-
-/// Reports a wallet's permission that ends before the workflow's first run, or before its `valid_until`.
-fn grant_too_short(manifest: &Manifest, now: u64) -> Option<String> {
-    let expiry = manifest.granted()?.expiry()?;
-    let next = due::next(manifest, &publication::triggers(manifest).ok()?, now, 1).unwrap_or_default();
-    let earliest = now.max(manifest.valid_after.map_or(0, |after| after.0));
-    let first = next.first().map_or(earliest, |(_, time)| time.timestamp().unsigned_abs());
-    let before = match manifest.valid_until {
-        _ if expiry <= first => "the first run",
-        Some(until) if expiry < until.0 => "`valid_until`",
-        _ => return None,
-    };
-    Some(format!("`grant`: the wallet's permission ends at {}, before {before}: grant a longer one", date(expiry)))
-}
-
-/// Reports scheduled steps that take more within one period than the wallet's permission allows.
-fn grant_too_small(manifest: &Manifest, now: u64) -> Option<String> {
-    /// Bounds the search for due times.
-    const MAX_RUNS: usize = 1_000;
-    let (grant, amount) = Grant::redeemed_by(project::declared(manifest).ok()??.calls.first()?)?;
-    let covered = usize::try_from(grant.allowance.checked_div(amount)?).ok().filter(|runs| *runs < MAX_RUNS)?;
-    let due = due::next(manifest, &publication::triggers(manifest).ok()?, now, covered + 1)?;
-    let span = (due.get(covered)?.1 - due.first()?.1).num_seconds().unsigned_abs();
-    // Slots and changes of the clocks shift due times by up to an hour, and a run may be late.
-    grant.period_seconds.is_none_or(|period| span.saturating_add(3_660) < period).then(|| {
-        let period = sentence::period(&grant);
-        format!("`grant`: it covers only {} {period}, and more are scheduled: grant more", counted(covered, "run"))
-    })
 }
 
 /// Reports that ether may go to the template's placeholder address. On a local chain this is fine.

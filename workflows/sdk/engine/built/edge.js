@@ -1,0 +1,2 @@
+// `scripts/pack.sh` replaces this file by the actions with only the fallback, because edge runtimes limit a bundle's size.
+export * from "../../actions/index.js";
