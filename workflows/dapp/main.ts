@@ -1,91 +1,146 @@
-// Sets up a recurring payment from a MetaMask wallet: docs/dapps.md.
+// Recurring payments from a MetaMask wallet: docs/example-dapp.md.
 import * as ditto from "@ditto/workflow/actions";
-import { type Address, type EIP1193Provider, createWalletClient, custom, erc20Abi, formatUnits, getAddress, parseUnits, publicActions } from "viem";
+import { type Address, erc20Abi, parseEther } from "viem";
+import { type Listed, accountCard, hasEnded, paymentCard } from "./cards";
+import { Refusal, parseAmount, parseRecipient, parseStart, today } from "./input";
+import { PERIODS, type Payment, type Period, manifestOf, newName } from "./payment";
+import { ask, button, element, find, folded, isBusy, notices, paragraphs, perform, say } from "./screen";
+import { CURRENCY, DEPOSIT, network, tokens } from "./settings";
+import { type Connection, connect, isConnected, provider } from "./wallet";
+import { leftovers, mainProblem, number, refund, summary } from "./wording";
 
-type Payment = { token: Address; to: Address; amount: string; days: string };
-type Listed = Awaited<ReturnType<typeof ditto.listWorkflows>>[number];
-type Connection = Awaited<ReturnType<typeof connect>>;
+/** About one of Ethereum's blocks. */
+const REFRESH_MS = 12_000;
+const CURRENCY_DECIMALS = 18;
 
-const GAS_DEPOSIT = "0.01 ether";
-const MAX_FEE_PER_GAS = "20 gwei";
-const TRANSFER = "transfer(address to, uint256 amount)";
+const form = find<HTMLFormElement>("#new form");
+const field = (name: string) => form.elements.namedItem(name) as HTMLInputElement;
+let shown: Connection | undefined;
+let lastListing = 0;
 
-const network: ditto.Network = await (await fetch("network.json")).json();
-const find = <T extends HTMLElement>(selector: string) => document.querySelector(selector) as T;
-const element = (tag: string, textContent: string) => Object.assign(document.createElement(tag), { textContent });
-
-async function connect() {
-  const { ethereum } = window as { ethereum?: EIP1193Provider };
-  if (!ethereum) throw new Error("Open this page in a browser with MetaMask.");
-  const [owner] = await ethereum.request({ method: "eth_requestAccounts" });
-  const client = createWalletClient({ account: owner, transport: custom(ethereum), pollingInterval: 1000 }).extend(publicActions);
-  if ((await client.getChainId()) !== network.chainId) await client.switchChain({ id: network.chainId });
-  return { client, creation: await ditto.prepareAccount(client, { network, owner }) };
-}
-
-/** Asks for the allowance, and shows what the second confirmation permits. */
-async function review({ token, to, amount: text, days }: Payment) {
+async function setUp() {
+  const token = tokens[field("token").value];
+  if (!token) throw new Refusal("This site offers no tokens on this network.");
   const connection = await connect();
-  const { client, creation } = connection;
+  const { client, owner, account, creation } = connection;
   const decimals = await client.readContract({ address: token, abi: erc20Abi, functionName: "decimals" });
-  const [account, amount, interval] = [creation.account, parseUnits(text, decimals), Number(days) * 86_400];
-  const manifest: ditto.Manifest = {
-    name: `Payment to ${getAddress(to)}`,
-    account,
-    triggers: [{ every: 1 }],
-    interval,
-    steps: [{ target: token, abi: TRANSFER, args: [to, amount] }],
-    policy: { max_fee_per_gas: MAX_FEE_PER_GAS, allow: [{ target: token, call: TRANSFER, where: { to, amount: { max: amount } } }] },
-  };
-  // The wallet is not asked for an allowance if the payment has a mistake.
-  await ditto.preparePublish(client, { network, manifest, after: creation });
-  const grant = await ditto.requestGrant(client, { network, account, token, amount, periodSeconds: interval });
-  const plan = await ditto.preparePublish(client, { network, manifest: { ...manifest, grant }, after: creation, deposit: GAS_DEPOSIT });
-  find("#review ul").replaceChildren(...[...plan.permits, ...plan.warnings].map((sentence) => element("li", sentence)));
-  find("#review").hidden = false;
-  find("#review button").onclick = guarded(async () => {
-    await ditto.sendPlan(client, { network, plan });
-    find("#review").hidden = true;
-    await list(connection);
+  const amount = parseAmount(field("amount").value, decimals);
+  const to = parseRecipient(field("to").value, Object.values(tokens), [owner, account]);
+  const period = field("period").value as Period;
+  const payment = { name: newName(period), token, to, amount, period, start: parseStart(field("day").value) };
+
+  // The wallet is not asked for a permission if the payment has a mistake.
+  const parameters = { network, after: creation, deposit: parseEther(DEPOSIT), endGrants: true };
+  await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account) });
+  const grant = await requestGrant(connection, payment);
+  const plan = await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
+  const sentences = summary(payment, `${number(amount, decimals)} ${field("token").value}`, plan);
+  const details = folded("Details", paragraphs([...plan.permits, ...plan.warnings]));
+  if (!(await ask("Check your payment", [...paragraphs(sentences), ...notices(mainProblem(plan.diagnostics)), details], "Start paying", "Back"))) return;
+
+  await send(connection, async () => {
+    // This plans again, because a monthly payment's first time may have passed while the dialog was open.
+    await ditto.publishWorkflow(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
+    form.reset();
+    scrollTo(0, 0);
   });
 }
 
+async function requestGrant({ client, account }: Connection, { token, amount, period }: Payment) {
+  say("Allow the spending limit in your wallet.");
+  try {
+    return await ditto.requestGrant(client, { network, account, token, amount, periodSeconds: PERIODS[period] });
+  } catch (error) {
+    if (!(error instanceof ditto.FieldError)) throw error;
+    if (error.field === "client") throw new Refusal("This wallet cannot set spending limits. Use a current version of MetaMask.");
+    throw new Refusal("Your wallet did not set the limit that this payment needs. Revoke it there, and try again without changing it.");
+  } finally {
+    say("One moment…");
+  }
+}
+
+async function cancel(connection: Connection, id: bigint) {
+  const effect = "It stops for good, and its spending limit ends. A payment that is already on its way may still arrive.";
+  if (!(await ask("Cancel this payment?", paragraphs([effect]), "Cancel payment", "Keep"))) return;
+  await send(connection, () => ditto.cancelWorkflow(connection.client, { network, id, endGrants: true }));
+}
+
+async function topUp(connection: Connection) {
+  const input = Object.assign(document.createElement("input"), { value: DEPOSIT, inputMode: "decimal" });
+  const purpose = element("p", "The deposit pays the network fee of each payment. You get the rest back when you close your account.");
+  if (!(await ask("Top up your deposit", [purpose, element("label", `Amount in ${CURRENCY}`, input)], "Deposit", "Back"))) return;
+  const amount = parseAmount(input.value, CURRENCY_DECIMALS);
+  await send(connection, () => ditto.topUp(connection.client, { network, account: connection.account, amount }));
+}
+
+async function close(connection: Connection) {
+  const parameters = { network, account: connection.account, tokens: Object.values(tokens) };
+  const plan = await ditto.prepareClose(connection.client, parameters);
+  const content = [...paragraphs(["All of your payments stop for good.", refund(plan)]), ...notices(leftovers(plan))];
+  if (!(await ask("Close your account?", content, "Close and refund", "Keep"))) return;
+  const result = await send(connection, () => ditto.closeAccount(connection.client, { ...parameters, plan }));
+  await ask("Your account is closed", [element("p", "A new payment opens it again."), ...notices(leftovers(result))], "Done");
+}
+
+/** Also lists the payments after a failure, because the transaction may have been mined. */
+async function send<T>(connection: Connection, action: () => Promise<T>): Promise<T> {
+  say("Confirm in your wallet, then wait for the network.");
+  try {
+    return await action();
+  } finally {
+    // The next refresh tries again.
+    await list(connection).catch(console.warn);
+  }
+}
+
+function card(connection: Connection, workflow: Listed) {
+  if (hasEnded(workflow)) return paymentCard(workflow, []);
+  const { id, state } = workflow;
+  const change = state === "paused" ? ditto.resumeWorkflow : ditto.pauseWorkflow;
+  const toggle = button(state === "paused" ? "Resume" : "Pause", async () => {
+    await send(connection, () => change(connection.client, { network, id }));
+  });
+  return paymentCard(workflow, [toggle, button("Cancel", () => cancel(connection, id))]);
+}
+
 async function list(connection: Connection) {
-  const workflows = await ditto.listWorkflows(connection.client, { network, account: connection.creation.account });
-  const cards = await Promise.all(workflows.map((workflow) => card(connection, workflow)));
-  find("#payments").replaceChildren(...(cards.length > 0 ? cards : [element("p", "You have no payments.")]));
+  const { client, account } = connection;
+  shown = connection;
+  const listing = ++lastListing;
+  const workflows = (await ditto.listWorkflows(client, { network, account, all: true })).reverse();
+  const deposit = await client.readContract({ address: network.entryPoint as Address, abi: erc20Abi, functionName: "balanceOf", args: [account] });
+  if (listing !== lastListing) return;
+
+  const running = workflows.filter((workflow) => !hasEnded(workflow));
+  const cards = (of: Listed[]) => of.map((workflow) => card(connection, workflow));
+  const current = running.length > 0 ? cards(running) : [element("p.empty", "You have no payments.")];
+  update("#payments", [...current, folded("Ended payments", cards(workflows.filter(hasEnded)))]);
+  const buttons = [button("Top up", () => topUp(connection)), button("Close account", () => close(connection))];
+  update("#account", workflows.length > 0 || deposit > 0n ? [element("h2", "Your account"), accountCard(deposit, running, buttons)] : []);
 }
 
-async function card(connection: Connection, { id, name, state, successes, failing, hindrances, grant }: Listed) {
-  const [{ client }, article] = [connection, document.createElement("article")];
-  article.append(element("h2", name ?? `Workflow ${id}`), element("p", `${failing ? hindrances.join(" ") : `It is ${state}.`} Payments made: ${successes}.`));
-  if (grant?.token && grant.state === "active") {
-    const decimals = await client.readContract({ address: grant.token, abi: erc20Abi, functionName: "decimals" });
-    article.append(element("p", `Left of this period's allowance: ${formatUnits(grant.left, decimals)}.`));
-  }
-  const actions = { ...(state === "paused" ? { Resume: ditto.resumeWorkflow } : { Pause: ditto.pauseWorkflow }), Cancel: ditto.cancelWorkflow };
-  for (const [label, action] of Object.entries(actions)) {
-    const onclick = guarded(() => action(client, { network, id }).then(() => list(connection)));
-    article.append(Object.assign(element("button", label), { onclick }));
-  }
-  return article;
+/** Leaves unchanged content alone, so that it keeps its focus and open details. */
+function update(selector: string, children: (Node | string)[]) {
+  const fresh = element("div", ...children);
+  if (fresh.textContent !== find(selector).textContent) find(selector).replaceChildren(...Array.from(fresh.childNodes));
 }
 
-/** Runs one action at a time, and shows its error. */
-function guarded(action: () => Promise<void>) {
-  return async (event: Event) => {
-    event.preventDefault();
-    [document.body.inert, find("[role=alert]").textContent] = [true, ""];
-    await action().catch((error) => {
-      find("[role=alert]").textContent = error.shortMessage ?? error.message;
-    });
-    document.body.inert = false;
-  };
+async function refresh() {
+  if (shown && !isBusy() && !document.hidden) await list(shown).catch(console.warn);
+  setTimeout(refresh, REFRESH_MS);
 }
 
-const form = find<HTMLFormElement>("form");
-form.onsubmit = guarded(() => review(Object.fromEntries(new FormData(form) as never) as Payment));
-form.oninput = () => {
-  find("#review").hidden = true;
+const showOwn = () => perform(async () => list(await connect()));
+
+field("token").append(...Object.keys(tokens).map((name) => new Option(name)));
+field("day").defaultValue = today();
+field("day").min = today();
+form.onsubmit = (event) => {
+  event.preventDefault();
+  perform(setUp);
 };
-find("#show").onclick = guarded(async () => list(await connect()));
+form.oninput = () => find("[role=alert]").replaceChildren();
+find("#connect").onclick = showOwn;
+provider()?.on?.("accountsChanged", () => shown && location.reload());
+setTimeout(refresh, REFRESH_MS);
+if (await isConnected().catch(() => false)) await showOwn();

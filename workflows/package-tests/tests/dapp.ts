@@ -11,5 +11,6 @@ export async function subscribe(provider: EIP1193Provider, network: Network, acc
   await pauseWorkflow(client, { network, id, until: new Date() });
   // @ts-expect-error: the id is missing
   await cancelWorkflow(client, { network });
-  return listWorkflows(client, { network, account });
+  const listed = await listWorkflows(client, { network, account });
+  return listed.map(({ payments, next, history }) => ({ amount: payments[0]?.text, next, paid: history.map((run) => run.at) }));
 }

@@ -1,24 +1,30 @@
-//! Builds the requests with which a browser wallet pauses, resumes and revokes. The operator signs and sends nothing.
+//! Builds the requests with which a browser wallet pauses, resumes, revokes, tops up and closes. The operator signs and
+//! sends nothing.
 //!
-//! Each action is one call of the account to the validator module. The way to it depends on the connected wallet.
+//! The way to an account's calls depends on the connected wallet. The page asks for the next step until none is left.
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     revokeAllSessionsCall, revokeSessionCall, sessionKeysOfCall,
 };
+use ditto_chain::internal::Intent;
+use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use ditto_tx::Fees;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::author_api::layout::capitalised;
 use crate::chain::network::Network;
 use crate::chain::owners::{self, getOwnersCall, optional};
 use crate::chain::wallet::{Maker, Wallet, getThresholdCall};
-use crate::chain::{published, revision};
+use crate::chain::{published, repeated, revision};
+use crate::model::amount::Amount;
 use crate::model::session::{NEVER, Opening};
 use crate::send::direct::call_from;
+use crate::send::exit::Exit;
 use crate::send::operation;
 
 /// An operation's gas is rounded up to this, so that its hash stays the same while the owner signs.
@@ -46,6 +52,8 @@ enum Action {
     Pause,
     Resume,
     Revoke,
+    TopUp,
+    Close,
 }
 
 #[derive(Deserialize)]
@@ -58,6 +66,11 @@ pub(crate) struct Request {
     from: Address,
     /// The answer to [`Step::Sign`].
     signature: Option<Bytes>,
+    /// What is left to deposit.
+    amount: Option<Amount>,
+    /// Asks what closing would do.
+    #[serde(default)]
+    preview: bool,
 }
 
 #[derive(Serialize)]
@@ -71,6 +84,14 @@ pub(crate) enum Step {
     },
     Send {
         transaction: Value,
+        /// The transactions that follow it.
+        #[serde(skip_serializing_if = "Vec::is_empty")]
+        further: Vec<Value>,
+    },
+    Preview {
+        effects: Vec<String>,
+        /// What stays behind.
+        remains: Vec<String>,
     },
     /// The wallet has approved, and this many more signers of a Safe must.
     Approved {
@@ -83,6 +104,70 @@ pub(crate) enum Step {
 
 /// The wallet's next step.
 pub(crate) async fn next(network: &Network, request: &Request) -> anyhow::Result<Step> {
+    match request.action {
+        Action::TopUp => top_up(network, request).await,
+        Action::Close => close(network, request).await,
+        Action::Pause | Action::Resume | Action::Revoke => change_session(network, request).await,
+    }
+}
+
+async fn top_up(network: &Network, request: &Request) -> anyhow::Result<Step> {
+    let amount = request.amount.filter(|amount| !amount.0.is_zero());
+    if !Wallet::of(&network.rpc, request.account, network.block.hash).await?.has_code {
+        return Ok(refused("This address is no smart account now, so its workflows could not use a deposit."));
+    }
+    let deposit = |amount| repeated::deposit(network.contracts.entry_point, request.account, amount, Address::ZERO);
+    Ok(send_all(network, request.from, amount.map(deposit)))
+}
+
+/// Stops the workflows, returns the funds, and then ends the grants of the connected wallet.
+async fn close(network: &Network, request: &Request) -> anyhow::Result<Step> {
+    let from = request.from;
+    let exit = Box::pin(Exit::plan(network, request.account, None, &[])).await?;
+    if request.preview {
+        return Ok(preview(&exit, from));
+    }
+    let (sender, groups) = exit.transactions(network).await?;
+    let calls = match groups.len() {
+        1 => exit.calls(),
+        _ if exit.stop.is_empty() => exit.returns,
+        _ => exit.stop,
+    };
+    match groups.into_iter().find(|group| !group.is_empty()) {
+        Some(group) if sender == from => Ok(send_all(network, from, group)),
+        Some(_) => route(network, request, &calls).await,
+        None => Ok(send_all(
+            network,
+            from,
+            exit.grants.iter().filter(|grant| grant.can_end(from)).map(|grant| grant.ending()),
+        )),
+    }
+}
+
+fn preview(exit: &Exit, from: Address) -> Step {
+    let mut effects = exit.sentences();
+    let mut remains = Vec::from_iter(
+        exit.stuck().map(|funds| format!("{funds} cannot be returned now. Close the account again later.")),
+    );
+    for grant in &exit.grants {
+        match grant.can_end(from) {
+            true => effects.push(format!("A further transaction ends the permission to take {}.", grant.text)),
+            false => {
+                remains.push(format!("The permission to take {} stays open. Revoke it in that wallet.", grant.text))
+            }
+        }
+    }
+    // The other messages can quote this operator's endpoint.
+    remains.extend(exit.warnings().iter().filter_map(|warning| match warning.code {
+        Code::ApprovalRemains | Code::SessionOpen => Some(format!("{}.", capitalised(&warning.message))),
+        Code::FundsRemain => None,
+        _ => Some("Not everything could be checked, so more tokens or permissions may remain.".to_owned()),
+    }));
+    remains.dedup();
+    Step::Preview { effects, remains }
+}
+
+async fn change_session(network: &Network, request: &Request) -> anyhow::Result<Step> {
     let (account, module) = (request.account, network.contracts.validator_module);
     // The wallet sends it now, under its nonce, so an earlier module's guard is left out.
     let last = |mut calls: Vec<Call>| calls.pop().map(|call| call.data);
@@ -111,28 +196,35 @@ pub(crate) async fn next(network: &Network, request: &Request) -> anyhow::Result
             }
         }
     };
-    match data {
-        Some(data) => route(network, request, data).await,
-        None => Ok(Step::Done),
-    }
-}
-
-/// Finds the way in which the connected wallet has the account call the module.
-async fn route(network: &Network, request: &Request, data: Vec<u8>) -> anyhow::Result<Step> {
-    let (Request { account, from, .. }, module) = (request, network.contracts.validator_module);
-    let (rpc, block, account, from) = (&network.rpc, network.block.hash, *account, *from);
-    if optional(call_from(rpc, account, module, &data.clone().into(), block).await)?.is_none() {
+    let Some(data) = data else { return Ok(Step::Done) };
+    if optional(call_from(&network.rpc, account, module, &data.clone().into(), network.block.hash).await)?.is_none() {
         return Ok(refused("This network's module refuses the call. Use `ditto-operator workflow revoke`."));
     }
-    if from == account {
-        return Ok(send(network, from, module, data.into(), None));
+    if request.from == account {
+        return Ok(send(network, account, module, data.into(), None));
     }
+    route(network, request, &[Call { to: module.into(), value: [0; 32], data }]).await
+}
+
+/// Finds the way in which an owner's wallet has the account make these calls.
+async fn route(network: &Network, request: &Request, calls: &[Call]) -> anyhow::Result<Step> {
+    let Request { account, from, .. } = *request;
+    let rpc = &network.rpc;
+    let block = network.block.hash;
     let wallet = Wallet::of(rpc, account, block).await?;
     let stranger = || refused(format!("{from} is no owner of {account}. Choose the owner's address in your wallet."));
+    let execute = operation::call_data(calls);
     if wallet.maker == Maker::Safe {
-        return Ok(through_safe(network, account, from, module, data.into()).await?.unwrap_or_else(stranger));
+        // A Safe makes several calls through its adapter, or else one in each step.
+        let has_batch = calls.len() > 1
+            && wallet.is_modular
+            && optional(call_from(rpc, account, account, &execute, block).await)?.is_some();
+        let (to, data) = match calls.first().filter(|_| !has_batch) {
+            Some(first) => (first.to.into(), first.data.clone().into()),
+            None => (account, execute),
+        };
+        return Ok(through_safe(network, account, from, to, data).await?.unwrap_or_else(stranger));
     }
-    let execute = operation::call_data(&[Call { to: module.into(), value: [0; 32], data }]);
     let owners = owners::direct(rpc, block, &[account]).await?.concat();
     let own = owners.iter().find(|owner| owner.address == from);
     if let Some(owner) = own.or(owners.first())
@@ -214,7 +306,13 @@ fn send(network: &Network, from: Address, to: Address, data: Bytes, gas: Option<
     if let Some(gas) = gas {
         transaction["gas"] = json!(U64::from(gas));
     }
-    Step::Send { transaction }
+    Step::Send { transaction, further: Vec::new() }
+}
+
+fn send_all(network: &Network, from: Address, intents: impl IntoIterator<Item = Intent>) -> Step {
+    let chain = U64::from(network.rpc.chain());
+    let mut all = intents.into_iter().map(|Intent { to, value, data, .. }| json!({ "chainId": chain, "from": from, "to": to, "value": value, "data": data }));
+    all.next().map_or(Step::Done, |transaction| Step::Send { transaction, further: all.collect() })
 }
 
 fn refused(reason: impl Into<String>) -> Step {

@@ -1,7 +1,8 @@
 //! The page about one workflow: what is wrong, what it does, what it may do, and what it moved.
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::Severity;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
+use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox::Call;
 use ditto_workflow::history::recent::Recent;
@@ -9,23 +10,23 @@ use ditto_workflow::registry::options::for_script;
 use ditto_workflow::state::Store;
 use maud::{Markup, html};
 
+use crate::author_api::allowed::Allowed;
+use crate::author_api::balances::{Balances, ether};
+use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
-use crate::author_api::layout::{self, prose};
+use crate::author_api::layout::{self, capitalised, prose};
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::inspect;
 use crate::chain::moved::{self, Changes, Moved};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::operator::Report;
-use crate::chain::permissions::Permissions;
 use crate::chain::published::{self, Found};
-use crate::model::amount::Amount;
 use crate::model::bundle::libraries;
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
-use crate::model::sentence;
-use crate::model::state::State;
-use crate::model::units::{counted, date};
+use crate::model::sentence::{self, short};
+use crate::model::units::{counted, date, grouped};
 use crate::send::permits;
 use crate::trial::status::{FullStatus, Status};
 use crate::trial::summary::{REPEATED, Summary};
@@ -33,8 +34,12 @@ use crate::trial::{losses, report};
 
 /// Maximum number of executions on a page.
 const EXECUTIONS: usize = 10;
+/// Maximum number of calls on a page: those of one operation.
+const CALLS: usize = 256;
 /// Maximum number of characters of a script on a page, because pages are cached.
 const SCRIPT: usize = 20_000;
+/// Fees vary too much for a larger estimate.
+const MANY_RUNS: u64 = 1_000;
 
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
@@ -50,8 +55,10 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
         Some(summary) => summary,
         None => Summary::of(network, &inspect::at(network, found.clone(), REPEATED, &known).await?, &known).await,
     };
+    let mut allowed = Allowed::read(network, session, known).await?;
+    full.diagnostics.extend(findings::spent_budget(&full.diagnostics, &summary, &allowed.permissions));
     let status = &full.status;
-    let mut permissions = Permissions::read(network, session, known).await?;
+    let balances = Balances::read(network, status.account).await?;
     let code = published::code(network, &found).await.and_then(|code| crate::model::restored::text_or_calls(&code));
     let (script, declared) = code.unwrap_or_default();
 
@@ -74,16 +81,26 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     }
     let tokens: Vec<Address> =
         total.0.keys().flatten().copied().chain(calls.iter().map(|call| call.to.into())).collect();
-    permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
+    allowed.permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
 
-    let known = &permissions.known;
+    let known = &allowed.permissions.known;
     // The state has a line of its own.
     let calls = Store { registry: network.contracts.registry, session_key: status.session_key }.split(calls).0;
     let body = html! {
-        (top(&full, &summary))
-        section { h2 { "What it does" } p { (intro) } (of_calls(calls, known)) (facts(status)) (source(&script, &found, status)) }
-        section { h2 { "What it may do" } (may_do(status, &found, &permissions)) }
+        (top(&full, &summary, allowed.purpose().as_deref()))
+        section { h2 { "The account's balances" } (balances.render()) (fees(status)) (layout::account_buttons(status.account, false)) }
+        section { h2 { "What it may do" } (may_do(status, &found, &allowed)) }
         section { h2 { "What it moved" } (of_history(network, id, &history, &total, known)) }
+        h2 { "For developers" }
+        details { summary { "Its exact calls" } p { (intro) } (of_calls(calls, known)) @if calls.len() > CALLS { "… and more." } }
+        (exact_limits(&found, &allowed))
+        (source(&script, &found, status))
+        @if !full.losses.skipped.is_empty() {
+            details {
+                summary { "Its latest skipped items" }
+                (layout::list(full.losses.skipped.iter().rev().take(CALLS).map(|item| html! { (Text(&item.key)) ": " (Text(&item.reason)) })))
+            }
+        }
         @if !status.runs.is_empty() {
             details { summary { "Last runs, as this operator saw them" } (layout::list(status.runs.iter().map(layout::run))) }
         }
@@ -91,31 +108,22 @@ pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> 
     Ok((layout::whole(&format!("Workflow {id}"), &body), status.next.first().map(|next| next.at)))
 }
 
-fn top(full: &FullStatus, summary: &Summary) -> Markup {
+fn top(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
     let status = &full.status;
     let Status { workflow: id, account, state, .. } = *status;
-    let mut problems = Vec::new();
-    let mut notes = Vec::new();
-    for found in &full.diagnostics {
-        let needs_attention = match found.severity {
-            // The owner has paused or ended any other workflow on purpose.
-            Severity::Error => matches!(state, State::Active | State::Resting),
-            Severity::Warning => !state.is_over(),
-            Severity::Note => false,
-        };
-        if needs_attention { &mut problems } else { &mut notes }.push(prose(&found.to_string()));
-    }
-    if !state.is_over() {
-        problems.extend(
-            status.follows.iter().flat_map(|follows| follows.changes("revoke it")).map(|change| prose(&change)),
-        );
-    }
+    let changes = status.follows.iter().filter(|_| !state.is_over()).flat_map(|follows| follows.changes("revoke it"));
+    let changes = Code::Curator.warnings(changes);
+    // The summary has the next date.
+    let is_repeated = |code| summary.next.is_some() && matches!(code, Code::IntervalWait | Code::NotBegun);
+    let all = full.diagnostics.iter().chain(&changes).filter(|found| !is_repeated(found.code));
+    let (problems, notes): (Vec<_>, Vec<_>) = all.partition(|found| needs_attention(found, state));
     html! {
         h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, full.is_failing())) }
         p.quiet { "of " (layout::link(account)) }
-        p { (layout::summary(Some(summary), status.executed + status.executed_earlier)) }
-        (layout::problems(problems))
-        @for note in &notes { p { (note) } }
+        p { (layout::summary(Some(summary), purpose, status.executed + status.executed_earlier)) }
+        (layout::problems(Vec::from_iter((!problems.is_empty()).then(|| findings::shown(problems)))))
+        @for note in notes { p { small { (Text(findings::sentence(note))) } } }
+        @if let Some(follows) = &status.follows { details { summary { "A curator maintains its code" } (prose(&follows.in_words())) } }
         // An ended version's session may belong to its successor. The account's page knows that.
         @if status.session_open && !state.is_over() { (layout::buttons(account, id, state)) }
     }
@@ -123,35 +131,24 @@ fn top(full: &FullStatus, summary: &Summary) -> Markup {
 
 fn of_calls(calls: &[Call], known: &Decoder) -> Markup {
     // The sentence above describes a grant.
-    let calls: Vec<Call> = calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).cloned().collect();
+    let calls: Vec<Call> =
+        calls.iter().filter(|call| Grant::redeemed_by(call).is_none()).take(CALLS).cloned().collect();
     layout::list(report::of_calls(&calls, known).iter().map(|call| match &call.decoded {
         Some(words) if call.value.is_zero() => html! { code { (Text(words)) } br; small { "of " (call.to) } },
         _ => html! { (Text(report::in_words(call))) },
     }))
 }
 
-fn facts(status: &Status) -> Markup {
-    let has = match status.paymaster {
-        Some(paymaster) => {
-            format!("{} deposited by paymaster {}", Amount(paymaster.deposit_wei).rounded(), paymaster.address)
-        }
-        None => {
-            let (deposit, balance) = (Amount(status.deposit_wei).rounded(), Amount(status.balance_wei).rounded());
-            format!("{deposit} deposited, {balance} of its own")
-        }
+fn fees(status: &Status) -> Markup {
+    let payer = match status.paymaster {
+        Some(paymaster) => format!("The sponsor {}, with {},", short(paymaster.address), ether(paymaster.deposit_wei)),
+        None => "The account".to_owned(),
     };
-    let left = match status.runs_left {
-        Some(left) if left > U256::from(1_000_000) => "enough for more than a million runs".to_owned(),
-        Some(left) => format!("enough for about {left} runs"),
-        None => String::new(),
-    };
-    html! {
-        dl {
-            dt { "Gas money" } dd { (has) ": " (left) }
-            @if let Some(saved) = &status.saved_state { dt { "State" } dd { code { (Text(saved)) } } }
-            @if let Some(follows) = &status.follows { dt { "Follows" } dd { (prose(&follows.in_words())) } }
-        }
-    }
+    let runs = status.runs_left.map(|left| match left > U256::from(MANY_RUNS) {
+        true => format!("more than {} runs", grouped(MANY_RUNS)),
+        false => format!("about {}", counted(left.saturating_to(), "run")),
+    });
+    html! { @if let Some(runs) = runs { p { small { (payer) " can pay the network fees of " (runs) "." } } } }
 }
 
 fn source(script: &str, found: &Found, status: &Status) -> Markup {
@@ -159,6 +156,7 @@ fn source(script: &str, found: &Found, status: &Status) -> Markup {
     let shown: String = script.chars().take(SCRIPT).collect();
     html! {
         details { summary { "Its exact triggers" } (layout::list(status.triggers.iter().map(|text| html! { (Text(text)) }))) }
+        @if let Some(saved) = &status.saved_state { details { summary { "Its saved state" } pre { (Text(saved)) } } }
         @if !script.is_empty() {
             details {
                 summary { "Its arguments and script" }
@@ -172,24 +170,46 @@ fn source(script: &str, found: &Found, status: &Status) -> Markup {
     }
 }
 
-fn may_do(status: &Status, found: &Found, permissions: &Permissions) -> Markup {
+fn may_do(status: &Status, found: &Found, allowed: &Allowed) -> Markup {
     if !status.session_open {
         return html! { p { "Nothing: its permission has ended. Token allowances that it gave stay until you change them." } };
     }
     let shared = if status.state.is_over() { "All versions with this name share one permission. " } else { "" };
     let until = format!("{shared}Until {}", status.session_until.map_or_else(|| "you revoke it".into(), date));
-    if permissions.limits.rules.is_empty() {
-        let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
-        return html! {
-            p { (until) ", its policy allows these calls, with any arguments." }
-            (layout::list(policy.allow.iter().map(|allow| prose(&permits::allowed(allow, &permissions.known)))))
-            p.warn { "Only the operators check this: the chain has no limits for it." }
-        };
+    let shown = |rule: &CallRule| {
+        html! { (Text(capitalised(&allowed.action(rule)))) br; small { (Text(capitalised(&allowed.limits(rule).join("; ")))) } }
+    };
+    let rules = &allowed.permissions.limits.rules;
+    if !rules.is_empty() {
+        return html! { p { (until) ", the chain lets operators do only this:" } (layout::list(rules.iter().map(shown))) };
     }
-    let rules = permissions.in_words().into_iter().map(|(call, conditions)| {
-        html! { (prose(&call)) (layout::list(conditions.iter().map(|condition| prose(condition)))) }
+    let of_policy = found.policy.iter().flat_map(|policy| &policy.rules).map(|rule| CallRule {
+        target: rule.target,
+        selector: rule.selector,
+        maxValue: rule.maxValue,
+        arguments: Vec::new(),
+        recipientArgument: 0,
+        recipients: Vec::new(),
+        budget: 0,
+        amountArgument: 0,
     });
-    html! { p { (until) ", the chain lets operators do only this:" } (layout::list(rules)) }
+    html! {
+        p { (until) ", it may do this:" }
+        (layout::list(of_policy.map(|rule| shown(&rule))))
+        p.warn { "Only the operators check this: the chain has no limits for it." }
+    }
+}
+
+fn exact_limits(found: &Found, Allowed { permissions, .. }: &Allowed) -> Markup {
+    let mut rules = permissions.in_words();
+    if rules.is_empty() {
+        let policy = found.policy.as_ref().map(crate::model::restored::policy).unwrap_or_default();
+        rules.extend(policy.allow.iter().map(|allow| (permits::allowed(allow, &permissions.known), Vec::new())));
+    }
+    let shown = rules.iter().map(|(call, conditions)| {
+        html! { (prose(call)) (layout::list(conditions.iter().map(|condition| prose(condition)))) }
+    });
+    html! { @if !rules.is_empty() { details { summary { "Its exact limits" } (layout::list(shown)) } } }
 }
 
 fn of_history(
@@ -209,7 +229,7 @@ fn of_history(
             (date(execution.due)) " " (result(execution, moved.as_ref(), known)) br;
             small {
                 @if execution.workflow != id { "An earlier version. " }
-                @if let Some(wei) = execution.cost_wei { "Gas: " (Amount(wei).rounded()) " " }
+                @if let Some(wei) = execution.cost_wei { "Network fee: " (ether(wei)) ". " }
                 @if let Some(hash) = execution.transaction { (layout::transaction(network.rpc.chain(), hash)) }
             }
         }
@@ -217,14 +237,14 @@ fn of_history(
     html! {
         // Any token can have any symbol, so its address is shown too.
         @for (amount, token) in &totals {
-            p.total { b { (Text(amount)) } " " small { @if let Some(token) = token { (token) } } }
+            p.total { b { (Text(amount)) } " " small { @if let Some(token) = token { "Token " (short(*token)) } } }
         }
         p {
             small {
                 @if totals.is_empty() { "The account's own balances did not change in" } @else { "The sum of" }
-                " the last " (counted(history.len(), "execution"))
+                @if history.len() == 1 { " the last run" } @else { " the last " (history.len()) " runs" }
                 @if is_partial { " as far as their results are known" }
-                ", without gas and ether received."
+                ", without fees and ether received."
             }
         }
         (layout::list(executions))
@@ -241,7 +261,7 @@ fn result(execution: &Execution, moved: Option<&Moved>, known: &Decoder) -> Mark
         }
         (Ended::Succeeded, None) => html! { span.good { "succeeded" } "; its transfers are not known" },
         (Ended::Reverted, _) => {
-            html! { span.bad { "reverted" } ": " (Text(execution.reason.as_deref().unwrap_or_default())) }
+            html! { span.bad { "failed" } " " details.inline { summary { "Why" } (Text(execution.reason.as_deref().unwrap_or_default())) } }
         }
         (Ended::Unknown, _) => html! { "executed; its result is no longer known" },
     }

@@ -49,6 +49,11 @@ pub(crate) fn prose(text: &str) -> Markup {
     }
 }
 
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().map(|first| first.to_ascii_uppercase()).into_iter().chain(letters).collect()
+}
+
 pub(crate) fn list(items: impl IntoIterator<Item = Markup>) -> Markup {
     html! { ul { @for item in items { li { (item) } } } }
 }
@@ -71,10 +76,14 @@ pub(crate) fn stalled(runs: &[Run]) -> Option<Diagnostic> {
     Some(Code::OperatorReport.error(message))
 }
 
-/// What a workflow does, what it has done, and what comes next.
-pub(crate) fn summary(summary: Option<&Summary>, runs: u64) -> Markup {
+/// What a workflow does, what it has done, and what comes next. `purpose` is shown for a script.
+pub(crate) fn summary(summary: Option<&Summary>, purpose: Option<&str>, runs: u64) -> Markup {
     html! {
-        @if let Some(summary) = summary { (Text(&summary.sentence)) br; }
+        @if let Some(summary) = summary {
+            (Text(&summary.sentence))
+            @if let Some(purpose) = purpose.filter(|_| !summary.is_certain) { " It can " (Text(purpose)) "." }
+            br;
+        }
         @if let Some(grant) = summary.and_then(|summary| summary.grant.as_ref()) { "It takes " (Text(grant)) "." br; }
         small {
             @if runs == 0 { "It has not run yet." } @else { "It has run " (times(runs)) "." }
@@ -113,7 +122,18 @@ pub(crate) fn buttons(account: Address, id: WorkflowId, state: State) -> Markup 
     }
 }
 
-/// A transaction's hash, as a link where the chain's explorer is known.
+/// The buttons for a whole account.
+pub(crate) fn account_buttons(account: Address, has_sessions: bool) -> Markup {
+    html! {
+        p.actions {
+            button data-action="top_up" data-account=(account) { "Top up" }
+            @if has_sessions { button data-action="revoke" data-account=(account) { "Revoke all" } }
+            button data-action="close" data-account=(account) { "Close account" }
+        }
+    }
+}
+
+/// A link to a transaction, or its hash if the chain's explorer is unknown.
 pub(crate) fn transaction(chain: u64, hash: B256) -> Markup {
     let explorer = match chain {
         1 => "etherscan.io",
@@ -124,9 +144,9 @@ pub(crate) fn transaction(chain: u64, hash: B256) -> Markup {
         84_532 => "sepolia.basescan.org",
         560_048 => "hoodi.etherscan.io",
         11_155_111 => "sepolia.etherscan.io",
-        _ => return html! { span.hash { (hash) } },
+        _ => return html! { details.inline { summary { "Transaction" } (hash) } },
     };
-    html! { a.hash href={ "https://" (explorer) "/tx/" (hash) } { (hash) } }
+    html! { a href={ "https://" (explorer) "/tx/" (hash) } { "Transaction" } }
 }
 
 pub(crate) fn run(run: &Run) -> Markup {

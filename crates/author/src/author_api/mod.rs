@@ -6,8 +6,11 @@
 //! number of runs, and [`page`] queries the chain for a few visitors at a time.
 
 mod actions;
+mod allowed;
+mod balances;
 mod detail;
 mod directory;
+mod findings;
 pub mod html;
 mod layout;
 mod overview;

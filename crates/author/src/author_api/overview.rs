@@ -1,24 +1,29 @@
 //! The page about an address: the workflows of all its accounts and vaults, with their problems first.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionKeysOfCall;
-use ditto_evaluator::internal::{Code, rendered};
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Recent;
 use maud::{Markup, html};
 
+use crate::author_api::allowed::Allowed;
+use crate::author_api::balances::{Balances, ether};
 use crate::author_api::directory::Directory;
+use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
-use crate::author_api::layout::{self, badge, buttons, link, prose, title};
+use crate::author_api::layout::{self, badge, buttons, link, title};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::operator::Report;
 use crate::chain::wallet::{Maker, Wallet};
 use crate::chain::{governance, published};
-use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
+use crate::model::due;
+use crate::model::sentence::short;
 use crate::model::state::State;
 use crate::model::tokens::Units;
 use crate::model::units::date;
@@ -35,6 +40,9 @@ struct Account {
     kind: String,
     entries: Vec<Entry>,
     has_sessions: bool,
+    balances: Balances,
+    /// What the limits of its scripts allow.
+    purposes: BTreeMap<WorkflowId, String>,
 }
 
 /// The page, and the first due time on it.
@@ -63,12 +71,11 @@ pub(crate) async fn page(
         known.units = Units::on(network.rpc.chain());
         vaults = registry.look(&found, &mut known).await?;
     }
-    let mut warnings: Vec<String> = governance::read(network).await.iter().flat_map(governance::describe).collect();
-    if !is_complete {
-        warnings.push("The search for this address's accounts is not finished: reload the page to continue it.".into());
-    }
+    let warnings =
+        Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe));
     let body = html! {
         (render(owner, &accounts, &vaults, &warnings))
+        @if !is_complete { p.warn { "The search for this address's accounts is not finished: reload the page to continue it." } }
         @if !further.is_empty() {
             h2 { (further.len()) " more accounts, not counted above" }
             (layout::list(further.iter().take(LINKED).map(|address| link(*address))))
@@ -85,39 +92,44 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
     if entries.is_empty() && sessions.is_empty() {
         return Ok(None);
     }
-    for Entry { line, diagnostics, .. } in &mut entries {
-        if line.state != State::Active {
-            continue;
+    let mut purposes = BTreeMap::new();
+    for Entry { line, session_key, diagnostics, summary, .. } in &mut entries {
+        let session = (address, *session_key);
+        if line.state == State::Active {
+            // This operator's runs replace a dry run, which visitors must not be able to start.
+            let mut report = Report { runs: recent.of(line.workflow), failing_checks: Vec::new() };
+            if !report.problems().is_empty() {
+                report.explain(network, line.workflow, session, &nearby.known).await;
+            }
+            diagnostics.extend(report.problems().into_iter().chain(layout::stalled(&report.runs)));
+            line.failing = published::is_failing(line.state, diagnostics);
         }
-        // This operator's runs replace a dry run, which visitors must not be able to start.
-        let mut report = Report { runs: recent.of(line.workflow), failing_checks: Vec::new() };
-        if !report.problems().is_empty() {
-            let key = published::find(network, line.workflow).await?.workflow.sessionKey;
-            report.explain(network, line.workflow, (address, key), &nearby.known).await;
+        if let Some(summary) = summary.as_ref().filter(|summary| !summary.is_certain && !line.state.is_over()) {
+            let allowed = Allowed::read(network, session, summary.known.clone()).await?;
+            diagnostics.extend(findings::spent_budget(diagnostics, summary, &allowed.permissions));
+            purposes.extend(allowed.purpose().map(|purpose| (line.workflow, purpose)));
         }
-        let problems = Vec::from_iter(report.problems().into_iter().chain(layout::stalled(&report.runs)));
-        line.hindrances.extend(rendered(&problems));
-        diagnostics.extend(problems);
-        line.failing = published::is_failing(line.state, diagnostics);
     }
     let kind = match Wallet::of(rpc, address, block.hash).await? {
         Wallet { delegate: Some(_), .. } => "Wallet".to_owned(),
         Wallet { maker: Maker::Other, .. } => "Account".to_owned(),
         Wallet { maker, .. } => format!("{maker:?}"),
     };
-    Ok(Some(Account { address, kind, entries, has_sessions: !sessions.is_empty() }))
+    let balances = Balances::read(network, address).await?;
+    Ok(Some(Account { address, kind, entries, has_sessions: !sessions.is_empty(), balances, purposes }))
 }
 
-fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[String]) -> Markup {
+fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Diagnostic]) -> Markup {
     let (mut problems, mut running, mut all) = (Vec::new(), 0, 0);
-    for Entry { line, summary, .. } in accounts.iter().flat_map(|account| &account.entries) {
+    for entry in accounts.iter().flat_map(|account| &account.entries) {
+        let Entry { line, diagnostics, .. } = entry;
         all += usize::from(!line.state.is_over());
         running += usize::from(line.state.goes_on() && !line.failing);
-        if line.failing || line.state == State::Resting {
-            problems.push(html! { (name(line)) ": " (prose(&line.hindrances.join("; "))) });
-        } else if let Some(shortfall) = summary.as_ref().and_then(|summary| summary.shortfall.as_ref()) {
-            problems.push(html! { (name(line)) ": " (Text(shortfall)) });
-        } else if line.session_left_open {
+        let found = Vec::from_iter(diagnostics.iter().filter(|found| needs_attention(found, line.state)));
+        if !found.is_empty() && (!line.state.is_over() || entry.has_recent_losses(due::now())) {
+            problems.push(html! { (name(line)) ": " (findings::shown(found)) });
+        }
+        if line.session_left_open {
             problems.push(html! { (name(line)) ": it has ended, but its permission is still open. Revoke it." });
         }
     }
@@ -125,13 +137,13 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[St
         for workflow in &vault.workflows {
             all += 1;
             match &workflow.hindrance {
-                Some(why) => problems
-                    .push(html! { "Workflow " (workflow.workflow) " of vault " (vault.vault) ": " (prose(why)) }),
+                Some(_) => problems
+                    .push(html! { "Workflow " (workflow.workflow) " of vault " (short(vault.vault)) ": " (findings::shown(&workflow.diagnostics)) }),
                 None => running += 1,
             }
         }
     }
-    problems.extend(warnings.iter().map(|warning| prose(warning)));
+    problems.extend((!warnings.is_empty()).then(|| findings::shown(warnings)));
     html! {
         h1 { @if all == 0 { "No workflow is running" } @else { (running) " of " (all) " workflows are running" } }
         p.quiet { (owner) }
@@ -153,27 +165,33 @@ fn name(line: &Line) -> Markup {
     html! { a href={ "/workflow/" (line.workflow) } { (title(line.workflow, line.name.as_deref())) } }
 }
 
-fn of_account(Account { address, kind, entries, has_sessions }: &Account) -> Markup {
+fn of_account(Account { address, kind, entries, has_sessions, balances, purposes }: &Account) -> Markup {
+    let card = |entry: &Entry| card(entry, purposes.get(&entry.line.workflow).map(String::as_str));
     let (ended, open): (Vec<&Entry>, Vec<&Entry>) =
         entries.iter().rev().partition(|Entry { line, .. }| line.state.is_over() && !line.session_left_open);
     html! {
         section {
             h2 { (kind) " " small { (link(*address)) } }
+            (balances.render())
             @for entry in open { article { (card(entry)) (buttons(*address, entry.line.workflow, entry.line.state)) } }
             @if !ended.is_empty() {
                 details { summary { (ended.len()) " ended or replaced" } @for entry in ended { article { (card(entry)) } } }
             }
-            @if *has_sessions { p { button data-action="revoke" data-account=(address) { "Revoke all of this account" } } }
+            (layout::account_buttons(*address, *has_sessions))
         }
     }
 }
 
-fn card(Entry { line, summary, diagnostics, .. }: &Entry) -> Markup {
+fn card(entry: &Entry, purpose: Option<&str>) -> Markup {
+    let Entry { line, summary, diagnostics, .. } = entry;
+    let unchecked =
+        diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete));
     html! {
         div {
             h3 { (name(line)) " " (badge(line.state, line.failing)) }
-            (layout::summary(summary.as_ref(), line.executed + line.executed_earlier))
-            @for note in diagnostics.iter().filter(|found| found.code == Code::ScriptNotRun) { p { small { (prose(&note.message)) } } }
+            (layout::summary(summary.as_ref(), purpose, line.executed + line.executed_earlier))
+            @for note in unchecked { " " small { (findings::sentence(note)) } }
+            @for loss in entry.losses() { p.warn { (findings::sentence(loss)) } }
         }
     }
 }
@@ -182,18 +200,31 @@ fn of_vault(vault: &Vault) -> Markup {
     html! {
         section {
             h2 { "Vault " small { (link(vault.vault)) } }
+            div.balances {
+                @for tokens in &vault.tokens { p { small { "Token " (short(tokens.token)) } b { (Text(&tokens.in_words)) } } }
+                p { small { "Ether" } b { (ether(vault.balance_wei)) } }
+            }
             @for workflow in &vault.workflows {
                 article {
                     div {
                         h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some())) }
                         @match &workflow.next {
-                            Some(next) => { (Text(&next.call)) "; next " (date(next.next)) }
+                            Some(next) => {
+                                @match (next.payee, &next.pays) {
+                                    (Some(to), Some(tokens)) => { "Pays " (Text(&tokens.in_words)) " to " (short(to)) "." }
+                                    (Some(to), None) => { "Pays " (ether(next.value_wei)) " to " (short(to)) "." }
+                                    (None, _) => { "Calls " (short(next.target)) "." }
+                                }
+                                br;
+                                small { "Next: " (date(next.next)) "." }
+                                details { summary { "Its exact call" } (Text(&next.call)) }
+                            }
                             None => "The vault's own code decides what happens, and when.",
                         }
                     }
                 }
             }
-            p { small { "It has " (Amount(vault.balance_wei).rounded()) ". Only the vault's own functions stop its workflows." } }
+            p { small { "Only the vault's own functions stop its workflows." } }
         }
     }
 }
@@ -228,12 +259,20 @@ mod tests {
         let entries = vec![Entry {
             line,
             session_key: Address::ZERO,
-            diagnostics: Vec::new(),
+            diagnostics: vec![Code::LacksFunds.error(&evil)],
             dates: Default::default(),
             summary,
         }];
-        let account = Account { address: Address::ZERO, kind: String::new(), entries, has_sessions: true };
-        let shown = render(Address::ZERO, &[account], &[], &[format!("`{evil}`")]).into_string();
+        let account = Account {
+            address: Address::ZERO,
+            kind: String::new(),
+            entries,
+            has_sessions: true,
+            balances: Balances::default(),
+            purposes: [(5, evil.clone())].into(),
+        };
+        let shown = render(Address::ZERO, &[account], &[], &[Code::GovernanceChange.warning(format!("`{evil}`"))])
+            .into_string();
         assert!(shown.contains("0 of 1 workflows") && !shown.contains("class=\"good\""), "{shown}");
         let text = layout::run(&Run { slot: 1, attempt: 1, at: 1, state: evil.clone(), reason: Some(evil) });
         for page in [shown, text.into_string()] {

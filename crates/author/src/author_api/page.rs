@@ -207,7 +207,7 @@ pub async fn home(RawQuery(query): RawQuery) -> Response {
         @if !typed.is_empty() {
             p.bad { (Text(&typed)) " is neither a workflow's id nor an address: write a number, or 0x and 40 hexadecimal digits." }
         }
-        p { "Enter the address of your wallet or smart account to see what its workflows do, and to pause or revoke them." }
+        p { "Enter the address of your wallet or smart account to see its balances and workflows, stop them, or get your funds back." }
         p { button data-connect { "Use my browser wallet" } }
     };
     answer(StatusCode::OK, whole("Workflows", &body))
@@ -263,7 +263,7 @@ pub(crate) async fn script() -> impl IntoResponse {
 /// The style sheet.
 pub async fn style() -> impl IntoResponse {
     (
-        [(header::CONTENT_TYPE, "text/css; charset=utf-8"), (header::CACHE_CONTROL, "max-age=3600")],
+        [(header::CONTENT_TYPE, "text/css; charset=utf-8"), (header::CACHE_CONTROL, "no-cache")],
         include_str!("style.css"),
     )
 }

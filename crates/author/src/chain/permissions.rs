@@ -175,7 +175,7 @@ impl Permissions {
 }
 
 /// The token in which an argument counts: the called one, or the one that the rule fixes for a swap or a loan.
-fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Address> {
+pub(crate) fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Address> {
     if counts_token(known.name(rule.selector.0)?) {
         return Some(rule.target);
     }

@@ -12,12 +12,13 @@ use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::{index, inspect, moved};
+use crate::chain::{index, inspect, moved, published};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::sentence::{self, Transfer};
 use crate::model::tokens::Units;
 use crate::trial::health;
+use crate::trial::open_run::open_run;
 use crate::trial::summary::Summary;
 
 /// The number of runs in a workflow's history: a year of monthly payments.
@@ -61,7 +62,7 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "validUntil": found.window().1,
             "description": summary.sentence,
             "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.known.units),
-            "next": status.next(network, 1).first().map(|next| found.due_dates().seconds(next.at)),
+            "next": next(network, &status).await,
             "history": history,
             "runsLeft": status.runs_left().map(|runs| runs.saturating_to::<u32>()),
             "failing": status.is_failing(),
@@ -71,6 +72,20 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
         }));
     }
     Ok(listed)
+}
+
+async fn next(network: &Network, status: &WorkflowStatus) -> Option<u64> {
+    let scheduled = status.found.due_dates().seconds(status.next(network, 1).first()?.at);
+    Some(awaited_renewal(network, status).await.unwrap_or(scheduled))
+}
+
+/// When the grant renews for a run that is due already.
+async fn awaited_renewal(network: &Network, status: &WorkflowStatus) -> Option<u64> {
+    let now = network.block.timestamp;
+    let renewal = status.grant.as_ref()?.awaited_renewal(now, now)?;
+    let published = published::publication_time(network, &status.found).await?;
+    let due = open_run(network, status, published).await?;
+    (renewal < due.saturating_add(status.found.options().late_hours * 3_600)).then_some(renewal)
 }
 
 /// The latest runs of all versions, newest first. Adds the units of their tokens and the steps' to the summary.

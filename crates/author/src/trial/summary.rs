@@ -12,7 +12,7 @@ use ditto_workflow::state::Store;
 use serde_json::json;
 
 use crate::chain::executions::Ended;
-use crate::chain::grant::GrantStatus;
+use crate::chain::grant::{GrantState, GrantStatus};
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved;
 use crate::chain::network::Network;
@@ -99,7 +99,8 @@ impl Summary {
         let read = workflow.conditions().filter(|(_, of)| of.chain_id == rpc.chain()).map(|(_, of)| of.target);
         let calls = steps.into_iter().flatten().chain(runs.iter().take(1).flat_map(|last| &last.calls));
         let taken = calls.filter(|call| call.data.starts_with(&transferFromCall::SELECTOR)).map(|call| call.to.into());
-        known.units.learn(rpc, block.hash, tokens.chain(taken).chain(read).collect::<Vec<_>>()).await;
+        let granted = status.grant.as_ref().and_then(|grant| grant.token);
+        known.units.learn(rpc, block.hash, tokens.chain(taken).chain(read).chain(granted).collect::<Vec<_>>()).await;
 
         let last = runs.first().and_then(|last| match sentence::paid(store.split(&last.calls).0, &known.units) {
             Some(payments) => Some(format!("paid {payments}")),
@@ -123,7 +124,7 @@ impl Summary {
             sentence: sentence::plain(&workflow, steps, slot_seconds, &known, &prices),
             calls: steps.or(runs.first().map(|last| &last.calls[..])).unwrap_or_default().to_vec(),
             known: known.clone(),
-            grant: status.grant.as_ref().map(|grant| grant.in_words.clone()),
+            grant: status.grant.as_ref().map(|grant| of_grant(grant, &known.units)),
             last,
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
@@ -139,13 +140,20 @@ impl Summary {
     }
 }
 
+/// A period's allowance is usually used up, and problems have their own diagnostics.
+fn of_grant(status: &GrantStatus, units: &Units) -> String {
+    if status.state == GrantState::Active { status.in_words.clone() } else { sentence::grant(&status.grant, units) }
+}
+
 /// The names of the price feeds that its conditions read on the target chain, such as `ETH/USD`.
 async fn price_names(Network { rpc, block, .. }: &Network, workflow: &Workflow) -> BTreeMap<Address, String> {
     let mut names = BTreeMap::new();
     for (_, condition) in workflow.conditions() {
         if condition.chain_id == rpc.chain() && sentence::reads_price(condition) {
             let name = rpc.call(condition.target, &descriptionCall {}, block.hash).await.unwrap_or_default();
-            names.extend(tokens::plain(&name).map(|name| (condition.target, name)));
+            // Some feeds describe their maker instead of their pair.
+            let pair = tokens::plain(&name).filter(|pair| pair.contains('/'));
+            names.extend(pair.map(|name| (condition.target, name)));
         }
     }
     names

@@ -4,9 +4,9 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { after, describe, it } from "node:test";
-import { ZeroAddress, id, toBeHex } from "ethers";
+import { ZeroAddress, id, parseEther, toBeHex } from "ethers";
 import { DESKTOP, PHONE, browser, visit } from "./browser.mjs";
-import { chainId, dollars, eventually, fixture, fund, mint, newKey, provider, read, send, site, token } from "./chain.mjs";
+import { ENTRY_POINT, chainId, dollars, eventually, fixture, fund, mint, newKey, provider, read, send, site, token } from "./chain.mjs";
 import { adapter, newKernel, newNexus, newSafe } from "./makers.mjs";
 import { keystore, newProject } from "./project.mjs";
 
@@ -36,7 +36,7 @@ async function agree(tab, owners, ...buttons) {
   }
 }
 
-/** A workflow's life. `sign` runs a command, and has the wallet carry it out. */
+/** A workflow's life. `sign` runs a command, and has the wallet carry it out. Returns the open page. */
 async function life(project, sign, device, owners) {
   await fund(project.account);
   await sign("publish");
@@ -58,10 +58,25 @@ async function life(project, sign, device, owners) {
   await agree(tab, owners, "Pause");
   await tab.shows("mark", "paused");
   await tab.look(`paused-${workflow}`);
-  await tab.page.close();
   await is("paused");
   await sign("revoke");
   await is("revoked");
+  return tab;
+}
+
+const deposit = (account) => read(ENTRY_POINT, "balanceOf(address) view returns (uint256)", account);
+
+/** Tops up an account on its page, and closes it there. */
+async function topUpAndClose(tab, account, owners) {
+  const before = await deposit(account);
+  await tab.press("Top up");
+  await tab.page.getByLabel("Amount in ether").fill("0,25");
+  await Promise.all([tab.page.waitForEvent("load"), tab.press("Deposit")]);
+  assert.equal(await deposit(account), before + parseEther("0.25"));
+  await agree(tab, owners, "Close account", "Yes, close");
+  await tab.shows("#notice", "The account is closed");
+  assert.equal(await deposit(account), 0n);
+  await tab.page.close();
 }
 
 async function lifeWithKey(project, owner, device) {
@@ -70,12 +85,18 @@ async function lifeWithKey(project, owner, device) {
   await project.refuses(`account prepare ${await keystore(await newKey())}`, /only its own key|does not accept this key/);
   await project.run(`account prepare ${key}`);
   assert.match(await project.run(`account prepare ${key}`), /prepared already/);
-  await life(project, (line) => project.run(`${line} ${key}`), device, [owner]);
+  const tab = await life(project, (line) => project.run(`${line} ${key}`), device, [owner]);
   await mint(project.account, 3);
   const pays = `account send --token ${token} --to ${project.payee} --amount 1 ${key}`;
   await project.run(pays);
   assert.match(await project.run(pays), /made the same payment/);
   assert.equal(await dollars(project.payee), 4.5);
+  await topUpAndClose(tab, project.account, [owner]);
+  await project.run(`account top-up --amount 7gwei ${key}`);
+  assert.equal(await deposit(project.account), 7_000_000_000n);
+  await project.run(`account close ${key}`);
+  assert.equal(await deposit(project.account), 0n);
+  assert.equal(await dollars(project.account), 2, "a wallet keeps its funds");
 }
 
 /** An operation without calls works, and is no execution. Returns the workflow's number. */
@@ -148,11 +169,21 @@ describe("existing wallets", { concurrency: true }, () => {
     await sign(`account prepare --adapter ${adapter}`);
     assert.match(await project.run("account prepare --safe-file out.json"), /prepared already/);
     assert.ok(!existsSync("safe/out.json"), "an outdated file stays");
-    await life(project, sign, DESKTOP, safe.signers.slice(1));
+    const tab = await life(project, sign, DESKTOP, safe.signers.slice(1));
     assert.equal(await payer.getNonce(), 4, "one deposit, one policy and two versions of the code");
     const { transactions } = await project.file("withdraw --unsigned");
     await safe.execute({ chainId: String(chainId), meta: { createdFromSafeAddress: safe.address }, transactions });
     assert.equal((await project.status()).deposit_wei, "0");
+    await topUpAndClose(tab, safe.address, safe.signers.slice(1));
+
+    await sign("publish --again");
+    const reopened = (await project.status()).workflow;
+    const closing = await project.file("account close --safe-file");
+    await sign("withdraw --amount 1gwei");
+    await safe.execute(closing);
+    assert.equal((await project.status(reopened)).state, "cancelled", "a deposit that has shrunk must not prevent the stop");
+    await sign("account close");
+    assert.equal(await deposit(safe.address), 0n);
   });
 
   it("a Safe that stays as it is owns an account, whose discards are no executions", async () => {
@@ -168,7 +199,7 @@ describe("existing wallets", { concurrency: true }, () => {
     const tab = await visit(PHONE, safe.signers[0]);
     await tab.press("Use my browser wallet");
     await tab.shows("h2", account);
-    await agree(tab, safe.signers.slice(0, 2), "Revoke all of this account", "Yes, revoke");
+    await agree(tab, safe.signers.slice(0, 2), "Revoke all", "Yes, revoke");
     await tab.shows("h1", "No workflow is running");
     assert.equal((await project.status(workflow)).state, "revoked");
   });
@@ -199,16 +230,19 @@ describe("existing wallets", { concurrency: true }, () => {
       await tab.page.getByRole("textbox").fill(` ${owner.address.toLowerCase()} `);
       await tab.press("Show");
       await tab.shows("h2", account);
-      assert.match(await tab.look("owner"), /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*6\.75 USD.* 5 USD/);
-      assert.match(await tab.page.locator("article").innerText(), /Runs a script .*Last time it paid 0\.01 ether and 2\.25 USD to 0x\w{4}…\w{4}\./s);
+      assert.match(await tab.look("owner"), /^0 of 1 workflows are running\s+\w+\s+Needs attention\s+payroll.*Today's budget does not cover.*95\.5 USD/s);
+      assert.match(await tab.page.locator("article").innerText(), /Runs a script while the balance of .* is above 0 USD. It can .*send USD to .*Last time it paid 0\.01 ether and 2\.25 USD to 0x\w{4}…\w{4}\./s);
       await tab.page.locator(".problems a").click();
-      await tab.shows("h2", "What it does");
-      await tab.page.getByText("Its arguments and script").click();
+      await tab.shows("h2", "What it may do");
+      const plain = await tab.look("plain");
+      assert.match(plain, /Send USD to \S+\s+At most 5 USD a day, with 4\.5 USD used today/);
+      assert.doesNotMatch(plain, /\b0x\w{8}\b|amount:|wei\b|[a-z]_[a-z]/);
+      for (const folded of await tab.page.locator("summary").all()) await folded.click();
       const parts = [
         "Needs attention.*the budget is 5 USD",
-        "What it does.*amount: 2.25 USD.*<img src=x>",
-        `What it may do.*to is ${project.payee}.*at most 5 USD a day; 4.5 USD used`,
         `What it moved.*-${await dollars(project.payee)} USD.*succeeded -0.01 ether, -2.25 USD`,
+        "Its exact calls.*amount: 2.25 USD",
+        `Its exact limits.*to is ${project.payee}.*at most 5 USD a day; 4.5 USD used.*<img src=x>`,
       ];
       assert.match(await tab.look("workflow"), new RegExp(parts.join(".*"), "s"));
       await tab.press("Pause");
@@ -226,5 +260,7 @@ describe("existing wallets", { concurrency: true }, () => {
     const body = JSON.stringify({ action: "resume", account, workflow, from: owner.address });
     const late = await fetch(`${site}/action`, { method: "POST", headers: { "content-type": "application/json" }, body });
     assert.deepEqual(await late.json(), { step: "done" }, "an outdated page must not reopen the session");
+    await topUpAndClose(tab, account, [owner]);
+    assert.equal(await dollars(owner.address), 95.5);
   });
 });

@@ -1,0 +1,146 @@
+//! Says what a session's limits allow, without selectors, arguments or raw amounts.
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::RpcError;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::CallRule;
+
+use crate::author_api::balances::ether;
+use crate::chain::network::Network;
+use crate::chain::permissions::{self, Permissions};
+use crate::model::decoder::Decoder;
+use crate::model::erc20::{approveCall, transferCall, transferFromCall};
+use crate::model::grant::MANAGER;
+use crate::model::limits::ETHER;
+use crate::model::sentence::{self, short};
+
+/// Longer lists are only counted.
+const LISTED: usize = 3;
+
+pub(crate) struct Allowed {
+    pub permissions: Permissions,
+    account: Address,
+    registry: Address,
+}
+
+impl Allowed {
+    pub(crate) async fn read(network: &Network, session: (Address, Address), known: Decoder) -> Result<Self, RpcError> {
+        let permissions = Permissions::read(network, session, known).await?;
+        let mut allowed = Self { permissions, account: session.0, registry: network.contracts.registry };
+        let tokens =
+            Vec::from_iter(allowed.permissions.limits.rules.iter().filter_map(|rule| allowed.swapped(rule)).flatten());
+        allowed.permissions.known.units.learn(&network.rpc, network.block.hash, tokens).await;
+        Ok(allowed)
+    }
+
+    /// What a script is for, as far as its limits show: `swap WETH for USDC`.
+    pub(crate) fn purpose(&self) -> Option<String> {
+        let is_means = |rule: &CallRule| {
+            [Address::ZERO, MANAGER, self.registry].contains(&rule.target) || rule.selector == approveCall::SELECTOR
+        };
+        let rules = self.permissions.limits.rules.iter().filter(|rule| !is_means(rule));
+        let mut actions = Vec::from_iter(rules.map(|rule| self.action(rule)));
+        actions.dedup();
+        (1..=LISTED).contains(&actions.len()).then(|| sentence::list(actions))
+    }
+
+    /// `send USDC to 0x3333…3333`.
+    pub(crate) fn action(&self, rule: &CallRule) -> String {
+        let token = self.token(rule.target);
+        let party = |word| self.parties(fixed(rule, word));
+        if let Some([sold, bought]) = self.swapped(rule) {
+            let recipients = self.position(rule, "recipient").map(|word| fixed(rule, word));
+            let others = recipients.filter(|recipients| *recipients != [self.account]);
+            let proceeds = others.map(|others| format!(" that goes to {}", self.parties(others))).unwrap_or_default();
+            return format!("swap {} for {}{proceeds}", self.token(sold), self.token(bought));
+        }
+        match rule.selector.0 {
+            _ if rule.target.is_zero() => "pay network fees".to_owned(),
+            _ if rule.target == MANAGER => {
+                "take funds from your wallet, within the spending limits that it gave this account".to_owned()
+            }
+            [0, 0, 0, 0] => format!("send ether to {}", short(rule.target)),
+            transferCall::SELECTOR => format!("send {token} to {}", party(0)),
+            approveCall::SELECTOR => format!("let {} spend {token}", party(0)),
+            transferFromCall::SELECTOR => format!("send {token} from {} to {}", party(0), party(1)),
+            selector => match self.permissions.known.name(selector) {
+                Some("saveState") if rule.target == self.registry => "remember values between runs".to_owned(),
+                Some(name) => format!("use “{name}” of the contract {}", short(rule.target)),
+                None => format!("use a function of the contract {}", short(rule.target)),
+            },
+        }
+    }
+
+    /// The limits whose unit is known.
+    pub(crate) fn limits(&self, rule: &CallRule) -> Vec<String> {
+        let mut all = Vec::new();
+        let words = self.permissions.known.words(rule.selector.0);
+        for argument in &rule.arguments {
+            let is_number = words.get(usize::from(argument.number)).is_some_and(|(_, kind)| kind.starts_with("uint"));
+            let (bound, value) =
+                if argument.most == U256::MAX { ("at least", argument.least) } else { ("at most", argument.most) };
+            let amount = self.amount(rule, argument.number, value).filter(|_| is_number);
+            all.extend(amount.map(|amount| format!("{bound} {amount} each time")));
+        }
+        let index = usize::from(rule.budget).checked_sub(1);
+        let budget =
+            index.and_then(|index| self.permissions.limits.budgets.get(index).zip(self.permissions.today.get(index)));
+        if !rule.maxValue.is_zero() && (budget.is_none() || !rule.target.is_zero()) {
+            all.push(format!("at most {} each time", ether(rule.maxValue)));
+        }
+        let Some((budget, today)) = budget else { return all };
+        let amounts = [budget.maxPerOperation, budget.maxPerDay, *today]
+            .map(|value| self.amount(rule, rule.amountArgument, value));
+        if let [Some(per_run), Some(per_day), Some(used)] = amounts {
+            all.extend((budget.maxPerOperation != budget.maxPerDay).then(|| format!("at most {per_run} a run")));
+            all.extend(
+                (!budget.maxPerDay.is_zero()).then(|| format!("at most {per_day} a day, with {used} used today")),
+            );
+        } else {
+            all.push("within a budget".to_owned());
+        }
+        all
+    }
+
+    fn amount(&self, rule: &CallRule, word: u16, value: U256) -> Option<String> {
+        if word == ETHER || rule.target.is_zero() {
+            return Some(ether(value));
+        }
+        let known = &self.permissions.known;
+        let token = permissions::token(rule, word, known).filter(|token| known.units.here(*token).is_some())?;
+        Some(sentence::amount(Some(token), value, &known.units))
+    }
+
+    /// The tokens that a swap sells and buys, if the rule fixes both.
+    fn swapped(&self, rule: &CallRule) -> Option<[Address; 2]> {
+        let only = |name| <[Address; 1]>::try_from(fixed(rule, self.position(rule, name)?)).ok();
+        Some([only("tokenIn")?[0], only("tokenOut")?[0]])
+    }
+
+    fn position(&self, rule: &CallRule, argument: &str) -> Option<u16> {
+        self.permissions.known.words(rule.selector.0).iter().position(|(name, _)| name == argument)?.try_into().ok()
+    }
+
+    fn token(&self, token: Address) -> String {
+        let symbol = self.permissions.known.units.here(token).and_then(|unit| unit.symbol.clone());
+        symbol.unwrap_or_else(|| format!("the token {}", short(token)))
+    }
+
+    fn parties(&self, addresses: Vec<Address>) -> String {
+        let name = |address| if address == self.account { "this account".to_owned() } else { short(address) };
+        match addresses.len() {
+            0 => "anybody".to_owned(),
+            1..=LISTED => Vec::from_iter(addresses.into_iter().map(name)).join(" or "),
+            count => format!("{count} listed addresses"),
+        }
+    }
+}
+
+/// The addresses to which a rule limits an argument; empty if it does not.
+fn fixed(rule: &CallRule, word: u16) -> Vec<Address> {
+    if rule.recipientArgument == word && !rule.recipients.is_empty() {
+        return rule.recipients.clone();
+    }
+    let only = rule.arguments.iter().find(|argument| argument.number == word && argument.least == argument.most);
+    Vec::from_iter(only.map(|argument| Address::from_word(argument.most.into())))
+}

@@ -1,0 +1,135 @@
+//! Words diagnostics for owners. Most messages name manifest keys, selectors or raw amounts, so they appear only on request.
+
+use alloy::primitives::U256;
+use ditto_evaluator::internal::{Code, Diagnostic, Severity};
+use maud::{Markup, html};
+use serde_json::Value;
+
+use crate::author_api::html::Text;
+use crate::author_api::layout::{capitalised, prose};
+use crate::chain::permissions::Permissions;
+use crate::model::limits::onchain;
+use crate::model::state::State;
+use crate::model::units::{counted, date};
+use crate::trial::summary::Summary;
+
+pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
+    match (found.code, found.severity) {
+        (Code::GivenUp | Code::ItemsSkipped, _) => !is_uncertain(found),
+        (_, Severity::Note) => false,
+        // The owner has paused or ended any other workflow on purpose.
+        (_, Severity::Error) => matches!(state, State::Active | State::Resting),
+        (_, Severity::Warning) => !state.is_over(),
+    }
+}
+
+/// Each finding as a sentence, with the original messages folded away.
+pub(crate) fn shown<'a>(all: impl IntoIterator<Item = &'a Diagnostic>) -> Markup {
+    let all = Vec::from_iter(all);
+    let mut sentences = Vec::from_iter(all.iter().map(|found| sentence(found)));
+    sentences.dedup();
+    html! {
+        (Text(sentences.join(" ")))
+        details { summary { "Technical details" } @for found in all { p { (prose(&found.to_string())) } } }
+    }
+}
+
+/// Explains an operator's refusal, if today's budget does not cover the calls of the last run.
+pub(crate) fn spent_budget(found: &[Diagnostic], summary: &Summary, permissions: &Permissions) -> Option<Diagnostic> {
+    let has = |code| found.iter().any(|found| found.code == code);
+    if !has(Code::OperatorReport) || has(Code::BudgetSpent) {
+        return None;
+    }
+    let calls = summary.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+    let after = |spent: &[U256]| {
+        onchain::refused_in_units(
+            &permissions.limits,
+            spent,
+            |rule, amount| permissions.spending(rule, amount),
+            calls.clone(),
+        )
+    };
+    after(&permissions.today).filter(|_| after(&[]).is_none()).map(|message| Code::BudgetSpent.warning(message))
+}
+
+fn is_uncertain(found: &Diagnostic) -> bool {
+    found.values.get("uncertain") == Some(&Value::Bool(true))
+}
+
+pub(crate) fn sentence(found: &Diagnostic) -> String {
+    let number = |name: &str| found.values.get(name).and_then(Value::as_u64).unwrap_or_default();
+    let count = |thing: &str| counted(number("count") as usize, thing);
+    match found.code {
+        Code::LacksFunds | Code::GrantUnusable | Code::GrantTooSmall | Code::Paused | Code::Cancelled => {
+            format!("{}.", capitalised(&found.message))
+        }
+        Code::IntervalWait => format!("It runs again from {} on.", date(number("until"))),
+        Code::NotBegun => format!("It begins at {}.", date(number("valid_after"))),
+        Code::ItemsSkipped => format!("It skipped {} in the run of {}.", count("item"), date(number("due"))),
+        Code::GivenUp => {
+            let from = date(number("from"));
+            match (found.values.get("what").and_then(Value::as_str), is_uncertain(found)) {
+                (Some("items"), false) => format!("It gave up {} of the run of {from}.", count("item")),
+                (Some("items"), true) => format!("It left {} open, which a later version may handle.", count("item")),
+                (Some("events"), false) => {
+                    format!("It did not finish {} in time, from {from} on. Some may be paid.", count("event"))
+                }
+                (Some("events"), true) => {
+                    format!(
+                        "It let {} expire, from {from} on. Its script may have had nothing to do for them.",
+                        count("event")
+                    )
+                }
+                _ => format!("It missed {}, from {from} on.", count("scheduled run")),
+            }
+        }
+        code => general(code).to_owned(),
+    }
+}
+
+fn general(code: Code) -> &'static str {
+    match code {
+        Code::BudgetSpent => "Today's budget does not cover another run. It renews at 00:00 UTC.",
+        Code::CallGas | Code::TooLarge => "A run is larger than its limits allow.",
+        Code::Congestion => "The chain is busy, so runs may be late.",
+        Code::Curator => "Its curator has announced or withdrawn a version. Revoke it in time if you disagree.",
+        Code::Done => "It has made all of its runs.",
+        Code::EndpointIncomplete | Code::NotTried => "Some of its history could not be checked.",
+        Code::Expired => "Its end date has passed.",
+        Code::FeeCap => "Network fees are above its limit, so it waits until they fall.",
+        Code::FeedConflict => "Its data sources disagree, so it waits.",
+        Code::GovernanceChange => {
+            "The network's operators, contracts or fees are about to change. You can leave before that."
+        }
+        Code::InvalidTrigger | Code::NeverDue => "Its schedule or condition can never be met.",
+        Code::LastRunReverted => "Its last run failed.",
+        Code::NoExecutor | Code::NotFollowed | Code::Unprofitable => "No executor runs it at present.",
+        Code::NoGasFunds => "There is too little ether for its network fees. Top up whoever pays them.",
+        Code::NoSession | Code::SessionClosed => "Its permission has ended.",
+        Code::OperatorReport => "This operator could not execute its last run.",
+        Code::OutOfLimits | Code::Policy | Code::RunLimit => "It tries something that its limits do not allow.",
+        Code::Outdated => "Its time zone or data source has changed. Set it up again.",
+        Code::Overdue => "A run is late. It may still execute, so revoke the workflow before you do its work by hand.",
+        Code::PaymasterRefuses => "Its sponsor does not pay the network fee.",
+        Code::ReturnsFalse | Code::TokenStopped => "The token refuses its payment.",
+        Code::Reverts => "A contract would refuse its next run.",
+        Code::ScriptNotRun => "This page cannot tell what the script will do next.",
+        Code::Suspended => "Several runs in a row have failed, so it is stopped until you set it up again.",
+        Code::Validation | Code::AccountUnusable | Code::WalletDetached => "The account does not accept its runs.",
+        _ => "It may not run as intended.",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wait_needs_no_attention_but_a_loss_does_even_after_the_end() {
+        assert!(!needs_attention(&Code::IntervalWait.note(""), State::Active));
+        let loss = Code::GivenUp.warning("").with("what", "due_times").with("count", 2).with("from", 60);
+        assert_eq!(sentence(&loss), "It missed 2 scheduled runs, from 1970-01-01 00:01:00 UTC on.");
+        assert!(needs_attention(&loss, State::Done));
+        assert!(!needs_attention(&loss.with("uncertain", true), State::Active));
+    }
+}
