@@ -7,7 +7,7 @@ import { PERIODS, type Payment, type Period, manifestOf, newName } from "./payme
 import { ask, button, element, find, folded, isBusy, notices, paragraphs, perform, say } from "./screen";
 import { CURRENCY, DEPOSIT, network, tokens } from "./settings";
 import { type Connection, connect, isConnected, provider } from "./wallet";
-import { leftovers, mainProblem, number, refund, summary } from "./wording";
+import { NO_FUNDS, leftovers, mainProblem, number, refund, summary } from "./wording";
 
 /** About one of Ethereum's blocks. */
 const REFRESH_MS = 12_000;
@@ -35,8 +35,11 @@ async function setUp() {
   const grant = await requestGrant(connection, payment);
   const plan = await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
   const sentences = summary(payment, `${number(amount, decimals)} ${field("token").value}`, plan);
+  // A plan cannot try the payment before the permission has begun.
+  const balance = await client.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args: [owner] });
+  const warnings = balance < amount ? [NO_FUNDS] : mainProblem(plan.diagnostics);
   const details = folded("Details", paragraphs([...plan.permits, ...plan.warnings]));
-  if (!(await ask("Check your payment", [...paragraphs(sentences), ...notices(mainProblem(plan.diagnostics)), details], "Start paying", "Back"))) return;
+  if (!(await ask("Check your payment", [...paragraphs(sentences), ...notices(warnings), details], "Start paying", "Back"))) return;
 
   await send(connection, async () => {
     // This plans again, because a monthly payment's first time may have passed while the dialog was open.

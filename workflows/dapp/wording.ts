@@ -7,14 +7,13 @@ import { CURRENCY } from "./settings";
 
 /** EIP-1193's code for a request that the user declined. */
 const DECLINED = 4001;
-const SET_UP_AGAIN = "Cancel this payment, and set it up again.";
-const NO_FUNDS = "Your wallet has too little for this payment.";
+export const NO_FUNDS = "Your wallet has too little for this payment.";
 
 /** By importance. */
 const PROBLEMS: Record<string, string> = {
   duplicate: "You already have a payment like this one, and both will be paid.",
-  suspended: `It has failed several times, and is stopped. ${SET_UP_AGAIN}`,
-  grant_unusable: `Your wallet no longer permits this. ${SET_UP_AGAIN}`,
+  suspended: "It has failed several times, so cancel it and set it up again.",
+  grant_unusable: "Your wallet does not permit this payment, so it must be set up again.",
   lacks_funds: NO_FUNDS,
   no_gas_funds: "Your deposit does not cover the network fee. Top it up.",
   grant_too_small: "Your wallet's spending limit does not cover the next payment.",
