@@ -19,6 +19,7 @@ BOOK = ROOT / "docs"
 PROGRAMS = ("ditto-operator", "ditto-aggregator", "ditto-network", "ditto-othentic", "ditto-devnet")
 ENTRY_POINTS = {
     "@ditto/workflow": "workflow.d.ts",
+    "@ditto/workflow/grant": "grant.d.ts",
     "@ditto/workflow/testing": "testing/index.d.ts",
     "@ditto/workflow/actions": "actions/index.d.ts",
 }

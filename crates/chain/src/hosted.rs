@@ -20,7 +20,9 @@ pub trait Host: Debug + Send + Sync {
 pub fn hosted(chain: u64, host: Arc<dyn Host>) -> Result<Rpc, RpcConfigError> {
     cfg_select! {
         unix => {
-            let config = crate::ChainConfig::new(vec!["http://host.invalid".into()]);
+            let mut config = crate::ChainConfig::new(vec!["http://host.invalid".into()]);
+            // The host limits its own requests.
+            config.limits.concurrency = 256;
             Rpc::with_transport(chain, &config, Arc::new(Transport(host)))
         }
         _ => Ok(Rpc { chain, host, limits: crate::RpcLimits::default() }),

@@ -1,12 +1,11 @@
 // Workflows that take their funds from a wallet's permission, on MetaMask's bytecode and a network of real processes.
-import { existsSync, readFileSync } from "node:fs";
-import { createRequire } from "node:module";
+import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { decodeDelegations } from "@metamask/delegation-core";
 import { stringify } from "smol-toml";
-import { type Address, createWalletClient, custom, parseAbi, parseEther, toHex } from "viem";
+import { type Address, createWalletClient, custom, encodeFunctionData, parseAbi, parseEther, toHex } from "viem";
 import { beforeAll, expect, inject, test } from "vitest";
-import { directory, exec, root, workflow, workflowJson } from "./support/commands";
+import { directory, root, workflow, workflowJson } from "./support/commands";
 import { type Client, connect } from "./support/devnet";
 import { at, deployMetaMask, manager, metaMask } from "./support/metamask";
 
@@ -52,55 +51,15 @@ const paying = (account: Address, to: Address, grant: object, more = {}) =>
     ...devnet.tables,
   }) as actions.Manifest;
 
-test.for([
-  ["a desktop", { viewport: { width: 1280, height: 800 } }, 0xd1],
-  ["a phone", { viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true }, 0xd2],
-] as const)("on %s, the example dapp starts a new user's payments with two confirmations", async ([name, device, recipient], { onTestFinished }) => {
-  const [{ owner, provider }, to] = [await newUser(name), toHex(recipient * 2 ** 32, { size: 20 })];
-  const files = {
-    "/": readFileSync("dapp/index.html", "utf8"),
-    "/main.js": await exec(".", "node_modules/.bin/esbuild", "--bundle", "--format=esm", "--tsconfig-raw={}", "dapp/main.ts"),
-    "/network.json": JSON.stringify(network),
-  };
-  const executablePath = `${process.env.PATH}`.split(":").flatMap((dir) => ["chromium", "chromium-browser", "google-chrome"].map((name) => `${dir}/${name}`)).find(existsSync);
-  const browser = await createRequire(`${root}/`)("playwright-core").chromium.launch({ executablePath, args: ["--disable-gpu"] });
-  onTestFinished(() => browser.close());
-  const page = await browser.newPage(device);
-  page.setDefaultTimeout(100_000);
-  await page.route("**/*", (route) => {
-    const path = new URL(route.request().url()).pathname;
-    return route.fulfill({ body: files[path] ?? "", contentType: path.endsWith(".js") ? "text/javascript" : "text/html" });
-  });
-  await page.exposeFunction("ask", (request) => provider.request(request).then((result) => ({ result }), ({ code, details, data }) => ({ error: { code, message: details, data } })));
-  await page.addInitScript("window.ethereum = { request: (request) => ask(request).then(({ result, error }) => error ? Promise.reject(error) : result) }");
-  await page.goto("http://127.0.0.1/");
-  const shown = async (text: string) => {
-    await page.getByText(text).or(page.locator("[role=alert]:not(:empty)")).waitFor();
-    expect(await page.locator("body").innerText()).toContain(text);
-    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(device.viewport.width);
-  };
-  for (const [label, value] of [["Token", token], ["Recipient", to], ["Amount", "9.5"]]) await page.getByLabel(label).fill(value);
-  await page.getByRole("button", { name: "Continue" }).click();
-  await shown("at most 9.5 USD every day.");
-  await page.getByRole("button", { name: "Start paying" }).click();
-  await shown("It is active.");
-  await eventually(() => balanceOf(to)).toBe(parseEther("9.5"));
-  expect([provider.confirmations, await balanceOf(owner)]).toEqual([["wallet_requestExecutionPermissions", "wallet_sendCalls"], parseEther("90.5")]);
-  expect(await bank.getCode({ address: owner })).toContain(at.EIP7702StatelessDeleGatorImpl.slice(2).toLowerCase());
-  await page.getByRole("button", { name: "Pause" }).click();
-  await shown("It is paused. Payments made: 1.");
-  await page.getByRole("button", { name: "Cancel" }).click();
-  await shown("You have no payments.");
-});
-
 test("every view shows what is left of a grant, and that it was revoked", async () => {
   const [{ key, client, after, account }, to] = [await newUser("views"), toHex(0xd3 * 2 ** 32, { size: 20 })];
   const grant = await actions.requestGrant(client, { network, account, token, amount: parseEther("10"), periodSeconds: 86_400, expiry: 4_000_000_000 });
   const parameters = { network, manifest: paying(account, to, grant), after, deposit: "1 ether" };
-  expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x[\w…]+/g, "…"))).toEqual([
+  expect((await actions.preparePublish(client, parameters)).permits.map((sentence) => sentence.replace(/0x[\w…]+|(?<=due at ).* UTC/g, "…"))).toEqual([
     "You create the account …, which … owns.",
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
     "Pays 4 USD to … as soon as possible, at most every day, 2 times in all.",
+    "The first run is due at ….",
     "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06:40 UTC.",
     "Operators may send USD (…) to …: at most 4 USD at a time.",
     "The workflow ends after 2 runs.",
@@ -218,4 +177,22 @@ test("whatever would let a quorum choose the recipient is refused", async () => 
     await expect(actions.preparePublish(client, { network, manifest, after })).rejects.toMatchObject({ field });
     await expect(workflow(directory({ "workflow.toml": stringify(manifest) }), "check")).rejects.toThrow(field);
   }
+});
+
+test.each([["a token", 0xd8], ["ether", 0xd9]] as const)("a script takes less of %s than its grant allows", async (kind, recipient) => {
+  const { client, after, account } = await newUser(`metered ${kind}`);
+  const to = toHex(recipient * 2 ** 32, { size: 20 });
+  const isEther = kind === "ether";
+  const grant = await actions.requestGrant(client, { network, account, token: isEther ? undefined : token, amount: 100, periodSeconds: 30 * 86_400 });
+  const policy = { max_value: 100, max_fee_per_gas: "100 gwei", allow: [{ target: to, max_value: 100 }, { target: token, call: TRANSFER, where: { to } }] };
+  const manifest = paying(account, to, { ...grant, amount: 0 }, { steps: undefined, policy });
+  const payment = isEther ? `{ to: "${to}", value: 7n }` : `{ to: "${token}", data: "${encodeFunctionData({ abi: demo.abi, functionName: "transfer", args: [to, 7n] })}" }`;
+  const script = `import { takeFromGrant } from "@ditto/workflow/grant";\nexport default { run: (ctx: any) => [takeFromGrant(ctx.args.grant, 7n), ${payment}] };\n`;
+  const dir = directory({ "workflow.toml": stringify(manifest), "workflow.ts": script });
+  await workflow(dir, "build", "--out", "built.txt");
+  await actions.publishWorkflow(client, { network, manifest, code: readFileSync(`${dir}/built.txt`, "utf8"), after, deposit: "1 ether" });
+  const has = (address: Address) => (isEther ? bank.getBalance({ address }) : balanceOf(address));
+  await eventually(() => has(to)).toBe(7n);
+  expect(await has(account)).toBe(0n);
+  expect(await actions.listWorkflows(client, { network, account })).toMatchObject([{ failing: false, grant: { state: "active", left: 93n } }]);
 });

@@ -127,9 +127,9 @@ impl Rules {
     }
 
     /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.
-    pub(crate) async fn with_prices(mut self, rpc: &Rpc, block: B256) -> Self {
-        self.storage = rpc.storage_price(block).await.unwrap_or(StoragePrice::CHEAP);
-        self.with_data_fee(rpc, block).await
+    pub(crate) async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
+        let (storage, rules) = futures::join!(rpc.storage_price(block), self.with_data_fee(rpc, block));
+        Self { storage: storage.unwrap_or(StoragePrice::CHEAP), ..rules }
     }
 
     /// The edition that was in force at an earlier time, in Unix seconds.

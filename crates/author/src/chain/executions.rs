@@ -14,12 +14,13 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
+use futures::future::{join_all, try_join_all};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
-use crate::chain::nodes::{self, At, BlockFlag};
+use crate::chain::{block_search, recent};
 use crate::model::decoder::Decoder;
 use crate::model::units::maybe_digits;
 
@@ -31,6 +32,8 @@ const MAX_REQUESTS: usize = 64;
 const TRANSACTIONS: usize = 200;
 /// An execution can precede the last block at its slot's start, because timestamps repeat or lag behind the clock.
 const EARLIER_BLOCKS: u64 = 64;
+/// Blocks within which an operation executes: 500 seconds on the fastest chains, several times its validity.
+const EXECUTION_BLOCKS: u64 = 2_000;
 
 /// Result of an execution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -86,6 +89,17 @@ pub(crate) async fn executed(
     workflow: WorkflowId,
     (first, last): (Slot, Slot),
 ) -> Result<Vec<(Occurrence, Share)>, RpcError> {
+    // A planned workflow has the id 0.
+    if workflow == 0 {
+        return Ok(Vec::new());
+    }
+    let mut first = first;
+    // Otherwise the number of calls would grow with the network's age.
+    if let Some(schedule) = network.schedule.filter(|_| last.saturating_sub(first) > WORDS * Region::Parts.slots())
+        && let Some(published) = Box::pin(recent::published_within(network, workflow, 0)).await
+    {
+        first = first.max(schedule.slot_at_ms(published.saturating_mul(1_000)).unwrap_or_default());
+    }
     let starts = regions.iter().copied().flat_map(|region| {
         let starts = (first / region.slots()..=last / region.slots()).step_by(WORDS as usize);
         starts.map(move |start| (region, start))
@@ -124,24 +138,19 @@ impl Operations {
     /// # Errors
     /// When the node does not respond.
     pub async fn since(network: &Network, account: Address, second: u64) -> anyhow::Result<Self> {
-        Self::selected(network, account, second, |_| true).await
+        Self::selected(network, account, (second, &[]), |_| true).await
     }
 
-    /// The same, but only the selected operations get a result.
+    /// The same, but only the selected operations get a result. `times` are those of the executions that matter, oldest
+    /// first, if they are known.
     pub(crate) async fn selected(
         network: &Network,
         account: Address,
-        second: u64,
+        (second, times): (u64, &[u64]),
         select: fn(&OperationOutcome) -> bool,
     ) -> anyhow::Result<Self> {
-        let chain = network.rpc.chain();
-        let at: [BlockFlag; 0] = [];
-        let since = nodes::blocks(&[(chain, network.rpc.clone())].into(), chain, At::Time(second), &at).await?;
-        let topics = OutcomeDecoder::EVENTS;
-        let filter = json!({ "address": network.contracts.entry_point, "topics": [topics, null, account.into_word()] });
-        let first = since[&chain].number.saturating_sub(EARLIER_BLOCKS);
-        let events = match logs(&network.rpc, &filter, (first, network.block.number), MAX_REQUESTS).await {
-            Ok(found) => found.logs,
+        let events = match Box::pin(events(network, account, second, times)).await {
+            Ok(events) => events,
             Err(error) if error.is_pruned() => Vec::new(),
             Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
         };
@@ -184,6 +193,31 @@ impl Operations {
         }
         execution
     }
+}
+
+/// The EntryPoint's events since a time. An endpoint with small pages is asked only around the `times`, if that is less.
+async fn events(network: &Network, account: Address, second: u64, times: &[u64]) -> Result<Vec<Log>, RpcError> {
+    let Network { rpc, contracts, block, .. } = network;
+    let filter =
+        json!({ "address": contracts.entry_point, "topics": [OutcomeDecoder::EVENTS, null, account.into_word()] });
+    let first = block_search::before(network, second).await.saturating_sub(EARLIER_BLOCKS);
+    if let Ok(found) = logs(rpc, &filter, (first, block.number), 0).await {
+        return Ok(found.logs);
+    }
+    let first = block_search::near(network, second).await.saturating_sub(EARLIER_BLOCKS);
+    if times.is_empty() || block.number.saturating_sub(first) / EXECUTION_BLOCKS < times.len() as u64 {
+        return Ok(logs(rpc, &filter, (first, block.number), MAX_REQUESTS).await?.logs);
+    }
+    let latest = &times[times.len().saturating_sub(MAX_REQUESTS)..];
+    let mut searches = Vec::new();
+    let mut unsearched = 0;
+    for start in join_all(latest.iter().map(|time| block_search::near(network, *time))).await {
+        let from = start.saturating_sub(EARLIER_BLOCKS);
+        let to = block.number.min(from + EXECUTION_BLOCKS - 1);
+        searches.push(logs(rpc, &filter, (from.max(unsearched), to), MAX_REQUESTS));
+        unsearched = unsearched.max(to + 1);
+    }
+    Ok(try_join_all(searches).await?.into_iter().flat_map(|found| found.logs).collect())
 }
 
 /// The possible beginnings of the signature of an occurrence's operation.

@@ -2,17 +2,18 @@
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol_types::{SolCall, SolError};
+use ditto_chain::bindings::registry::WorkflowRegistry::Workflow;
 use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_sandbox_api::Call;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use crate::chain::following;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
+use crate::chain::{following, wallet};
 use crate::model::erc20::balanceOfCall;
-use crate::model::grant::{ARGUMENT, Grant, MANAGER, getDelegationHashCall};
+use crate::model::grant::{ARGUMENT, Grant, MANAGER};
 use crate::model::restored::text_or_calls;
 use crate::model::sentence;
 use crate::model::tokens::Units;
@@ -22,6 +23,7 @@ const GRANT_AGAIN: &str = "grant a new one, and publish again";
 
 alloy::sol! {
     function getAvailableAmount(bytes32 delegation, address manager, bytes terms) returns (uint256);
+    function disabledDelegations(bytes32 delegation) returns (bool);
     error CannotUseADisabledDelegation();
     error EnforcedPause();
 }
@@ -65,28 +67,27 @@ pub(crate) struct GrantStatus {
 impl GrantStatus {
     /// `None` for a workflow without a grant.
     pub(crate) async fn of(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
-        let Some(redeemed) = published(network, found).await? else { return Ok(None) };
+        if found.cancelled || !found.policy.iter().flat_map(|policy| &policy.rules).any(|rule| rule.target == MANAGER) {
+            return Ok(None);
+        }
+        let Some(redeemed) = published(network, &found.workflow).await? else { return Ok(None) };
         Ok(Some(Self::read(&network.rpc, network.block.hash, redeemed).await?))
     }
 
     /// The status of a grant from which a run takes this amount.
     pub(crate) async fn read(rpc: &Rpc, block: B256, (grant, amount): (Grant, U256)) -> Result<Self, RpcError> {
         let wallet = grant.delegation.delegator;
-        let (state, left) = read(rpc, block, &grant).await?;
-        let balance = match grant.token {
-            Some(token) => {
-                word(rpc, Request::call(token, &balanceOfCall { account: wallet }.abi_encode(), block)).await?
-            }
-            None => rpc.ask_for(Request::new("eth_getBalance", &json!([wallet, at(block)]))).await?,
-        };
+        let mut units = Units::on(rpc.chain());
+        let (found, ()) = futures::join!(read(rpc, block, &grant), units.learn(rpc, block, grant.token));
+        let (state, left, balance) = found?;
+        // A script that chooses its amount has published 0.
+        let least = amount.max(U256::ONE);
         let state = match state {
-            GrantState::Active if left < amount && grant.period_seconds.is_none() => GrantState::Spent,
-            GrantState::Active if balance < amount => GrantState::Unfunded,
-            GrantState::Active if left < amount => GrantState::Exhausted,
+            GrantState::Active if left < least && grant.period_seconds.is_none() => GrantState::Spent,
+            GrantState::Active if balance < least => GrantState::Unfunded,
+            GrantState::Active if left < least => GrantState::Exhausted,
             state => state,
         };
-        let mut units = Units::on(rpc.chain());
-        units.learn(rpc, block, grant.token).await;
         let waits = if state == GrantState::Exhausted {
             ", which is too little for a run until the allowance renews"
         } else {
@@ -101,13 +102,16 @@ impl GrantStatus {
         Ok(Self { state, wallet, token: grant.token, left, per_run: amount, grant, in_words })
     }
 
-    /// Why the grant cannot pay for the run that is due at `next`.
-    pub(crate) fn lost_run(&self, now: u64, next: u64) -> Option<Diagnostic> {
-        /// A run that waits up to an hour for the renewal is no problem.
-        const WAIT: u64 = 3_600;
+    /// The renewal for which a run that was due at this time waits, or may have waited.
+    pub(crate) fn awaited_renewal(&self, due: u64, now: u64) -> Option<u64> {
+        self.grant.renewal(due).filter(|renewal| self.state == GrantState::Exhausted || *renewal <= now)
+    }
+
+    /// Why the grant cannot pay for the run that is due at `next`. It may `wait` this many seconds for a renewal.
+    pub(crate) fn lost_run(&self, now: u64, next: u64, wait: u64) -> Option<Diagnostic> {
         let ends = self.grant.expiry().filter(|end| now < *end && *end <= next);
         let renews = self.grant.renewal(now).filter(|_| self.state == GrantState::Exhausted);
-        let problem = match (ends, renews.filter(|renewal| next.saturating_add(WAIT) < *renewal)) {
+        let problem = match (ends, renews.filter(|renewal| next.saturating_add(wait) < *renewal)) {
             (Some(end), _) => format!("ends at {}", date(end)),
             (None, renewal) => format!("is used up until {}", date(renewal?)),
         };
@@ -140,44 +144,82 @@ impl GrantState {
             () if data == EnforcedPause::SELECTOR => Self::Paused,
             () if reason.contains(":expired-delegation") => Self::Expired,
             () if reason.contains(":transfer-not-started") || reason.contains(":early-delegation") => Self::Waiting,
+            () if reason.contains(":transfer-amount-exceeded") => Self::Exhausted,
             () => Self::Unusable,
         }
     }
 }
 
 /// The grant in a workflow's arguments or steps, and the amount that a run takes.
-async fn published(network: &Network, found: &Found) -> anyhow::Result<Option<(Grant, U256)>> {
-    if found.cancelled || !found.policy.iter().flat_map(|policy| &policy.rules).any(|rule| rule.target == MANAGER) {
-        return Ok(None);
+pub(crate) async fn published(network: &Network, workflow: &Workflow) -> anyhow::Result<Option<(Grant, U256)>> {
+    if let Some(redeemed) = in_arguments(workflow) {
+        return Ok(Some(redeemed));
     }
-    let args: Value = serde_json::from_slice(&found.workflow.args).unwrap_or_default();
-    let calls = match args[ARGUMENT]["data"].as_str().and_then(|data| alloy::hex::decode(data).ok()) {
-        Some(data) => vec![Call { to: MANAGER.into_array(), value: [0; 32], data }],
-        None => {
-            let Network { rpc, contracts, block, .. } = network;
-            let code = following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
-            text_or_calls(&code).unwrap_or_default().1.map(|steps| steps.calls).unwrap_or_default()
-        }
-    };
-    Ok(calls.iter().find_map(Grant::redeemed_by))
+    let Network { rpc, contracts, block, .. } = network;
+    Ok(in_steps(&following::content(rpc, contracts.registry, block, workflow.codeHash).await?))
 }
 
-/// Redeems nothing, which tries the signature, every caveat and the wallet's present code.
-async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<(GrantState, U256), RpcError> {
-    let hashing = getDelegationHashCall { delegation: grant.delegation.clone() }.abi_encode();
-    let hash = word(rpc, Request::call(MANAGER, &hashing, block)).await?;
-    if hash.is_zero() {
-        return Ok((GrantState::Unusable, U256::ZERO));
-    }
-    let data = Bytes::from(grant.redemption(U256::ZERO).abi_encode());
+pub(crate) fn in_arguments(workflow: &Workflow) -> Option<(Grant, U256)> {
+    let args: Value = serde_json::from_slice(&workflow.args).ok()?;
+    let data = alloy::hex::decode(args[ARGUMENT]["data"].as_str()?).ok()?;
+    Grant::redeemed_by(&Call { to: MANAGER.into_array(), value: [0; 32], data })
+}
+
+pub(crate) fn in_steps(code: &[u8]) -> Option<(Grant, U256)> {
+    text_or_calls(code).ok()?.1?.calls.iter().find_map(Grant::redeemed_by)
+}
+
+/// The state whatever a run takes, what is left of the period, and the wallet's balance.
+pub(super) async fn read(rpc: &Rpc, block: B256, grant: &Grant) -> Result<(GrantState, U256, U256), RpcError> {
+    let wallet = grant.delegation.delegator;
+    let delegation = grant.hash();
+    let left = getAvailableAmountCall { delegation, manager: MANAGER, terms: grant.counter.terms.clone() };
+    let balance = async {
+        match grant.token {
+            Some(token) => {
+                word(rpc, Request::call(token, &balanceOfCall { account: wallet }.abi_encode(), block)).await
+            }
+            None => rpc.ask_for(Request::new("eth_getBalance", &json!([wallet, at(block)]))).await,
+        }
+    };
+    let (has_manager, disabled, state, left, balance) = futures::try_join!(
+        has_manager(rpc, block),
+        word(rpc, Request::call(MANAGER, &disabledDelegationsCall { delegation }.abi_encode(), block)),
+        redeem(rpc, block, grant, U256::ZERO),
+        word(rpc, Request::call(grant.counter.enforcer, &left.abi_encode(), block)),
+        balance
+    )?;
+    let state = match state {
+        _ if !has_manager => GrantState::Unusable,
+        _ if !disabled.is_zero() => GrantState::Revoked,
+        // Some tokens refuse transfers of 0.
+        GrantState::Unusable if !wallet::code(rpc, wallet, block).await?.is_empty() => {
+            // Without funds, too large an amount still shows that the manager accepts the signature.
+            match redeem(rpc, block, grant, if balance.is_zero() { U256::MAX } else { U256::ONE }).await? {
+                GrantState::Exhausted => GrantState::Active,
+                state => state,
+            }
+        }
+        state => state,
+    };
+    Ok((state, if state == GrantState::Active { left } else { U256::ZERO }, balance))
+}
+
+/// Whether the chain has MetaMask's manager. A call's answer is much shorter than its code.
+pub(super) async fn has_manager(rpc: &Rpc, block: B256) -> Result<bool, RpcError> {
+    let call = disabledDelegationsCall { delegation: B256::ZERO }.abi_encode();
+    Ok(!rpc.ask_for::<Bytes>(Request::call(MANAGER, &call, block)).await?.is_empty())
+}
+
+/// Simulates a redemption, which tries the signature, every caveat and the wallet's present code.
+async fn redeem(rpc: &Rpc, block: B256, grant: &Grant, amount: U256) -> Result<GrantState, RpcError> {
+    let data = Bytes::from(grant.redemption(amount).abi_encode());
     let call = json!([{ "from": grant.delegation.delegate, "to": MANAGER, "data": data }, at(block)]);
     match rpc.ask_for::<Bytes>(Request::new("eth_call", &call)).await {
-        Ok(_) => {}
-        Err(RpcError::Reverted(data)) => return Ok((GrantState::after_revert(&data), U256::ZERO)),
-        Err(error) => return Err(error),
+        Ok(_) => Ok(GrantState::Active),
+        Err(RpcError::Reverted(data)) => Ok(GrantState::after_revert(&data)),
+        Err(error) => Err(error),
     }
-    let left = getAvailableAmountCall { delegation: hash.into(), manager: MANAGER, terms: grant.counter.terms.clone() };
-    Ok((GrantState::Active, word(rpc, Request::call(grant.counter.enforcer, &left.abi_encode(), block)).await?))
 }
 
 /// The first word of a call's result. It is zero if the call reverts, or the chain lacks the contract.

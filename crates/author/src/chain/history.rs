@@ -186,7 +186,10 @@ impl History for Before<'_> {
             let latest = operations.len().saturating_sub(if has_count { COUNTED } else { 2 * REVERTS });
             let since =
                 rules.schedule().start_seconds(operations.get(latest).map_or(execution.slot, |(first, _)| first.slot));
-            let read = Operations::selected(network, account, since, |outcome| outcome.failure.is_some()).await;
+            let times =
+                Vec::from_iter(operations[latest..].iter().map(|(one, _)| rules.schedule().start_seconds(one.slot)));
+            let read =
+                Operations::selected(network, account, (since, &times), |outcome| outcome.failure.is_some()).await;
             *cached = Some(read.or(Err(Unknown))?);
         }
         let reverted = cached.as_ref().ok_or(Unknown)?;

@@ -2,6 +2,7 @@
 //!
 //! The log reader verifies only recent blocks, and a pruned node may answer `[]` for older ones. Ids are consecutive,
 //! so the logs of evenly spaced ids reveal such gaps. The workflows in a gap are read from the registry's state.
+//! If the endpoint refuses to search all blocks at once, the state is [scanned](registry_scan) instead.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,6 +14,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::registry::WorkflowRegistry::{
     Workflow, WorkflowPublished, countCall, isCancelledCall, workflowOfCall,
 };
+use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
 use serde_json::value::RawValue;
@@ -21,6 +23,7 @@ use serde_json::{Value, json};
 use crate::chain::block::Block;
 use crate::chain::logs::{Found, logs};
 use crate::chain::network::Network;
+use crate::chain::{block_search, registry_scan};
 
 /// Maximum number of requests for the registry's events: enough for a year of Ethereum's blocks.
 pub(crate) const MAX_REQUESTS: usize = 1_000;
@@ -43,19 +46,30 @@ pub(crate) async fn publications(
     first_block: u64,
     account: Address,
 ) -> anyhow::Result<Vec<Publication>> {
-    let count = rpc.call(registry, &countCall {}, block.hash).await.context("the registry does not answer")?;
+    let range = (first_block, block.number);
+    let own = json!([WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]);
+    let (count, at_once) =
+        futures::join!(rpc.call(registry, &countCall {}, block.hash), events(rpc, registry, &own, range, 0));
+    let count = count.context("the registry does not answer")?;
     if count == 0 {
         return Ok(Vec::new());
     }
-    let (samples, range) = (samples(count), (first_block, block.number));
-    let topics: Vec<B256> = samples.iter().copied().map(topic).collect();
-    let mut found = events(rpc, registry, json!([WorkflowPublished::SIGNATURE_HASH, topics]), range).await?;
-    let gaps = gaps(&samples, |id| found.contains_key(&id));
-    if count > SAMPLES {
-        found.extend(
-            events(rpc, registry, json!([WorkflowPublished::SIGNATURE_HASH, null, account.into_word()]), range).await?,
-        );
-    }
+    let mut found = match at_once {
+        Ok(found) => found,
+        Err(_) => match registry_scan::ids(rpc, registry, block.hash, account, count).await {
+            Some(ids) => return of_ids(rpc, registry, block, first_block, (&ids, &own)).await,
+            None => events(rpc, registry, &own, range, MAX_REQUESTS).await?,
+        },
+    };
+    let samples = samples(count);
+    let topics = json!([WorkflowPublished::SIGNATURE_HASH, Vec::from_iter(samples.iter().copied().map(topic))]);
+    let logged = Vec::from_iter(found.keys().copied());
+    let (sampled, mut cancelled) = futures::try_join!(
+        events(rpc, registry, &topics, range, MAX_REQUESTS),
+        are_cancelled(rpc, registry, block, &logged)
+    )?;
+    let gaps = gaps(&samples, |id| sampled.contains_key(&id));
+    found.extend(sampled);
     let missing: u64 = gaps.iter().map(|gap| gap.end - gap.start).sum();
     ensure!(
         missing <= MAX_RECOVERED,
@@ -71,8 +85,9 @@ pub(crate) async fn publications(
         }
     }
     found.retain(|_, (_, workflow)| workflow.account == account);
-    let cancelled =
-        call_all(rpc, registry, block, found.keys().map(|id| isCancelledCall { id: *id }).collect()).await?;
+    if !found.keys().eq(&logged) {
+        cancelled = are_cancelled(rpc, registry, block, &Vec::from_iter(found.keys().copied())).await?;
+    }
     Ok(found
         .into_iter()
         .zip(cancelled)
@@ -80,11 +95,94 @@ pub(crate) async fn publications(
         .collect())
 }
 
-/// Searches for the event of one publication.
+/// Reads publications from the state. Only the recent ones get their exact block, from the logs with these topics.
+async fn of_ids(
+    rpc: &Rpc,
+    registry: Address,
+    block: &Block,
+    first_block: u64,
+    (ids, topics): (&[WorkflowId], &Value),
+) -> anyhow::Result<Vec<Publication>> {
+    if ids.is_empty() {
+        return Ok(Vec::new());
+    }
+    let (workflows, cancelled, recent) = futures::join!(
+        workflows(rpc, registry, block, ids),
+        are_cancelled(rpc, registry, block, ids),
+        events(rpc, registry, topics, newest_page(rpc, block, first_block), 0)
+    );
+    let recent = recent.unwrap_or_default();
+    let publication = |((id, workflow), cancelled)| Publication {
+        id,
+        workflow,
+        block: recent.get(&id).map_or(first_block, |(block, _)| *block),
+        cancelled,
+    };
+    Ok(ids.iter().copied().zip(workflows?).zip(cancelled?).map(publication).collect())
+}
+
+fn newest_page(rpc: &Rpc, block: &Block, first_block: u64) -> (u64, u64) {
+    ((block.number + 1).saturating_sub(rpc.limits().log_blocks).max(first_block), block.number)
+}
+
+/// Searches for the event of one publication: in all blocks, or else where the state points, or else in the newest `pages`.
 pub(crate) async fn publication_logs(network: &Network, id: WorkflowId, pages: usize) -> Result<Found, RpcError> {
-    let filter =
-        json!({ "address": network.contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH, topic(id)] });
-    logs(&network.rpc, &filter, (network.first_block, network.block.number), pages).await
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let filter = json!({ "address": contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH, topic(id)] });
+    let all = (*first_block, block.number);
+    if let Ok(found) = logs(rpc, &filter, all, 0).await {
+        return Ok(found);
+    }
+    for hint in [Hint::Recent, Hint::Session, Hint::Count] {
+        let Some(from) = Box::pin(hint.first_block(network, id)).await else { continue };
+        let to = block.number.min(from + rpc.limits().log_blocks - 1);
+        if let Ok(found) = logs(rpc, &filter, (from, to), 0).await
+            && !found.logs.is_empty()
+        {
+            return Ok(found);
+        }
+    }
+    logs(rpc, &filter, all, pages).await
+}
+
+/// Ways to guess the page of logs that has a publication.
+#[derive(Clone, Copy)]
+enum Hint {
+    Recent,
+    /// A first version is published when its session opens.
+    Session,
+    /// An endpoint that keeps old state shows when the registry's count reached the id.
+    Count,
+}
+
+impl Hint {
+    async fn first_block(self, network: &Network, id: WorkflowId) -> Option<u64> {
+        let Network { rpc, contracts, block, first_block, .. } = network;
+        match self {
+            Self::Recent => Some(newest_page(rpc, block, *first_block).0),
+            Self::Session => {
+                let workflow = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await.ok()?;
+                let request = enabledAtCall { account: workflow.account, sessionKey: workflow.sessionKey };
+                let opened = rpc.call(contracts.validator_module, &request, block.hash).await.ok()?;
+                Some(block_search::near(network, opened.saturating_to::<u64>().checked_sub(1)?).await)
+            }
+            Self::Count => {
+                let call = json!({ "to": contracts.registry, "data": Bytes::from(countCall::SELECTOR) });
+                let mut low = *first_block;
+                let mut high = block.number;
+                while high.saturating_sub(low) >= rpc.limits().log_blocks.max(2) {
+                    let middle = low.midpoint(high);
+                    let count = rpc.ask(Request::new("eth_call", &json!([call, format!("{middle:#x}")]))).await;
+                    if decode::<countCall>(count).is_ok_and(|count| count >= id) {
+                        high = middle;
+                    } else {
+                        low = middle;
+                    }
+                }
+                Some(low)
+            }
+        }
+    }
 }
 
 /// Warns if the endpoint lacks the log of the network's first publication. Only logs show results and payments.
@@ -120,8 +218,14 @@ fn gaps(samples: &[WorkflowId], has_log: impl Fn(WorkflowId) -> bool) -> Vec<Ran
     between.chain(samples.iter().filter(|id| !has_log(**id)).map(|id| *id..id.saturating_add(1))).collect()
 }
 
-async fn events(rpc: &Rpc, registry: Address, topics: Value, range: (u64, u64)) -> anyhow::Result<Events> {
-    let found = match logs(rpc, &json!({ "address": registry, "topics": topics }), range, MAX_REQUESTS).await {
+async fn events(
+    rpc: &Rpc,
+    registry: Address,
+    topics: &Value,
+    range: (u64, u64),
+    pages: usize,
+) -> anyhow::Result<Events> {
+    let found = match logs(rpc, &json!({ "address": registry, "topics": topics }), range, pages).await {
         Err(error) if error.is_pruned() => Vec::new(),
         found => found.context("the endpoint does not return the registry's events")?.logs,
     };
@@ -151,9 +255,9 @@ fn decode<C: SolCall>(answer: Result<impl std::ops::Deref<Target = RawValue>, Rp
     Ok(C::abi_decode_returns(&serde_json::from_str::<Bytes>(answer?.get())?)?)
 }
 
-async fn call_all<C: SolCall>(rpc: &Rpc, to: Address, block: &Block, calls: Vec<C>) -> anyhow::Result<Vec<C::Return>> {
-    let requests = calls.into_iter().map(|call| Request::call(to, &call.abi_encode(), block.hash)).collect();
-    rpc.ask_all(requests).await.into_iter().map(decode::<C>).collect()
+async fn are_cancelled(rpc: &Rpc, registry: Address, block: &Block, ids: &[WorkflowId]) -> anyhow::Result<Vec<bool>> {
+    let request = |id: &WorkflowId| Request::call(registry, &isCancelledCall { id: *id }.abi_encode(), block.hash);
+    rpc.ask_all(ids.iter().map(request).collect()).await.into_iter().map(decode::<isCancelledCall>).collect()
 }
 
 /// A publication of an account.

@@ -31,6 +31,7 @@ const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
 const COUNTED: usize = 100;
 /// The number of an account's workflows that are read at the same time.
 const CONCURRENCY: usize = 8;
+const HOUR: u64 = 3_600;
 
 /// A time at which a workflow is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -180,6 +181,14 @@ pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -
     Ok(status)
 }
 
+/// Whether a workflow has not ended. Only one with a `count` needs its history for that.
+pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
+    if found.limit().count == 0 {
+        return !found.state(Past::default(), network.block.timestamp).is_over();
+    }
+    Box::pin(at(network, found.clone(), 0, &Decoder::default())).await.is_ok_and(|status| !status.state.is_over())
+}
+
 /// Reads an account's publications, in order.
 ///
 /// # Errors
@@ -217,7 +226,9 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
         return Ok(status.counted());
     };
     let (workflow, since) = (&status.found.workflow, schedule.start_seconds(first.slot));
-    let failed = Operations::selected(network, workflow.account, since, |outcome| outcome.failure.is_some()).await?;
+    let times = Vec::from_iter(occurrences.iter().map(|one| schedule.start_seconds(one.slot)));
+    let failed =
+        Operations::selected(network, workflow.account, (since, &times), |outcome| outcome.failure.is_some()).await?;
     let known = Decoder::default();
     let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &known).ended);
     Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
@@ -236,7 +247,15 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
     for status in all.iter_mut().filter(|status| !has_ended(status)) {
         status.grant = GrantStatus::of(network, &status.found).await?;
         let Some(grant) = &status.grant else { continue };
-        let lost = || grant.lost_run(network.block.timestamp, status.next(network, 1).first()?.at.unsigned_abs());
+        let lost = || {
+            let next = status.next(network, 1).first()?.at.unsigned_abs();
+            let lost = |wait| grant.lost_run(network.block.timestamp, next, wait);
+            // An hour's wait is no problem. A run can wait longer while it is retried, and the following one is not due.
+            lost(HOUR)?;
+            let following = status.next(network, 2).get(1).map_or(u64::MAX, |then| then.at.unsigned_abs());
+            let retried = (status.found.options().late_hours * HOUR).min(following.saturating_sub(next));
+            lost(retried.saturating_sub(HOUR))
+        };
         let problem = grant.state.problem().or_else(lost);
         status.add_hindrances(problem);
     }
@@ -271,10 +290,8 @@ impl ExecutionHistory {
         let regions = &[Region::Whole, Region::Parts, Region::Discards][..if has_discards { 3 } else { 2 }];
         let mut versions: Vec<_> = replaces.into_iter().map(|earlier| (earlier, 0)).collect();
         versions.push((found.id, slot_at(found.window().0)));
-        let mut all = Vec::new();
-        for (id, first) in versions {
-            all.extend(executed(regions, network, account, id, (first, now)).await?);
-        }
+        let reads = versions.into_iter().map(|(id, first)| executed(regions, network, account, id, (first, now)));
+        let mut all = futures::future::try_join_all(reads).await?.concat();
         all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
         let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
         let mut history = Self { elsewhere, ..Self::default() };
@@ -318,9 +335,17 @@ async fn operations<'a>(
     of: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
     shown: usize,
 ) -> anyhow::Result<Option<Operations>> {
-    let first = of.filter_map(|(found, acted)| acted.last(network, found, shown).first().map(|first| first.slot)).min();
-    let Some((schedule, first)) = network.schedule.zip(first) else { return Ok(None) };
-    Operations::since(network, account, schedule.start_seconds(first)).await.map(Some)
+    let Some(schedule) = network.schedule else { return Ok(None) };
+    let mut times = Vec::new();
+    for (found, acted) in of {
+        for first in acted.last(network, found, shown) {
+            let run = acted.continued.get(&first.slot).into_iter().flatten().chain([first]);
+            times.extend(run.map(|one| schedule.start_seconds(one.slot)));
+        }
+    }
+    times.sort_unstable();
+    let Some(first) = times.first() else { return Ok(None) };
+    Operations::selected(network, account, (*first, &times), |_| true).await.map(Some)
 }
 
 fn evaluate(

@@ -27,6 +27,8 @@ pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), pages: usiz
 fn parse(filter: &Value, from: u64, to: u64) -> Result<LogFilter, serde_json::Error> {
     let Filter { address, topics, .. } = Filter::deserialize(filter)?;
     let mut topics: Vec<Vec<_>> = topics.iter().map(|topic| topic.iter().copied().collect()).collect();
+    // The sets have a random order, and the package recognises a repeated search by its text.
+    topics.iter_mut().for_each(|alternatives| alternatives.sort_unstable());
     // Nodes return only logs that have as many topics as the filter.
     topics.truncate(filter["topics"].as_array().map_or(0, Vec::len));
     Ok(LogFilter { address: address.iter().copied().collect(), topics, from, to })

@@ -1,15 +1,16 @@
 //! Reads networks, accounts and published workflows from nodes and operators. Nothing here runs a script or sends a transaction.
 
 pub(crate) mod account;
-#[cfg(unix)]
 mod announced;
+pub(crate) mod assets;
 pub(crate) mod block;
+mod block_search;
 #[cfg(unix)]
 pub(crate) mod chosen;
 pub(crate) mod cost;
 pub(crate) mod curators;
 pub(crate) mod executions;
-#[cfg(unix)]
+pub(crate) mod factory;
 pub(crate) mod feeds;
 pub(crate) mod following;
 #[cfg(unix)]
@@ -20,7 +21,6 @@ pub(crate) mod holding;
 pub(crate) mod index;
 pub(crate) mod inspect;
 pub(crate) mod items;
-#[cfg(unix)]
 pub(crate) mod locate;
 pub(crate) mod logs;
 pub(crate) mod moved;
@@ -28,6 +28,7 @@ pub(crate) mod nearby;
 pub(crate) mod network;
 pub(crate) mod nodes;
 pub(crate) mod numbering;
+pub(crate) mod open_grants;
 #[cfg(unix)]
 pub(crate) mod operator;
 pub(crate) mod outdated;
@@ -36,12 +37,12 @@ pub(crate) mod owners;
 pub(crate) mod permissions;
 pub(crate) mod published;
 pub(crate) mod recent;
+mod registry_scan;
 pub(crate) mod rehearsal;
 pub(crate) mod repeated;
 pub(crate) mod residence;
 pub(crate) mod revision;
 pub(crate) mod saved_state;
-#[cfg(unix)]
 pub(crate) mod sdk;
 pub(crate) mod simulator;
 pub(crate) mod sponsor;

@@ -11,12 +11,13 @@ use futures::future::try_join_all;
 use serde_json::json;
 
 use crate::chain::block::Block;
-use crate::chain::index::MAX_REQUESTS;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::model::limits::encoded::MAX_BUDGETS;
 
 const DAY: u64 = 86_400;
+/// Most requests for earlier limits, if an endpoint does not return them at once.
+const MAX_REQUESTS: usize = 64;
 
 /// What a budget limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

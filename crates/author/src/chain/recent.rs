@@ -2,6 +2,7 @@
 //! difference: no operation from before can be in flight any more.
 
 use alloy::primitives::{B256, U256};
+use alloy::rpc::types::Log;
 use ditto_chain::{Request, Rpc};
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
@@ -22,17 +23,24 @@ pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
     let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
     let found = logs(rpc, &filter, (from, block.number), MAX_REQUESTS).await.ok()?;
-    let last = found.logs.last()?;
-    match last.block_timestamp {
+    time_of_log(rpc, found.logs.last()?).await
+}
+
+async fn time_of_log(rpc: &Rpc, log: &Log) -> Option<u64> {
+    match log.block_timestamp {
         Some(time) if time != 0 => Some(time),
-        _ => time_of(rpc, last.block_number?).await,
+        _ => time_of(rpc, log.block_number?).await,
     }
 }
 
 /// When a workflow was published, in Unix seconds, if the endpoint has its event.
 pub(crate) async fn published_exactly(network: &Network, id: WorkflowId) -> Option<u64> {
-    let events = index::publication_logs(network, id, index::MAX_REQUESTS).await.ok()?;
-    time_of(&network.rpc, events.logs.first()?.block_number?).await
+    published_within(network, id, index::MAX_REQUESTS).await
+}
+
+/// The same, with at most this many pages of logs.
+pub(super) async fn published_within(network: &Network, id: WorkflowId, pages: usize) -> Option<u64> {
+    time_of_log(&network.rpc, index::publication_logs(network, id, pages).await.ok()?.logs.first()?).await
 }
 
 /// The time of a block, in Unix seconds, if it is recent.

@@ -5,6 +5,7 @@
 
 use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
+use crate::commands::account::FundsCommand;
 use crate::commands::import::importers::Importer;
 use crate::commands::items_csv::CsvFlag;
 use crate::commands::retry::{self, RetryCommand};
@@ -16,6 +17,7 @@ pub struct AuthorCommand(Parsed);
 
 enum Parsed {
     Released(Box<WorkflowCommand>),
+    Funds(Box<FundsCommand>),
     Import(Box<Importer>),
     Status(Box<StatusOptions>, CsvFlag),
     Retry(Box<RetryCommand>),
@@ -29,6 +31,7 @@ impl AuthorCommand {
     pub fn act(self) -> anyhow::Result<bool> {
         match self.0 {
             Parsed::Released(command) => act(*command),
+            Parsed::Funds(command) => runtime()?.block_on(command.run()).map(|()| true),
             Parsed::Import(importer) => runtime()?.block_on(importer.run()),
             Parsed::Status(options, later) => runtime()?.block_on(status::run_with(&options, &later)),
             Parsed::Retry(command) => {
@@ -43,6 +46,7 @@ impl Subcommand for AuthorCommand {
     fn augment_subcommands(command: Command) -> Command {
         let command = RetryCommand::augment_subcommands(WorkflowCommand::augment_subcommands(command));
         command.mut_subcommands(|released| match released.get_name() {
+            "account" => FundsCommand::augment_subcommands(released),
             "import" => Importer::attach(released),
             "status" => CsvFlag::augment_args(released),
             _ => released,
@@ -61,6 +65,9 @@ impl Subcommand for AuthorCommand {
 impl FromArgMatches for AuthorCommand {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         Ok(Self(match matches.subcommand() {
+            Some(("account", account)) if account.subcommand_name().is_some_and(FundsCommand::has_subcommand) => {
+                Parsed::Funds(Box::new(FundsCommand::from_arg_matches(account)?))
+            }
             Some(("import", import)) if import.subcommand().is_some() => {
                 Parsed::Import(Box::new(Importer::from_arg_matches(import)?))
             }

@@ -10,12 +10,14 @@ use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_core::terminal::{WARNING, hanging};
+use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
 use crate::chain::chosen::Chosen;
-use crate::chain::published;
+use crate::chain::network::Network;
 use crate::chain::residence::Residence;
-use crate::commands::sending::{Extras, OwnerFlags, can_send, nothing, send, send_and_report};
+use crate::chain::{open_grants, published};
+use crate::commands::sending::{Extras, OwnerFlags, can_send, nothing, send_and_report};
 use crate::model::amount::Amount;
 use crate::model::units::counted;
 use crate::send::closing::Closing;
@@ -55,6 +57,7 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
         None => closing.in_words(&network.flags),
     };
     let calls = stopping::cancel(&network, &found, &closing).await?;
+    let grants = grants_after(&network, flags, account, &|user| user == id).await;
     let closes = matches!(closing, Closing::Ends(..));
     let (what, next) = match (found.cancelled, closes) {
         (true, false) => {
@@ -73,7 +76,23 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
             (format!("cancel workflow {id}{with}"), next)
         }
     };
-    send(&network, flags, account, &what, calls, &next).await
+    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &grants, once: false }).await
+}
+
+/// Shows the grants that stay open when these workflows end, and returns the JSON's fields about them.
+async fn grants_after(
+    network: &Network,
+    flags: &OwnerFlags,
+    account: Address,
+    ends: &(dyn Fn(WorkflowId) -> bool + Sync),
+) -> Vec<(&'static str, Value)> {
+    let (mut grants, unread) = open_grants::or_warning(network, account).await;
+    open_grants::release(&mut grants, ends);
+    let warnings = Vec::from_iter(grants.iter().map(|grant| grant.warning(&network.flags)).chain(unread));
+    for warning in warnings.iter().filter(|_| !flags.json) {
+        println!("{WARNING}mind{WARNING:#}  {}", hanging(&warning.to_string(), 6));
+    }
+    vec![("grants", grants.iter().map(open_grants::OpenGrant::to_json).collect()), ("diagnostics", json!(warnings))]
 }
 
 /// Ends all sessions of an account, and with them everything that Ditto may do for it.
@@ -100,6 +119,8 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
         )
     };
     let active = scheduled::active(&network, &flags.network, account).await;
+    let mut fields = grants_after(&network, flags, account, &|_| true).await;
+    fields.push(("still_active", json!(active)));
     // Without a session, it still voids the files that were prepared to open one.
     if sessions == 0 && !(ends_all && can_send(flags) && residence != Residence::Elsewhere) {
         if let Some(warning) = residence.warning() {
@@ -138,14 +159,5 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
          again.{remains} What the account scheduled at a DittoEntryPoint goes on, until it calls `cancel` there. \
          Allowances that its workflows approved stay: only `approve` with 0 ends them."
     );
-    send_and_report(
-        &network,
-        flags,
-        account,
-        &what,
-        calls,
-        &next,
-        Extras { fields: &[("still_active", json!(active))], once: false },
-    )
-    .await
+    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
 }

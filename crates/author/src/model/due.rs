@@ -79,6 +79,13 @@ pub(crate) fn named(
     now: u64,
     count: usize,
 ) -> Option<Vec<DueSlot>> {
+    // Nothing is published yet that could delay it.
+    let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST));
+    next_of(&unpublished(triggers, (after, until)), pace, Done::default(), now, count)
+}
+
+/// A workflow that has only triggers and a validity window.
+pub(crate) fn unpublished(triggers: &[PublishedTrigger], (after, until): (u64, u64)) -> Workflow {
     let trigger = |one: &PublishedTrigger| WorkflowRegistry::Trigger { kind: one.kind, data: one.data.clone().into() };
     let workflow = WorkflowRegistry::Workflow {
         account: Address::ZERO,
@@ -89,9 +96,7 @@ pub(crate) fn named(
         validAfter: Uint::saturating_from(after),
         validUntil: Uint::saturating_from(until),
     };
-    // Nothing is published yet that could delay it.
-    let pace = schedule.map(|schedule| (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST));
-    next_of(&Workflow::new(0, workflow, 0), pace, Done::default(), now, count)
+    Workflow::new(0, workflow, 0)
 }
 
 /// The next slots in which a published workflow is due, after its successes so far. `network`: its operators' pace and
@@ -115,12 +120,31 @@ pub(crate) fn next_of(
             (Pace { schedule, attempt_every: 1, pin_lag: 0 }, Edition::NEWEST)
         }
     };
-    let slots = workflow.due_slots(&pace, edition, done, pace.slot_from(now), count)?;
+    let mut from = pace.slot_from(now);
+    // The search covers a limited number of slots, and an interval may be longer.
+    if !workflow.triggers.iter().flatten().any(Trigger::is_cron) && workflow.is_serial(edition) {
+        let served = |last: Slot| {
+            let first = workflow.first_due_time(&pace).max(last.saturating_sub(workflow.late_slots(&pace.schedule)));
+            workflow.last_due_time(first, last, &pace.schedule).unwrap_or(last)
+        };
+        let end = interval_end(workflow, done.last.map(|last| pace.schedule.start_seconds(served(last))));
+        from = from.max(pace.slot_from(end));
+    }
+    let slots = workflow.due_slots(&pace, edition, done, from, count)?;
     let dated = |slot: Slot| {
         let start = i64::try_from(pace.schedule.start_seconds(slot)).ok()?;
         Some((slot, DateTime::from_timestamp(start, 0)?))
     };
     slots.into_iter().map(dated).collect()
+}
+
+/// When the `interval` after a success at this Unix time ends, or after one in an earlier deployment. Zero without either.
+pub(crate) fn interval_end(workflow: &Workflow, last: Option<u64>) -> u64 {
+    let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.last);
+    match last.unwrap_or_default().max(earlier) {
+        0 => 0,
+        last => last.saturating_add(workflow.limit().unwrap_or_default().interval_seconds),
+    }
 }
 
 /// The maximum runs per day, assuming that on-chain triggers always hold and no run waits for the previous one. `None`

@@ -2,8 +2,10 @@
 
 use alloy::primitives::Bytes;
 use alloy::sol_types::SolCall;
+use ditto_workflow::registry::options::MAX_LATE_HOURS;
 use serde_json::json;
 
+use crate::model::due::DAY;
 use crate::model::grant::{ARGUMENT, Grant, MANAGER, redeemDelegationsCall};
 use crate::model::limits;
 use crate::model::manifest::{AllowTable, Manifest, ManifestError};
@@ -29,9 +31,12 @@ pub(crate) fn add_grant(
     }
     let paid = || Payments::of(steps?)?.sums.get(&grant.token).copied();
     let Some(amount) = table.amount.map(|amount| amount.0).or_else(paid) else {
-        return refuse("grant.amount", "write how much of the granted token a run takes from the wallet".into());
+        return refuse(
+            "grant.amount",
+            "write how much of the granted token a run takes from the wallet, or 0 if a script chooses that".into(),
+        );
     };
-    if amount.is_zero() || amount > grant.allowance {
+    if (amount.is_zero() && steps.is_some()) || amount > grant.allowance {
         return refuse(
             "grant.amount",
             format!(
@@ -47,6 +52,9 @@ pub(crate) fn add_grant(
         return refuse("args.grant", "[grant] sets it: choose another name".into());
     }
     manifest.args.sort_keys();
+    if is_monthly(manifest, &grant) && !manifest.overlap {
+        manifest.late_hours.get_or_insert(MAX_LATE_HOURS);
+    }
     manifest.policy.enforce_on_chain = Some(true);
     manifest.policy.allow.push(AllowTable {
         target: MANAGER,
@@ -56,4 +64,15 @@ pub(crate) fn add_grant(
         budget: None,
     });
     Ok(())
+}
+
+/// Whether it runs on days of the month, from a grant with a period of about a month. Two runs around February can then
+/// fall into one period, and the second has to wait for the next one.
+pub(crate) fn is_monthly(manifest: &Manifest, grant: &Grant) -> bool {
+    let names_days = |cron: &str| match cron.split_whitespace().nth(2) {
+        Some(days) => days != "*",
+        None => cron.trim().eq_ignore_ascii_case("@monthly"),
+    };
+    grant.period_seconds.is_some_and(|period| (28 * DAY..=31 * DAY).contains(&period))
+        && manifest.triggers.iter().filter_map(|table| table.cron.as_deref()).any(names_days)
 }

@@ -4,7 +4,7 @@
 //! A session's limits cannot look into a redemption's arguments. So the grant's own caveats must confine it to paying the
 //! account, from which the session's limits apply.
 
-use alloy::primitives::{Address, B256, Bytes, U256, address};
+use alloy::primitives::{Address, B256, Bytes, U256, address, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
@@ -32,7 +32,7 @@ alloy::sol! {
     #[derive(Debug)]
     struct Delegation { address delegate; address delegator; bytes32 authority; Caveat[] caveats; uint256 salt; bytes signature; }
     function redeemDelegations(bytes[] contexts, bytes32[] modes, bytes[] executions);
-    function getDelegationHash(Delegation delegation) returns (bytes32);
+    function disableDelegation(Delegation delegation);
 }
 
 /// The `[grant]` table.
@@ -110,9 +110,31 @@ impl Grant {
         windows.filter_map(|one| U256::from_be_slice(&one.terms[16..]).try_into().ok()).filter(|end| *end != 0).min()
     }
 
-    /// When its allowance renews next after `now`, in Unix seconds. The terms end with the start of the first period.
+    /// The start of its first period, in Unix seconds. The terms end with it.
+    pub(crate) fn start(&self) -> u64 {
+        self.counter.terms.last_chunk::<32>().map_or(0, |word| U256::from_be_bytes(*word).saturating_to())
+    }
+
+    /// The manager's key for it: the EIP-712 hash of the signed fields.
+    pub(crate) fn hash(&self) -> B256 {
+        const DELEGATION: &str =
+            "Delegation(address delegate,address delegator,bytes32 authority,Caveat[] caveats,uint256 salt)";
+        const CAVEAT: &str = "Caveat(address enforcer,bytes terms)";
+        let of_words = |words: &[B256]| keccak256(words.concat());
+        let Delegation { delegate, delegator, authority, caveats, salt, .. } = &self.delegation;
+        let of_caveat = |one: &Caveat| of_words(&[keccak256(CAVEAT), one.enforcer.into_word(), keccak256(&one.terms)]);
+        let caveats = of_words(&Vec::from_iter(caveats.iter().map(of_caveat)));
+        let kind = keccak256([DELEGATION, CAVEAT].concat());
+        of_words(&[kind, delegate.into_word(), delegator.into_word(), *authority, caveats, (*salt).into()])
+    }
+
+    pub(crate) fn context(&self) -> Bytes {
+        vec![self.delegation.clone()].abi_encode().into()
+    }
+
+    /// When its allowance renews next after `now`, in Unix seconds.
     pub(crate) fn renewal(&self, now: u64) -> Option<u64> {
-        let start: u64 = U256::from_be_bytes(*self.counter.terms.last_chunk::<32>()?).try_into().ok()?;
+        let start = self.start();
         let period = self.period_seconds?;
         start.checked_add((now.saturating_sub(start).checked_div(period)? + 1).checked_mul(period)?)
     }
@@ -132,9 +154,8 @@ impl Grant {
             Some(token) => (token, U256::ZERO, transferCall { to, amount }.abi_encode()).abi_encode_packed(),
             None => (to, amount).abi_encode_packed(),
         };
-        let context = vec![self.delegation.clone()].abi_encode();
         redeemDelegationsCall {
-            contexts: vec![context.into()],
+            contexts: vec![self.context()],
             modes: vec![B256::ZERO],
             executions: vec![execution.into()],
         }
@@ -148,7 +169,7 @@ impl Grant {
 }
 
 #[cfg(test)]
-mod tests {
+pub(crate) mod tests {
     use proptest::prelude::*;
 
     use super::*;
@@ -176,6 +197,13 @@ mod tests {
             ],
             None => vec![(ETHER_PERIOD, numbers), (ALLOWED_TARGETS, payee.to_vec()), (EXACT_CALLDATA, Vec::new())],
         }
+    }
+
+    /// The context of a grant of 10 wei in each period.
+    pub(crate) fn periodic(period: u64, start: u64) -> Bytes {
+        let mut caveats = caveats(None, ACCOUNT);
+        caveats[0].1 = [10, period, start].map(U256::from).abi_encode();
+        context(&caveats).into()
     }
 
     #[test]

@@ -16,7 +16,24 @@ const FIELDS: [(&str, u64); 5] =
 /// two triggers, which must both be due.
 #[must_use]
 pub(crate) fn as_crontab(tables: Vec<TriggerTable>) -> Vec<TriggerTable> {
-    tables.into_iter().flat_map(|table| split(&table).unwrap_or_else(|| vec![table])).collect()
+    tables
+        .into_iter()
+        .flat_map(|table| split(&table).or_else(|| day_or_last(&table)).unwrap_or_else(|| vec![table]))
+        .collect()
+}
+
+/// Expands `30L`: the 30th, or a shorter month's last day. That is the only day in both `30,L` and `28-30`.
+fn day_or_last(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
+    let fields: Vec<&str> = table.cron.as_deref()?.split_whitespace().collect();
+    let [minute, hour, day, months, "*"] = fields.as_slice() else { return None };
+    let days: &[&str] = match day.strip_suffix(['L', 'l'])? {
+        "29" => &["29,L", "28-29"],
+        "30" => &["30,L", "28-30"],
+        "31" => &["L"],
+        _ => return None,
+    };
+    let on = |days| TriggerTable { cron: Some(format!("{minute} {hour} {days} {months} *")), ..table.clone() };
+    Some(days.iter().map(on).collect())
 }
 
 fn split(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
@@ -119,10 +136,11 @@ fn missing_days(days: &str, months: &str) -> Option<String> {
     };
     let without: Vec<&str> = MONTHS.iter().filter(lacks).map(|(name, _)| *name).collect();
     (!without.is_empty()).then(|| {
-        format!(
-            "day {latest} is left out in {}: for every month, write `L` (its last day) or at most 28",
-            without.join(", ")
-        )
+        let instead = match months {
+            "*" => format!("`{latest}L` (then the last day)"),
+            _ => "`L` (its last day)".to_owned(),
+        };
+        format!("day {latest} is left out in {}: for every month, write {instead} or at most 28", without.join(", "))
     })
 }
 

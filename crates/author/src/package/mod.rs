@@ -6,13 +6,15 @@
 
 pub(crate) mod channel;
 pub(crate) mod description;
+mod funds;
 mod list;
 mod manifest;
 mod owner;
 mod planned;
+mod prefetch;
 mod publish;
 #[cfg(not(unix))]
-mod wasm;
+pub(crate) mod wasm;
 mod wording;
 
 use std::path::PathBuf;
@@ -77,13 +79,16 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
         _ => {}
     }
     let description: Description = read("network", &network.unwrap_or_default())?;
-    let prices = matches!(action.as_str(), "publish" | "list");
+    let prices = action == "list";
     let network = description.open(block.context("the request has no block")?, prices, channel).await?;
     Ok(match action.as_str() {
         "publish" => json!(publish::plan(&network, &description, read("", &parameters)?).await?),
         "account" => json!(owner::account(&network, &description, read("", &parameters)?).await?),
         "deposit" => json!(owner::deposit(&network, read("", &parameters)?).await?),
         "withdraw" => json!(owner::withdraw(&network, read("", &parameters)?).await?),
+        "send" => json!(funds::send(&network, read("", &parameters)?).await?),
+        "close" => json!(funds::close(&network, read("", &parameters)?).await?),
+        "endGrants" => json!(funds::end_grants(&network, read("", &parameters)?).await?),
         "revoke" => json!(owner::revoke(&network, read("", &parameters)?).await?),
         "pause" => json!(owner::pause(&network, read("", &parameters)?).await?),
         "resume" => json!(owner::resume(&network, read("", &parameters)?).await?),
@@ -91,6 +96,19 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
         "list" => json!(list::workflows(&network, read("", &parameters)?).await?),
         other => anyhow::bail!("this release has no action {other:?}"),
     })
+}
+
+/// The plan for a workflow's directory. `parameters` are those of the action "publish".
+#[cfg(not(unix))]
+pub(crate) async fn publication(
+    network: &crate::chain::network::Network,
+    description: &Description,
+    project: crate::model::project::Project,
+    parameters: &Value,
+) -> anyhow::Result<Value> {
+    let mut asked: publish::Publication = read("", parameters)?;
+    asked.opened = Some(project);
+    Ok(json!(publish::plan(network, description, asked).await?))
 }
 
 /// Reads a value. An error names its key, below `prefix`.
@@ -113,5 +131,8 @@ fn bundle(script: &std::path::Path) -> anyhow::Result<Value> {
 /// Checks a wallet's answer to a request for a permission.
 fn grant(context: &[u8]) -> anyhow::Result<Value> {
     let grant = Grant::read(context).map_err(|why| ManifestError::new("grant.context", why.to_string()))?;
-    Ok(json!({ "manager": MANAGER, "expiry": grant.expiry() }))
+    Ok(json!({
+        "manager": MANAGER, "expiry": grant.expiry(), "start": grant.start(), "token": grant.token, "amount": Amount(grant.allowance),
+        "periodSeconds": grant.period_seconds, "account": grant.delegation.delegate, "wallet": grant.delegation.delegator,
+    }))
 }

@@ -3,18 +3,19 @@
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::Code;
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::policy;
 use serde::Deserialize;
 
 use super::description::Description;
 use super::planned::Planned;
+use super::prefetch;
 use crate::chain::account::NewAccount;
 use crate::chain::network::{self, Network};
 use crate::chain::published::{self, Found};
 use crate::chain::residence::Residence;
-use crate::chain::revision;
+use crate::chain::{open_grants, revision};
 use crate::model::amount::Amount;
 use crate::model::manifest::ManifestError;
 use crate::model::units::date;
@@ -54,6 +55,8 @@ pub(super) struct OfAccount {
     /// The sender of a deposit, and the recipient of a withdrawal.
     from: Option<Address>,
     to: Option<Address>,
+    #[serde(default, rename = "endGrants")]
+    end_grants: bool,
 }
 
 pub(super) async fn deposit(
@@ -82,7 +85,10 @@ pub(super) async fn withdraw(
     Planned::of_calls(network, account, &calls, format!("You withdraw {value} of the gas deposit to {to}.")).await
 }
 
-pub(super) async fn revoke(network: &Network, OfAccount { account, .. }: OfAccount) -> anyhow::Result<Planned> {
+pub(super) async fn revoke(
+    network: &Network,
+    OfAccount { account, end_grants, .. }: OfAccount,
+) -> anyhow::Result<Planned> {
     let revocation = stopping::revoke(network, account).await?;
     if let (Residence::Elsewhere, Some(problem)) = (revocation.residence, revocation.residence.warning()) {
         bail!(ManifestError::new("account", problem));
@@ -90,44 +96,69 @@ pub(super) async fn revoke(network: &Network, OfAccount { account, .. }: OfAccou
     let permit = "Operators can do nothing more for this account.".to_owned();
     let remains =
         Code::ApprovalRemains.warning("Token allowances that workflows gave stay, and so do vault workflows.");
-    Ok(Planned::of_calls(network, account, &revocation.calls, permit).await?.with_warnings([remains]))
+    let plan = Planned::of_calls(network, account, &revocation.calls, permit).await?;
+    Ok(with_grants(network, plan, None, end_grants, Some(remains)).await)
+}
+
+/// Completes a plan that ends one workflow, or all of them.
+async fn with_grants(
+    network: &Network,
+    mut plan: Planned,
+    only: Option<WorkflowId>,
+    end_grants: bool,
+    warning: Option<Diagnostic>,
+) -> Planned {
+    let (mut grants, unread) = open_grants::or_warning(network, plan.account).await;
+    open_grants::release(&mut grants, &|id| only.is_none_or(|only| only == id));
+    let mut warnings = Vec::from_iter(warning);
+    warnings.extend(plan.add_grants(&grants, end_grants));
+    warnings.extend(unread);
+    plan.with_warnings(warnings)
 }
 
 #[derive(Deserialize)]
 pub(super) struct OfWorkflow {
     id: WorkflowId,
     until: Option<u64>,
+    #[serde(default, rename = "endGrants")]
+    end_grants: bool,
 }
 
-pub(super) async fn pause(network: &Network, OfWorkflow { id, until }: OfWorkflow) -> anyhow::Result<Planned> {
-    let found = find(network, id).await?;
+pub(super) async fn pause(network: &Network, OfWorkflow { id, until, .. }: OfWorkflow) -> anyhow::Result<Planned> {
+    let found = find(network, id, false).await?;
     let pause = stopping::pause(network, &found, until).await?;
     let permit =
         format!("Operators cannot run workflow {id} until {}.", pause.until.map_or("you resume it".into(), date));
-    Planned::of_calls(network, found.workflow.account, &pause.calls, permit).await
+    let planned = Planned::of_calls(network, found.workflow.account, &pause.calls, permit).await?;
+    Ok(Planned { details: serde_json::json!({ "isPaused": pause.is_unchanged }), ..planned })
 }
 
 pub(super) async fn resume(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
-    let found = find(network, id).await?;
+    let found = find(network, id, false).await?;
     let permit = format!("Operators may run workflow {id} again, within its limits.");
     Planned::of_calls(network, found.workflow.account, &stopping::resume(network, &found).await?, permit).await
 }
 
-pub(super) async fn cancel(network: &Network, OfWorkflow { id, .. }: OfWorkflow) -> anyhow::Result<Planned> {
-    let found = find(network, id).await?;
+pub(super) async fn cancel(
+    network: &Network,
+    OfWorkflow { id, end_grants, .. }: OfWorkflow,
+) -> anyhow::Result<Planned> {
+    let found = find(network, id, true).await?;
     let closing = Closing::of(network, &found).await;
     let calls = stopping::cancel(network, &found, &closing).await?;
     let permit = format!("Workflow {id} ends. A run that has begun may still execute.");
-    Ok(Planned::of_calls(network, found.workflow.account, &calls, permit).await?.with_warnings(closing.stays_open("")))
+    let plan = Planned::of_calls(network, found.workflow.account, &calls, permit).await?;
+    Ok(with_grants(network, plan, Some(id), end_grants, closing.stays_open("")).await)
 }
 
-async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+async fn find(network: &Network, id: WorkflowId, ends: bool) -> anyhow::Result<Found> {
+    prefetch::workflow(network, id, ends).await;
     published::read(network, id).await.map_err(|error| match error.is::<RpcError>() {
         true => error,
         false => ManifestError::new("id", error.to_string()).into(),
     })
 }
 
-fn non_zero(key: &str, address: Address) -> Result<Address, ManifestError> {
+pub(super) fn non_zero(key: &str, address: Address) -> Result<Address, ManifestError> {
     if address.is_zero() { Err(ManifestError::new(key, "write an address other than zero")) } else { Ok(address) }
 }

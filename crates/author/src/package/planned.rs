@@ -7,9 +7,11 @@ use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use super::wording;
 use crate::chain::network::Network;
+use crate::chain::open_grants::OpenGrant;
 use crate::chain::repeated::depositToCall;
 use crate::model::amount::Amount;
 use crate::send::direct;
@@ -43,6 +45,12 @@ pub(super) struct Planned {
     /// The workflow, if it is published already.
     #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
     pub id: Option<WorkflowId>,
+    /// The grants that stay open.
+    #[serde(skip_deserializing)]
+    pub grants: Vec<Value>,
+    /// The fields that only this kind of plan has.
+    #[serde(skip_deserializing)]
+    pub details: Value,
 }
 
 impl Planned {
@@ -72,6 +80,22 @@ impl Planned {
     pub(super) fn with_warnings(self, warnings: impl IntoIterator<Item = Diagnostic>) -> Self {
         let diagnostics = wording::for_dapp(warnings);
         Self { warnings: diagnostics.iter().map(wording::sentence).collect(), diagnostics, ..self }
+    }
+
+    /// Lists the grants that stay open, and returns their warnings. With `ends`, the sender ends its unused ones.
+    pub(super) fn add_grants(&mut self, grants: &[OpenGrant], ends: bool) -> Vec<Diagnostic> {
+        let mut warnings = Vec::new();
+        for grant in grants {
+            if ends && grant.can_end(self.from) {
+                let ending = grant.ending();
+                self.permits.push(format!("You {}.", ending.what));
+                self.transactions.push(ending.into());
+            } else {
+                self.grants.push(grant.to_json());
+                warnings.push(grant.warning(""));
+            }
+        }
+        warnings
     }
 
     /// Adds a transaction that anybody can send, before the account's calls.

@@ -7,8 +7,8 @@ use ditto_workflow::registry::options::Options;
 
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::published::Found;
-use crate::chain::{cost, inspect, outdated};
+use crate::chain::open_grants::{self, OpenGrant};
+use crate::chain::{cost, outdated};
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
@@ -17,7 +17,7 @@ use crate::model::state::State;
 use crate::model::{due, project, publication, schedule};
 use crate::send::onchain::{self, OnChain, Wanted};
 use crate::send::plan::{Inputs, Plan, Target};
-use crate::send::{before, in_flight, replaced, similar, suspended, twins};
+use crate::send::{before, first_run, in_flight, replaced, similar, suspended, twins};
 use crate::trial::hazards;
 
 /// The chain's state for a publication.
@@ -113,16 +113,17 @@ pub(crate) async fn compare(inputs: Inputs<'_>, plan: &Plan, nearby: &Nearby) ->
     (warnings, twins)
 }
 
+/// The account's grants besides the manifest's own, as they are after the plan.
+pub(crate) fn other_grants(manifest: &Manifest, plan: &Plan, mut grants: Vec<OpenGrant>) -> Vec<OpenGrant> {
+    let own = manifest.granted().map(|grant| grant.hash());
+    grants.retain(|other| Some(other.grant.hash()) != own);
+    open_grants::release(&mut grants, &|id| plan.replaced.iter().any(|old| old.id == id));
+    grants
+}
+
 /// Reports that it and its earlier versions have already executed `count` times.
 async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<Diagnostic> {
-    let unchanged = found.earlier.iter().find(|earlier| Some(earlier.id) == plan.published);
-    // A new workflow has no id yet, and no workflow has id 0.
-    let (id, workflow) =
-        unchanged.map(|same| (same.id, same.workflow.clone())).or(plan.publishes.clone().map(|new| (0, new)))?;
-    let (cancelled, policy, session) = (false, None, None);
-    let (deposit, balance) = (found.deposit, found.balance);
-    let new = Found { id, workflow, cancelled, published_at: 0, session, policy, deposit, balance, paymaster: None };
-    let status = inspect::at(network, new, 0, known).await.ok()?;
+    let status = first_run::planned_status(network, plan, found, known).await?;
     (status.state == State::Done).then(|| {
         let text = status.hindrances.join(", ");
         let next = status.counted().saturating_add(1);

@@ -6,6 +6,8 @@ pub(crate) mod closing;
 pub(crate) mod direct;
 #[cfg(unix)]
 pub(crate) mod elsewhere;
+pub(crate) mod exit;
+pub(crate) mod first_run;
 #[cfg(unix)]
 pub(crate) mod gas;
 pub(crate) mod in_flight;
@@ -39,4 +41,5 @@ pub(crate) mod steps;
 pub(crate) mod stopping;
 pub(crate) mod succession;
 pub(crate) mod suspended;
+pub(crate) mod transfer;
 pub(crate) mod twins;

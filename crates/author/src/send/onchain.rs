@@ -102,7 +102,9 @@ pub(crate) async fn look(network: &Network, wanted: &Wanted) -> anyhow::Result<O
         rpc.call(module, &session, block.hash).map(unless_reverted),
         rpc.call(module, &limits, block.hash).map(unless_reverted),
         cost::funds(rpc, entry_point, block.hash, account).err_into(),
-        published(rpc, registry, block, *first_block, account)
+        async {
+            if wanted.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
+        }
     )?;
     let (of_session, mut others): (Vec<_>, Vec<_>) =
         earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);

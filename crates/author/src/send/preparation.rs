@@ -17,13 +17,14 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{following, index, rehearsal, sdk};
+use crate::chain::{following, index, open_grants, rehearsal, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
 use crate::model::{limits, publication};
 use crate::send::checks::{self, Existing};
+use crate::send::first_run::FirstRun;
 use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
 use crate::send::permits::Permits;
@@ -120,6 +121,10 @@ impl Prepared {
         warnings.extend(Code::EndpointIncomplete.warnings(index::pruning_warning(&network).await));
         let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
         warnings.extend(compared);
+        let (grants, unread) = open_grants::or_warning(&network, plan.wanted.account).await;
+        let others = checks::other_grants(manifest, &plan, grants);
+        warnings.extend(others.iter().map(|other| other.warning(&network.flags)).chain(unread));
+        plan.first_run = Some(FirstRun::of(inputs, &plan).await);
         warnings.extend(checks::lacks_gas(inputs, options.deposit.unwrap_or_default().0).filter(|_| !plan.is_empty()));
         if let Some(follows) = &plan.wanted.follows {
             let changes = follows.changes("do not publish this, or run `ditto-operator workflow cancel`");

@@ -5,10 +5,13 @@ use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, FixedBytes, U256};
 use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::KIND_LIMIT;
+
+use crate::model::grant::Grant;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Purpose {
@@ -28,8 +31,10 @@ impl Purpose {
         let calls: BTreeSet<_> = rules.map(|rule| (rule.target, rule.selector)).collect();
         let args = for_script(&String::from_utf8_lossy(&workflow.args));
         let mut parties = written(&args);
+        // A redemption has packed values, which look like addresses.
+        let is_own = |call: &&Call| Grant::redeemed_by(call).is_none();
         match declared_calls(code) {
-            Some(declared) => parties.extend(declared.iter().flatten().flat_map(|call| {
+            Some(declared) => parties.extend(declared.iter().flatten().filter(is_own).flat_map(|call| {
                 let words = call.data.get(4..).unwrap_or_default().chunks_exact(32);
                 words.filter_map(address).chain([Address::from(call.to)])
             })),

@@ -12,6 +12,7 @@ use serde_json::Value;
 use crate::chain::network::Network;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
+use crate::model::grant::Grant;
 use crate::send::onchain::Earlier;
 use crate::send::plan::Plan;
 use crate::send::purpose::Purpose;
@@ -94,7 +95,9 @@ fn arguments(before: &[u8], now: &[u8]) -> Vec<String> {
 /// The declared calls that differ. They contain the arguments of a workflow without a script.
 fn steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
     let read = |code: &[u8]| -> Vec<String> {
-        let calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
+        let mut calls = declared_calls(code).and_then(Result::ok).unwrap_or_default();
+        // The author did not write this step.
+        calls.retain(|call| Grant::redeemed_by(call).is_none());
         report::of_calls(&calls, known).iter().map(crate::trial::report::in_words).collect()
     };
     let (before, now) = (read(before), read(now));

@@ -10,7 +10,6 @@ use crate::chain::index::Publication;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
-use crate::model::decoder::Decoder;
 use crate::send::plan::Target;
 use crate::send::purpose::Purpose;
 
@@ -40,9 +39,7 @@ pub(crate) async fn warnings(
             continue;
         };
         let name = nearby.name(&found);
-        let goes_on =
-            inspect::at(network, found, 0, &Decoder::standard()).await.is_ok_and(|found| !found.state.is_over());
-        if goes_on {
+        if inspect::may_run(network, &found).await {
             messages.push(words(other.id, name.as_deref(), &shared, &network.flags));
         }
     }

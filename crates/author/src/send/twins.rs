@@ -8,14 +8,14 @@ use ditto_workflow::registry::options::for_script;
 use serde_json::Value;
 
 use crate::chain::index::Publication;
-use crate::chain::inspect::{self, WorkflowStatus};
+use crate::chain::inspect;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
-use crate::chain::published;
+use crate::chain::published::{self, Found};
 use crate::send::plan::Target;
 
 /// Maximum number of candidates whose state is read: an account may have hundreds, for example one for each salary.
-const MAX_CANDIDATES: usize = 20;
+pub(crate) const MAX_CANDIDATES: usize = 20;
 
 /// The similarity of two workflows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,18 +43,14 @@ pub(crate) async fn warnings(
     });
     for (other, same_code, how) in candidates.take(MAX_CANDIDATES) {
         // `list` reports workflows that cannot be read.
-        let looked = inspect::all(network, wanted.account, vec![other.clone()], 0, &nearby.known).await;
-        let Some(status) = looked.ok().and_then(|mut looked| looked.pop()) else { continue };
-        if status.state.is_over() {
+        let Ok(found) = published::surrounded(network, other.id, other.workflow.clone(), false, None).await else {
             continue;
+        };
+        let is_alike =
+            same_code || parties_of_calls(&published::code(network, &found).await.unwrap_or_default()) == parties;
+        if is_alike && inspect::may_run(network, &found).await {
+            messages.push((other.id, words(network, nearby, &found, how)));
         }
-        if !same_code {
-            let code = published::code(network, &status.found).await.unwrap_or_default();
-            if parties_of_calls(&code) != parties {
-                continue;
-            }
-        }
-        messages.push((other.id, words(network, nearby, &status, how)));
     }
     messages
 }
@@ -95,9 +91,9 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
     Some(reduced.collect())
 }
 
-fn words(network: &Network, nearby: &Nearby, status: &WorkflowStatus, how: Alike) -> Diagnostic {
-    let (id, flags) = (status.found.id, &network.flags);
-    let name = nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
+fn words(network: &Network, nearby: &Nearby, found: &Found, how: Alike) -> Diagnostic {
+    let (id, flags) = (found.id, &network.flags);
+    let name = nearby.name(found).map_or_else(String::new, |name| format!(" ({name})"));
     let same = match how {
         Alike::Wholly => "does the same",
         Alike::InParties => "does the same with other amounts",

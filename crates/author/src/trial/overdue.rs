@@ -105,7 +105,12 @@ pub(super) async fn due_at(
         *holds_since = if holds { holds_since.filter(|from| *from > since).or(Some(now)) } else { None };
         dates.push((*holds_since)?);
     }
-    dates.into_iter().max().filter(|date| *date <= latest)
+    let due = dates.into_iter().max().filter(|date| *date <= latest)?;
+    // A run that waits for its grant's next period is open, but not overdue.
+    let renewal = status.grant.as_ref().and_then(|grant| grant.awaited_renewal(due, now));
+    let expires = due.saturating_add(found.options().late_hours * 3_600);
+    let waits = renewal.is_some_and(|renewal| latest < renewal && renewal < expires);
+    (look.patience == 0 || !waits).then_some(due)
 }
 
 /// Reports a run that is owed since this time. The message lacks its subject, because views name the workflow differently.

@@ -39,14 +39,20 @@ pub enum Code {
     FeeLimit,
     /// A feed has conflicting values, so runs are deferred.
     FeedConflict,
+    /// Closing cannot return some funds. Close the account again when the cause is gone.
+    FundsRemain,
     /// Events, items or due times were given up without a run. The message says which; pay them by hand if they are still owed.
     GivenUp,
     /// Governance has announced a change of operators, contracts or fees. Owners can leave before it applies.
     GovernanceChange,
+    /// Another grant of the wallet stays open. End it, unless the value `used` says that a workflow needs it.
+    GrantOpen,
     /// The wallet's grant ends or is used up before a run that needs it. Grant a new one.
     GrantTooSmall,
     /// The wallet's grant cannot be redeemed now. The value `state` says why.
     GrantUnusable,
+    /// A run may wait for the grant's next period. It is late, but not lost.
+    GrantWait,
     /// An operation of an earlier version may still execute once.
     InFlight,
     /// The workflow waits for its `interval`.

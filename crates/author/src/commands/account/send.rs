@@ -1,21 +1,18 @@
 //! `workflow account send`. The owner's key pays the gas, so the account can send everything that it has.
 
-use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol_types::SolCall;
-use anyhow::{Context, anyhow, ensure};
+use alloy::primitives::{Address, U256};
+use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use ditto_chain::{Request, at};
-use ditto_sandbox::Call;
 use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::rehearsal;
 use crate::commands::addresses::recipient;
-use crate::commands::sending::{OwnerFlags, nothing, pay};
+use crate::commands::sending::{OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
-use crate::model::decoder::Decoder;
-use crate::model::erc20::{balanceOfCall, transferCall};
-use crate::send::steps::would_fail;
+use crate::model::erc20::balanceOfCall;
+use crate::send::transfer;
 
 #[derive(Args)]
 pub struct SendOptions {
@@ -41,16 +38,12 @@ pub struct SendOptions {
 pub(crate) async fn run(options: &SendOptions) -> anyhow::Result<()> {
     let SendOptions { to, token, ref flags, .. } = *options;
     let network = flags.network.open().await?;
-    let Network { rpc, block, contracts, .. } = &network;
+    let Network { rpc, block, .. } = &network;
     let account = options
         .account
         .or(network.account)
         .context("no account given. Name the smart account with `--account ADDRESS`")?;
-    ensure!(to != account, "--to: {to} is the account itself");
-    ensure!(
-        token.is_none_or(|token| to != token && to != contracts.entry_point),
-        "--to: tokens that are sent to the contract {to} are lost"
-    );
+    transfer::check_recipient(&network, account, token, to).map_err(|error| as_flag(error.into()))?;
     let (balance, unit): (U256, _) = match token {
         Some(token) => {
             let balance = rpc.call(token, &balanceOfCall { account }, block.hash).await;
@@ -80,17 +73,12 @@ pub(crate) async fn run(options: &SendOptions) -> anyhow::Result<()> {
     ensure!(!amount.is_zero(), "--amount: name more than 0");
     ensure!(amount <= balance, "--amount: the account has only {}", format(balance));
     let what = format!("send {} to {to}", format(amount));
-    let call = match token {
-        None => Call { to: to.into(), value: amount.to_be_bytes(), data: Vec::new() },
-        Some(token) => {
-            let data = Bytes::from(transferCall { to, amount }.abi_encode());
-            let request = json!([{ "from": account, "to": token, "data": data }, at(block.hash)]);
-            let returned = rpc.ask_for::<Bytes>(Request::new("eth_call", &request)).await;
-            let returned = returned.map_err(|error| would_fail(&what, error, &Decoder::standard()))?;
-            ensure!(returned[..] != [0; 32], "{what}: the token returns false, so nothing would be sent");
-            Call { to: token.into(), value: [0; 32], data: data.into() }
-        }
-    };
+    let call = transfer::call(token, to, amount);
+    if token.is_some()
+        && let Some(failure) = transfer::failure(&network, account, &call).await?
+    {
+        bail!("{what}: {failure}");
+    }
     let deposit = if token.is_none() { " `workflow withdraw` takes out its deposit for gas." } else { "" };
     let next = format!("The account keeps {}.{deposit}", format(balance - amount));
     pay(&network, flags, account, &what, vec![call], &next, options.again || all).await

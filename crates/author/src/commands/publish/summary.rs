@@ -42,6 +42,9 @@ pub(crate) fn show(
     if let Some(follows) = &plan.wanted.follows {
         entry("follows", &follows.in_words());
     }
+    if let Some(first) = plan.first_run.as_ref().filter(|_| !plan.is_empty()) {
+        entry("start", &format!("the first run {}", first.text));
+    }
     if let Some(permits) = permits {
         println!("\n{BOLD}By signing, you permit the network's operators this, for the account:{BOLD:#}");
         let mut last = "";
@@ -145,6 +148,7 @@ pub(crate) fn report(
         "account_pays_wei": steps.account_pays().to_string(),
         "transactions": transactions,
         "workflow": id,
+        "first_run": plan.first_run.as_ref().and_then(|first| first.at),
         "warnings": rendered(warnings),
         "diagnostics": warnings,
     });

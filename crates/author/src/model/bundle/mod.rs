@@ -55,7 +55,8 @@ pub(crate) fn check_built(path: &Path, code: &str) -> anyhow::Result<()> {
     let module = Module::read(path, code)?;
     let is_foreign = |import: &&Import| {
         let is_used = import.names.is_empty() || import.names.iter().any(|(name, ..)| module.used.contains_key(name));
-        is_used && !libraries::PROVIDED.iter().any(|package| import.source.starts_with(package))
+        let is_provided = libraries::PROVIDED.iter().any(|package| import.source.starts_with(package));
+        is_used && (!is_provided || import.source == module::GRANT_MODULE)
     };
     match module.imports.iter().find(is_foreign) {
         Some(import) => bail!("it imports {:?}, so it is not the built file", import.source),
@@ -155,13 +156,17 @@ impl Files<'_> {
         }
         let sources: Vec<String> = module.local_sources().map(str::to_owned).collect();
         for source in sources {
-            let path = find(&module.path, &source)?;
+            let is_built_in = source == module::GRANT_MODULE;
+            let path = if is_built_in { PathBuf::from(&source) } else { find(&module.path, &source)? };
             let position = match self.positions.get(&path) {
                 Some(Some(position)) => *position,
                 Some(None) => bail!(
                     "{} imports {source:?}, which imports it in turn: move what both need into a third file",
                     module.path.display()
                 ),
+                None if is_built_in => {
+                    self.add(Module::read(&path, include_str!("../../../../../workflows/sdk/grant.js"))?)?
+                }
                 None => {
                     let text = (self.read)(&path)?;
                     let read = if path.extension().is_some_and(|ending| ending == "json") {

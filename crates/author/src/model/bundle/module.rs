@@ -116,8 +116,11 @@ fn in_one_line(json: &str) -> String {
 
 /// Whether an import refers to one of the author's own files.
 pub(crate) fn is_local(source: &str) -> bool {
-    source.starts_with("./") || source.starts_with("../")
+    source.starts_with("./") || source.starts_with("../") || source == GRANT_MODULE
 }
+
+/// The sandbox does not provide this part of the SDK, so it is joined like a local file.
+pub(super) const GRANT_MODULE: &str = "@ditto/workflow/grant";
 
 /// Refuses what operators refuse, before a parser runs out of stack on it.
 pub(crate) fn check_nesting(path: &Path, text: &str) -> anyhow::Result<()> {

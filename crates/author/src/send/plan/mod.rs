@@ -18,6 +18,7 @@ use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 use crate::model::units::bytes;
+use crate::send::first_run::FirstRun;
 use crate::send::onchain::{Earlier, OnChain};
 
 /// Validation gas that the default limits leave for an account that pays from its balance.
@@ -74,6 +75,8 @@ pub(crate) struct Plan {
     pub session_until: u64,
     /// The session's limits.
     pub enforced: Enforced,
+    /// When it runs first, once that is read.
+    pub first_run: Option<FirstRun>,
     /// Consequences that the author may not expect.
     pub warnings: Vec<Diagnostic>,
 }
@@ -107,6 +110,7 @@ impl Plan {
             resumed: None,
             resets_state: false,
             session_until: 0,
+            first_run: None,
             wanted,
         };
         plan.content(inputs);

@@ -11,6 +11,7 @@ pub(crate) mod code;
 pub(crate) mod echo;
 pub(crate) mod events;
 mod first_event;
+mod grants;
 pub(crate) mod interval;
 mod payments;
 mod repeats;

@@ -1,0 +1,91 @@
+//! `workflow account close`. The owner's key pays the gas, so the account can return everything.
+
+use alloy::primitives::Address;
+use anstream::println;
+use anyhow::ensure;
+use clap::Args;
+use ditto_evaluator::internal::{Code, Diagnostic, rendered};
+use serde_json::json;
+
+use super::transactions::{AccountFlags, Transactions};
+use crate::chain::network::Network;
+use crate::chain::open_grants::OpenGrant;
+use crate::commands::addresses::recipient;
+use crate::commands::sending::{Extras, OwnerFlags, as_flag, send_and_report};
+use crate::send::exit::Exit;
+use crate::trial::scheduled;
+
+/// A last run or a token can change the balances while the first transaction is on its way.
+const ATTEMPTS: usize = 2;
+
+#[derive(Args)]
+pub(crate) struct CloseOptions {
+    /// The recipient. Default: the account's owner. A Safe or a delegated wallet keeps its funds, and gets its deposit
+    #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
+    to: Option<Address>,
+    /// An ERC-20 token to return besides those that the workflows name. Repeatable
+    #[arg(long, value_name = "ADDRESS", value_parser = recipient)]
+    token: Vec<Address>,
+    /// Leave the owner's grants to this account open
+    #[arg(long)]
+    keep_grants: bool,
+    #[command(flatten)]
+    flags: AccountFlags,
+}
+
+pub(super) async fn run(CloseOptions { to, token, keep_grants, flags }: &CloseOptions) -> anyhow::Result<()> {
+    let (network, account) = flags.open().await?;
+    let mut exit = Exit::plan(&network, account, *to, token).await.map_err(as_flag)?;
+    let tokens = [&token[..], &exit.tokens].concat();
+    let planned = exit.to_json();
+    let mut transactions = Transactions::new(&network, &flags.owner).await?;
+    for _ in 0..ATTEMPTS {
+        for sentence in exit.sentences().iter().filter(|_| !flags.owner.json) {
+            println!("{sentence}");
+        }
+        let (from, groups) = exit.transactions(&network).await?;
+        let mut intents = groups.concat();
+        if from == account && transactions.signer().is_some_and(|signer| signer != from) && !intents.is_empty() {
+            return as_operation(&network, &flags.owner, &exit).await;
+        }
+        intents.extend(
+            exit.grants.extract_if(.., |grant| !keep_grants && grant.can_end(from)).map(|grant| grant.ending()),
+        );
+        let before = transactions.hashes.len();
+        let sent = transactions.send(from, &intents).await;
+        if transactions.hashes.len() == before {
+            sent?;
+            break;
+        }
+        // After a partial success, the chain shows what is left.
+        exit = Exit::plan(&flags.open().await?.0, account, *to, &tokens).await?;
+    }
+    let mut fields = exit.to_json();
+    for key in ["returned", "deposit"] {
+        fields[key] = planned[key].clone();
+    }
+    fields["grants"] = exit.grants.iter().map(OpenGrant::to_json).collect();
+    transactions.report(account, fields, &remaining(&network, &flags.owner, &exit).await);
+    ensure!(
+        transactions.hashes.is_empty() || exit.calls().is_empty(),
+        "the account is not empty yet: repeat this command"
+    );
+    Ok(())
+}
+
+/// For an account that obeys only its owner's operations, such as a Nexus.
+async fn as_operation(network: &Network, flags: &OwnerFlags, exit: &Exit) -> anyhow::Result<()> {
+    let warnings = remaining(network, flags, exit).await;
+    let extras = Extras { fields: &[("diagnostics", json!(warnings))], once: false };
+    let what = "stop all workflows and return the funds";
+    send_and_report(network, flags, exit.account, what, exit.calls(), &rendered(&warnings).join("\n"), extras).await
+}
+
+async fn remaining(network: &Network, flags: &OwnerFlags, exit: &Exit) -> Vec<Diagnostic> {
+    let mut warnings = exit.warnings();
+    warnings.extend(exit.grants.iter().map(|grant| grant.warning(&network.flags)));
+    let in_vaults = scheduled::active(network, &flags.network, exit.account).await.unwrap_or_default();
+    let ids = Vec::from_iter(in_vaults.iter().map(|one| one.workflow));
+    warnings.extend(Code::SessionOpen.warnings(scheduled::warning(Some(&ids))));
+    warnings
+}

@@ -1,0 +1,124 @@
+//! Starts the reads that a plan will need, as early as their arguments are known.
+//!
+//! The package keeps the answers of a session. So the planning code, which reads one thing after another, seldom has to
+//! wait. Errors are ignored here, because that code meets them again.
+
+use alloy::primitives::Address;
+use alloy::sol_types::SolCall;
+use ditto_chain::Request;
+use ditto_chain::bindings::registry::WorkflowRegistry::{codeOfCall, isCancelledCall, policyOfCall, workflowOfCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    MAX_SESSIONSCall, isInitializedCall, limitsOfCall, revisionOfCall, sessionKeysOfCall, sessionOfCall,
+};
+use ditto_protocol::task::WorkflowId;
+use futures::FutureExt;
+use futures::future::{LocalBoxFuture, join_all};
+
+use crate::chain::index::{self, Publication};
+use crate::chain::network::Network;
+use crate::chain::wallet::{self, Wallet};
+use crate::chain::{cost, inspect, numbering, open_grants, owners, published, saved_state};
+use crate::model::decoder::Decoder;
+use crate::model::limits::encoded::MAX_BUDGETS;
+use crate::model::manifest::Manifest;
+use crate::send::onchain::Wanted;
+use crate::send::{before, twins};
+
+pub(super) type Read<'a> = LocalBoxFuture<'a, ()>;
+
+pub(super) fn read<'a>(future: impl Future + 'a) -> Read<'a> {
+    future.map(drop).boxed_local()
+}
+
+fn calls<'a>(network: &'a Network, to: Address, data: &[Vec<u8>]) -> Read<'a> {
+    read(network.rpc.ask_all(data.iter().map(|data| Request::call(to, data, network.block.hash)).collect()))
+}
+
+fn of_session(network: &Network, account: Address, key: Address) -> Vec<Read<'_>> {
+    let Network { rpc, contracts, block, .. } = network;
+    let session = sessionOfCall { account, sessionKey: key };
+    let revision = revisionOfCall { account, sessionKey: key };
+    vec![
+        read(Wallet::of(rpc, account, block.hash)),
+        read(async move { owners::direct(rpc, block.hash, &[account]).await }),
+        read(cost::funds(rpc, contracts.entry_point, block.hash, account)),
+        calls(network, contracts.validator_module, &[revision.abi_encode()]),
+        read(async move {
+            let session = rpc.call(contracts.validator_module, &session, block.hash).await?;
+            published::policy_of(network, session.policyHash).await
+        }),
+    ]
+}
+
+/// For a change of a published workflow. Only one that `ends` it needs the account's other workflows.
+pub(super) async fn workflow(network: &Network, id: WorkflowId, ends: bool) {
+    let Network { rpc, contracts, block, .. } = network;
+    let request = workflowOfCall { id };
+    let cancelled = calls(network, contracts.registry, &[isCancelledCall { id }.abi_encode()]);
+    let (Ok(workflow), ()) = futures::join!(rpc.call(contracts.registry, &request, block.hash), cancelled) else {
+        return;
+    };
+    let mut reads = of_session(network, workflow.account, workflow.sessionKey);
+    reads.extend(ends.then(|| read(open_grants::or_warning(network, workflow.account))));
+    join_all(reads).await;
+}
+
+/// For a publication. `wanted.is_new`: the account may not exist yet.
+pub(super) fn publication<'a>(network: &'a Network, manifest: &Manifest, wanted: Wanted) -> Vec<Read<'a>> {
+    let Network { rpc, contracts, block, .. } = network;
+    let Wanted { account, session_key, .. } = wanted;
+    let module = contracts.validator_module;
+    let mut reads = of_session(network, account, session_key);
+    let content =
+        [codeOfCall { codeHash: wanted.code }.abi_encode(), policyOfCall { policyHash: wanted.policy }.abi_encode()];
+    reads.push(calls(network, contracts.registry, &content));
+    let sessions = [
+        isInitializedCall { account }.abi_encode(),
+        limitsOfCall { account, sessionKey: session_key }.abi_encode(),
+        sessionKeysOfCall { account }.abi_encode(),
+        MAX_SESSIONSCall {}.abi_encode(),
+    ];
+    reads.push(calls(network, module, &sessions));
+    reads.extend([contracts.registry, module, contracts.entry_point].map(|at| read(wallet::code(rpc, at, block.hash))));
+    reads.extend(manifest.store().map(|store| read(saved_state::read(rpc, block.hash, account, store))));
+    if manifest.policy.max_fees_per_day.is_some() || manifest.policy.allow.iter().any(|allow| allow.budget.is_some()) {
+        reads.push(read(numbering::spent_today(rpc, module, block, (account, session_key), MAX_BUDGETS)));
+    }
+    if wanted.is_new {
+        return reads;
+    }
+    if manifest.count.is_some() || manifest.interval.is_some() {
+        reads.push(read(async move { before::successes(rpc, contracts, block, &wanted).await }));
+    }
+    reads.push(read(open_grants::or_warning(network, account)));
+    reads.push(read(earlier(network, account, session_key)));
+    reads
+}
+
+/// The previous version with its history, and the workflows that may do the same.
+async fn earlier(network: &Network, account: Address, key: Address) -> anyhow::Result<()> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let all = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    let found = |one: &Publication| published::surrounded(network, one.id, one.workflow.clone(), one.cancelled, None);
+    let mut reads = Vec::new();
+    for other in all.iter().rev().filter(|other| !other.cancelled).take(twins::MAX_CANDIDATES) {
+        reads.push(read(found(other)));
+        reads.push(calls(
+            network,
+            contracts.registry,
+            &[codeOfCall { codeHash: other.workflow.codeHash }.abi_encode()],
+        ));
+    }
+    if let Some(previous) = all.iter().rfind(|one| one.workflow.sessionKey == key) {
+        let previous = found(previous);
+        reads.push(read(async {
+            let previous = previous.await?;
+            let known = Decoder::default();
+            let history = read(inspect::at(network, previous.clone(), 1, &known));
+            join_all(vec![history, read(published::publication_time(network, &previous))]).await;
+            anyhow::Ok(())
+        }));
+    }
+    join_all(reads).await;
+    Ok(())
+}
