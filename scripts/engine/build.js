@@ -13,7 +13,7 @@ import { OPCODE, regionsOf } from "./regions.js";
 import { split } from "./split.js";
 
 /** A region belongs to the first group that enters it. These publish steps, which must download little. */
-const FIRST_GROUPS = ["publish", "again", "grant", "calendar", "calls", "condition", "event", "edit", "list"];
+const FIRST_GROUPS = ["publish", "grant", "again", "calendar", "calls", "condition", "event", "edit", "list"];
 
 const [modulePath, packageDir] = process.argv.slice(2);
 /** @param {string} name @param {string | Uint8Array} content */

@@ -35,7 +35,13 @@ function marking(functions) {
 /** A request that the code has changed since the recording gets the most similar one's answer. @param {Recording} recording */
 function clientOf({ answers, sender }) {
   /** @type {((request: Request) => unknown)[]} */
-  const keys = [({ params }) => JSON.stringify(params), ({ params }) => Object(params?.[0]).data?.slice(0, 10) ?? `${Object(params?.[0]).topics?.[0]}`];
+  const keys = [
+    ({ params }) => JSON.stringify(params),
+    ({ params }) => {
+      const { data, topics } = Object(params?.[0]);
+      return `${data?.slice(0, 10)} ${topics?.[0]} ${topics?.length}`;
+    },
+  ];
   /** @param {Request} asked */
   async function request(asked) {
     const [found] = keys.flatMap((key) => answers.filter((answer) => answer.method === asked.method && key(answer) === key(asked)));

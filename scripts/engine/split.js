@@ -11,7 +11,7 @@ import { OPCODE } from "./regions.js";
 /** @typedef {{ group: string, pieces: Piece[], data: { place: number, bytes: Uint8Array }[], bytes: number }} Page */
 
 /** Smaller pages waste fewer bytes, and need more round trips. */
-const PAGE_BYTES = 16 << 10;
+const PAGE_BYTES = 8 << 10;
 /** A smaller region stays with the code around it: a gap would save little, and might cost a round trip. */
 const LEAST_REGION_BYTES = 48;
 /** These have one page each. `compiler` parses scripts, and no action reaches `command`. */

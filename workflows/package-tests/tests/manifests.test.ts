@@ -34,7 +34,7 @@ const SAME = [
   { triggers: [{ every: "5", phase: null }, { every: 5n }] },
   { code: () => {}, publish: null, network: new Date(0), chains: { 1: { rpc: [null], fee: 1e30 } }, registry_first_block: Number.NaN },
   ...[" ", "a\nb", "é".repeat(200)].map((name) => ({ name })),
-  ...[{ "😀": 1, "\uffff": 2, 10: 1, 9: 2 }, { text: "a\ud83d\\ud83d" }, { small: 1e-7, tiny: 0.000001, zero: -0, none: null, big: 2n ** 200n }, { grant: 1, "a.b": "\u2028\x7f\0" }].map((args) => ({ args })),
+  ...[{ "😀": 1, "\uffff": 2, 10: 1, 9: 2 }, { text: "a\\ud83d" }, { small: 1e-7, tiny: 0.000001, zero: -0, none: null, big: 2n ** 200n }, { grant: 1, "a.b": "\u2028\x7f\0" }].map((args) => ({ args })),
   ...["1_000 gwei", " 5. gwei", "0.000001ETH", "0.000001eth", "007", "5 wei"].map((max_fee_per_gas) => policy({ max_fee_per_gas })),
   policy({ max_value: null, max_call_gas: "0x10000" }),
   policy({ max_call_gas: 1 }),
@@ -62,7 +62,7 @@ const SAME = [
   { paymaster: { address: token, verification_gas: "0", post_op_gas: null, data: "0xAB" } },
 ];
 /** Operators cannot read what 0.3 published for these, so today's package publishes a corrected form. */
-const CORRECTED = [cron("*,1 * * * *"), cron("0 1,* 1,* * 1"), cron("0 0 *,1 * 1"), cron("0 9 * * *", "Us/Eastern"), { name: "\ud83d" }, { args: { "\udc00": 1 } }];
+const CORRECTED = [cron("*,1 * * * *"), cron("0 1,* 1,* * 1"), cron("0 0 *,1 * 1"), cron("0 9 * * *", "Us/Eastern"), { name: "\ud83d" }, { args: { "\udc00": "\ud83d" } }];
 
 const titled = (all: object[]) => all.map((fields) => [JSON.stringify(fields, (_, value) => (typeof value === "bigint" ? `${value}n` : value)).slice(0, 300), fields] as const);
 

@@ -126,12 +126,24 @@ async function withGrant(token: Address) {
   await send(await record("cancel", "prepareCancel", { id, endGrants: true }));
 }
 
+/** An account that has nothing yet, and fees that are too low, so that plans have warnings. */
+async function withoutFunds(token: Address) {
+  const { record, after, account, send } = await newUser("recorded poor", true);
+  const plan = (group: string, cron: string, fields: object) => record(group, "preparePublish", { after, manifest: { name: "Café №1", account, triggers: [{ cron }], ...fields } });
+  const call = `function ${TRANSFER} external returns (bool)`;
+  const inTokens = { steps: [{ target: token, abi: call, args: [PAYEE, "2500000000"] }], policy: { max_fee_per_gas: "20 gwei", allow: [{ target: token, call, where: { to: PAYEE } }] } };
+  await plan("publish", "@monthly", { steps: [{ target: PAYEE, abi: "", value: 1000 }], policy: { max_fee_per_gas: "1 gwei", max_value: 1000, allow: [{ target: PAYEE, max_value: 1000 }] } });
+  await send(await plan("publish", "45 17 * * SAT", inTokens));
+  await plan("edit", "0 */4 * * *", inTokens);
+}
+
 test.runIf(process.env.RECORD_PROFILE)("records typical actions", async () => {
   const bank = await devnet.wallet("recorded bank");
   await deployMetaMask(bank);
   const hash = await bank.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] });
   const token = (await bank.waitForTransactionReceipt({ hash })).contractAddress as Address;
   await withGrant(token);
+  await withoutFunds(token);
   await withOwnFunds(token);
   const json = JSON.stringify(recordings, (_, value) => (typeof value === "bigint" ? `${value}` : value));
   writeFileSync(`${root}/scripts/engine/recordings.json.br`, brotliCompressSync(json));
