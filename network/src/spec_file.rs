@@ -24,11 +24,6 @@ use crate::{announcement, targets};
 const VAULT_SLOT_MS: u64 = 96_000;
 /// Seconds in which an aggregator's transaction is mined and seen, however short slots are.
 const LEAST_DEADLINE: u64 = 3;
-/// On a public chain, operations stay valid for at least this many seconds. A list's operation takes up to twelve if
-/// its block is 2 s late and its endpoint 500 ms away.
-const LEAST_VALIDITY: u64 = 14;
-/// The slots for which operations are valid by default.
-const USUAL_VALIDITY_SLOTS: u64 = 3;
 /// Seconds for which an event can trigger a workflow with `overlap`: several attempts.
 const EVENT_CATCH_UP: u64 = 90;
 /// The values of docs/contracts.md, for a storage slot that costs 110,020 gas.
@@ -112,8 +107,8 @@ fn without_builders_on_forks(planner: &mut Planner, text: String) -> Result<Stri
 }
 
 /// The rules that differ from the defaults if three slots are too short for a remote endpoint.
-fn short_slots(slot_seconds: u64) -> String {
-    let validity = LEAST_VALIDITY.div_ceil(slot_seconds);
+fn short_slots(slot_seconds: u64, validity_seconds: u64) -> String {
+    let validity = validity_seconds.div_ceil(slot_seconds);
     let catch_up = EVENT_CATCH_UP.div_ceil(slot_seconds);
     // The next rank fits into the same slot.
     let fallback = if slot_seconds == 1 { "fallback_delay_ms = 250\n" } else { "" };
@@ -135,8 +130,8 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         _ => (genesis + pin_lag).saturating_sub(slot_seconds),
     };
     let builders = known.map_or(&[][..], |chain| chain.builders);
-    let has_short_slots = USUAL_VALIDITY_SLOTS * slot_seconds < LEAST_VALIDITY && !known.is_some_and(Chain::is_local);
-    let least_deadline = if has_short_slots { LEAST_VALIDITY / 2 } else { LEAST_DEADLINE };
+    let validity = known.map_or(0, |chain| chain.least_validity_seconds);
+    let least_deadline = LEAST_DEADLINE.max(validity / 2);
     let numbers = [
         ("first_block", first_block),
         ("genesis", genesis),
@@ -158,7 +153,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         ("founder", founding.founder.to_string()),
         ("aggregator", founding.aggregator.to_string()),
         ("bootstrap", toml::Value::from(founding.bootstrap.clone()).to_string()),
-        ("short_slots", if has_short_slots { short_slots(slot_seconds) } else { String::new() }),
+        ("short_slots", if validity > 0 { short_slots(slot_seconds, validity) } else { String::new() }),
         ("submission", if builders.is_empty() { String::new() } else { submission(builders) }),
         ("name", toml::Value::from(founding.name.as_str()).to_string()),
     ];

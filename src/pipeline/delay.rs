@@ -15,6 +15,8 @@ const LONGEST: Duration = Duration::from_secs(12);
 const REMOTE: Duration = Duration::from_millis(25);
 /// The consecutive requests that a run gets time for: the plan's, a script's reads, and the dry runs of a list.
 const ROUND_TRIPS: u32 = 16;
+/// A submitter needs two round trips, and pays for a batch that expires on its way.
+const SUBMISSION_ROUND_TRIPS: u32 = 2;
 /// Polling can deliver the blocks of this many round trips at once.
 const BURST_ROUND_TRIPS: u32 = 6;
 /// A long slot absorbs a delay as long as it leaves this much for the work itself.
@@ -40,7 +42,7 @@ impl Delay {
         let absorbed = (length / 4).max(length.saturating_sub(WORK));
         let needed = (lateness + ROUND_TRIPS * round_trip).saturating_sub(absorbed);
         // Results usually count for a slot and a half.
-        let available = validity(network, slot).saturating_sub(length * 3 / 2);
+        let available = validity(network, slot).saturating_sub(length * 3 / 2 + SUBMISSION_ROUND_TRIPS * round_trip);
         Self { extension: needed.min(available).min(LONGEST), round_trip }
     }
 
@@ -95,7 +97,7 @@ mod tests {
     #[test]
     fn deadlines_follow_the_delay_and_end_with_the_validity() {
         assert_eq!(extension(&network(1, 6), 10, 300, 100), 1_650);
-        assert_eq!(extension(&network(1, 6), 10, 2_000, 500), 4_500);
+        assert_eq!(extension(&network(1, 6), 10, 2_000, 500), 3_500);
         assert_eq!(extension(&network(1, 1), 10, 2_000, 500), 0);
         assert_eq!(extension(&network(1, 7_200), 10, 9_000, 900), 12_000);
         assert_eq!(last_plan_ms(&network(1, 6), 10), 4_000);

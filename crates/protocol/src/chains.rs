@@ -44,6 +44,8 @@ pub struct Chain {
     pub certificate_gas: u64,
     /// The largest transaction that its sequencer accepts, if that is less than geth's limit.
     pub transaction_bytes: Option<usize>,
+    /// From the fifth edition on, operations are valid for at least this many seconds.
+    pub least_validity_seconds: u64,
 }
 
 /// The contract that reports a rollup's data fee.
@@ -57,6 +59,10 @@ pub enum DataPrice {
 
 /// The id of Base.
 pub const BASE_ID: u64 = 8_453;
+
+/// For chains with short slots. A list's operation takes up to twelve seconds if its block is 2 s late and its endpoint
+/// 500 ms away.
+const REMOTE_VALIDITY_SECONDS: u64 = 14;
 
 // Its owner chooses the block time. Other chains get its terms, with which five operations pay for a certificate of up to
 // 128 operators.
@@ -83,6 +89,7 @@ const ANVIL: Chain = Chain {
     pyth: None,
     certificate_gas: 275_000,
     transaction_bytes: None,
+    least_validity_seconds: 0,
 };
 
 // Final after two epochs, 64 to 96 blocks. Single late blocks are replaced several times a day, two in a row once in
@@ -117,6 +124,7 @@ const BASE: Chain = Chain {
     final_seconds: 1_200,
     pin_lag_seconds: 3,
     founding: (1, 1),
+    least_validity_seconds: REMOTE_VALIDITY_SECONDS,
     set_settles_blocks: 9_000,
     confirmations: 20,
     data_price: Some(DataPrice::OpStack),
@@ -134,6 +142,7 @@ const ARBITRUM: Chain = Chain {
     block_ms: 250,
     final_seconds: 1_200,
     founding: (1, 1),
+    least_validity_seconds: REMOTE_VALIDITY_SECONDS,
     set_settles_blocks: 7_200,
     confirmations: 8,
     data_price: Some(DataPrice::Arbitrum),
@@ -153,6 +162,7 @@ const OPTIMISM: Chain = Chain {
     pin_lag_seconds: 3,
     // As on Ethereum, slots begin a second after blocks.
     founding: (2, 1),
+    least_validity_seconds: REMOTE_VALIDITY_SECONDS,
     set_settles_blocks: 900,
     confirmations: 2,
     data_price: Some(DataPrice::OpStack),
@@ -170,6 +180,7 @@ const POLYGON: Chain = Chain {
     pin_lag_seconds: 4,
     // Blocks come at irregular seconds, so most pins need a successor.
     founding: (2, 4),
+    least_validity_seconds: REMOTE_VALIDITY_SECONDS,
     set_settles_blocks: 600,
     confirmations: 4,
     // Nodes refuse tips below 25 gwei (PIP-35). The base fee was 30 to 280 gwei in 2026, and POL is cheap.

@@ -91,7 +91,8 @@ pub struct Rules {
     pub separate_chains: bool,
     /// Arbitrum's data fee is its price per byte, and `preVerificationGas` does not count towards `batch_gas`.
     pub exact_data_fees: bool,
-    /// A late block or a remote endpoint extends a slot's deadlines, within its operations' validity.
+    /// A late block or a remote endpoint extends a slot's deadlines, within its operations' validity. That has a minimum
+    /// on chains with short slots.
     pub late_plans: bool,
     /// A batch must fit the target chain's own limit on a transaction's size.
     pub chain_size_limits: bool,

@@ -1,4 +1,4 @@
-// What a page downloads, with viem. The manifests differ from those of recordings.test.ts, so they also need pages on demand.
+// What a page downloads, with viem. Most manifests differ from those of recordings.test.ts, so they also need pages on demand.
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
 import { afterAll, expect, test } from "vitest";

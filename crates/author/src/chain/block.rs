@@ -92,7 +92,7 @@ impl Rules {
             batch_gas: network.at(slot.unwrap_or(Slot::MAX)).batch_gas,
             starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
             terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
-            attempt_every: network.at(slot.unwrap_or(Slot::MAX)).attempt_every(),
+            attempt_every: network.attempt_every_in(slot.unwrap_or(Slot::MAX / 2)),
             pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
             storage: StoragePrice::CHEAP,
         }

@@ -7,6 +7,7 @@ use std::iter::{once, successors};
 use std::ops::RangeInclusive;
 
 use super::{Change, NetworkConfig};
+use crate::chains::Chain;
 use crate::clock::Slot;
 use crate::task::{Occurrence, WorkflowId};
 
@@ -75,12 +76,30 @@ impl NetworkConfig {
     /// The slot at whose start the operations proposed in `slot` expire.
     #[must_use]
     pub fn expiry(&self, slot: Slot) -> Slot {
-        self.running_max(slot, self.validity_slots, |change| change.validity_slots, u64::saturating_add)
+        let announced =
+            self.running_max(slot, self.validity_slots, |change| change.validity_slots, u64::saturating_add);
+        announced.max(slot.saturating_add(self.least_validity_in(slot)))
+    }
+
+    /// The fifth edition's first slot, and the slots for which operations are at least valid from then on.
+    fn least_validity(&self) -> Option<(Slot, u64)> {
+        let seconds = Some(Chain::of(self.target_chain)?.least_validity_seconds).filter(|seconds| *seconds > 0)?;
+        let later = self.later();
+        // No edition begins before the previous one.
+        let from =
+            later.edition_5_from?.max(later.edition_4_from?).max(later.edition_3_from?).max(later.edition_2_from?);
+        Some((from, seconds.div_ceil(self.slot_seconds.max(1))))
+    }
+
+    fn least_validity_in(&self, slot: Slot) -> u64 {
+        self.least_validity().filter(|(from, _)| *from <= slot).map_or(0, |(_, slots)| slots)
     }
 
     /// The first slot whose operations expire in `slot` or later.
     pub(super) fn first_expiring_from(&self, slot: Slot) -> Slot {
-        self.first_reaching(self.validity_slots, |change| change.validity_slots, |valid| slot.saturating_sub(valid))
+        let first = |valid| slot.saturating_sub(valid);
+        let announced = self.first_reaching(self.validity_slots, |change| change.validity_slots, first);
+        self.least_validity().map_or(announced, |(from, slots)| announced.min(first(slots).max(from)))
     }
 
     /// The number of slots for which an operation proposed in `slot` is valid.
@@ -142,7 +161,7 @@ impl NetworkConfig {
         }
         let catch_up = self.latest(slot, |change| change.event_catch_up_slots).unwrap_or(self.event_catch_up_slots);
         let validity = self.latest(slot, |change| change.validity_slots).unwrap_or(self.validity_slots);
-        attempts.max(1 + catch_up / validity.saturating_add(PAUSE_SLOTS))
+        attempts.max(1 + catch_up / validity.max(self.least_validity_in(slot)).saturating_add(PAUSE_SLOTS))
     }
 
     /// No attempt at an occurrence of `slot` is later than this.
@@ -180,6 +199,7 @@ impl NetworkConfig {
     pub fn ends_period(&self, workflow: WorkflowId, slot: Slot) -> bool {
         let changed = |(from, change): (&Slot, &Change)| change.validity_slots.map(|_| *from);
         let from = self.adopted.1.read().range(..=slot).rev().find_map(changed);
+        let from = from.max(self.least_validity().map(|(from, _)| from).filter(|from| *from <= slot));
         let is_settled = from.and_then(|from| from.checked_sub(1)).is_none_or(|last| slot >= self.next_attempt(last));
         is_settled && slot.wrapping_add(workflow).is_multiple_of(self.attempt_every_in(slot))
     }
@@ -236,17 +256,43 @@ mod tests {
     use super::super::tests::network;
     use super::*;
 
-    /// Rules with up to five changes before slot 60.
+    /// Rules with up to five changes before slot 60, and perhaps a least validity.
     fn changing() -> impl Strategy<Value = NetworkConfig> {
         let change = (of(1..12_u64), of(1..6_u64), of(0..=8_u64)).prop_map(|(validity_slots, attempts, lag)| {
             let chains = lag.map(|pin_lag_seconds| (1, ChainChange { pin_lag_seconds })).into_iter().collect();
             Change { validity_slots, attempts, chains, ..Change::default() }
         });
-        btree_map(0..60_u64, change, 0..6).prop_map(|changes| {
-            let rules = NetworkConfig { genesis_seconds: 1_000, slot_seconds: 4, ..network() };
+        (btree_map(0..60_u64, change, 0..6), of(0..60_u64)).prop_map(|(changes, fifth)| {
+            let rules = NetworkConfig { genesis_seconds: 1_000, slot_seconds: 4, ..on_base(fifth) };
             rules.adopt_changes(changes);
             rules
         })
+    }
+
+    fn on_base(edition_5_from: Option<Slot>) -> NetworkConfig {
+        NetworkConfig {
+            target_chain: crate::chains::BASE_ID,
+            edition_2_from: Some(0),
+            edition_3_from: Some(0),
+            edition_4_from: Some(0),
+            edition_5_from,
+            ..network()
+        }
+    }
+
+    #[test]
+    fn the_least_validity_acts_like_a_change_in_the_fifth_editions_first_slot() {
+        let raised = NetworkConfig { slot_seconds: 1, validity_slots: 6, ..on_base(Some(30)) };
+        let changed = NetworkConfig { slot_seconds: 1, validity_slots: 6, ..on_base(None) };
+        changed.adopt_changes([(30, Change { validity_slots: Some(14), ..Change::default() })].into());
+        assert_eq!([29, 30].map(|slot| raised.validity_in(slot)), [6, 14]);
+        for slot in 0..120 {
+            let times = |rules: &NetworkConfig| {
+                let retried: Vec<Slot> = rules.earlier_slots(slot, rules.attempts_in(slot, true)).collect();
+                (rules.expiry(slot), rules.last_attempt(slot), rules.ends_period(3, slot), retried)
+            };
+            assert_eq!(times(&raised), times(&changed), "slot {slot}");
+        }
     }
 
     #[test]

@@ -12,6 +12,7 @@ use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
 
 use super::{Candidate, Occurrences, REVERTS, SETTLED_SECONDS, Stop, TriggerCheck, Unknown};
+use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::derived::LastPart;
 use crate::pipeline::ending::NotDue;
 use crate::pipeline::hints::Hint;
@@ -95,7 +96,13 @@ impl Occurrences {
     /// Records that this operator has taken a workflow up in a slot, so that it needs no prompt retry.
     pub(crate) fn note_attempt(&self, workflow: &Workflow, executed: Option<Slot>, context: &SlotContext) {
         if context.edition.rules().prompt_retries {
-            self.derived(context).attempted.insert(workflow.id, (context.slot, executed));
+            let attempt = (context.slot, executed);
+            // The check of a later slot may have ended first.
+            let later_slots = context.slot + 1..context.slot + OPEN_SLOTS as Slot;
+            let attempted = &self.derived(context).attempted;
+            attempted.update(workflow.id, |last| {
+                last.copied().filter(|(slot, _)| later_slots.contains(slot)).unwrap_or(attempt)
+            });
         }
     }
 
