@@ -52,7 +52,7 @@ async function setUp() {
 async function requestGrant({ client, account }: Connection, { token, amount, period }: Payment) {
   say("Allow the spending limit in your wallet.");
   try {
-    return await ditto.requestGrant(client, { network, account, token, amount, periodSeconds: PERIODS[period] });
+    return await ditto.requestGrant(client, { network, account, token, amount, periodSeconds: PERIODS[period], exact: true });
   } catch (error) {
     if (!(error instanceof ditto.FieldError)) throw error;
     if (error.field === "client") throw new Refusal("This wallet cannot set spending limits. Use a current version of MetaMask.");

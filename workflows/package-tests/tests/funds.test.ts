@@ -112,9 +112,12 @@ test.each([
   ["token", { tokenAddress: payee }],
   ["start", { startTime: 4_000_000_000 }],
 ])("a grant with another %s is reported, and can be ended", async (field, changes) => {
-  const { client, account, habits, grant } = await newUser(field);
+  const { client, account, habits, grant, publication } = await newUser(field);
   habits.wallet_requestExecutionPermissions = ([asked], usual) => usual([{ ...asked, permission: { ...asked.permission, data: { ...asked.permission.data, ...changes } } }]);
-  const error = await grant(5n).catch((thrown) => thrown);
+  const changed = await grant(5n);
+  expect(changed.warnings).toEqual([expect.stringContaining(field)]);
+  if (field === "amount") expect((await actions.preparePublish(client, publication({ grant: changed }))).warnings[0]).toBe(changed.warnings?.[0]);
+  const error = await actions.requestGrant(client, { network, account, token, amount: 5n, periodSeconds: DAY, exact: true }).catch((thrown) => thrown);
   expect(error.field).toBe(field);
   const ending = () => actions.prepareEndGrants(client, { network, account, contexts: [error.grant.context] });
   expect((await actions.sendPlan(client, { network, plan: await ending() })).hashes).toHaveLength(1);
