@@ -114,7 +114,7 @@ guide: programs
 # Ordinary jobs at their real size: docs/jobs.md.
 .PHONY: jobs
 jobs: programs
-	tests/jobs/main.py
+	tests/jobs/main.py --latency 100
 	tests/jobs/vaults.py
 	tests/jobs/successor.py
 

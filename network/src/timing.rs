@@ -71,9 +71,7 @@ impl Timing<'_> {
             "aggregator_deadline_seconds",
             "use at least {least}, or operators race the aggregator"
         );
-        let of_edition = Chain::of(chain).filter(|_| network.edition(u64::MAX).rules().late_plans);
-        let least_validity = of_edition.map_or(0, |known| known.least_validity_seconds);
-        let most = network.validity_slots.saturating_mul(slot).max(least_validity).saturating_sub(1).max(least);
+        let most = network.validity_slots.saturating_mul(slot).saturating_sub(1).max(least);
         require!(
             self.deadline <= most,
             "aggregator_deadline_seconds",

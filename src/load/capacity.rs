@@ -6,6 +6,9 @@ use std::time::{Duration, Instant};
 const AVERAGE_PROGRESS: f64 = 0.5;
 /// With fewer occurrences in progress, time counts only in part: the operator waits for slow ones and could do more.
 const FULL_CONCURRENCY: usize = 4;
+/// The part of the wait for a remote endpoint that counts as busy. More runs would share it, so in full it would keep
+/// the quota at its minimum.
+const WAITING: f64 = 0.6;
 /// The weight of a slot's busy time in the capacity. Operations end in groups, so a count is off by up to a fifth.
 const WEIGHT: f64 = 0.25;
 /// A faster slot counts this many times as much, because the first slots of a burst also check all triggers and load state.
@@ -30,6 +33,8 @@ pub(crate) struct Meter {
     /// The occurrences in progress, now and at the last measurement.
     in_progress: usize,
     was_in_progress: usize,
+    /// Those in progress that have taken no longer than their requests to a remote endpoint.
+    waiting: usize,
     /// The busy time, and the occurrences that ended, since the last measurement.
     busy: Duration,
     done: usize,
@@ -65,6 +70,12 @@ impl Meter {
         self.done += usize::from(is_occurrence);
         let count = self.count_of(is_occurrence);
         *count = count.saturating_sub(1);
+    }
+
+    /// An occurrence in progress begins or ceases to count as waiting.
+    pub fn set_waiting(&mut self, is_waiting: bool, now: Instant) {
+        self.count_time(now);
+        self.waiting = self.waiting.saturating_add_signed(if is_waiting { 1 } else { -1 });
     }
 
     /// The work that has begun and is not done, in occurrences.
@@ -116,8 +127,9 @@ impl Meter {
 
     fn count_time(&mut self, now: Instant) {
         let since = self.counted.unwrap_or(now);
-        let part =
-            if self.plans > 0 { 1.0 } else { self.in_progress.min(FULL_CONCURRENCY) as f64 / FULL_CONCURRENCY as f64 };
+        let share = |count: usize| count.min(FULL_CONCURRENCY) as f64 / FULL_CONCURRENCY as f64;
+        let of_runs = share(self.in_progress.saturating_sub(self.waiting)).max(WAITING * share(self.waiting));
+        let part = if self.plans > 0 { 1.0 } else { of_runs };
         self.busy += now.saturating_duration_since(since).mul_f64(part);
         self.counted = Some(since.max(now));
     }

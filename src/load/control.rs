@@ -31,6 +31,8 @@ const EARLY_PARTS: usize = 3;
 /// Further occurrences in progress: far from the operator's limit, and near it.
 const BASE: usize = 16;
 const BASE_BUSY: usize = 5;
+/// An ordinary run waits for one of this many parts of the time that a remote endpoint is allowed.
+const WAITING_PARTS: u32 = 3;
 /// This many are in progress even if fewer operations would fill the room, because most runs may have none.
 const MIN_IN_PROGRESS: usize = 8;
 
@@ -76,13 +78,13 @@ struct State {
 struct SlotState {
     room: Arc<Room>,
     proposed: HashSet<Occurrence>,
-    /// The later slots that begin while its runs wait for a remote endpoint.
-    overlap: Slot,
+    /// The time that its runs may wait for a remote endpoint.
+    waiting: Duration,
 }
 
 impl State {
-    fn overlap(&self, slot: Slot) -> Slot {
-        self.slots.get(&slot).map_or(0, |of_slot| of_slot.overlap)
+    fn waiting(&self, slot: Slot) -> Duration {
+        self.slots.get(&slot).map_or(Duration::ZERO, |of_slot| of_slot.waiting)
     }
 
     fn slot(&mut self, slot: Slot) -> &mut SlotState {
@@ -115,7 +117,7 @@ impl LoadControl {
 
     /// Lets a slot's runs wait this long for their endpoint, although later slots begin.
     pub(super) fn allow_waiting(&self, slot: Slot, time: Duration) {
-        self.state.lock().slot(slot).overlap = time.div_duration_f64(self.slot).ceil() as Slot;
+        self.state.lock().slot(slot).waiting = time;
     }
 
     /// Records that a slot's occurrences have arrived. They take precedence over earlier ones.
@@ -148,10 +150,17 @@ impl LoadControl {
             entered = self.enter(slot, occurrence) => entered.inspect_err(|_| self.quota.skip(slot))?,
         }
         let (control, work) = (self.clone(), self.quota.begin(slot));
-        let (held, ended) = oneshot::channel::<()>();
+        let (held, mut ended) = oneshot::channel::<()>();
+        let usual_wait = self.state.lock().waiting(slot) / WAITING_PARTS;
         tokio::spawn(async move {
+            let mut has_ended = false;
+            if !usual_wait.is_zero() {
+                work.set_waiting(true);
+                has_ended = tokio::time::timeout(usual_wait, &mut ended).await.is_ok();
+                work.set_waiting(false);
+            }
             // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
-            let has_ended = tokio::time::timeout(control.slot, ended).await.is_ok();
+            let has_ended = has_ended || tokio::time::timeout(control.slot, ended).await.is_ok();
             drop(work);
             let mut state = control.state.lock();
             state.in_progress -= 1;
@@ -174,7 +183,8 @@ impl LoadControl {
         let parts = if self.quota.works_ahead(slot) { EARLY_PARTS } else { PARTS };
         let mut state = self.state.lock();
         // A run that waits for its endpoint needs no processor.
-        let base = base * (1 + state.overlap(slot) as usize);
+        let waiting = state.waiting(slot).div_duration_f64(self.slot);
+        let base = base + (waiting * (BASE + state.done[1] / WAITING_PARTS as usize) as f64) as usize;
         let limited = state.slots.get(&slot).filter(|of_slot| !of_slot.proposed.contains(&occurrence));
         let room = limited.map_or(usize::MAX, |of_slot| of_slot.room.operations_left());
         if room == 0 {
@@ -192,7 +202,7 @@ impl LoadControl {
     /// Waits until beginning an occurrence has become useless.
     async fn given_up(&self, slot: Slot, occurrence: Occurrence, useful: Deadline, until: Deadline) {
         let mut newest = self.newest.subscribe();
-        let last = slot + self.state.lock().overlap(slot);
+        let last = slot + self.state.lock().waiting(slot).div_duration_f64(self.slot).ceil() as Slot;
         tokio::select! {
             // The sender lives as long as `self`.
             _ = newest.wait_for(|newest| *newest > last) => {}

@@ -169,6 +169,13 @@ pub struct Work {
     is_occurrence: bool,
 }
 
+impl Work {
+    /// Whether its time is spent waiting for a remote endpoint. Reset it before the work ends.
+    pub(super) fn set_waiting(&self, is_waiting: bool) {
+        self.quota.state().meter.set_waiting(is_waiting, Instant::now());
+    }
+}
+
 impl Drop for Work {
     fn drop(&mut self) {
         self.quota.state().meter.end(self.is_occurrence, Instant::now());

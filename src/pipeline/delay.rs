@@ -12,7 +12,7 @@ pub(crate) const OPEN_SLOTS: usize = 16;
 /// With slots of a second, a longer delay would exceed [`OPEN_SLOTS`].
 const LONGEST: Duration = Duration::from_secs(12);
 /// From this round trip on, an endpoint is remote, and saving a round trip is worth a request.
-const REMOTE: Duration = Duration::from_millis(25);
+pub(crate) const REMOTE: Duration = Duration::from_millis(25);
 /// The consecutive requests that a run gets time for: the plan's, a script's reads, and the dry runs of a list.
 const ROUND_TRIPS: u32 = 16;
 /// A submitter needs two round trips, and pays for a batch that expires on its way.

@@ -53,4 +53,5 @@ pub mod refusals {
 #[doc(hidden)]
 pub mod internal {
     pub use crate::latency_check::examine as examine_latency;
+    pub use crate::submit::right_of_way::rank_among_attesters;
 }

@@ -10,11 +10,12 @@ use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use alloy::primitives::Address;
-use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, MessageToken, PeerId, Role, Topic, VoteRefusal, VoteReply};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::wire::{Vote, encode_batch};
 use ditto_runtime::stage::Deadline;
+use ditto_settlement::governance::Governance;
+use ditto_settlement::internal::rank_among_attesters;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -101,7 +102,7 @@ impl Feed {
 
 /// This operator's position in the order of submitters.
 pub(super) struct Turn {
-    pub sets: AcceptedSets,
+    pub governance: Governance,
     pub signer: Address,
     /// The time between two operators, and for which operations are valid.
     pub step_seconds: u64,
@@ -111,8 +112,9 @@ pub(super) struct Turn {
 impl Turn {
     /// Whether this operator may have to act on the batch. The first standbys ask for votes in parts.
     fn comes(&self, ballot: &Ballot) -> bool {
-        let sets = self.sets.get();
-        let rank = sets.set(ballot.batch.proposal.setId).and_then(|set| set.standby_rank(ballot.slot, self.signer));
+        let set = ballot.batch.proposal.setId;
+        let among_all = || self.governance.sets().get().set(set)?.standby_rank(ballot.slot, self.signer);
+        let rank = rank_among_attesters(&self.governance, set, ballot.slot, self.signer).or_else(among_all);
         rank.is_none_or(|rank| {
             rank < FIRST_STANDBYS || self.step_seconds.saturating_mul(rank as u64) < self.validity_seconds
         })

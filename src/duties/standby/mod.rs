@@ -142,8 +142,12 @@ impl Standby {
         let stages = StagesConfig { drain_ms: DRAIN_MS, ..StagesConfig::default() };
         let tuning = Tuning { stages, collection, submission, ledger, evidence, ..Tuning::default() };
         let governance = Governance::new(AcceptedSets::new());
-        let sets = governance.sets().clone();
-        let turn = intake::Turn { sets, signer: signer.address(), step_seconds, validity_seconds: validity / 1_000 };
+        let turn = intake::Turn {
+            governance: governance.clone(),
+            signer: signer.address(),
+            step_seconds,
+            validity_seconds: validity / 1_000,
+        };
         let right_of_way =
             RightOfWay::Member { governance: governance.clone(), step_seconds, peers: peers.watch_peers() };
         let (ask, questions) = mpsc::channel(QUESTIONS);

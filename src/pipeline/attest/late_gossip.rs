@@ -22,7 +22,7 @@ use ditto_chain::{Head, Heads, Request, Rpc, RpcError};
 use ditto_core::telemetry::spans;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{PublishError, Topic, Transport};
-use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::verdict::Verdict;
 use ditto_settlement::batch::AccountNonce;
@@ -34,10 +34,17 @@ use tracing::Instrument;
 use super::resend::Sent;
 use crate::load::quota::Quota;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::delay::REMOTE;
 use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
 
 /// How long the first standbys may take to answer before a vote is gossiped: a round trip on a busy machine.
 const STANDBY_TIMEOUT: Duration = Duration::from_secs(1);
+/// The time from a vote to a block, without requests.
+const SUBMISSION: Duration = Duration::from_secs(1);
+/// The aggregator simulates and sends, and other operators may vote a request later.
+const AGGREGATOR_ROUND_TRIPS: u32 = 3;
+/// This check, and a standby's check for pending transactions, its simulation and its transaction.
+const STANDBY_ROUND_TRIPS: u32 = 4;
 
 /// Dependencies.
 pub struct Reveal {
@@ -91,7 +98,10 @@ pub async fn follow(mut reveal: Reveal, stop: CancellationToken) {
 impl Reveal {
     async fn check_votes(&self, head: Head) -> Result<(), RpcError> {
         let deadline = self.deadline.seconds(&self.rpc, self.attestation_center).await?;
-        let passed = |slot| self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp;
+        let late = late_slots(&self.sent, head.timestamp, ditto_chain::internal::round_trip(&self.rpc));
+        let passed = |slot| {
+            self.schedule.start_seconds(slot).saturating_add(deadline) <= head.timestamp && !late.contains(&slot)
+        };
         // Includes finished votes, because an operation may be executed as part of another batch of ours.
         let past = self.sent.past(passed);
         if past.is_empty() {
@@ -179,6 +189,17 @@ impl Reveal {
     }
 }
 
+/// The slots whose votes came too late for a block of this time. Behind remote endpoints, standbys would otherwise race a
+/// working aggregator, and pay for transactions that revert.
+fn late_slots(sent: &Sent, block_seconds: u64, round_trip: Duration) -> HashSet<Slot> {
+    if round_trip < REMOTE {
+        return HashSet::new();
+    }
+    let submission = SUBMISSION + AGGREGATOR_ROUND_TRIPS * round_trip;
+    let takeover = SUBMISSION + STANDBY_ROUND_TRIPS * round_trip;
+    sent.cast_after(Duration::from_secs(block_seconds).saturating_sub(submission), takeover)
+}
+
 /// The operations that are finished when the chain has settled these tasks of batches. Only one operation is
 /// executed for a nonce, so operations of other slots with the same nonce are finished too.
 fn settled(ballots: &[&Arc<Ballot>], done: &BTreeMap<BatchId, U256>) -> HashSet<B256> {
@@ -218,6 +239,21 @@ mod tests {
     use ditto_protocol::verdict::VerdictVector;
     use ditto_runtime::stage::Deadline;
     use futures::future::BoxFuture;
+
+    #[test]
+    fn a_late_vote_waits_for_a_later_block_while_standbys_have_time() {
+        let mut task = ditto_testing::task(1, 7);
+        task.terms.valid_until = 10_000;
+        let plain = Arc::into_inner(ballot(7, vec![1])).unwrap();
+        let batch = Arc::new(ProposedBatch { tasks: vec![task], ..(*plain.batch).clone() });
+        let sent = Sent::default();
+        sent.note(Arc::new(Ballot { batch, ..plain }), Deadline::after(Duration::from_secs(1_000)));
+        let waits = |block, round_trip| late_slots(&sent, block, Duration::from_millis(round_trip)).contains(&7);
+        assert!(waits(9_002, 500));
+        assert!(!waits(9_100, 500), "the aggregator has had its time");
+        assert!(!waits(9_000, 0), "the endpoint is local");
+        assert!(!waits(9_002, 300_000), "standbys need the remaining time");
+    }
 
     /// Records gossip. Peers answer a vote with the given result, or never.
     #[derive(Default)]

@@ -4,8 +4,9 @@
 //! The aggregator may have been killed between accepting a vote and storing a certificate. Its new connection is
 //! the earliest sign of that.
 
-use std::collections::VecDeque;
+use std::collections::{HashSet, VecDeque};
 use std::sync::Arc;
+use std::time::Duration;
 
 use ditto_p2p::{SendError, Transport};
 use ditto_protocol::clock::Slot;
@@ -28,6 +29,8 @@ const MAX_COLLECTORS: usize = 32;
 #[derive(Debug)]
 struct SentVote {
     until: Deadline,
+    /// The Unix time at which it was cast; zero if its operations do not expire.
+    cast_at: Duration,
     ballot: Arc<Ballot>,
     handled: bool,
 }
@@ -44,7 +47,10 @@ impl Sent {
         if votes.len() >= MAX_VOTES {
             votes.pop_front();
         }
-        votes.push_back(SentVote { until, ballot, handled: false });
+        let expiry = ballot.batch.tasks.first().map(|task| Duration::from_secs(task.terms.valid_until));
+        let cast_at =
+            expiry.zip(until.remaining()).map_or(Duration::ZERO, |(expiry, left)| expiry.saturating_sub(left));
+        votes.push_back(SentVote { until, cast_at, ballot, handled: false });
     }
 
     /// The votes that still count, in the order in which they were cast.
@@ -60,6 +66,13 @@ impl Sent {
         let open = votes.iter().filter(|kept| !kept.until.expired() && passed(kept.ballot.slot));
         let past: Vec<_> = open.map(|kept| (kept.ballot.clone(), kept.handled)).collect();
         if past.iter().all(|(_, handled)| *handled) { Vec::new() } else { past }
+    }
+
+    /// The slots with a vote that was cast after this Unix time, and that counts for longer than `left`.
+    pub(super) fn cast_after(&self, time: Duration, left: Duration) -> HashSet<Slot> {
+        let votes = self.lock();
+        let recent = votes.iter().filter(|kept| kept.cast_at > time && kept.until.remaining() > Some(left));
+        recent.map(|kept| kept.ballot.slot).collect()
     }
 
     /// Marks a vote as handled.

@@ -79,7 +79,8 @@ impl Plan {
         rule: &TaskRule,
     ) {
         let (slot, sits_out) = (context.slot, context.unplanned.is_none());
-        let planning = self.budget.control.quota.planning();
+        // Behind a remote endpoint, planning mostly waits, while earlier slots' runs go on.
+        let planning = context.delay().waiting().is_zero().then(|| self.budget.control.quota.planning());
         let mut checks = collect_until(self.after(SCHEDULER_PERCENT), &mut woken).await;
         if sits_out {
             checks.extend(woken.by_ref().collect::<Vec<_>>().await);

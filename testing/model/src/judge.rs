@@ -156,7 +156,9 @@ impl History {
             return if run.open.is_some() && may_end { Ok(()) } else { Err(Violation::WrongEffect { slot, effect }) };
         }
         let leaves_events = self.check_events(execution, run)?;
-        if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && !leaves_events) {
+        // A module without cursors records every part of a backlog, also the last one.
+        let ends_backlog = ledger.backlog.is_some() && self.fifth.is_some_and(|fifth| !fifth.has_parts);
+        if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && !leaves_events && !ends_backlog) {
             return Err(Violation::WrongEffect { slot, effect });
         }
         run.check_payments(execution, ledger)?;

@@ -61,7 +61,7 @@ impl World {
             let Some(asked) = world.chain_of(chain) else { return };
             let response = asked.answer(view, &body);
             for (sender, pins) in std::mem::take(&mut asked.received) {
-                world.checker.sent(sender, pins, &world.chain);
+                world.checker.sent(sender, pins, &world.chain, world.distance.round_trip_ms);
             }
             world.checker.answered(from, &body, &response);
             let back = one_way + MS * world.random.within(1, 4);

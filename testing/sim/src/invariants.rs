@@ -28,7 +28,7 @@ use ditto_settlement::ledger::{TaskRecord, TaskState};
 use crate::chain::{Block, Chain, Executed, token};
 use crate::os::{self, MS};
 
-/// The time from a submitter's last look at a pin until its transaction arrives.
+/// The time from a submitter's last look at a pin until its transaction arrives, without the endpoint's distance.
 const SENDING: u64 = 100 * MS;
 /// An operation's `preVerificationGas` in a full batch, with a paymaster's data; and a certificate's gas.
 const MOST_OWN_GAS: u64 = 81_000;
@@ -145,8 +145,10 @@ impl InvariantChecker {
     }
 
     /// Checks that an endpoint was sent a batch with these pins while they were part of the chain.
-    pub fn sent(&mut self, sender: Address, pins: B256, chain: &Chain) {
-        let mut replaced = chain.replaced.iter().filter(|(at, _)| at + SENDING < os::now()).map(|(_, block)| block);
+    pub fn sent(&mut self, sender: Address, pins: B256, chain: &Chain, round_trip_ms: u64) {
+        // The answer travels back, the nonce may need a request, and the transaction travels there.
+        let sending = SENDING + 2 * round_trip_ms * MS;
+        let mut replaced = chain.replaced.iter().filter(|(at, _)| at + sending < os::now()).map(|(_, block)| block);
         let rests_on = |block: &Block| {
             let mut batches = self.batches.values().filter(|batch| batch.proposal.pins == pins);
             batches.any(|batch| batch.pins.iter().any(|pin| pin.hash == block.hash))

@@ -82,6 +82,9 @@ struct Options {
     /// With `--workflows`, the seconds between a slot's pin and its start. With 1, operators cannot work ahead.
     #[arg(long, requires = "workflows", default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=4))]
     pin_lag: u64,
+    /// With `--workflows`, the round trip to the endpoints, in milliseconds.
+    #[arg(long, requires = "workflows", default_value_t = 0)]
+    round_trip: u64,
     /// Compare such networks with increasing numbers of workflows.
     #[arg(long, conflicts_with_all = ["seed", "seeds"])]
     overload: bool,
@@ -177,6 +180,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
         Some(workflows) => plan::Setting {
             one_node: options.one_node,
             pin_lag: options.pin_lag,
+            distance: link::Distance { round_trip_ms: options.round_trip, late_blocks: 0 },
             ..load::setting(seed, workflows, options.slower)
         },
         None => options

@@ -43,8 +43,8 @@ impl World {
         }
         if spec.paymaster.is_some_and(|paymaster| ![SPONSOR, SELECTIVE].contains(&paymaster)) {
             let runs = self.free_runs.entry((node, self.nodes[node].life, id)).or_default();
-            *runs += 1;
-            if *runs == FREE_RUNS + 1 {
+            // One attempt runs the script several times to find the event that is refused.
+            if runs.insert(slot) && runs.len() == FREE_RUNS + 1 {
                 self.checker.violation(format!("FreeRuns: {node} keeps running workflow {id}, for which nobody pays"));
             }
         }

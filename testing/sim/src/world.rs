@@ -97,8 +97,8 @@ pub struct World {
     pub source: Option<Chain>,
     /// The workflows' authors.
     pub authors: Authors,
-    /// The runs of workflows for which nobody pays: by node, the number of its starts, and workflow.
-    pub free_runs: BTreeMap<(usize, u32, u64), usize>,
+    /// The slots with runs of workflows for which nobody pays: by node, the number of its starts, and workflow.
+    pub free_runs: BTreeMap<(usize, u32, u64), BTreeSet<u64>>,
     /// The slots after the last fault.
     pub healthy: Range<u64>,
     /// The nodes that are cut off from the second chain: a bit for each.

@@ -20,14 +20,14 @@ pub(crate) mod pin;
 mod preflight;
 mod pricing;
 mod replace;
-mod right_of_way;
+pub(crate) mod right_of_way;
 mod stranded;
 mod trial;
 mod worth;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
@@ -166,6 +166,7 @@ impl Submit {
         }
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
+            let checked = Instant::now();
             let Preflight { view, trial, tip, balance, next_block } = self.preflight(certified, &data).await?;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;
@@ -178,6 +179,7 @@ impl Submit {
             }
             let guard = self.account.turn(&self.rpc).await?;
             drop(place.take());
+            pin::ensure_still_canonical(&self.rpc, &self.heads, certified, checked).await?;
             let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));
             let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));
             // An endpoint without state overrides does not report the gas used.

@@ -1,9 +1,12 @@
 //! Checks that a batch was computed on the present chain. After a reorganisation, its operations may pay for events
 //! that no longer exist.
 
+use std::time::{Duration, Instant};
+
+use alloy::eips::BlockNumHash;
 use alloy::eips::eip2935::{HISTORY_SERVE_WINDOW, HISTORY_STORAGE_ADDRESS};
 use alloy::primitives::{B256, U256};
-use ditto_chain::{Answer, Request, Rpc};
+use ditto_chain::{Answer, Heads, Request, Rpc};
 use ditto_protocol::proposal::Pin;
 use ditto_tx::internal::decode;
 use serde::Deserialize;
@@ -17,6 +20,8 @@ struct Block {
     hash: B256,
 }
 
+/// Longer than a distant endpoint's answer, and shorter than the wait for a request that times out.
+const STALE_CHECK: Duration = Duration::from_secs(2);
 /// EIP-2935's getter without its check of the range: returns the storage at `calldata % 8191`.
 const ANY_HISTORY: &str = "0x611fff5f3506545f5260205ff3";
 
@@ -43,6 +48,19 @@ pub(super) fn history_override(chain: u64, certified: &Certified) -> Option<(Str
 pub(crate) async fn ensure_canonical(rpc: &Rpc, certified: &Certified) -> Result<(), SubmitError> {
     let Some(pin) = target_pin(rpc.chain(), certified) else { return Ok(()) };
     compare(pin, rpc.ask_for(Request::block(pin.number)).await?)
+}
+
+/// Repeats the check that began at `checked` if that was long ago, or if the head has left the pin's chain.
+pub(super) async fn ensure_still_canonical(
+    rpc: &Rpc,
+    heads: &Heads,
+    certified: &Certified,
+    checked: Instant,
+) -> Result<(), SubmitError> {
+    let Some((pin, head)) = target_pin(rpc.chain(), certified).zip(heads.latest()) else { return Ok(()) };
+    let descends = rpc.descends(BlockNumHash::new(head.number, head.hash), BlockNumHash::new(pin.number, pin.hash));
+    let is_replaced = head.number >= pin.number && descends == Some(false);
+    if is_replaced || checked.elapsed() > STALE_CHECK { ensure_canonical(rpc, certified).await } else { Ok(()) }
 }
 
 /// Sends requests in one batch, which ends with the check of [`ensure_canonical`].

@@ -4,6 +4,7 @@
 //! member of the operator set beginning `aggregatorDeadline` seconds after the slot's start. Standbys submit one
 //! after the other: each of them simulates first, and does not repeat what an earlier one submitted.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes, U256};
@@ -11,7 +12,8 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_p2p::{PeerInfo, Role};
-use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::committee::Eligibility;
 use serde_json::json;
 use tokio::sync::{OnceCell, watch};
 
@@ -87,6 +89,7 @@ impl RightOfWay {
                 let (rank, member) = set
                     .and_then(|set| set.standbys(batch.slot()).enumerate().find(|(_, member)| member.signer == own))
                     .ok_or(NoTurn::NoMember)?;
+                let rank = rank_among_attesters(governance, batch.set_id(), batch.slot(), own).unwrap_or(rank);
                 let peers = peers.borrow();
                 // A process that stands by with the same key, or a copy of this operator.
                 let twins = [Role::Standby(own.into_array()), Role::Operator(member.controller.into_array())];
@@ -99,6 +102,16 @@ impl RightOfWay {
             }
         }
     }
+}
+
+/// An operator's position in the order of standbys. Only a slot's attesters count, because the others have no batches.
+#[must_use]
+pub fn rank_among_attesters(governance: &Governance, set_id: u32, slot: Slot, signer: Address) -> Option<usize> {
+    let (set, electorate) = governance.electorate(set_id, slot)?;
+    let attesters =
+        set.members.iter().enumerate().filter(|(at, _)| electorate.eligibility(*at) == Eligibility::Attests);
+    let attesters: HashSet<Address> = attesters.map(|(_, member)| member.signer).collect();
+    set.standbys(slot).filter(|member| attesters.contains(&member.signer)).position(|member| member.signer == signer)
 }
 
 /// The second of the chain's time from which on a node may submit a batch of `slot`.

@@ -113,10 +113,14 @@ fn only_operators_whose_turn_comes_in_time_collect_votes() {
             (Address::repeat_byte(byte), ditto_protocol::bls::SecretKey::derive(&[byte; 32]).unwrap().public());
         Member { controller: address, signer: address, power: 1, key }
     };
-    let sets = AcceptedSets::new();
+    let sets = ditto_p2p::admission::AcceptedSets::new();
     let collecting = |step_seconds| {
-        let turn =
-            |byte| Turn { sets: sets.clone(), signer: Address::repeat_byte(byte), step_seconds, validity_seconds: 6 };
+        let turn = |byte| Turn {
+            governance: Governance::new(sets.clone()),
+            signer: Address::repeat_byte(byte),
+            step_seconds,
+            validity_seconds: 6,
+        };
         (1..=10).filter(|byte| turn(*byte).comes(&ballot(7, vec![]))).count()
     };
     assert_eq!(collecting(1), 10, "the set is not known yet");

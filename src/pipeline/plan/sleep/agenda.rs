@@ -319,7 +319,9 @@ impl Agenda {
             if step.checks.len() > before && !entry.workflow.uses_feeds() {
                 // Nothing woke it, although it had no reason to sleep.
                 step.sleepers.push((id, Sleep::Trigger));
-            } else if let Some(Skip::Asleep(sleep)) = skip {
+            } else if let Some(Skip::Asleep(sleep)) = skip
+                && (entry.quiet.is_none() || entry.is_current(&self.reads))
+            {
                 step.sleepers.push((id, sleep));
                 let is_heavy = entry.has_heavy_condition(&self.reads);
                 let checks = now.rules.checks(&entry.workflow);

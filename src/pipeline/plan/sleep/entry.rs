@@ -239,6 +239,11 @@ impl Entry {
         Err(skip)
     }
 
+    /// Whether all its reads have had their turn at the slot's pin.
+    pub(super) fn is_current(&self, reads: &Reads) -> bool {
+        self.subscriptions().all(|(id, _)| reads.watched.current(id).is_some())
+    }
+
     pub(super) fn has_heavy_condition(&self, reads: &Reads) -> bool {
         self.on
             .conditions
