@@ -46,6 +46,7 @@ pub(crate) mod saved_state;
 pub(crate) mod sdk;
 pub(crate) mod simulator;
 pub(crate) mod sponsor;
+pub(crate) mod versions;
 pub(crate) mod wallet;
 #[cfg(unix)]
 pub(crate) mod webhook;

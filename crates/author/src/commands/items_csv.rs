@@ -10,7 +10,7 @@ use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::model::decoder::Decoder;
 use crate::model::units::timestamp;
-use crate::trial::losses::{Loss, Losses};
+use crate::trial::losses::{Loss, Losses, RunSummary};
 
 /// Work that was given up is searched in this many runs, because each needs several requests.
 pub(crate) const RUNS: usize = 100;
@@ -53,7 +53,7 @@ pub(crate) async fn write(
             ])?;
         }
     }
-    for row in losses.given_up.iter().flat_map(rows) {
+    for row in losses.given_up.iter().flat_map(rows).chain(losses.progress.iter().flat_map(open_rows)) {
         file.write_record(row)?;
     }
     std::fs::write(path, file.into_inner()?).with_context(|| format!("--csv: cannot write {}", path.display()))?;
@@ -76,6 +76,22 @@ fn rows(loss: &Loss) -> Vec<[String; COLUMNS.len()]> {
     rows
 }
 
+/// The items and events that a run in progress has yet to handle.
+fn open_rows(run: &RunSummary) -> Vec<[String; COLUMNS.len()]> {
+    if run.finished {
+        return Vec::new();
+    }
+    let row = |key: &str, reason: String| {
+        [timestamp(run.due), as_text(key.to_owned()), "open".to_owned(), reason, String::new()]
+    };
+    let keys = run.item_keys.iter().chain(&run.event_keys);
+    let mut rows = Vec::from_iter(keys.map(|key| row(key, "its run is in progress".to_owned())));
+    if run.item_keys.is_empty() && run.open > run.open_events {
+        rows.push(row("", run.in_words()));
+    }
+    rows
+}
+
 /// Keeps a spreadsheet from evaluating a key as a formula.
 fn as_text(cell: String) -> String {
     let is_formula = cell.trim_start().starts_with(['=', '+', '-', '@']) || cell.starts_with(['\t', '\r']);
@@ -85,6 +101,17 @@ fn as_text(cell: String) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_waiting_run_has_rows_for_its_open_items() {
+        let keys = |run: &RunSummary| Vec::from_iter(open_rows(run).into_iter().map(|[_, key, ..]| key));
+        let mut run = RunSummary { open: 2, ..RunSummary::default() };
+        assert_eq!(keys(&run), [""]);
+        run.item_keys = vec!["a".to_owned(), "b".to_owned()];
+        assert_eq!(keys(&run), ["a", "b"]);
+        run.finished = true;
+        assert!(keys(&run).is_empty());
+    }
 
     #[test]
     fn a_key_is_never_a_formula() {

@@ -27,7 +27,7 @@ use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, timestamp};
-use crate::trial::report;
+use crate::trial::{open_items, report};
 
 /// Most items of one transaction. Their guard is a contract's initcode, which has at most 48 KiB (EIP-3860).
 const MAX_ITEMS: usize = 100;
@@ -92,6 +92,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     }
     if found.for_operators().events().next().is_none() {
         warn_of_later_runs(&choice, &all);
+        Box::pin(warn_of_removed_keys(&network, &found, &choice)).await;
     }
     if choice.paid.is_empty() {
         ensure!(
@@ -243,6 +244,23 @@ fn warn_of_later_runs(choice: &Choice<'_>, all: &Runs) {
                 "{WARNING}warning{WARNING:#}: a later run executed {key:?} in {transaction}. This pays it in addition"
             );
         }
+    }
+}
+
+/// An edit may have replaced a skipped item, for example to correct its address.
+async fn warn_of_removed_keys(network: &Network, found: &Found, choice: &Choice<'_>) {
+    if choice.paid.is_empty() {
+        return;
+    }
+    let Some(listed) = open_items::present_keys(network, found).await else {
+        eprintln!("{WARNING}warning{WARNING:#}: the script could not run, so these items may have left its list");
+        return;
+    };
+    for key in choice.paid.iter().map(|(item, _)| item.key.to_string()).filter(|key| !listed.contains(key)) {
+        eprintln!(
+            "{WARNING}warning{WARNING:#}: {key:?} is no longer in the workflow's list. If another item replaced it, \
+             this pays it in addition"
+        );
     }
 }
 

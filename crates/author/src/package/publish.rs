@@ -217,6 +217,12 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
         evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
     let own = hazards::echo::own(manifest, &declared.calls, &checked.events, known);
     warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, known)));
-    warnings.extend(call_check::refusal(manifest, checked.refusal, None, Some((&checked.policy, &checked.trial))));
+    warnings.extend(call_check::refusal(
+        manifest,
+        checked.refusal,
+        None,
+        Some((&checked.policy, &checked.trial)),
+        false,
+    ));
     Ok([warnings, checked.warnings].concat())
 }

@@ -42,6 +42,9 @@ impl FirstRun {
         if plan.publishes.is_some() {
             workflow.published_at = now;
         }
+        if status.unfinished.is_some() && (plan.publishes.is_none() || workflow.takeover().is_some()) {
+            return undated("is the one in progress, which this version continues");
+        }
         // A run that is due somewhat earlier is retried until then.
         let from = now.max(ready.saturating_sub(status.found.options().late_hours * 3_600));
         let operators = network.pace().map(|pace| (pace, network.block.rules.edition));

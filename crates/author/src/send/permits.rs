@@ -66,7 +66,7 @@ impl Permits {
         let in_words = held.map(|limits| limits.in_units(&expected.units).in_words());
         let on_chain = enforced.limits().map(|limits| {
             let fee = limits.rules.iter().find(|rule| rule.target.is_zero() && rule.budget == 0);
-            let fee = fee.map(|rule| format!("gas: {} a run", Amount(rule.maxValue).rounded()));
+            let fee = fee.map(|rule| format!("gas: {} an operation", Amount(rule.maxValue).rounded()));
             let rest = in_words.unwrap_or_else(|| {
                 vec!["nothing else. `where` and `budget` limit recipients, token amounts and a day's total".into()]
             });

@@ -61,6 +61,8 @@ pub(crate) struct Attempted {
     pub renews: bool,
     /// The keys of the open items, if the script returned a list.
     pub keys: Vec<String>,
+    /// Whether it continues a run in progress.
+    pub has_begun: bool,
 }
 
 /// As [`attempt`], with the events and items of a due run.
@@ -90,7 +92,8 @@ pub(super) async fn of_owed(
     let is_owed = owed.is_some();
     let workflow = Workflow { published_at: network.block.timestamp, ..found.for_operators() };
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
-    let published = Some(Published { sdk, subject, is_owed });
+    let has_begun = subject.has_begun();
+    let published = Some(Published { sdk, subject, is_owed, time: None });
     let run = simulate_with(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
     let DryRun { mut report, mut warnings, keys, .. } = run;
@@ -128,7 +131,7 @@ pub(super) async fn of_owed(
         watching: report.watching.iter().map(|line| plain(line)).collect(),
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
-    Ok(Attempted { attempt, problems, warnings, renews, keys })
+    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun })
 }
 
 /// What operators would attempt now, if that depends on waiting events or on an unfinished run.

@@ -124,12 +124,16 @@ pub(crate) fn refusal(
     code: Code,
     problem: Option<String>,
     checked: Option<(&Verdict, &Trial)>,
+    is_list: bool,
 ) -> Option<Diagnostic> {
+    // The items before a forbidden one execute.
+    let may_begin = is_list && checked.is_some_and(|(_, trial)| trial.works != Some(false));
     let checked = checked.and_then(|(verdict, trial)| {
         verdict.breach.clone().or_else(|| (trial.works == Some(false)).then(|| trial.explanation.clone()))
     });
     let lead = match manifest.triggers.iter().any(|trigger| trigger.event.is_some()) {
         true => "a dry run with the last event, which may be handled already, fails",
+        false if may_begin => "operators would not execute the whole list",
         false => "operators would execute nothing now",
     };
     let message = format!("{lead}: {}", problem.or(checked)?);

@@ -15,6 +15,16 @@ pub(crate) struct DryRun {
 }
 
 impl DryRun {
+    pub(super) fn add_warning(&mut self, warning: Diagnostic) {
+        self.report.warnings.push(warning.to_string());
+        self.warnings.push(warning);
+    }
+
+    /// Whether a limit on the run's total stops its list before the end.
+    pub(crate) fn reaches_limit(&self) -> bool {
+        self.warnings.iter().any(|warning| warning.code == Code::RunLimit)
+    }
+
     /// The reasons for which operators would not execute the run.
     pub(crate) fn problems(&self) -> Vec<Diagnostic> {
         let mut problems = Vec::new();

@@ -47,13 +47,13 @@ pub(crate) async fn of(project: &Project, block: &Block, feeds: FeedFlags, reset
     let (mut threw, mut watching) = (false, Vec::new());
     let (cost, changes, warnings) = match crate::trial::simulation::simulate(project, &options, &Notes::default()).await
     {
-        Ok(DryRun { report, mut warnings, refusal, .. }) => {
+        Ok(DryRun { report, mut warnings, refusal, keys }) => {
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
             let (problem, checked) =
                 (report.problem.map(|problem| problem.message), report.policy.as_ref().zip(report.trial.as_ref()));
-            warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked));
+            warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked, !keys.is_empty()));
             (report.cost, report.changes, warnings)
         }
         Err(error) => {

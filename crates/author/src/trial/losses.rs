@@ -1,6 +1,6 @@
 //! Finds what a workflow has skipped or given up lately: items, events and due times.
 
-use ditto_evaluator::internal::{Code, Diagnostic, History, Join, Key, Owed, Progress, pace};
+use ditto_evaluator::internal::{Code, Diagnostic, History, Join, Key, Owed, Progress, last_chance, pace};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
@@ -11,7 +11,7 @@ use crate::chain::inspect::WorkflowStatus;
 use crate::chain::items::{Run, Runs};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published;
+use crate::chain::{published, versions};
 use crate::model::decoder::Decoder;
 use crate::model::payments::script::is_generated;
 use crate::model::state::State;
@@ -53,7 +53,7 @@ pub(crate) struct Losses {
     pub is_incomplete: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct RunSummary {
     /// In Unix seconds.
     pub due: u64,
@@ -66,6 +66,15 @@ pub(crate) struct RunSummary {
     pub open: u64,
     /// The open events for which the script has returned no items yet.
     pub open_events: u64,
+    /// The keys of those events.
+    #[serde(skip)]
+    pub event_keys: Vec<String>,
+    /// The keys of the open items, if a dry run has continued the run.
+    #[serde(skip)]
+    pub item_keys: Vec<String>,
+    /// When its open items are given up unless an operation succeeds, in Unix seconds. Events have their own expiry.
+    #[serde(skip)]
+    pub deadline: Option<u64>,
 }
 
 /// An item or event that was skipped, and has not been paid since.
@@ -136,7 +145,7 @@ impl Losses {
         if let Some(first) = latest.first().filter(|_| network.block.rules.edition.rules().parts) {
             let since = chains.now().history.pin_times(network.rpc.chain()).at(*first);
             match Runs::since(network, &status.found, since).await {
-                Ok(runs) => losses.add_runs(&chains, status, &runs, known),
+                Ok(runs) => losses.add_runs(network, &chains, status, &runs, known).await,
                 Err(_) => losses.is_incomplete = true,
             }
         }
@@ -230,7 +239,9 @@ impl Losses {
         };
         let Some(part) = past.part() else { return };
         let is_unlisted = |event: &&Event| part.end.has_passed(event) && !part.listed_until.has_passed(event);
-        progress.open_events = waiting.iter().filter(is_unlisted).count() as u64;
+        progress.event_keys =
+            waiting.iter().filter(is_unlisted).map(|event| Key::of_event(event).to_string()).collect();
+        progress.open_events = progress.event_keys.len() as u64;
         progress.open += progress.open_events;
     }
 
@@ -256,7 +267,14 @@ impl Losses {
         skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
     }
 
-    fn add_runs(&mut self, chains: &Chains<'_>, status: &WorkflowStatus, runs: &Runs, known: &Decoder) {
+    async fn add_runs(
+        &mut self,
+        network: &Network,
+        chains: &Chains<'_>,
+        status: &WorkflowStatus,
+        runs: &Runs,
+        known: &Decoder,
+    ) {
         self.is_incomplete |= runs.searched_from.is_some();
         let is_finished = |run: &Run| status.unfinished.is_none_or(|unfinished| unfinished.first != run.first);
         let has_events = chains.workflow.events().next().is_some();
@@ -281,11 +299,13 @@ impl Losses {
             // The items of events wait for the next run.
             if run.open > 0 && is_finished(run) && !has_events {
                 let open = counted(run.open as usize, "item");
-                let is_uncertain = status.state == State::Cancelled && latest == Some(run.first);
+                let is_uncertain = status.state == State::Cancelled
+                    && latest == Some(run.first)
+                    && Box::pin(versions::is_taken_over(network, &status.found, due)).await.unwrap_or(true);
                 let text = match is_uncertain {
                     true => format!(
-                        "the run that was due at {} had {open} open when this version was cancelled. If another version \
-                         replaced it, that one continues the run",
+                        "the run that was due at {} had {open} open when this version ended. A later version may have \
+                         paid them: see its status",
                         date(due)
                     ),
                     false => format!("the run that was due at {} ended with {open} that it had not handled", date(due)),
@@ -301,6 +321,8 @@ impl Losses {
                     ..Loss::default()
                 });
             }
+            let waiting = status.unfinished.filter(|_| !has_events && !is_finished(run));
+            let last_slot = waiting.map(|waiting| last_chance(&chains.rules, &chains.workflow, waiting.last));
             self.progress = Some(RunSummary {
                 due,
                 finished: is_finished(run),
@@ -309,7 +331,8 @@ impl Losses {
                 skipped: run.count("skipped"),
                 paid_later: run.count("paid_later"),
                 open: run.open,
-                open_events: 0,
+                deadline: last_slot.map(|slot| chains.rules.schedule().start_seconds(slot)),
+                ..RunSummary::default()
             });
         }
     }
@@ -322,7 +345,7 @@ impl RunSummary {
             (self.executed as u64, "executed"),
             (self.skipped as u64, "skipped"),
             (self.paid_later as u64, "paid later"),
-            (self.open, "open"),
+            (self.open, if self.finished { "not handled" } else { "open" }),
         ];
         let counts =
             counts.into_iter().filter(|(count, _)| *count > 0).map(|(count, outcome)| format!("{count} {outcome}"));
@@ -332,7 +355,12 @@ impl RunSummary {
             0 => String::new(),
             events => format!(", including {}", counted(events as usize, "waiting event")),
         };
-        format!("the run that was due at {} {state} {operations}{}{events}", date(self.due), counts.unwrap_or_default())
+        let counts = counts.unwrap_or_default();
+        let mut text = format!("the run that was due at {} {state} {operations}{counts}{events}", date(self.due));
+        if let Some(deadline) = self.deadline {
+            text += &format!(". Unless it continues, its open items are given up by {}", date(deadline));
+        }
+        text
     }
 }
 
@@ -422,4 +450,17 @@ fn due_times(network: &Network, chains: &Chains<'_>, end: Slot) -> Option<Loss> 
     let text = format!("{} passed without a run, the first at {}", counted(missed.len(), "due time"), date(from));
     let due_times = missed.iter().rev().map(|due| pace.schedule.start_seconds(*due)).collect();
     Some(Loss { code: "due_times", count: missed.len() as u64, from, text, due_times, ..Loss::default() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn items_are_open_only_until_their_run_ends() {
+        let waiting = RunSummary { open: 199, deadline: Some(300), ..RunSummary::default() }.in_words();
+        assert!(waiting.contains("199 open") && waiting.ends_with(&date(300)), "{waiting}");
+        let ended = RunSummary { open: 199, finished: true, ..RunSummary::default() }.in_words();
+        assert!(ended.ends_with("199 not handled"), "{ended}");
+    }
 }

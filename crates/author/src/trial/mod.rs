@@ -12,6 +12,7 @@ pub(crate) mod explain;
 pub(crate) mod failure;
 pub(crate) mod hazards;
 pub(crate) mod health;
+mod in_progress;
 pub(crate) mod listing;
 pub(crate) mod location;
 #[cfg(unix)]

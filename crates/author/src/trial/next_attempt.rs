@@ -1,6 +1,7 @@
 //! Runs a published workflow's script, to find out whether its next run works and whether it has missed one.
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::triggers::Trigger;
 
@@ -51,9 +52,17 @@ async fn predicts_next_run(
         let is_due = is_due(network, status, published).await;
         let is_only_trigger = matches!(&triggers[..], [Trigger::Event(event)] if event.chain_id == network.rpc.chain());
         let has_succeeded = status.latest().is_some_and(|last| last.ended == Ended::Succeeded);
-        let is_replay = is_only_trigger && has_succeeded && !is_due;
-        anyhow::ensure!(works || !is_replay, "no new event is due since its last execution");
+        let is_replay = has_succeeded && !is_due;
+        // A list's funds and skipped items would be those of events that are handled.
+        let misleads = !tried.keys.is_empty() || (is_only_trigger && !works);
+        anyhow::ensure!(!(is_replay && misleads), "no new event is due since its last execution");
         return Ok(is_due);
+    }
+    if may_skip_later(status, tried)
+        && let Some(published) = published::publication_time(network, &status.found).await
+        && !is_due(network, status, published).await
+    {
+        return Ok(false);
     }
     let steps = declared_calls(code).and_then(Result::ok);
     let may_recover = !works && steps.is_some_and(|steps| next_run::may_recover(status, &steps));
@@ -62,6 +71,13 @@ async fn predicts_next_run(
     Ok(tried.attempt.tells
         && !(may_recover || budget_renews || is_disarmed)
         && !next_run::is_past_last_run(network, status).await)
+}
+
+/// Whether the list has only failing items after a finished run. The next run skips them if it has others by then.
+fn may_skip_later(status: &WorkflowStatus, tried: &Attempted) -> bool {
+    let has_finished = status.unfinished.is_none() && status.last_success().is_some();
+    let is_of_item = matches!(&tried.problems[..], [only] if matches!(only.code, Code::Reverts | Code::ReturnsFalse));
+    has_finished && is_of_item && !tried.keys.is_empty() && RunOptions::of(&status.found.for_operators()).skip_failures
 }
 
 /// The problems of a run now, or else the last missed run.

@@ -7,7 +7,8 @@ use ditto_sandbox_api::Event;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::published;
+use crate::chain::published::{self, Found};
+use crate::chain::versions;
 use crate::trial::attempt;
 
 /// A list that was not finished.
@@ -24,6 +25,15 @@ pub(super) struct OpenItems {
     pub keys: Vec<String>,
     /// Whether the script read the present state, because the endpoint lacks that of the run.
     pub is_from_present: bool,
+}
+
+/// The keys with which the workflow's current version would begin a run now. `None` if its script cannot run.
+pub(crate) async fn present_keys(network: &Network, found: &Found) -> Option<Vec<String>> {
+    let current = versions::current(network, found.workflow.account, found.workflow.sessionKey).await.ok()?;
+    let version = current.as_ref().unwrap_or(found);
+    let code = published::code(network, version).await.ok()?;
+    let tried = attempt::of_owed(network, version, &code, &[], None, None).await.ok()?;
+    matches!(tried.attempt.outcome, "calls" | "nothing_to_do").then_some(tried.keys)
 }
 
 impl OpenList {

@@ -37,11 +37,11 @@ use crate::trial::call_check::RunContext;
 use crate::trial::dry_run::DryRun;
 use crate::trial::evaluation::{self, Subject};
 use crate::trial::explain::{Facts, explain};
-use crate::trial::hazards;
 use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
 use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
 use crate::trial::runner::{self, Runner};
+use crate::trial::{hazards, in_progress};
 
 #[derive(Args, Default)]
 pub struct RunOptions {
@@ -79,12 +79,31 @@ pub struct RunOptions {
     pub overrides: Vec<(String, String)>,
 }
 
-/// Runs the workflow, and tries its calls.
+/// Runs the workflow, and tries its calls. A list continues the published version's run, if that is unfinished.
 ///
 /// # Errors
 /// When there was no run.
 pub(crate) async fn simulate(project: &Project, options: &RunOptions, notes: &Notes) -> anyhow::Result<DryRun> {
-    simulate_with(project, options, notes, None).await
+    let manifest = &project.manifest;
+    let mut fresh = Box::pin(simulate_with(project, options, notes, None)).await?;
+    let may_continue = !fresh.keys.is_empty() && options.slot.is_none() && options.block.is_empty();
+    let block = fresh.report.blocks.iter().find(|of| of.chain == manifest.target_chain).map(|of| of.block);
+    let Some(block) = block.filter(|_| may_continue) else { return Ok(fresh) };
+    match Box::pin(in_progress::subject(manifest, block)).await {
+        Ok(Some((id, subject))) => {
+            let published = Published { sdk: None, subject, is_owed: true, time: Some(block.timestamp) };
+            let mut rest = Box::pin(simulate_with(project, options, notes, Some(published))).await?;
+            let message = format!("the dry run covers only the open items of workflow {id}'s run in progress");
+            rest.add_warning(Code::EditTakesOver.note(message).with("workflow", id));
+            return Ok(rest);
+        }
+        Ok(None) => {}
+        Err(error) => {
+            let message = format!("the dry run covers the whole list, although a run may be in progress: {error}");
+            fresh.add_warning(Code::EndpointIncomplete.warning(message));
+        }
+    }
+    Ok(fresh)
 }
 
 /// What a published workflow has in place of a new publication's defaults.
@@ -93,6 +112,8 @@ pub(crate) struct Published {
     pub subject: Subject,
     /// Whether the subject has the events and items of a due run. Otherwise the last events serve as an example.
     pub is_owed: bool,
+    /// The time of the block to read at, in place of the latest one.
+    pub time: Option<u64>,
 }
 
 /// As [`simulate`], also for a published workflow.
@@ -116,7 +137,7 @@ pub(crate) async fn simulate_with(
         return Ok(DryRun { report, warnings: Vec::new(), refusal: Code::ScriptFails, keys: Vec::new() });
     }
     let chains = nodes::connect(manifest).await?;
-    let target = target(manifest.network, manifest, options.slot)?;
+    let target = target(manifest, options.slot, published.as_ref())?;
     let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
     if let Some(block) = blocks.get_mut(&manifest.target_chain) {
         let (rpc, chain) = (&chains[&manifest.target_chain], &manifest.chains[&manifest.target_chain]);
@@ -429,9 +450,10 @@ impl Sandboxed<'_> {
 }
 
 /// The target chain's block if no flag names one.
-fn target(schedule: Option<SlotSchedule>, manifest: &Manifest, slot: Option<u64>) -> anyhow::Result<At> {
-    let Some(slot) = slot else { return Ok(At::Latest) };
-    let Some(schedule) = schedule else {
+fn target(manifest: &Manifest, slot: Option<u64>, published: Option<&Published>) -> anyhow::Result<At> {
+    let time = published.and_then(|published| published.time);
+    let Some(slot) = slot else { return Ok(time.map_or(At::Latest, At::Time)) };
+    let Some(schedule) = manifest.network else {
         bail!("--slot: workflow.toml has no [network] with genesis_seconds and slot_seconds, so no slot has a time");
     };
     let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);

@@ -205,10 +205,15 @@ impl FullStatus {
             (None, None) => None,
         };
         let search = |runs| Search { runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
-        let losses = match searched_runs {
+        let mut losses = match searched_runs {
             Some(runs) => Losses::of(network, &status, &known, search(runs)).await,
             None => Losses::default(),
         };
+        if let (Some(progress), Some(Ok(tried))) = (&mut losses.progress, &tried)
+            && tried.has_begun
+        {
+            progress.item_keys.clone_from(&tried.keys);
+        }
         let (feeds, mut warnings) = outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
         status.diagnostics.extend(warnings.iter().cloned());

@@ -42,7 +42,7 @@ pub async fn run(options: RunOptions) -> anyhow::Result<bool> {
         let output = WithDiagnostics { report: &run.report, diagnostics: &run.diagnostics() };
         println!("{}", serde_json::to_string_pretty(&output)?);
     } else {
-        show::run(&project, &run.report);
+        show::run(&project, &run);
     }
-    Ok(run.report.good())
+    Ok(run.report.good() && !run.reaches_limit())
 }

@@ -12,6 +12,7 @@ use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;
 use crate::model::system::println;
 use crate::model::units::{bytes, counted, grouped};
+use crate::trial::dry_run::DryRun;
 use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict, in_words};
 
 /// Columns before the text of an entry: two spaces, the entry's name, one space.
@@ -26,8 +27,9 @@ const DEEPEST: usize = 8;
 const ETHER: Address = Address::repeat_byte(0xee);
 
 /// Displays a run.
-pub(crate) fn run(project: &Project, report: &RunReport) {
-    headline(report);
+pub(crate) fn run(project: &Project, run: &DryRun) {
+    let report = &run.report;
+    headline(run);
     if !report.logs.is_empty() {
         println!();
         for line in &report.logs {
@@ -77,13 +79,13 @@ pub(crate) fn run(project: &Project, report: &RunReport) {
     }
     println!();
     if !report.blocks.is_empty() {
-        used(report);
+        used(report, !run.keys.is_empty());
     }
     for words in &report.session_limits {
         entry("limits", &hanging(words, INDENT));
     }
     if let Some(verdict) = &report.policy {
-        policy(verdict);
+        policy(verdict, run.reaches_limit());
     }
     if let Some(trial) = &report.trial {
         chain(trial);
@@ -138,8 +140,9 @@ fn trigger(held: &Holding) {
     entry("due", &hanging(&format!("{text}: {}{detail}", held.trigger), INDENT));
 }
 
-fn headline(report: &RunReport) {
-    let (good, ended) = ended(report);
+fn headline(run: &DryRun) {
+    let report = &run.report;
+    let (good, ended) = ended(report, run.reaches_limit());
     let style = if good { GOOD } else { BAD };
     println!("{style}{ended}{style:#}");
     for at in &report.blocks {
@@ -157,11 +160,14 @@ fn headline(report: &RunReport) {
 }
 
 /// How the run ended, and whether that is a success. A run with a definite mistake is not, even if operators accept it.
-fn ended(report: &RunReport) -> (bool, String) {
+fn ended(report: &RunReport, reaches_limit: bool) -> (bool, String) {
     let (name, calls) = (&report.workflow, || counted(report.calls.len(), "call"));
     let (good, ended) = match (report.outcome, report.good()) {
         (_, true) if report.state.as_ref().is_some_and(|state| state.only_saves) => {
             (true, format!("{name} only saves its state"))
+        }
+        ("calls", true) if reaches_limit => {
+            (false, format!("{name} returned {}, of which operators would make only some", calls()))
         }
         ("calls", true) => (true, format!("{name} makes {}", calls())),
         ("calls", false) => (false, format!("{name} returned {}, which operators would refuse", calls())),
@@ -235,7 +241,7 @@ fn call(call: &CallReport) {
     println!("  {BOLD}{:<7}{BOLD:#} {}", "call", hanging(&in_words(call), INDENT));
 }
 
-fn used(report: &RunReport) {
+fn used(report: &RunReport, is_list: bool) {
     if report.declared {
         entry("used", "no script: operators make the declared calls as they are, whenever the workflow is due");
         return;
@@ -250,21 +256,23 @@ fn used(report: &RunReport) {
             bytes(used.peak_memory_bytes)
         )
     });
+    // The sandbox returns a long list in parts, so the limit does not apply to its total.
+    let of_limit = if is_list { String::new() } else { format!(" of {}", bytes(limits.output_bytes.into())) };
     let line = format!(
-        "{}{} of {} reads, {} of {} of calls, {} of {} of code",
+        "{}{} of {} reads, {}{of_limit} of calls, {} of {} of code",
         measured.unwrap_or_default(),
         used.reads,
         limits.reads,
         bytes(used.output_bytes as u64),
-        bytes(limits.output_bytes.into()),
         bytes(used.code_bytes as u64),
         bytes(limits.code_bytes.into()),
     );
     entry("used", &hanging(&line, INDENT));
 }
 
-fn policy(verdict: &Verdict) {
+fn policy(verdict: &Verdict, reaches_limit: bool) {
     match &verdict.breach {
+        None if reaches_limit => entry("policy", &format!("{BAD}does not cover the whole list{BAD:#}: see below")),
         None => entry("policy", &format!("{GOOD}allows it{GOOD:#}")),
         Some(breach) => {
             entry("policy", &hanging(&format!("{BAD}refuses it{BAD:#}: {breach}"), INDENT));

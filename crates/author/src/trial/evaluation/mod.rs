@@ -3,6 +3,7 @@
 mod estimate;
 mod later_items;
 mod report;
+mod run_limit;
 
 use std::sync::Arc;
 
@@ -11,7 +12,7 @@ use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::internal::{
-    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script,
+    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Spent,
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
@@ -64,6 +65,11 @@ impl Subject {
         Some(Self { workflow: Arc::new(Workflow::new(id, published, block.timestamp)), limits, owed: Owed::default() })
     }
 
+    /// Whether an operation of the run has executed.
+    pub(crate) fn has_begun(&self) -> bool {
+        self.owed.progress.as_ref().is_some_and(|progress| progress.first.is_some())
+    }
+
     /// Makes the run the first one for these events, which end at the pins.
     pub(crate) fn with_events(mut self, (events, more): (Vec<Event>, bool), pins: &[Pin], block: &Block) -> Self {
         let edition = block.rules.edition;
@@ -106,6 +112,16 @@ pub(crate) struct Evaluated {
     /// The items that its later operations will find failing.
     later: Vec<Failing>,
     skips_failures: bool,
+    has_begun: bool,
+    /// Those of its session.
+    limits: Limits,
+    /// What its earlier operations have spent.
+    spent: Spent,
+}
+
+/// Tells a run in progress from a prediction.
+fn run_name(has_begun: bool) -> &'static str {
+    if has_begun { "the run" } else { "the next run" }
 }
 
 /// Builds the operation for a script's outcome. `None` without the network's contracts, or if the endpoint cannot try it.
@@ -191,6 +207,9 @@ pub(crate) async fn evaluate(
         is_validated: chain.session.is_some(),
         later,
         skips_failures: RunOptions::of(workflow).skip_failures,
+        has_begun: subject.has_begun(),
+        limits: limits.clone(),
+        spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),
     })
 }
 
@@ -207,6 +226,14 @@ impl Evaluated {
     /// Whether the first operation skips an item or event.
     pub(crate) fn skips(&self) -> bool {
         matches!(&self.evaluation, Evaluation::Operation(built) if built.trailer.part.iter().any(|part| !part.skipped.is_empty()))
+    }
+
+    /// Whether any operation is expected to skip this item.
+    fn skips_item(&self, key: &Key) -> bool {
+        let Evaluation::Operation(built) = &self.evaluation else { return false };
+        let name = key.to_string();
+        built.trailer.part.iter().flat_map(|part| &part.skipped).any(|skipped| skipped.key == *key)
+            || (self.skips_failures && self.later.iter().any(|failing| failing.key == name))
     }
 
     /// The calls of the first operation, if it may handle only some of the run's events.

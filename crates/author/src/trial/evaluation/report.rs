@@ -1,15 +1,17 @@
 //! Adds the evaluator's answer to a dry run's report.
 
 use alloy::primitives::{Address, I256, U256};
-use ditto_evaluator::internal::{Built, Code, Evaluation, Join, List, Refusal};
+use ditto_evaluator::internal::{Built, Code, Evaluation, Item, Join, List, Refusal};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
 use super::estimate::{Estimate, charged_gas};
-use super::{Evaluated, plain_calls};
+use super::run_limit::RunLimits;
+use super::{Evaluated, plain_calls, run_name};
 use crate::chain::{cost, items};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
+use crate::model::publication;
 use crate::model::sentence::Payments;
 use crate::model::units::counted;
 use crate::trial::call_check::{self, CheckedCalls, RunContext};
@@ -45,7 +47,7 @@ pub(crate) async fn check_calls(
     };
     if let Some(list) = &list {
         let tries_all = tried.len() == list.items.iter().map(|item| item.calls.len()).sum::<usize>();
-        add_whole_list(&mut checked, manifest, (list, tries_all), policy, known, context).await;
+        add_whole_list(&mut checked, manifest, (list, tries_all), evaluated, policy, known, context).await;
         if !tries_all && matches!(evaluation, Some(Evaluation::Refused(_))) {
             // One item's cost says nothing about the run's.
             checked.cost = None;
@@ -65,20 +67,24 @@ async fn add_whole_list(
     checked: &mut CheckedCalls,
     manifest: &Manifest,
     (list, tries_all): (&List, bool),
+    evaluated: Option<&Evaluated>,
     policy: &Policy,
     known: &Decoder,
     context: &RunContext<'_>,
 ) {
     let calls = plain_calls(&list.calls());
-    let whole = policy_check::policy(manifest, policy, &calls, known);
-    if !whole.allowed {
-        checked.policy = whole;
-        checked.refusal = Code::Policy;
-        policy_check::caps(&mut checked.policy, policy, None, cost::least_fee(context.block));
+    let executed = add_limits(checked, manifest, list, evaluated, policy, known);
+    if executed.is_none() {
+        let whole = policy_check::policy(manifest, policy, &calls, known);
+        if !whole.allowed {
+            checked.policy = whole;
+            checked.refusal = Code::Policy;
+            policy_check::caps(&mut checked.policy, policy, None, cost::least_fee(context.block));
+        }
     }
     if !tries_all {
         // The dry run has the changes of the first operation only.
-        let sums = Payments::of(&calls).map(|payments| payments.sums).unwrap_or_default();
+        let sums = Payments::of(executed.as_ref().unwrap_or(&calls)).map(|payments| payments.sums).unwrap_or_default();
         checked.changes.retain_mut(|change| {
             let sum = sums.get(&change.token).and_then(|sum| I256::try_from(*sum).ok());
             change.change = sum.map_or(change.change, |sum| -sum);
@@ -97,9 +103,41 @@ async fn add_whole_list(
     if checked.trial.works != Some(false)
         && let Some(lack) = call_check::shortfall(context, manifest.account.unwrap_or(Address::ZERO), &calls).await
     {
-        let message = format!("the run would stop and wait for funds: the whole list needs {lack}");
+        let run = run_name(evaluated.is_some_and(|evaluated| evaluated.has_begun));
+        let message = format!("{run} would stop and wait for funds: the whole list needs {lack}");
         checked.warnings.push(Code::LacksFunds.warning(message));
     }
+}
+
+/// Warns if the run reaches a limit, and returns the calls that execute until then. `None` unless each item is known to
+/// be allowed on its own.
+fn add_limits(
+    checked: &mut CheckedCalls,
+    manifest: &Manifest,
+    list: &List,
+    evaluated: Option<&Evaluated>,
+    policy: &Policy,
+    known: &Decoder,
+) -> Option<Vec<Call>> {
+    let evaluated = evaluated?;
+    let limits = RunLimits { policy, limits: &evaluated.limits };
+    let privileged = publication::privileged(manifest);
+    let store = manifest.store();
+    let is_allowed = |item: &Item| {
+        policy.check(&item.calls, &privileged).is_ok()
+            && store.is_none_or(|store| store.check(&item.calls).is_ok())
+            && limits.allow(item)
+    };
+    if !list.items.iter().all(is_allowed) {
+        return None;
+    }
+    let items = list.items.iter().filter(|item| !evaluated.skips_item(&item.key));
+    let Some(stop) = limits.stop(evaluated.spent.clone(), items.clone()) else {
+        return Some(items.flat_map(|item| item.calls.clone()).collect());
+    };
+    let open = list.items.iter().filter(|item| !item.key.is_opening()).count() + list.further;
+    checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &known.units));
+    Some(stop.calls)
 }
 
 fn add_operation(
@@ -124,7 +162,9 @@ fn add_operation(
     if let Some(Estimate { operations, gas }) = evaluated.estimate {
         let open = part.open_before();
         checked.trial.explanation +=
-            &format!(". These are {handled} of {open} items, so the run needs about {operations} operations");
+            &format!(". These are {handled} of {open} items, so the list needs about {operations} operations");
+        checked.trial.explanation += ". Later operations were tried on the present state. This does not check whether \
+                                      earlier ones use up what they need, such as a contract's funds";
         if let Some(cost) = &mut checked.cost {
             let surcharges = cost::surcharge(context.block) * U256::from(operations);
             let whole = U256::from(gas) * U256::from(cost::least_fee(context.block)) + surcharges;
@@ -136,7 +176,8 @@ fn add_operation(
         checked.trial.explanation += ". The other events follow in further operations";
     }
     if let Some(first) = evaluated.later.first().filter(|_| !evaluated.skips_failures) {
-        let stops = Code::Reverts.warning(format!("the run would stop and wait at {}", first.in_words(known)));
+        let run = run_name(evaluated.has_begun);
+        let stops = Code::Reverts.warning(format!("{run} would stop and wait at {}", first.in_words(known)));
         let remedy = "`on_failure = \"skip\"` lets the others continue";
         checked.warnings.push(stops.with("key", first.key.clone()).remedy(Join::Semicolon, remedy));
     }
@@ -177,9 +218,27 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
     // The dry run of atomic calls has more details about a revert.
     if evaluated.is_divisible || checked.trial.works != Some(false) {
         checked.trial.works = Some(false);
-        checked.trial.explanation = in_words(refusal, known);
+        checked.trial.explanation = of_run(refusal, evaluated.has_begun, evaluated.skips_failures, known);
     }
     checked.trial.explanation.extend(advice.map(|advice| format!(". {advice}")));
+}
+
+/// As [`in_words`], with the item at which the run waits.
+fn of_run(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Decoder) -> String {
+    let (key, cause) = match refusal {
+        Refusal::At { key, cause } if !key.is_opening() => (key.to_string(), &**cause),
+        other => return in_words(other, known),
+    };
+    let is_own = matches!(cause, Refusal::Reverts { .. } | Refusal::ReturnsFalse { .. });
+    let remedy = match (is_own, skips_failures) {
+        (false, _) => "",
+        (true, true) => ". It is skipped only once another open item works",
+        (true, false) => {
+            ". An item is skipped only with `on_failure = \"skip\"`, and only if the other items do not fail likewise"
+        }
+    };
+    let waits = if has_begun { "waits" } else { "would wait" };
+    format!("{} {waits} at {key:?}: {}{remedy}", run_name(has_begun), in_words(cause, known))
 }
 
 pub(crate) fn in_words(refusal: &Refusal, known: &Decoder) -> String {
@@ -187,15 +246,30 @@ pub(crate) fn in_words(refusal: &Refusal, known: &Decoder) -> String {
         Refusal::Reverts { data, .. } if !data.is_empty() => format!("a call reverts: {}", known.revert(data)),
         Refusal::Validation { .. } => format!("the account's validation refuses the operation: {refusal}"),
         Refusal::Policy(breach) => policy_check::in_words(breach, known),
-        Refusal::At { key, cause } if !key.is_opening() => {
-            let is_own = matches!(**cause, Refusal::Reverts { .. } | Refusal::ReturnsFalse { .. });
-            let remedy = if is_own {
-                ". An item is skipped only with `on_failure = \"skip\"`, and only if the other items do not fail likewise"
-            } else {
-                ""
-            };
-            format!("the run waits at {:?}: {}{remedy}", key.to_string(), in_words(cause, known))
-        }
         other => other.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_evaluator::internal::Key;
+
+    use super::*;
+
+    fn words(has_begun: bool, skips_failures: bool) -> String {
+        let cause = Box::new(Refusal::ReturnsFalse { token: Address::ZERO });
+        of_run(&Refusal::At { key: Key::new("a"), cause }, has_begun, skips_failures, &Decoder::standard())
+    }
+
+    #[test]
+    fn only_a_run_that_has_begun_waits() {
+        assert!(words(true, false).starts_with("the run waits at \"a\""));
+        assert!(words(false, false).starts_with("the next run would wait at \"a\""));
+    }
+
+    #[test]
+    fn skipping_is_advised_only_if_it_is_off() {
+        assert!(words(true, false).contains("on_failure"));
+        assert!(!words(true, true).contains("on_failure"));
     }
 }
