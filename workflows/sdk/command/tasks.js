@@ -8,7 +8,7 @@ import { confirm, entry, show, showJson } from "./terminal.js";
 
 /** @import { Address, Client } from "viem" */
 /** @typedef {{ key: string | null, dryRun: boolean, yes: boolean, json: boolean }} Sending */
-/** @typedef {{ command: string, subcommand?: string, sending: Sending, id: number, account?: Address, all: boolean, json: boolean, beside: boolean, endGrants: boolean, until?: string, salt: number, amount: string, tokens: Address[] }} Options */
+/** @typedef {{ command: string, subcommand?: string, sending: Sending, id: number, account?: Address, all: boolean, json: boolean, beside: boolean, endGrants: boolean, keepGrants: boolean, to?: Address, until?: string, salt: number, amount: string, tokens: Address[] }} Options */
 /** @typedef {{ options: Options, network: actions.Network, urls: string[], account: Address | null, plan: actions.Plan, tried: actions.Diagnostic[], sessionKey: Address }} Task */
 
 /** @param {Task} task */
@@ -38,7 +38,7 @@ const PLANS = {
   revoke: (client, task) => actions.prepareRevoke(client, { network: task.network, account: accountOf(task), endGrants: task.options.endGrants }),
   new: (client, { network, options }) => actions.prepareAccount(client, { network, owner: (client.account ?? ownerOf(options.sending.key)).address, salt: options.salt }),
   topUp: (client, task) => actions.prepareDeposit(client, { network: task.network, account: accountOf(task), amount: task.options.amount }),
-  close: (client, task) => actions.prepareClose(client, { network: task.network, account: accountOf(task), tokens: task.options.tokens }),
+  close: (client, task) => actions.prepareClose(client, { network: task.network, account: accountOf(task), tokens: task.options.tokens, to: task.options.to ?? undefined, endGrants: !task.options.keepGrants }),
 };
 
 /** @param {Client} client @param {Task} task @param {actions.Plan} plan @returns {Promise<actions.Sent>} */

@@ -90,7 +90,7 @@ pub(super) struct Change {
 }
 
 #[derive(Subcommand, Serialize)]
-#[serde(tag = "command", rename_all = "camelCase")]
+#[serde(tag = "command", rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub(super) enum Action {
     /// Show an account's workflows, and what prevents them from running
     #[command(visible_alias = "list")]
@@ -164,7 +164,7 @@ pub(super) enum Action {
 }
 
 #[derive(Subcommand, Serialize)]
-#[serde(tag = "subcommand", rename_all = "camelCase")]
+#[serde(tag = "subcommand", rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub(super) enum AccountAction {
     /// Create the smart account of a key
     New {
@@ -189,6 +189,12 @@ pub(super) enum AccountAction {
     },
     /// Stop everything, and return the account's ether, deposit and tokens to its owner
     Close {
+        /// The recipient. Default: the account's owner
+        #[arg(long, value_name = "ADDRESS")]
+        to: Option<String>,
+        /// Leave the owner's grants to this account open
+        #[arg(long)]
+        keep_grants: bool,
         /// Also return this token, which no workflow names. Repeatable
         #[arg(long = "token", value_name = "ADDRESS")]
         tokens: Vec<String>,

@@ -123,9 +123,9 @@ fn payments(calls: &[Call], units: &Units) -> Vec<Value> {
     described.collect()
 }
 
-fn grant(GrantStatus { state, wallet, token, left, grant, .. }: &GrantStatus) -> Value {
+fn grant(GrantStatus { state, wallet, token, left, grant, in_words, .. }: &GrantStatus) -> Value {
     json!({
         "state": state, "wallet": wallet, "token": token, "left": Amount(*left), "allowance": Amount(grant.allowance),
-        "periodSeconds": grant.period_seconds,
+        "periodSeconds": grant.period_seconds, "text": in_words,
     })
 }

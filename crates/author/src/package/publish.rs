@@ -115,6 +115,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let text = sentence::grant(&own, &known.units);
         planned.grants.push(OpenGrant { grant: own, workflows: Vec::from_iter(plan.published), text }.to_json());
     }
+    warnings.extend(checks::shared_grant(manifest, &plan, &grants));
     warnings.extend(planned.add_grants(&checks::other_grants(manifest, &plan, grants), end_grants));
     warnings.extend(unread);
     Ok(Planned { id: plan.published, details: json!({ "firstRun": first_run.at }), ..planned }.with_warnings(warnings))

@@ -121,6 +121,16 @@ pub(crate) fn other_grants(manifest: &Manifest, plan: &Plan, mut grants: Vec<Ope
     grants
 }
 
+/// Reports other workflows that draw on the manifest's grant after the plan.
+pub(crate) fn shared_grant(manifest: &Manifest, plan: &Plan, grants: &[OpenGrant]) -> Option<Diagnostic> {
+    let own = manifest.granted()?.hash();
+    let shared = grants.iter().find(|open| open.grant.hash() == own)?;
+    let is_version = |id: u64| plan.published == Some(id) || plan.replaced.iter().any(|old| old.id == id);
+    let other = shared.workflows.iter().find(|id| !is_version(**id))?;
+    let message = format!("workflow {other} uses the same grant, and together they can take only {}", shared.text);
+    Some(Code::GrantTooSmall.warning(message).remedy(Join::Colon, "request a grant for each workflow"))
+}
+
 /// Reports that it and its earlier versions have already executed `count` times.
 async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decoder) -> Option<Diagnostic> {
     let status = first_run::planned_status(network, plan, found, known).await?;

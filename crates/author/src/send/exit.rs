@@ -251,7 +251,7 @@ impl Exit {
         funds.extend(
             (!self.deposit.is_zero()).then(|| format!("the gas deposit of about {}", Amount(self.deposit).rounded())),
         );
-        sentences.extend((!funds.is_empty()).then(|| format!("{} gets {}.", self.to, funds.join(", and "))));
+        sentences.extend((!funds.is_empty()).then(|| format!("{} gets {}.", self.to, funds.join(" and "))));
         sentences.extend(self.keeps_funds.then(|| "The wallet keeps its ether and tokens.".to_owned()));
         sentences
     }

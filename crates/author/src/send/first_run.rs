@@ -14,6 +14,8 @@ use crate::model::units::date;
 use crate::send::onchain::OnChain;
 use crate::send::plan::{Inputs, Plan};
 
+const AFTER_GRANT: &str = "needs a new permission from the wallet, because this one ends before it";
+
 #[derive(Debug)]
 pub(crate) struct FirstRun {
     /// In Unix seconds, if the clock alone decides it.
@@ -37,7 +39,12 @@ impl FirstRun {
             Some(Opening::Paused(Some(end))) => end,
             _ => 0,
         };
-        let ready = now.max(resumes).max(grant_ready(network, plan).await.unwrap_or_default());
+        let grant = grant_status(network, plan).await;
+        let ready = now.max(resumes).max(grant.as_ref().and_then(|grant| grant_ready(grant, now)).unwrap_or_default());
+        let outlives_grant = |time: u64| grant.as_ref().is_some_and(|grant| has_ended(grant, time));
+        if outlives_grant(ready) {
+            return undated(AFTER_GRANT);
+        }
         let mut workflow = status.found.for_operators();
         if plan.publishes.is_some() {
             workflow.published_at = now;
@@ -60,18 +67,29 @@ impl FirstRun {
         let Some((_, start)) = next.first() else { return undated("is not due in the foreseeable future") };
         let dates = status.found.due_dates();
         let at = dates.seconds(start.timestamp().max(ready.try_into().unwrap_or(i64::MAX)));
+        if outlives_grant(at) {
+            return undated(AFTER_GRANT);
+        }
         Self { at: Some(at), text: format!("is due at {}{cause}", dates.in_words(at.cast_signed())) }
     }
 }
 
-/// When the grant can pay for a run, if it cannot now.
-async fn grant_ready(network: &Network, plan: &Plan) -> Option<u64> {
+async fn grant_status(network: &Network, plan: &Plan) -> Option<GrantStatus> {
     let redeemed = grant::in_arguments(&plan.wanted.workflow).or_else(|| grant::in_steps(&plan.wanted.code))?;
-    let status = GrantStatus::read(&network.rpc, network.block.hash, redeemed).await.ok()?;
+    GrantStatus::read(&network.rpc, network.block.hash, redeemed).await.ok()
+}
+
+/// When the grant can pay for a run, if it cannot now.
+fn grant_ready(status: &GrantStatus, now: u64) -> Option<u64> {
     match status.state {
-        GrantState::Exhausted => status.grant.renewal(network.block.timestamp),
+        GrantState::Exhausted => status.grant.renewal(now),
         _ => Some(status.grant.start()),
     }
+}
+
+fn has_ended(status: &GrantStatus, time: u64) -> bool {
+    let is_expired = status.grant.expiry().is_some_and(|end| end <= time);
+    is_expired || matches!(status.state, GrantState::Revoked | GrantState::Expired | GrantState::Spent)
 }
 
 /// The planned workflow with the executions that it inherits, and without its session.

@@ -122,6 +122,7 @@ impl Prepared {
         let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
         warnings.extend(compared);
         let (grants, unread) = open_grants::or_warning(&network, plan.wanted.account).await;
+        warnings.extend(checks::shared_grant(manifest, &plan, &grants));
         let others = checks::other_grants(manifest, &plan, grants);
         warnings.extend(others.iter().map(|other| other.warning(&network.flags)).chain(unread));
         plan.first_run = Some(FirstRun::of(inputs, &plan).await);

@@ -173,7 +173,9 @@ pub(crate) async fn shortfall(
             Some(token) => rpc.call(*token, &balanceOfCall { account }, block).await.ok(),
             None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.ok(),
         };
-        let granted = grant.filter(|grant| grant.token == *token).map(|grant| grant.per_run);
+        // Without an amount per run, the script chooses how much to take.
+        let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
+        let granted = grant.filter(|grant| grant.token == *token).map(available);
         let for_gas = if token.is_none() { for_gas } else { U256::ZERO };
         let after = if for_gas.is_zero() || has == Some(U256::ZERO) { "" } else { " after paying for gas" };
         let has = has.map(|has| has.saturating_sub(for_gas));
