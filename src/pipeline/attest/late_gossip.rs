@@ -113,17 +113,26 @@ impl Reveal {
         Ok(())
     }
 
-    /// Sends all at once, so that an operator that accepts a vote without answering does not delay the others.
+    /// Sends many at once, so that an operator that accepts a vote without answering does not delay the others.
+    ///
+    /// Votes on parts come last, because a collector takes the first vote that arrives for the one on the whole batch.
     async fn handle_votes(&self, past: &[(Arc<Ballot>, bool)], over: &HashSet<B256>) {
-        let each = past.iter().map(|(ballot, handled)| async move {
-            if is_finished(ballot, over) {
-                self.stats.certified(ballot.slot, ballot.id);
-            } else if *handled || !self.publish_vote(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
-                return;
-            }
-            self.sent.seen_to(ballot);
-        });
-        join_all(each).await;
+        let mut batches = HashSet::new();
+        let (whole, parts): (Vec<_>, Vec<_>) = past
+            .iter()
+            .partition(|(ballot, _)| batches.insert(ballot.id) || !ballot.verdicts.0.contains(&Verdict::Abstain));
+        for votes in [whole, parts] {
+            join_all(votes.into_iter().map(|(ballot, handled)| self.handle_vote(ballot, *handled, over))).await;
+        }
+    }
+
+    async fn handle_vote(&self, ballot: &Arc<Ballot>, is_handled: bool, over: &HashSet<B256>) {
+        if is_finished(ballot, over) {
+            self.stats.certified(ballot.slot, ballot.id);
+        } else if is_handled || !self.publish_vote(ballot).instrument(spans::batch(ballot.slot, ballot.id)).await {
+            return;
+        }
+        self.sent.seen_to(ballot);
     }
 
     /// The operations that are finished on the chain.
@@ -357,6 +366,22 @@ mod tests {
         let seeing = std::pin::pin!(reveal.handle_votes(&votes, &over));
         assert!(futures::poll!(seeing).is_pending(), "the votes wait for the nodes' answers");
         assert_eq!(mute.0.lock().unwrap().len(), 4);
+        stop.cancel();
+    }
+
+    #[tokio::test]
+    async fn a_vote_on_a_part_waits_until_the_whole_vote_is_delivered() {
+        let mute = Arc::new(Peers::default());
+        let stop = CancellationToken::new();
+        let reveal = reveal(mute.clone(), &stop);
+        let votes = [(1, Verdict::Approve), (2, Verdict::Abstain)].map(|(byte, second)| {
+            let plain = Arc::into_inner(ballot(7, vec![1])).unwrap();
+            let verdicts = VerdictVector(vec![Verdict::Approve, second]);
+            (Arc::new(Ballot { verdicts, hashes: Arc::from([B256::ZERO; 2]), bytes: vec![byte], ..plain }), false)
+        });
+        let over = HashSet::new();
+        assert!(futures::poll!(std::pin::pin!(reveal.handle_votes(&votes, &over))).is_pending());
+        assert_eq!(*mute.0.lock().unwrap(), [vec![1]]);
         stop.cancel();
     }
 

@@ -77,7 +77,10 @@ impl<'a> Overlapping<'a> {
             last.is_none_or(|last| history.start(*last) + version.interval <= history.start(due)),
             Reason::Interval,
         )?;
-        let first = last.map_or(self.life.start, |last| last + 1);
+        // Before the fifth edition, the first period's due times count even if they precede the publication.
+        let counts_earlier = history.fifth_in(due).is_none() && version.filters.is_empty();
+        let start = self.life.start.saturating_sub(if counts_earlier { history.period() - 1 } else { 0 });
+        let first = last.map_or(start, |last| last + 1);
         require((first..=due).any(|slot| self.fires(slot).is_ok()), Reason::Served)
     }
 

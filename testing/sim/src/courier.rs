@@ -5,7 +5,7 @@ use axum::body::Body;
 use axum::http::{Request, StatusCode};
 use tower::ServiceExt;
 
-use crate::os::SECOND;
+use crate::os::{self, SECOND};
 use crate::world::{World, with};
 
 impl World {
@@ -24,6 +24,10 @@ impl World {
             let routes = node.deliveries.clone().routes();
             handle.spawn(async move {
                 let Ok(response) = routes.oneshot(request).await;
+                // The process runs to the end of its step, but its machine is already off.
+                if os::power() == 0 {
+                    return;
+                }
                 with(|world| world.checker.note(format_args!("{at} answers a value with {}", response.status())));
                 // The courier may have stopped waiting.
                 answer.send(response.status()).ok();

@@ -280,6 +280,7 @@ impl World {
         }
         self.checker.note(format_args!("all is well from now on"));
         self.link_quality = Default::default();
+        self.halted = [0; 2];
         let goal = Goal { pays_debts: goal.pays_debts && !self.liars_can_block(), ..goal };
         self.source.iter_mut().chain([&mut self.chain]).for_each(|chain| chain.is_steady = goal.pays_debts);
         self.await_recovery(self.slot(), goal);

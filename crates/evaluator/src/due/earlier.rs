@@ -7,7 +7,7 @@
 //! 2. When it is used up, the next range begins where it ended.
 //! 3. A run that takes everything up to its own pin ends the backlog.
 //!
-//! This also applies in the fourth edition, if the network's module logs no cursors.
+//! This also applies in later editions, if the network's module logs no cursors.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -56,7 +56,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     async fn unhandled(&self, workflow: &Arc<Workflow>, past: &Past) -> Result<Unhandled, Unknown> {
-        let oldest = self.oldest(workflow, self.network.target_chain, self.slot);
+        let oldest = self.oldest(workflow, past.success, self.network.target_chain, self.slot);
         let is_too_old = |last: &Slot| self.network.schedule().start_seconds(*last) < oldest;
         let given_up = past.parts.last().filter(|last| past.parts.len() >= PARTS || is_too_old(last));
         let (served, parts) = given_up.map_or((past.whole, &past.parts[..]), |last| (Some(*last), &[]));
@@ -70,7 +70,7 @@ impl<H: History> AtSlot<'_, H> {
             let seen = served.map_or(workflow.events_since(), |slot| pins.at(slot));
             self.position_after(
                 pin,
-                self.oldest(workflow, pin.chain_id, first).max(seen).max(if has_start { start } else { 0 }),
+                self.oldest(workflow, served, pin.chain_id, first).max(seen).max(if has_start { start } else { 0 }),
             )
         };
         let start = self.starts(workflow, from).await?;
@@ -91,9 +91,9 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// The time up to which events are too old in a slot. Before the fourth edition, it is in whole hours.
-    fn oldest(&self, workflow: &Workflow, chain: u64, slot: Slot) -> u64 {
+    fn oldest(&self, workflow: &Workflow, success: Option<Slot>, chain: u64, slot: Slot) -> u64 {
         if self.network.edition(slot).rules().cursors {
-            return self.expired_by_lateness(workflow, chain, slot);
+            return self.expired_in(slot, workflow, success, chain);
         }
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours).saturating_mul(HOUR);
         self.network.schedule().start_seconds(slot).saturating_sub(late) / HOUR * HOUR

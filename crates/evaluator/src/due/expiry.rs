@@ -1,5 +1,6 @@
 //! When waiting events expire.
 
+use ditto_protocol::clock::Slot;
 use ditto_workflow::internal::{RunOptions, finality};
 use ditto_workflow::registry::Workflow;
 
@@ -48,15 +49,20 @@ impl<H: History> AtSlot<'_, H> {
     /// The Unix time up to which a chain's events have expired, unless the last success is later.
     #[must_use]
     pub fn expired(&self, workflow: &Workflow, past: &Past, chain: u64) -> u64 {
+        self.expired_in(self.slot, workflow, past.success, chain)
+    }
+
+    /// The same in any slot, given the last success before it.
+    pub(super) fn expired_in(&self, slot: Slot, workflow: &Workflow, success: Option<Slot>, chain: u64) -> u64 {
         let pins = self.history.pin_times(chain);
-        let late = self.expired_by_lateness(workflow, chain, self.slot);
-        if !self.edition.rules().long_waits || !waits_long(workflow) {
+        let late = self.expired_by_lateness(workflow, chain, slot);
+        if !self.network.edition(slot).rules().long_waits || !waits_long(workflow) {
             return late;
         }
-        let longest = pins.at(self.slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + finality(workflow)) / DAY * DAY;
+        let longest = pins.at(slot).saturating_sub(LONGEST_WAIT_DAYS * DAY + finality(workflow)) / DAY * DAY;
         let schedule = self.network.schedule();
         let earlier = workflow.options.as_ref().map_or(0, |options| options.earlier.last);
-        let last_run = past.success.map_or(0, |success| schedule.start_seconds(success)).max(earlier);
+        let last_run = success.map_or(0, |success| schedule.start_seconds(success)).max(earlier);
         let missed = if waits_for_unknown_time(workflow) {
             0
         } else if workflow.is_scheduled() {
@@ -73,7 +79,7 @@ impl<H: History> AtSlot<'_, H> {
     }
 
     /// The same if waiting counts from the event itself, as before the fifth edition.
-    pub(super) fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
+    fn expired_by_lateness(&self, workflow: &Workflow, chain: u64, slot: u64) -> u64 {
         let time = self.history.pin_times(chain).at(slot).saturating_sub(lateness(workflow));
         time / EXPIRY_STEP_SECONDS * EXPIRY_STEP_SECONDS
     }

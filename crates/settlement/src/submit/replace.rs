@@ -1,7 +1,7 @@
 //! Replaces and cancels stuck transactions, and fills gaps among the nonces.
 
 use ditto_runtime::stage::Outcome;
-use ditto_tx::{Call, NodeReply, Submission};
+use ditto_tx::{Call, Fees, NodeReply, Submission};
 
 use super::backlog::Bid;
 use super::{InFlight, Submit, Watch, call, count, pin};
@@ -38,7 +38,11 @@ impl Submit {
             .await
             .ok()
             .map(|fees| fees.within(most_tip, self.config.min_priority_fee_wei));
-        let fees = fees.and_then(|fees| self.fee_rule().replacement(fees, &last, call.gas));
+        let mut fees = fees.and_then(|fees| self.fee_rule().replacement(fees, &last, call.gas));
+        if fees.is_none() && call.cancels && !pin::may_resend(&self.rpc, flight).await {
+            // If endpoints have lost it, nothing else would ever use its nonce.
+            fees = Some(Fees { max: last.max_fee, priority: last.priority_fee });
+        }
         let Some(fees) = fees else {
             tracing::warn!(
                 nonce,

@@ -103,6 +103,8 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         pins,
         set: Arc::new(OperatorSet::new(1, members, B256::ZERO)),
         ranks: vec![0, 1],
+        extension: Duration::ZERO,
+        round_trip: Duration::ZERO,
         own_rank: None,
         own_index: Some(2),
         own_eligibility: ditto_protocol::committee::Eligibility::Attests,

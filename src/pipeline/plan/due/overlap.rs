@@ -47,7 +47,8 @@ impl Occurrences {
             }
             let periods = (0..attempts.max(1)).zip(self.network.periods(workflow.id, slot));
             let spans = periods.map(|(_, period)| Span { first: *period.start(), last: *period.end() });
-            let spans: Vec<Span> = spans.filter(may).collect();
+            let spans = spans.filter(|span| may(span) && !self.precedes_start(workflow, *span, slot));
+            let spans: Vec<Span> = spans.collect();
             let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
             let occurrence = Occurrence { workflow: workflow.id, slot };
             return due.then(|| check(occurrence, spans)).into_iter().collect();
@@ -57,6 +58,15 @@ impl Occurrences {
         let slots = std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts));
         let checks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
         checks.map(|(occurrence, span)| check(occurrence, vec![span])).collect()
+    }
+
+    /// Whether a period's due times all precede the workflow's publication or validity.
+    fn precedes_start(&self, workflow: &Workflow, period: Span, slot: Slot) -> bool {
+        let schedule = self.network.schedule();
+        let lag = self.pace(workflow).pin_lag;
+        let first = (period.first..=period.last).find(|slot| workflow.is_open(*slot, &schedule, lag));
+        let is_due = first.is_some_and(|first| workflow.may_be_due(Span { first, ..period }, &schedule, lag));
+        self.network.edition(slot).rules().prompt_retries && !is_due
     }
 
     async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
