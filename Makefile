@@ -37,6 +37,7 @@ help:
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
 	@echo "make deb      Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades from 0.4, and builds the image"
+	@echo "make release  every test of a release, then its files in target/release-candidate; resumes if interrupted"
 	@echo "make audit    licences, sources and security advisories of dependencies, by deny.toml"
 	@echo "make book     the manual as a web site, in target/book"
 	@echo "make fmt      format the Rust code"
@@ -73,6 +74,7 @@ contracts: setup
 	scripts/abi.sh --check
 
 # The programs against the files of earlier releases, the systemd units, the references and the manual's commands.
+# Also tests the scripts of `make release`.
 .PHONY: files
 files: programs
 	tests/released/check target/debug
@@ -80,6 +82,7 @@ files: programs
 	scripts/metrics.sh --check
 	scripts/references.py --check
 	scripts/docs.py
+	python3 -m unittest discover --quiet --start-directory scripts/release
 
 .PHONY: e2e
 e2e: networks alerts
@@ -204,6 +207,11 @@ deb: setup
 packages-test: setup
 	packaging/test.sh
 	packaging/image.sh
+
+# docs/releasing.md.
+.PHONY: release
+release:
+	@scripts/release/main.py
 
 # Not part of `make test`, because cargo-deny takes minutes to build, and its findings change without a change in this
 # repository.
