@@ -29,7 +29,7 @@ ETHER_FEED = "0x5f4eC3Df9cbd43714FE2740f5E3616155c5b8419"
 MOST_ITEMS = 10_000
 DOLLAR = 10**6
 FEED_DOLLAR = 10**8
-# A job fails after this many slots in which no balance changed: several retries.
+# A job fails after this many slots in which no job's balances changed: several retries.
 PATIENCE_SLOTS = 45
 # A second payment would come with one of the next two retries.
 QUIET_SLOTS = 12
@@ -148,13 +148,16 @@ class Job(ABC):
         balances = token.balances(holders)
         while not is_done(balances):
             now = time.monotonic()
-            if now - changed > PATIENCE_SLOTS * SLOT_SECONDS or now - began > LONGEST_WAIT_SECONDS:
+            # Overloaded operators take cheap runs first, so a list may wait until the stop-losses are done.
+            idle = now - max(began, self.network.last_payment)
+            if idle > PATIENCE_SLOTS * SLOT_SECONDS or now - began > LONGEST_WAIT_SECONDS:
                 break
             self.network.pause(POLL_SECONDS)
             earlier = balances
             balances = token.balances(holders)
             if balances != earlier:
                 changed = time.monotonic()
+                self.network.last_payment = changed
         self.seconds_to_pay += changed - began
         return balances
 

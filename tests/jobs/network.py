@@ -52,6 +52,8 @@ class Network(Processes):
         super().__init__(directory)
         self.binaries = binaries
         self.latency_ms = latency_ms
+        # When any job last saw a balance change, by `time.monotonic`.
+        self.last_payment = 0.0
         self.files = directory / "network"
         self.file = self.files / "network.toml"
         self.operators = [f"operator-{index}" for index in range(operators)]
