@@ -135,7 +135,7 @@ pub mod workflow {
             pub use crate::chain::operator::runs;
         }
         pub mod overdue {
-            pub use crate::chain::recent::time_of;
+            pub use crate::chain::block::time_of;
             pub use crate::trial::missed::Memory;
             pub use crate::trial::overdue::{Look, OverdueCheck, patience};
         }

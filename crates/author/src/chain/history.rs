@@ -18,14 +18,14 @@ use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use futures::lock::Mutex;
 use serde_json::json;
 
-use crate::chain::block::Block;
+use crate::chain::block::{Block, time_of};
 use crate::chain::executions::{self, Ended, Operations};
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::published::{self, Found};
-use crate::chain::{holding, recent, residence};
+use crate::chain::{holding, residence};
 use crate::model::decoder::Decoder;
 
 /// Most requests for one search of logs, if an endpoint does not return them at once.
@@ -127,7 +127,7 @@ impl<'a> Chains<'a> {
 
     /// The time of an event, in Unix seconds.
     pub(crate) async fn time_of(&self, event: &Event) -> Option<u64> {
-        recent::time_of(self.endpoints.get(&event.chain_id)?, event.block_number).await
+        time_of(self.endpoints.get(&event.chain_id)?, event.block_number).await
     }
 
     async fn modules(&self) -> Result<Vec<Address>, Unknown> {
@@ -234,7 +234,7 @@ impl History for Before<'_> {
     }
 
     async fn block_time(&self, pin: Pin, number: u64) -> Result<u64, Unknown> {
-        recent::time_of(self.chains.endpoint(pin.chain_id)?, number).await.ok_or(Unknown)
+        time_of(self.chains.endpoint(pin.chain_id)?, number).await.ok_or(Unknown)
     }
 
     async fn logs(

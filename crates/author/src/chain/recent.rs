@@ -3,11 +3,11 @@
 
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::Log;
-use ditto_chain::{Request, Rpc};
+use ditto_chain::Rpc;
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
-use crate::chain::block::Block;
+use crate::chain::block::time_of;
 use crate::chain::index;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
@@ -51,8 +51,3 @@ pub async fn block(network: &Network, number: u64) -> Option<u64> {
     time_of(&network.rpc, number).await
 }
 
-/// The time of a block, in Unix seconds.
-pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
-    let request = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
-    rpc.ask_for::<Option<Block>>(request).await.ok().flatten().map(|block| block.timestamp)
-}

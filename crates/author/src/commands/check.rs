@@ -11,9 +11,10 @@ use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use serde::Serialize;
 
+use crate::commands::println;
 use crate::model::decoder::Decoder;
 use crate::model::project::{Declared, EDITION, MAX_UPLOAD, Project};
-use crate::model::system::{compile_module_of, now_ms, println};
+use crate::model::system::{compile_module_of, now_ms};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, due, limits, publication, schedule};
 use crate::trial::compile::build;

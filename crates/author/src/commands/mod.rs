@@ -33,6 +33,8 @@ pub(crate) mod stop;
 pub(crate) mod watch;
 pub(crate) mod withdraw;
 
+// For the commands that the npm package shares, where the host prints.
+use anstream::println;
 use clap::Subcommand;
 
 #[derive(Subcommand)]

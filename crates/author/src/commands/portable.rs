@@ -6,6 +6,7 @@
 mod check;
 mod placeholders;
 mod portable_options;
+mod portable_output;
 mod run;
 mod scaffold;
 
@@ -19,6 +20,7 @@ use ditto_evaluator::internal::{Diagnostic, rendered};
 use serde_json::{Value, json};
 
 use self::portable_options::{Command, Publish};
+use self::portable_output::println;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
 use crate::chain::nodes;

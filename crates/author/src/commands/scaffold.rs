@@ -7,9 +7,10 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, GOOD};
 
+use crate::commands::println;
 use crate::commands::placeholders::fill;
 use crate::model::project::MANIFEST;
-use crate::model::system::{self, println};
+use crate::model::system;
 use crate::trial::hazards::written::STAND_IN;
 
 const WORKFLOW: &str = include_str!("template/workflow.ts");

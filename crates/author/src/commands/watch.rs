@@ -27,7 +27,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::recent::time_of;
+use crate::chain::block::time_of;
 use crate::chain::webhook::Webhook;
 use crate::chain::{governance, operator};
 use crate::commands::addresses::address;

@@ -12,7 +12,7 @@ use crate::chain::holding;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At, RpcFlag};
-use crate::chain::recent::time_of;
+use crate::chain::block::time_of;
 use crate::model::due;
 use crate::model::units::date;
 

@@ -12,7 +12,7 @@ use crate::chain::{following, nodes};
 use crate::model::outcome::WithDiagnostics;
 use crate::model::project::Project;
 #[cfg(not(unix))]
-use crate::model::system::println;
+use crate::commands::println;
 use crate::trial::notes::Notes;
 use crate::trial::simulation::{RunOptions, simulate};
 

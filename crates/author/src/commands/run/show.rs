@@ -5,12 +5,12 @@ use chrono::DateTime;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::Value;
 
+use crate::commands::println;
 use crate::chain::holding::Holding;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;
-use crate::model::system::println;
 use crate::model::units::{bytes, counted, grouped};
 use crate::trial::dry_run::DryRun;
 use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict, in_words};

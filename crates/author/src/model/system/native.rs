@@ -5,7 +5,6 @@ use std::io::{Error, Result, Seek, Write};
 use std::path::Path;
 use std::process::Command;
 
-pub(crate) use anstream::println;
 use ditto_protocol::clock::{Clock, SystemClock};
 pub(crate) use ditto_sandbox::compile_module_of;
 

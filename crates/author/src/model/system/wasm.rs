@@ -72,13 +72,3 @@ pub(crate) fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::r
     host(&json!(["compile", code])).unwrap_or_else(|error| refused(error.to_string()))
 }
 
-pub(crate) fn print(line: &str) {
-    // There is nowhere to report that.
-    drop(host::<()>(&json!(["print", line])));
-}
-
-macro_rules! print_line {
-    () => { $crate::model::system::print("") };
-    ($($format:tt)+) => { $crate::model::system::print(&format!($($format)+)) };
-}
-pub(crate) use print_line as println;
