@@ -59,12 +59,12 @@ test("every view shows what is left of a grant, and that it was revoked", async 
     "You create the account …, which … owns.",
     "You deposit 1 ether for the account's gas. Its owner can withdraw what is left.",
     "Pays 4 USD to … as soon as possible, at most every day, 2 times in all.",
-    "The first run is due at ….",
     "Operators may move USD (…) from your wallet to your account …: at most 10 USD every day, until 2096-10-02 07:06:40 UTC.",
     "Operators may send USD (…) to …: at most 4 USD at a time.",
     "The workflow ends after 2 runs.",
     "The account pays for the gas: at most 100 gwei a unit.",
     "This holds until you cancel the workflow.",
+    "The first run is due at ….",
   ]);
   const late = { ...parameters, manifest: paying(account, to, grant, { valid_after: 4_000_000_001 }) };
   expect((await actions.preparePublish(client, late)).warnings.join()).toContain("before the first run");

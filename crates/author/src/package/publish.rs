@@ -105,8 +105,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let (workflow, steps) = (Workflow::new(0, plan.wanted.workflow.clone(), 0), project.declared.as_ref());
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
-        planned.permits.push(format!("The first run {}.", first_run.text));
         planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits())?);
+        planned.permits.push(format!("The first run {}.", first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
         warnings.extend(mistakes?);
