@@ -156,4 +156,3 @@ pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
     let request = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
     rpc.ask_for::<Option<Block>>(request).await.ok().flatten().map(|block| block.timestamp)
 }
-

@@ -2,8 +2,8 @@
 
 use futures::future::join_all;
 
-use crate::chain::network::Network;
 use crate::chain::block::time_of;
+use crate::chain::network::Network;
 
 /// The times between blocks that are tried first, in milliseconds, the longest first.
 const BLOCK_TIMES: [u64; 4] = [12_000, 2_000, 1_000, 200];

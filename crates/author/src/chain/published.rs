@@ -15,10 +15,10 @@ use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
 use ditto_workflow::registry::{Publication, Workflow};
 
+use crate::chain::block::time_of;
 use crate::chain::following::{Following, content};
 use crate::chain::network::Network;
 use crate::chain::recent::{self, MAX_REQUESTS};
-use crate::chain::block::time_of;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{cost, index};
 use crate::model::amount::Amount;

@@ -50,4 +50,3 @@ pub async fn block(network: &Network, number: u64) -> Option<u64> {
     }
     time_of(&network.rpc, number).await
 }
-

@@ -7,8 +7,8 @@ use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, GOOD};
 
-use crate::commands::println;
 use crate::commands::placeholders::fill;
+use crate::commands::println;
 use crate::model::project::MANIFEST;
 use crate::model::system;
 use crate::trial::hazards::written::STAND_IN;

@@ -17,6 +17,7 @@ use serde_json::json;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
+use crate::chain::block::time_of;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::Ended;
 use crate::chain::following::Following;
@@ -27,7 +28,6 @@ use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::block::time_of;
 use crate::chain::webhook::Webhook;
 use crate::chain::{governance, operator};
 use crate::commands::addresses::address;

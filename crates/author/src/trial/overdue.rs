@@ -7,12 +7,12 @@ use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
 
+use crate::chain::block::time_of;
 use crate::chain::history::Chains;
 use crate::chain::holding;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At, RpcFlag};
-use crate::chain::block::time_of;
 use crate::model::due;
 use crate::model::units::date;
 

@@ -9,10 +9,10 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use crate::chain::{following, nodes};
-use crate::model::outcome::WithDiagnostics;
-use crate::model::project::Project;
 #[cfg(not(unix))]
 use crate::commands::println;
+use crate::model::outcome::WithDiagnostics;
+use crate::model::project::Project;
 use crate::trial::notes::Notes;
 use crate::trial::simulation::{RunOptions, simulate};
 

@@ -5,9 +5,9 @@ use chrono::DateTime;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::Value;
 
-use crate::commands::println;
 use crate::chain::holding::Holding;
 use crate::chain::sponsor::Sponsor;
+use crate::commands::println;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;

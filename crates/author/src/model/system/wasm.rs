@@ -71,4 +71,3 @@ pub(crate) fn compile_module_of(_: Edition, code: &str, brackets: u32) -> std::r
     }
     host(&json!(["compile", code])).unwrap_or_else(|error| refused(error.to_string()))
 }
-
