@@ -366,7 +366,7 @@ impl Endpoint {
         self.meters.count(self.chain, &asked);
         match &outcome {
             Ok(_) => {
-                self.round_trips.record(began.elapsed());
+                self.round_trips.record(began.elapsed(), Instant::now());
                 self.answered();
             }
             Err(fault) => self.fault(fault),

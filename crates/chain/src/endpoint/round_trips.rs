@@ -1,28 +1,55 @@
 //! Measures an endpoint's distance.
 
-use std::collections::VecDeque;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 
-/// Enough answers to include a poll for the head, which costs a node almost nothing.
-const SAMPLES: usize = 16;
+/// Long enough to include an answer that did not queue at a busy node. Two periods are kept.
+const PERIOD: Duration = Duration::from_secs(5);
 
-/// The durations of the last answers.
+/// The shortest durations of recent answers.
 #[derive(Debug, Default)]
-pub(super) struct RoundTrips(Mutex<VecDeque<Duration>>);
+pub(super) struct RoundTrips(Mutex<Option<Minima>>);
+
+#[derive(Clone, Copy, Debug)]
+struct Minima {
+    /// The start of the current period.
+    since: Instant,
+    current: Duration,
+    previous: Duration,
+}
 
 impl RoundTrips {
-    pub(super) fn record(&self, duration: Duration) {
-        let mut samples = self.0.lock();
-        if samples.len() == SAMPLES {
-            samples.pop_front();
-        }
-        samples.push_back(duration);
+    pub(super) fn record(&self, duration: Duration, now: Instant) {
+        let mut minima = self.0.lock();
+        *minima = Some(match *minima {
+            Some(last) if now < last.since + PERIOD => Minima { current: last.current.min(duration), ..last },
+            last => Minima { since: now, current: duration, previous: last.map_or(duration, |last| last.current) },
+        });
     }
 
-    /// The minimum, so that slow calls do not count as distance. Zero before the first answer.
+    /// The minimum, so that slow calls and queues do not count as distance. Zero before the first answer.
     pub(super) fn shortest(&self) -> Duration {
-        self.0.lock().iter().min().copied().unwrap_or_default()
+        self.0.lock().map_or(Duration::ZERO, |minima| minima.current.min(minima.previous))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_burst_of_slow_answers_is_not_distance_but_lasting_ones_are() {
+        let near = Duration::from_millis(2);
+        let far = Duration::from_millis(300);
+        let start = Instant::now();
+        let round_trips = RoundTrips::default();
+        round_trips.record(near, start);
+        for _ in 0..1_000 {
+            round_trips.record(far, start + PERIOD);
+        }
+        assert_eq!(round_trips.shortest(), near);
+        round_trips.record(far, start + 2 * PERIOD);
+        assert_eq!(round_trips.shortest(), far);
     }
 }
