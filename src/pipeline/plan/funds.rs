@@ -70,6 +70,14 @@ pub(super) async fn short(
     funds.into_iter().filter(|(_, funds)| *funds < least_prefund(context)).map(|(payer, _)| payer).collect()
 }
 
+/// Whether a payer is known to have the funds for an operation, or funds do not matter.
+pub(super) async fn can_pay(node: &Batcher, contracts: ContractsConfig, payer: Payer, context: &SlotContext) -> bool {
+    let Some(funds) = read(node, contracts, [payer].into(), context).await else {
+        return !context.edition.rules().checks_funds;
+    };
+    funds.get(&payer).is_some_and(|funds| *funds >= least_prefund(context))
+}
+
 /// The payers' funds at the pin; `None` if they do not matter, or cannot be read.
 async fn read(
     node: &Batcher,

@@ -14,21 +14,23 @@ use crate::load::sponsors::{Need, is_refusal};
 use crate::pipeline::messages::SlotContext;
 
 impl Plan {
-    /// Whether a due run has a payer that is worth running it for. An endpoint's failure does not count against it.
+    /// Whether a due run has a payer that is worth running it for.
+    /// An endpoint's failure counts against it only if its paymaster has refused.
     pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> bool {
         let (workflow, runs) = (&due.workflow, due.evidence.is_ok() && !due.in_flight);
         let Some(paymaster) = workflow.paymaster(context.edition).filter(|_| runs) else { return true };
+        let need = context.sponsors.need(workflow.id, context.slot);
         // Boxed, so that the checks of other workflows stay small.
         let asking = Box::pin(async {
-            let has_consent = match context.sponsors.need(workflow.id, context.slot) {
+            let has_consent = match need {
                 Need::Nothing => true,
                 Need::Trial => self.ask(paymaster, due, context).await.unwrap_or(true),
                 Need::Funds => false,
             };
             let account = Payer::Account(workflow.account);
-            has_consent || funds::short(&self.target, self.contracts, [account].into(), context).await.is_empty()
+            has_consent || funds::can_pay(&self.target, self.contracts, account, context).await
         });
-        context.end.within(asking).await.unwrap_or(true)
+        context.end.within(asking).await.unwrap_or(need != Need::Funds)
     }
 
     /// Tries an operation without calls, and returns whether the script should run.
@@ -53,6 +55,10 @@ impl Plan {
             context.sponsors.accepted(workflow.id, false);
             return Ok(true);
         };
+        if standing.session.validAfter.to::<u64>() > context.head.timestamp {
+            // A paused run never reaches the paymaster, so it would only start the back-off.
+            return Ok(false);
+        }
         let is_refusal = is_refusal(&data);
         if is_refusal != Some(false) {
             // A paymaster may accept only certain calls, so one run shows it those.
