@@ -107,3 +107,34 @@ fn the_schemas_accept_the_examples_and_refuse_mistakes() {
         assert!(problem("workflow", mistake).is_some(), "{mistake}");
     }
 }
+
+#[test]
+fn the_manifests_schema_checks_events_conditions_and_steps() {
+    let address = "0x1111111111111111111111111111111111111111";
+    let manifest = format!(
+        "[[triggers]]
+         event = {{ signature = 'Paid(uint8 indexed id)', contractAddress = '{address}', chainId = 1, filter.id = 7 }}
+         [[triggers]]
+         onchain.target = '{address}'
+         onchain.abi = 'price() returns (uint256)'
+         onchain.chainId = '10'
+         onchain.onchainCondition = {{ condition = 'less_than', value = '2000' }}
+         [[steps]]
+         target = '{address}'
+         abi = 'sell(uint256)'
+         args = [5]
+         type = 'contract'"
+    );
+    assert_eq!(problem("workflow", &manifest), None);
+    for (right, wrong) in [
+        ("filter", "filters"),
+        ("chainId = 1", "chainId = 'base'"),
+        (address, "0x1111"),
+        ("onchain.target", "onchain.to"),
+        ("less_than", "below"),
+        ("args = [5]", "args = 5"),
+        ("args", "arguments"),
+    ] {
+        assert!(problem("workflow", &manifest.replace(right, wrong)).is_some(), "{wrong}");
+    }
+}

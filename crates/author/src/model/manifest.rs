@@ -19,6 +19,7 @@ use ditto_workflow::state::Store;
 use serde::{Deserialize, Serialize};
 
 use crate::model::amount::Amount;
+use crate::model::document::schema;
 use crate::model::document::signature::{self, Structs};
 use crate::model::grant::{Grant, GrantTable};
 use crate::model::payments::PaymentsTable;
@@ -38,6 +39,7 @@ pub struct Manifest {
     /// Instead of TypeScript: the calls to make whenever the workflow is due, each `{ target, abi, args, value }`
     /// as in Ditto's workflow documents.
     #[serde(default)]
+    #[schemars(schema_with = "schema::steps")]
     pub steps: Vec<serde_json::Value>,
     /// Instead of TypeScript: a CSV file with the payments to make whenever the workflow is due.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -198,9 +200,11 @@ pub struct TriggerTable {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub feed: Option<String>,
     /// A log of a contract: `signature`, `contractAddress`, `chainId`, `filter`.
+    #[schemars(schema_with = "schema::event")]
     pub event: Option<serde_json::Value>,
     /// A condition on the result of a view function: `target`, `abi`, `args`, `chainId`, `result`,
     /// `onchainCondition`.
+    #[schemars(schema_with = "schema::condition")]
     pub onchain: Option<serde_json::Value>,
     /// Only with `onchain`: after a success, the condition must become false before it fires again.
     #[serde(skip_serializing_if = "Option::is_none")]

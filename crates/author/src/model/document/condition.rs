@@ -13,7 +13,7 @@ use crate::model::document::field::{Field, ImportError};
 use crate::model::document::{Options, jobs, readable, values};
 
 /// Names of the comparisons, indexed by the numbers that older documents write.
-const NAMES: [(&str, Comparison); 7] = [
+pub(super) const NAMES: [(&str, Comparison); 7] = [
     ("EQUAL", Comparison::Equal),
     ("GREATER_THAN", Comparison::GreaterThan),
     ("LESS_THAN", Comparison::LessThan),

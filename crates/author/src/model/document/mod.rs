@@ -15,6 +15,7 @@ mod field;
 mod forms;
 mod jobs;
 mod schedule;
+pub(crate) mod schema;
 pub(crate) mod signature;
 mod values;
 
