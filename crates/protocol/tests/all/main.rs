@@ -4,5 +4,6 @@
 mod batch_size;
 mod certificate;
 mod dependencies;
+mod specification;
 mod vectors;
 mod wire;
