@@ -18,6 +18,11 @@ scripts/pack.sh >/dev/null
 # The allocator's C code and the bill of materials would otherwise contain the time of the build.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0)
 export SOURCE_DATE_EPOCH
+# For `--version`. Other builds leave it unset, so that a new commit compiles nothing.
+if commit=$(git describe --always --dirty --abbrev=12 --exclude '*' 2>/dev/null); then
+  package_id=$(cargo pkgid --locked --package ditto-operator)
+  export VERSION_WITH_COMMIT="${package_id##*[@#]} ($commit)"
+fi
 # Generated sources and dependencies are compiled by absolute paths, which panic messages and assertions contain.
 cargo_home=${CARGO_HOME:-$HOME/.cargo}
 export CARGO_ENCODED_RUSTFLAGS="--remap-path-prefix=$PWD=."$'\x1f'"--remap-path-prefix=$cargo_home=cargo"

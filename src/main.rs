@@ -32,7 +32,8 @@ static ALLOCATOR: HostAllocator<MiMalloc> = HostAllocator(MiMalloc);
 
 /// Operator of the Ditto network
 #[derive(Parser)]
-#[command(version, about, max_term_width = 100)]
+#[command(about, max_term_width = 100)]
+#[command(version = option_env!("VERSION_WITH_COMMIT").unwrap_or(env!("CARGO_PKG_VERSION")))]
 struct Cli {
     #[command(subcommand)]
     command: Command,

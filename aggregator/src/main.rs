@@ -32,7 +32,8 @@ use tokio_util::sync::CancellationToken;
 
 /// The stand-alone aggregator of a Ditto network.
 #[derive(Parser)]
-#[command(name = "ditto-aggregator", version, about)]
+#[command(name = "ditto-aggregator", about)]
+#[command(version = option_env!("VERSION_WITH_COMMIT").unwrap_or(env!("CARGO_PKG_VERSION")))]
 struct Cli {
     #[command(subcommand)]
     command: Command,

@@ -10,7 +10,8 @@ use ditto_network::units::{parse_address, parse_amount};
 use ditto_protocol::internal::CHAINS;
 
 #[derive(Parser)]
-#[command(name = "ditto-network", version, about)]
+#[command(name = "ditto-network", about)]
+#[command(version = option_env!("VERSION_WITH_COMMIT").unwrap_or(env!("CARGO_PKG_VERSION")))]
 pub struct Cli {
     #[command(subcommand)]
     pub command: Command,
