@@ -22,6 +22,7 @@ use crate::safe::Safe;
 
 const GUIDE: &str = include_str!("../../../docs/founders-guide.md");
 const REHEARSAL: &str = include_str!("../../../docs/rehearsal.md");
+const README: &str = include_str!("../../../README.md");
 
 /// A participant's shell.
 #[derive(Clone)]
@@ -60,6 +61,16 @@ impl<'a> Shell<'a> {
         self.run("sed -i 's/^cron = .*/every = 1/; s/^amount = .*/amount = \"1\"/' hello*/workflow.toml");
         self.run(publish);
         account
+    }
+
+    /// Runs the README's first commands for the account that [`Self::publish`] created.
+    fn publish_as_in_readme(&mut self) {
+        self.run("cp nodes/operator.toml .");
+        self.set("KEY_FILE", self.founder.path("founder.json").display());
+        self.run(blocks(README)[0]);
+        let listed = self.run("ditto-operator workflow list --network operator.toml --account $ACCOUNT --json");
+        let listed: Value = serde_json::from_str(&listed).unwrap();
+        assert_eq!(listed["workflows"].as_array().unwrap().len(), 2, "{listed}");
     }
 
     fn set(&mut self, name: &'static str, value: impl ToString) {
@@ -298,6 +309,7 @@ fn execute_in_six_commands(founder: &Founder, settling_seconds: u64) -> (Transac
     let aggregator = ditto_network::spec_file::load(&founder.path("network.toml")).unwrap().network.aggregator;
     let log = await_execution(&founder.chain, &mut nodes, account, aggregator);
     shell.run("ditto-network check --file network.toml");
+    shell.publish_as_in_readme();
     let receipt: TransactionReceipt = founder.chain.request("eth_getTransactionReceipt", json!([log.transaction_hash]));
     let paid: u128 = UserOperationEvent::decode_log_data(log.data()).unwrap().actualGasCost.to();
     let surplus = paid.checked_sub(u128::from(receipt.gas_used) * receipt.effective_gas_price);
