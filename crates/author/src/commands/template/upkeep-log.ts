@@ -10,8 +10,6 @@ const abi = parseAbi([
   "function checkLog(Log log, bytes checkData) returns (bool upkeepNeeded, bytes performData)",
   "function performUpkeep(bytes performData)",
 ]);
-/** Blocks whose time is read; a run may read 64 times. */
-const BLOCKS = 60;
 
 interface Args {
   chainId: number;
@@ -24,10 +22,10 @@ export default defineWorkflow<Args>({
     const { chainId, upkeep, checkData } = ctx.args;
     const chain = ctx.chain(chainId);
 
-    // After a long pause there may be logs of more blocks than can be read: the time of the last one that was stands for theirs.
-    const numbers = [...new Set(ctx.events.map((event) => event.blockNumber))].slice(0, BLOCKS);
+    // If these are too many reads, the network runs the script again with fewer logs.
+    const numbers = [...new Set(ctx.events.map((event) => event.blockNumber))];
     const blocks = await Promise.all(numbers.map((blockNumber) => chain.getBlock({ blockNumber })));
-    const timeOf = (event: Event) => (blocks.find((block) => block.number === event.blockNumber) ?? blocks.at(-1))?.timestamp ?? 0n;
+    const timeOf = (event: Event) => blocks[numbers.indexOf(event.blockNumber)]!.timestamp;
 
     const answers = await chain.multicall({
       contracts: ctx.events.map((event) => ({
@@ -50,7 +48,7 @@ export default defineWorkflow<Args>({
       })),
     });
     const items = answers.flatMap((answer, index) => {
-      // A log that the contract cannot read keeps the others from nothing.
+      // A log on which `checkLog` reverts needs no upkeep.
       if (answer.status === "failure") {
         ctx.log(`checkLog: ${answer.error.message}`);
         return [];
