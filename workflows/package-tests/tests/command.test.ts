@@ -23,9 +23,13 @@ test("an author creates, tries, publishes and stops a workflow, and closes its a
   const client = await devnet.wallet("command");
   const home = directory({ key: `\uFEFF${keyOf("command")}\r\n`, other: keyOf("other") });
   const key = ["--key", `${home}/key`];
-  const { account } = await json(home, "account", "new", "--network", devnet.file, ...key);
+  const { rpc, contracts } = devnet.tables.chains[devnet.network.chainId];
+  const save = ["network", "--node-url", rpc[0], "--contract-addr", contracts.attestation_center, "--save", "network.toml"];
+  await command(home, ...save);
+  await expect(command(home, ...save)).rejects.toThrow("exists already");
+  const { account } = await json(home, "account", "new", "--network", "network.toml", ...key);
   await client.setBalance({ address: account, value: parseEther("5") });
-  expect(await command(home, "new", "top up", "--network", devnet.file, "--account", account, "--recipient", payee)).toContain("ditto-workflow check");
+  expect(await command(home, "new", "top up", "--network", "network.toml", "--account", account, "--recipient", payee)).toContain("ditto-workflow check");
   const dir = `${home}/top up`;
   writeFileSync(`${dir}/workflow.toml`, readFileSync(`${dir}/workflow.toml`, "utf8").replace('cron = "*/5 * * * *"', "every = 1"));
   expect(await command(dir, "check")).toMatch(/outside the operators' sandbox.*can be published/s);

@@ -5,6 +5,7 @@
 
 mod check;
 mod placeholders;
+mod portable_network;
 mod portable_options;
 mod portable_output;
 mod run;
@@ -19,7 +20,7 @@ use ditto_core::exposed;
 use ditto_evaluator::internal::{Diagnostic, rendered};
 use serde_json::{Value, json};
 
-use self::portable_options::{Command, Publish};
+use self::portable_options::{Action, Command, Publish};
 use self::portable_output::println;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
@@ -62,6 +63,10 @@ async fn act(request: &str) -> anyhow::Result<Value> {
         Command::Check(options) => check::run(&options)?,
         Command::Run(options) => run::run(options).await?,
         Command::Publish(options) => return publish(options).await,
+        Command::Action(Action::Network { save: Some(file), network }) => {
+            portable_network::save(&with_variables(network)?.open().await?, &file)?;
+            true
+        }
         Command::Action(action) => {
             let network = with_variables(action.network().clone())?.open().await?;
             return Ok(task(json!(action), &network, &Description::read(&network).await?));

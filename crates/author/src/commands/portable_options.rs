@@ -157,6 +157,9 @@ pub(super) enum Action {
     Account(AccountAction),
     /// Print the network's description for a dapp, as JSON
     Network {
+        /// Instead, write its settings and the endpoint's URL to this new file, for `--network`
+        #[arg(long, value_name = "FILE")]
+        save: Option<PathBuf>,
         #[command(flatten)]
         #[serde(skip)]
         network: NetworkFlags,
@@ -211,7 +214,7 @@ impl Action {
     pub(super) fn network(&self) -> &NetworkFlags {
         use AccountAction::{Close, New, TopUp};
         match self {
-            Self::Status { network, .. } | Self::Network { network } => network,
+            Self::Status { network, .. } | Self::Network { network, .. } => network,
             Self::Pause { change, .. }
             | Self::Resume { change, .. }
             | Self::Cancel { change, .. }
