@@ -205,6 +205,7 @@ impl Wiring {
                 stats: stats.clone(),
                 checks_pins: Default::default(),
                 assumed_empty: Default::default(),
+                backlog: Default::default(),
             },
             budget: self.budget.clone(),
             simulate,

@@ -93,9 +93,10 @@ impl Opener {
     /// Whether a slot has ended and later ones wait. Planning it would only make those late too.
     pub(super) fn is_behind(&self, slot: Slot) -> bool {
         let target = self.network.target_chain;
-        let later = slot + self.delay(slot).backlog_slots(self.network.slot_seconds);
         let head = self.heads.get(&target).and_then(Heads::latest);
-        self.clock.current() >= Some(later) && head.is_some_and(|head| head.timestamp > self.pin_time(target, later))
+        let has_pin = |later: Slot| head.is_some_and(|head| head.timestamp > self.pin_time(target, later));
+        let most = self.delay(slot).backlog_slots(self.network.slot_seconds);
+        self.backlog.skips(slot, most, |later| self.clock.current() >= Some(later) && has_pin(later))
     }
 
     /// The pin of a chain that is only read, unless the target chain's workflows would have to wait for it.
