@@ -27,6 +27,7 @@ type Answer = Result<Vec<u8>, String>;
 
 impl MockTransport for Endpoint {
     fn answer<'a>(&'a self, _node: &'a Url, body: String) -> BoxFuture<'a, Answer> {
+        tracing::trace!(chain = self.chain, %body, "request");
         let (answer, answered) = oneshot::channel();
         with(|world| world.ask(*self, body, answer));
         Box::pin(async move {

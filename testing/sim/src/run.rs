@@ -21,6 +21,8 @@ use crate::world::{self, Order, World, with};
 
 /// Seconds in which the aggregator learns how the last tasks ended, after no operation can execute any more.
 const SETTLE_SECONDS: u64 = 10;
+/// Further time for that, because an outcome counts only after its confirmations.
+const SETTLE_BLOCKS: u64 = 3;
 /// Seconds between two rings of the bells.
 const RINGS: u64 = 3;
 /// The slots after the last fault, within which the network must act again: two periods in which operators may wait
@@ -62,7 +64,7 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
     let trouble = SECOND * setting.slot_seconds * setting.slots;
     with(|world| plan(world, setting, trouble));
 
-    let mut patience = SETTLE_SECONDS;
+    let mut patience = SETTLE_SECONDS + SETTLE_BLOCKS * setting.block_seconds;
     // The writes until the ledger was last read, and whether all tasks in it had ended.
     let mut ledger: Option<(u64, bool)> = None;
     let mut processes: Vec<Option<Process>> = (0..=setting.operators).map(|_| None).collect();
