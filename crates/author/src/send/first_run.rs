@@ -12,17 +12,9 @@ use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::OnChain;
-use crate::send::plan::{Inputs, Plan};
+use crate::send::plan::{FirstRun, Inputs, Plan};
 
 const AFTER_GRANT: &str = "needs a new permission from the wallet, because this one ends before it";
-
-#[derive(Debug)]
-pub(crate) struct FirstRun {
-    /// In Unix seconds, if the clock alone decides it.
-    pub at: Option<u64>,
-    /// It follows the words "the first run".
-    pub text: String,
-}
 
 impl FirstRun {
     pub(crate) async fn of(Inputs { network, found, known, .. }: Inputs<'_>, plan: &Plan) -> Self {

@@ -18,7 +18,6 @@ use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 use crate::model::units::bytes;
-use crate::send::first_run::FirstRun;
 use crate::send::onchain::{Earlier, OnChain};
 
 /// Validation gas that the default limits leave for an account that pays from its balance.
@@ -36,6 +35,14 @@ pub(crate) struct Choices {
     pub reset_state: bool,
     pub keep_state: bool,
     pub keep_earlier: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct FirstRun {
+    /// In Unix seconds, if the clock alone decides it.
+    pub at: Option<u64>,
+    /// It follows the words "the first run".
+    pub text: String,
 }
 
 /// The inputs of planning.
