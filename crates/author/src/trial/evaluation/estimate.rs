@@ -4,7 +4,10 @@ use ditto_evaluator::internal::Built;
 
 /// The gas of a dry run's `handleOps` that the EntryPoint does not measure, and that `preVerificationGas` pays for.
 /// The job `predictions` compares the result with what accounts pay.
-const UNMEASURED_GAS: u64 = 45_000;
+const UNMEASURED_GAS: u64 = 32_000;
+/// Without a deposit, a dry run creates its storage slot twice: for the prefund and for the refund. Real runs find the
+/// refund of the operation that published them.
+pub(super) const EMPTY_DEPOSIT_GAS: u64 = 37_000;
 /// EntryPoint v0.7 charges this percentage of an operation's unused call gas.
 const PENALTY_PERCENT: u64 = 10;
 

@@ -5,7 +5,7 @@ use ditto_evaluator::internal::{Built, Code, Evaluation, Item, Join, List, Refus
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
-use super::estimate::{Estimate, charged_gas};
+use super::estimate::{EMPTY_DEPOSIT_GAS, Estimate, charged_gas};
 use super::run_limit::RunLimits;
 use super::{Evaluated, plain_calls, run_name};
 use crate::chain::{cost, items};
@@ -154,7 +154,8 @@ fn add_operation(
         let operation = &built.task.op;
         let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
         let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
-        cost.run_wei = U256::from(charged_gas(built) + built.surcharge.of(1)) * fee;
+        let excess = if cost.paymaster.is_none() && cost.deposit_wei.is_zero() { EMPTY_DEPOSIT_GAS } else { 0 };
+        cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.surcharge.of(1)) * fee;
         cost.runs = cost::runs(funds, cost.run_wei, U256::from(operation.gas()) * U256::from(operation.max_fee));
     }
     let Some(part) = &built.trailer.part else { return };
