@@ -137,11 +137,13 @@ class Predictions(Job):
             logs = operation_logs(self.network)
             # The publication is an operation too.
             *_, log = [log for log in logs if int(log["topics"][2], 16) == int(one.account, 16)]
-            is_alone = sum(other["transactionHash"] == log["transactionHash"] for other in logs) == 1
+            # A proposal with several batches has no surcharge, even if one of them has a single operation.
+            others = [int(other["blockNumber"], 16) for other in logs if other["topics"][2] != log["topics"][2]]
+            is_alone = all(abs(number - int(log["blockNumber"], 16)) > 1 for number in others)
             paid = words(log["data"])[2]
             most = int(one.prices["usual_wei"])
             least = most if is_alone else int(one.prices["busy_wei"])
-            print(f"{count} calls paid {paid / most:.0%} of the price shown, {'alone' if is_alone else 'in a shared batch'}")
+            print(f"{count} calls paid {paid / most:.0%} of the price shown, {'alone' if is_alone else 'beside others'}")
             if not least / (1 + PRICE_TOLERANCE) <= paid <= most / (1 - PRICE_TOLERANCE):
                 wrong.append(f"`publish` showed {least} to {most} wei, and it paid {paid}: {one.case}")
         return wrong
