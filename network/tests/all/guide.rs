@@ -66,6 +66,7 @@ impl<'a> Shell<'a> {
     /// Runs the README's first commands for the account that [`Self::publish`] created.
     fn publish_as_in_readme(&mut self) {
         self.run("cp nodes/operator.toml .");
+        self.set("RECIPIENT", Address::repeat_byte(0x78));
         self.set("KEY_FILE", self.founder.path("founder.json").display());
         self.run(blocks(README)[0]);
         let listed = self.run("ditto-operator workflow list --network operator.toml --account $ACCOUNT --json");
