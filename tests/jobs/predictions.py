@@ -113,8 +113,9 @@ class Predictions(Job):
     def run(self) -> None:
         promised = {holder: 1 for one in self.published if all(one.predicted.values()) for holder in one.owed()}
         self.items = len(promised)
-        self.watch(self.token, list(promised), lambda balances: balances == promised)
-        self.expect_no_change(self.token, self.token.balances(list(promised)))
+        # A second read could show less: while anvil mines a block, calls at its parent can see the new state.
+        reached = self.watch(self.token, list(promised), lambda balances: balances == promised)
+        self.expect_no_change(self.token, reached)
         wrong = []
         paid = 0
         for one in self.published:
