@@ -223,6 +223,9 @@ test("a plan names the arguments that the chain fixes", async () => {
   const two = manifestOf({ name: "two", steps, ...policy({}, { allow: [payee, other].map((to) => ({ target: token, call: TRANSFER, where: { to } })) }) });
   const { permits } = await actions.preparePublish(user.client, { network: devnet.network, manifest: two });
   expect(permits.slice(1, 3)).toEqual([expect.stringContaining(`${payee}: at most 4 `), expect.stringContaining(`${other}: at most 7 `)]);
+  const open = manifestOf({ name: "open", steps, ...policy({}, { allow: [{ target: token, call: TRANSFER }], enforce_on_chain: false }) });
+  const unlimited = await actions.preparePublish(user.client, { network: devnet.network, manifest: open });
+  expect(unlimited.permits).toContain(`Operators may send tokens (${token}) to anybody: any amount.`);
 });
 
 test("a call that reverts after its success counts only once the next run is overdue", async () => {

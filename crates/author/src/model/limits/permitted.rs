@@ -128,6 +128,10 @@ fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
         }
         _ => format!("send {token} to {recipients}"),
     };
-    let lead = if limits.is_empty() { "" } else { ": at most " };
+    let lead = match (limits.is_empty(), beneficiary) {
+        (false, _) => ": at most ",
+        (true, Some(_)) => ": any amount",
+        (true, None) => "",
+    };
     format!("Operators may {action}{lead}{}.", limits.join(", and "))
 }
