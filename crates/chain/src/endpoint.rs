@@ -1,5 +1,6 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
+mod fault;
 mod merging;
 mod round_trips;
 mod selection;
@@ -15,6 +16,7 @@ use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
+pub(super) use self::fault::Fault;
 use self::merging::Queue;
 use self::round_trips::RoundTrips;
 pub(super) use self::selection::{batches, next};
@@ -23,6 +25,7 @@ use super::health::{Aside, Health, PauseReason};
 use super::jsonrpc::{self, Refusal, Reply};
 use super::meters::Meters;
 use super::mock_transport::MockTransport;
+use super::obstacle::Obstacle;
 use super::refused::InParts;
 use super::request::is_rate_limit;
 use super::slow::Slow;
@@ -48,62 +51,6 @@ pub(super) const LEFT_OUT: &str = "Until then it is left out: nothing is read fr
 
 /// If a connection is closed on fewer requests than this, the batch size is not the reason.
 const LEAST_GUESSED: usize = 50;
-
-/// Why an endpoint gave no answers.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum Fault {
-    #[error("{0}")]
-    Unreachable(String),
-    /// With a hint, which may be empty.
-    #[error("it answered HTTP {0}{1}")]
-    Status(StatusCode, String),
-    #[error("its answer is not JSON-RPC: {0}")]
-    Garbled(String),
-    #[error("it refused the batch: {0}")]
-    Refused(String),
-    #[error("some requests have no answer, or several")]
-    Incomplete,
-    #[error("its rate limit is reached")]
-    Limited(Option<Duration>),
-    #[error("its answer is too long")]
-    TooLarge,
-    #[error("it is on chain {0}")]
-    WrongChain(u64),
-    #[error("batch cancelled: the endpoint answered newer requests first")]
-    Overtaken,
-    #[error("it does not accept batches of this size")]
-    TooMany,
-}
-
-impl Fault {
-    const KINDS: [&str; 10] = [
-        "unreachable",
-        "status",
-        "garbled",
-        "refused",
-        "incomplete",
-        "limited",
-        "too_large",
-        "wrong_chain",
-        "overtaken",
-        "too_many",
-    ];
-
-    fn kind(&self) -> usize {
-        match self {
-            Self::Unreachable(_) => 0,
-            Self::Status(..) => 1,
-            Self::Garbled(_) => 2,
-            Self::Refused(_) => 3,
-            Self::Incomplete => 4,
-            Self::Limited(_) => 5,
-            Self::TooLarge => 6,
-            Self::WrongChain(_) => 7,
-            Self::Overtaken => 8,
-            Self::TooMany => 9,
-        }
-    }
-}
 
 /// The connection to an endpoint.
 enum Transport {
@@ -131,7 +78,7 @@ pub(super) struct Endpoint {
     paced: Mutex<Option<Instant>>,
     health: Mutex<Health>,
     /// The last fault since the endpoint last answered.
-    trouble: Mutex<Option<String>>,
+    trouble: Mutex<Option<(String, Option<Obstacle>)>>,
     /// Most requests in a batch: the configured number, or less if the endpoint refused that.
     most: AtomicUsize,
     pub(super) slow: Slow,
@@ -246,7 +193,12 @@ impl Endpoint {
     /// Why the endpoint does not answer, with its name; `None` while it does.
     pub(super) fn trouble(&self) -> Option<String> {
         let trouble = self.trouble.lock();
-        trouble.as_ref().map(|trouble| format!("{}: {trouble}", self.name))
+        trouble.as_ref().map(|(trouble, _)| format!("{}: {trouble}", self.name))
+    }
+
+    /// The cause of that, if it is a known one.
+    pub(super) fn obstacle(&self) -> Option<Obstacle> {
+        self.trouble.lock().as_ref()?.1
     }
 
     /// The configured limit of requests in a second, if batches wait for it.
@@ -265,8 +217,8 @@ impl Endpoint {
         !self.false_state.swap(true, Ordering::Relaxed)
     }
 
-    fn note_trouble(&self, trouble: Option<String>) {
-        *self.trouble.lock() = trouble;
+    fn note_trouble(&self, fault: Option<&Fault>) {
+        *self.trouble.lock() = fault.map(|fault| (fault.to_string(), fault.obstacle()));
     }
 
     /// Most requests in a batch.
@@ -433,7 +385,7 @@ impl Endpoint {
             self.meters.up.set(0.0);
         }
         if !matches!(fault, Fault::Overtaken) {
-            self.note_trouble(Some(fault.to_string()));
+            self.note_trouble(Some(fault));
         }
         let was_healthy = self.health().failed(reason, asked, Instant::now());
         // An endpoint on another chain has a message of its own.
@@ -470,7 +422,7 @@ impl Endpoint {
     pub(super) async fn verify_chain_id(&self) -> Result<(), Fault> {
         let was_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         let found = self.chain_id().await.inspect_err(|fault| {
-            if matches!(fault, Fault::Unreachable(_) | Fault::Status(..)) {
+            if matches!(fault, Fault::Unreachable(..) | Fault::Status(..)) {
                 self.meters.up.set(0.0);
             }
         })?;
@@ -541,7 +493,8 @@ impl Endpoint {
         let (status, answer) = match &self.transport {
             Transport::Http(http) => self.post(http, body, requests.len()).await?,
             Transport::Mock(chain) => {
-                (StatusCode::OK, chain.answer(&self.url, body).await.map_err(Fault::Unreachable)?)
+                let answer = chain.answer(&self.url, body).await;
+                (StatusCode::OK, answer.map_err(|cause| Fault::Unreachable(cause, None))?)
             }
         };
         self.meters.bytes.increment(answer.len() as u64);
@@ -554,14 +507,12 @@ impl Endpoint {
             }
             // Some endpoints send JSON-RPC errors with an HTTP status, others only the status.
             Err(Refusal::Garbled(_)) if !status.is_success() => {
-                let is_denied = matches!(status.as_u16(), 401 | 403);
+                let is_denied = fault::is_denied(status);
                 let hint =
                     http::proxy_of(&self.url).or_else(|| is_denied.then(|| "is the key in its URL right?".into()));
                 Err(Fault::Status(status, hint.map(|hint| format!(": {hint}")).unwrap_or_default()))
             }
-            Err(Refusal::Garbled(_)) if answer.trim_ascii_start().starts_with(b"<") => {
-                Err(Fault::Garbled("it is a web page; is the URL complete?".into()))
-            }
+            Err(Refusal::Garbled(_)) if answer.trim_ascii_start().starts_with(b"<") => Err(Fault::WebPage),
             Err(Refusal::Garbled(cause)) => Err(Fault::Garbled(cause.chars().take(200).collect())),
             Err(Refusal::Error(error)) if is_rate_limit(&error) => Err(Fault::Limited(None)),
             Err(Refusal::Error(error)) => {
@@ -581,13 +532,12 @@ impl Endpoint {
         let mut response = match sent.await {
             Ok(response) => response,
             Err(error) => {
-                let cause = http::explain(error);
                 // Older releases of Erigon report a batch that is too large in this way.
-                if requests > LEAST_GUESSED && cause.contains("closed before message completed") {
+                if requests > LEAST_GUESSED && http::root_cause(&error).contains("closed before message completed") {
                     self.lower_batch_limit(requests, None);
                     return Err(Fault::TooMany);
                 }
-                return Err(Fault::Unreachable(cause));
+                return Err(Fault::unreachable(error));
             }
         };
         let status = response.status();
@@ -601,7 +551,7 @@ impl Endpoint {
             return Err(Fault::TooLarge);
         }
         let mut answer = Vec::new();
-        while let Some(chunk) = response.chunk().await.map_err(|error| Fault::Unreachable(http::explain(error)))? {
+        while let Some(chunk) = response.chunk().await.map_err(Fault::unreachable)? {
             if answer.len() + chunk.len() > self.response_bytes {
                 return Err(Fault::TooLarge);
             }

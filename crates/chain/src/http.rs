@@ -6,6 +6,12 @@ use std::time::Duration;
 use alloy::transports::http::reqwest::{self, Client, ClientBuilder, Response, Url, redirect};
 use hyper_util::client::proxy::matcher::Matcher;
 
+use crate::obstacle::Obstacle;
+
+/// Part of rustls's error if a server answers without TLS.
+const NO_TLS: &str = "InvalidContentType";
+/// Part of all its errors about a server's certificate.
+const BAD_CERTIFICATE: &str = "certificate";
 /// Fragments of TLS errors, each with an explanation for operators.
 const CERTIFICATES: [(&str, &str); 5] = [
     (
@@ -82,17 +88,33 @@ fn cause(error: reqwest::Error) -> String {
     if error.is_timeout() {
         return "it did not answer in time (`timeout_ms`)".into();
     }
-    // The error itself says little; its cause says why.
     let error = error.without_url();
-    let cause = std::iter::successors(error.source(), |&error| error.source()).last().map(ToString::to_string);
-    match cause {
-        Some(cause) => in_words(&cause).map_or_else(|| format!("{error}: {cause}"), str::to_owned),
-        None => error.to_string(),
+    match root_cause(&error) {
+        cause if cause.is_empty() => error.to_string(),
+        cause => in_words(&cause).map_or_else(|| format!("{error}: {cause}"), str::to_owned),
+    }
+}
+
+/// The text of the innermost error, which is another library's and has no public type. Empty if there is none.
+pub(super) fn root_cause(error: &reqwest::Error) -> String {
+    let causes = std::iter::successors(error.source(), |&error| error.source());
+    causes.last().map(ToString::to_string).unwrap_or_default()
+}
+
+/// The cause of a failed request, if it is a known one.
+pub(super) fn obstacle(error: &reqwest::Error) -> Option<Obstacle> {
+    let cause = root_cause(error);
+    if error.is_timeout() {
+        Some(Obstacle::Timeout)
+    } else if cause.contains(NO_TLS) {
+        Some(Obstacle::PlainHttp)
+    } else {
+        cause.contains(BAD_CERTIFICATE).then_some(Obstacle::Certificate)
     }
 }
 
 fn in_words(cause: &str) -> Option<&'static str> {
-    if cause.contains("InvalidContentType") {
+    if cause.contains(NO_TLS) {
         return Some("this address uses plain HTTP: write http:// for https://");
     }
     CERTIFICATES.iter().find(|(text, _)| cause.contains(text)).map(|(_, words)| *words)

@@ -58,6 +58,8 @@ mod metrics;
 #[cfg(unix)]
 mod mock_transport;
 mod newest_logs;
+#[cfg(unix)]
+mod obstacle;
 mod outcomes;
 #[cfg(unix)]
 mod priority_queues;
@@ -131,9 +133,10 @@ pub mod internal {
     #[cfg(unix)]
     pub use crate::{
         heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
+        obstacle::Obstacle,
         pruning::{has_pruned_logs, require_logs},
         registration::registration,
-        rpc::round_trip,
+        rpc::{obstacle, round_trip},
     };
 }
 

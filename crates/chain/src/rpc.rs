@@ -28,6 +28,7 @@ use crate::headers::Headers;
 use crate::health::{Aside, PauseReason};
 use crate::jsonrpc::{Reply, block_hash};
 use crate::logs::cache::BlockLogs;
+use crate::obstacle::Obstacle;
 use crate::request::is_rate_limit;
 use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
@@ -55,6 +56,12 @@ pub struct Rpc {
 #[must_use]
 pub fn round_trip(rpc: &Rpc) -> Duration {
     next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, |(endpoint, _)| endpoint.round_trip())
+}
+
+/// Why the first endpoint has not answered its last request, if the cause is a known one.
+#[must_use]
+pub fn obstacle(rpc: &Rpc) -> Option<Obstacle> {
+    rpc.endpoints().first()?.obstacle()
 }
 
 impl Rpc {

@@ -1,7 +1,8 @@
 //! Checks the keys: whether they exist, are encrypted, are readable only by their owner, and are of the right kind.
 
 use ditto_core::doctor::Findings;
-use ditto_core::secret::{Kept, SecretSource};
+use ditto_core::keystore::KeystoreError;
+use ditto_core::secret::{Kept, SecretError, SecretSource};
 use ditto_settlement::signer_check;
 
 use crate::config::OperatorConfig;
@@ -27,7 +28,7 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option
             let message = with_causes(&error);
             let fix = if error.is::<ditto_tx::web3signer::Error>() {
                 "See docs/remote-signer.md."
-            } else if message.contains("password") {
+            } else if error.downcast_ref().is_some_and(is_about_password) {
                 "Correct the password or its file. Make no new keys: a registered key cannot be exchanged."
             } else if Journal::path(&config.state_dir).exists() {
                 "This operator has run before: correct `keys` in the configuration, or put the keys' files back from your backup. Make no \
@@ -40,6 +41,10 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig) -> Option
             None
         }
     }
+}
+
+fn is_about_password(error: &SecretError) -> bool {
+    matches!(error, SecretError::Password { .. } | SecretError::Keystore { cause: KeystoreError::WrongPassword, .. })
 }
 
 /// Reports how a key is stored. Errors in reading it are reported elsewhere.

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes, U64, address, bytes};
+use ditto_chain::internal::{Obstacle, obstacle};
 use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
 use futures::future::join_all;
 use serde::Deserialize;
@@ -109,7 +110,7 @@ async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<Cont
             return Node { host: what, findings, head: None, stalled: false };
         }
         Err(error) => {
-            findings.fail(SECTION, what.clone(), error.to_string(), remedy(&error.to_string()));
+            findings.fail(SECTION, what.clone(), error.to_string(), remedy(obstacle(&rpc)));
             return Node { host: what, findings, head: None, stalled: false };
         }
     }
@@ -138,21 +139,19 @@ async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<Cont
     Node { host: what, findings, head: Some(head), stalled: still.is_some() }
 }
 
-/// Advice for an endpoint that does not answer, chosen by its error.
-fn remedy(message: &str) -> &'static str {
-    const REMEDIES: [(&str, &str); 6] = [
-        (
-            "rate limit",
-            "Wait, ask its provider for more, or ask it for less with `requests_per_second` in `[chains.ID.limits]`.",
-        ),
-        ("key in its URL", "Correct the key in the URL: the provider refuses this one."),
-        ("web page", "Copy the URL again: the host is there, and this is not its JSON-RPC."),
-        ("plain HTTP", "Correct the URL's scheme."),
-        ("certificate", "Do what it says, or use another endpoint until then."),
-        ("in time", "Is a firewall in between, or the node overloaded? `timeout_ms` sets the timeout."),
-    ];
-    let known = REMEDIES.iter().find(|(cause, _)| message.contains(cause));
-    known.map_or("Is it running, and is the URL right? No other check is possible until it answers.", |(_, fix)| fix)
+/// Advice for an endpoint that does not answer.
+fn remedy(obstacle: Option<Obstacle>) -> &'static str {
+    match obstacle {
+        Some(Obstacle::RateLimit) => {
+            "Wait, ask its provider for more, or ask it for less with `requests_per_second` in `[chains.ID.limits]`."
+        }
+        Some(Obstacle::Denied) => "Correct the key in the URL: the provider refuses this one.",
+        Some(Obstacle::WebPage) => "Copy the URL again: the host is there, and this is not its JSON-RPC.",
+        Some(Obstacle::PlainHttp) => "Correct the URL's scheme.",
+        Some(Obstacle::Certificate) => "Do what it says, or use another endpoint until then.",
+        Some(Obstacle::Timeout) => "Is a firewall in between, or the node overloaded? `timeout_ms` sets the timeout.",
+        None => "Is it running, and is the URL right? No other check is possible until it answers.",
+    }
 }
 
 async fn newest(rpc: &Rpc) -> Result<Head, RpcError> {
