@@ -39,6 +39,7 @@ if [ $# -eq 0 ] || [[ " $* " == *" reaction "* ]]; then
   reaction=(target/maxperf/ditto-devnet --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
   "${reaction[@]}" --reaction 100 --report target/bench/reaction-1000.json
   "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 --report target/bench/reaction-200.json
+  "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 --endpoint-ms 100 --report target/bench/reaction-200-remote.json
   "${reaction[@]}" --reaction 20 --slot-seconds 12 --block-seconds 12 --report target/bench/reaction-12000.json
 fi
 node -e '

@@ -1,12 +1,15 @@
-//! A TCP proxy that delays both directions, as the distance between two nodes does.
+//! A TCP proxy that delays both directions, as the distance between two nodes, or to an endpoint, does.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
+use anyhow::Context;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep_until};
+
+use crate::anvil::Chain;
 
 /// At most this many chunks of this size are under way in one direction.
 const CHUNKS: usize = 256;
@@ -29,6 +32,14 @@ pub(crate) fn delayed(port: u16, delay: Duration) -> anyhow::Result<u16> {
         }
     });
     Ok(own)
+}
+
+/// Puts this round trip between the chain and everything that connects to its URL from now on.
+pub(crate) fn move_away(chain: &mut Chain, round_trip_ms: Option<u64>) -> anyhow::Result<()> {
+    let Some(round_trip) = round_trip_ms.map(Duration::from_millis) else { return Ok(()) };
+    let port = reqwest::Url::parse(&chain.url)?.port().context("the chain's URL has no port")?;
+    chain.url = format!("http://127.0.0.1:{}", delayed(port, round_trip / 2)?);
+    Ok(())
 }
 
 async fn forward(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration) {

@@ -57,6 +57,10 @@ pub struct Options {
     /// Delay every message between two nodes by this many milliseconds.
     #[arg(long, value_name = "MS", conflicts_with = "keep", value_parser = clap::value_parser!(u64).range(1..=1_000))]
     pub link_ms: Option<u64>,
+    /// The round trip from the nodes, and from the keeper bot of --reaction, to the chain's endpoint, in milliseconds.
+    #[arg(long, value_name = "MS", conflicts_with_all = ["measure_workers", "full_chain", "wrong_node"])]
+    #[arg(value_parser = clap::value_parser!(u64).range(2..=2_000))]
+    pub endpoint_ms: Option<u64>,
     /// Announce a local block builder that loses every fifth block, and check that all batches reach the chain through it.
     #[arg(long, conflicts_with_all = ["older", "full_chain", "reaction"])]
     pub private: bool,
