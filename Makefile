@@ -118,6 +118,7 @@ guide: programs
 .PHONY: jobs
 jobs: programs
 	tests/jobs/main.py --latency 100
+	tests/jobs/main.py --rollup
 	tests/jobs/vaults.py
 	tests/jobs/successor.py
 
@@ -158,7 +159,7 @@ bench: setup
 .PHONY: forks
 forks: setup
 	cd contracts && $(FORGE) test --match-contract ForksTest
-	cargo $(TEST) --workspace $(IGNORED) hot_paths:: other_paths:: fork_tests::
+	cargo $(TEST) --workspace $(IGNORED) hot_paths:: other_paths:: transfer_prices:: fork_tests::
 
 # Not part of `make test`, because forge compiles everything again.
 .PHONY: coverage

@@ -2,7 +2,7 @@
 
 use alloy::primitives::U256;
 use alloy::primitives::utils::format_units;
-use ditto_protocol::internal::{Chain, Surcharge};
+use ditto_protocol::internal::{BatchSize, CertificateCost, Chain, DEFAULT_SERVICE_GAS};
 
 use crate::bindings::MAX_GAS_REWARDED;
 use crate::contracts::Kind;
@@ -31,19 +31,20 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
     let members = operators::set_in_force(planner, spec.layout().contract(Kind::Obls))?.len();
     let (members, assumed) = if members == 0 { (OPERATORS, "an assumed") } else { (members, "a") };
     let storage = planner.fork(chain)?.remote().storage_price().validation_gas(0, false);
-    let surcharge = Surcharge::new(chain, edition, &terms, base_fee, members, storage);
-    let price = |gas: u64| {
-        gwei(terms.least_fee(base_fee).saturating_mul(gas.saturating_add(terms.pre_verification_gas).into()))
+    let certificate = CertificateCost::new(chain, edition, &terms, base_fee, members, storage);
+    let price = |tasks: usize| {
+        let gas = certificate.price(terms.pre_verification_gas, BatchSize { tasks, is_only_batch: true });
+        gwei(terms.least_fee(base_fee).saturating_mul(gas.into()))
     };
     let mut lines =
         vec![format!("who pays whom, with {assumed} set of {members} and a base fee of {}:", gwei(base_fee))];
-    lines.push(match surcharge.amounts().count() {
-        0 => format!("Accounts pay the submitter their own gas and {} for the certificate. It loses on batches of fewer than five runs.", price(0)),
-        sizes => format!(
-            "Accounts pay the submitter their own gas, and for the certificate {} alone or {} from {} runs in a slot. It breaks even at any load.",
-            price(surcharge.of(1)),
-            price(0),
-            sizes + 1
+    let full = network.at(u64::MAX).batch_tasks;
+    lines.push(match certificate.surcharge(1) {
+        0 => format!("Accounts pay the submitter their own gas and {} for the certificate. It loses on batches of fewer than five runs.", price(1)),
+        _ => format!(
+            "Accounts pay the submitter their own gas, and for the certificate {} alone or {} in a batch of {full}. It breaks even at any load.",
+            price(1),
+            price(full)
         ),
     });
     let Some(rewards) = &spec.rewards else {
@@ -52,7 +53,8 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
     };
     let rates =
         [rewards.rates.performer_wei, rewards.rates.attesters_wei, rewards.rates.aggregator_wei].map(u128::from);
-    let (all, service_gas) = (rates.iter().sum::<u128>(), spec.service_fee_gas.unwrap_or_default());
+    let all: u128 = rates.iter().sum();
+    let service_gas = spec.service_fee().unwrap_or_default();
     let paid = all.min(base_fee.saturating_mul(MAX_GAS_REWARDED.into()));
     let fee = base_fee.saturating_mul(service_gas.into());
     lines.push(format!(
@@ -61,6 +63,10 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
         gwei(fee),
         gwei(paid.saturating_sub(fee))
     ));
+    if fee > paid.saturating_mul(2) {
+        lines
+            .push(format!("Most of the fee stays in Rewards. To pay it out, raise the rates to {} in all.", gwei(fee)));
+    }
     let each = paid.saturating_mul(rates[0] + rates[1]).checked_div(all).unwrap_or_default() / members as u128;
     lines.push(match each {
         0 => "Operators earn nothing at these rates.".to_owned(),
@@ -70,10 +76,16 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
             MONTHLY_WEI.div_ceil(each)
         ),
     });
-    let needed = Chain::for_terms(chain, edition).pre_verification_gas + u64::from(service_gas);
-    if service_gas > 0 && terms.pre_verification_gas < needed {
-        lines
-            .push(format!("Submitters bear the service fee. To pass it on: `schedule pre_verification_gas={needed}`."));
+    // With discounts, the price leaves room for the default fee, and no more.
+    let has_discounts = edition.rules().discounts;
+    let included = if has_discounts { DEFAULT_SERVICE_GAS } else { 0 };
+    let excess = service_gas.saturating_sub(included);
+    let needed = Chain::for_terms(chain, edition).pre_verification_gas + u64::from(excess);
+    if excess > 0 && terms.pre_verification_gas < needed {
+        let risk = if has_discounts { ", and may lose money on every batch" } else { "" };
+        lines.push(format!(
+            "Submitters bear the service fee{risk}. To pass it on: `schedule pre_verification_gas={needed}`."
+        ));
     }
     Ok(lines)
 }

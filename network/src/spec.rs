@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
 use alloy::primitives::aliases::{U88, U96};
+use ditto_protocol::internal::DEFAULT_SERVICE_GAS;
 use ditto_protocol::network::{Changes, NetworkConfig};
 use serde::{Deserialize, Serialize};
 
@@ -32,6 +33,7 @@ tables! {
         pub registry_first_block: u64,
         pub aggregator_deadline_seconds: u32,
         /// The gas of each executed operation, at the base fee, that funds `[rewards]`: at most 20,000.
+        /// The default is 4,000 in a network that begins with the fifth edition. Other networks keep their fee.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub service_fee_gas: Option<u16>,
         pub network: NetworkConfig,
@@ -215,5 +217,12 @@ impl Spec {
         self.predecessor
             .as_ref()
             .map_or(layout, |predecessor| layout.around(crate::contracts::Kind::Registry, predecessor.registry))
+    }
+
+    /// The service fee that the hook should have; `None` to keep its present one.
+    pub(crate) fn service_fee(&self) -> Option<u16> {
+        // No file of an earlier release begins with these rules, so the default changes no existing network.
+        let has_default = self.rewards.is_some() && self.network.edition(0).rules().discounts;
+        self.service_fee_gas.or(has_default.then_some(DEFAULT_SERVICE_GAS))
     }
 }

@@ -87,7 +87,7 @@ impl State {
 
 impl Room {
     /// Continues after the previous slot, whose supply counts until this one's is measured.
-    pub(super) fn follow(&self, previous: &Self, validity_slots: u64) {
+    pub(crate) fn follow(&self, previous: &Self, validity_slots: u64) {
         let previous = previous.0.lock();
         let used = previous.supply.map_or(0.0, |supply| previous.built as f64 / supply.per_slot as f64);
         // Submitters queue transactions for half of their validity.

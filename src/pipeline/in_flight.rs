@@ -135,11 +135,16 @@ impl InFlight {
 
     /// The slot of a workflow's last approved operation, unless the chain shows one with its nonce.
     pub(super) fn last_approved(&self, workflow: WorkflowId, executed: Option<Slot>) -> Option<Slot> {
-        let known = &mut *self.known();
-        if known.under_way.get(&workflow).is_some_and(|(first, _)| executed >= Some(*first)) {
-            known.under_way.remove(&workflow);
+        self.executed(workflow, executed);
+        self.known().under_way.get(&workflow).map(|(_, last)| *last)
+    }
+
+    /// Records the slot of a workflow's operation that the chain shows.
+    pub(super) fn executed(&self, workflow: WorkflowId, slot: Option<Slot>) {
+        let under_way = &mut self.known().under_way;
+        if under_way.get(&workflow).is_some_and(|(first, _)| slot >= Some(*first)) {
+            under_way.remove(&workflow);
         }
-        known.under_way.get(&workflow).map(|(_, last)| *last)
     }
 
     /// The slot of the first approved operation with the same nonce as the [last one](Self::last_approved).

@@ -12,7 +12,7 @@ use ditto_p2p::{MessageToken, PeerId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::evidence::Observation;
-use ditto_protocol::internal::proposed_pins;
+use ditto_protocol::internal::{BatchSize, CertificateCost, proposed_pins};
 use ditto_protocol::network::Edition;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::paymaster::Payer;
@@ -237,8 +237,10 @@ pub enum LocalResult {
         task: Box<Task>,
         /// Its userOpHash.
         hash: B256,
-        /// What it pays in addition in a small batch.
-        surcharge: ditto_protocol::internal::Surcharge,
+        /// Sets its `preVerificationGas` in a batch.
+        certificate: CertificateCost,
+        /// An earlier operation of its workflow was approved and has not executed, so this one may not execute either.
+        is_doubtful: bool,
     },
     /// The workflow has nothing to do.
     Nothing,
@@ -249,6 +251,12 @@ pub enum LocalResult {
 }
 
 impl LocalResult {
+    /// An operation that always pays the usual amount.
+    #[cfg(test)]
+    pub(crate) fn operation(task: Task, hash: B256) -> Self {
+        Self::Operation { task: Box::new(task), hash, certificate: CertificateCost::default(), is_doubtful: false }
+    }
+
     /// The outcome's name in metrics and in the history.
     #[must_use]
     pub fn label(&self) -> &'static str {
@@ -369,9 +377,17 @@ pub enum ProposeInput {
     /// An eligible performer proposed these tasks. We leave identical ones out of our own proposal.
     Seen {
         slot: Slot,
-        /// The tasks, by [`SigningDomain::task_id`].
-        covered: Vec<B256>,
+        covered: Vec<(Occurrence, SeenTask)>,
     },
+}
+
+/// A task in another performer's proposal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SeenTask {
+    /// See [`SigningDomain::task_id`].
+    pub(crate) id: B256,
+    pub(crate) pre_verification_gas: u64,
+    pub(crate) batch: BatchSize,
 }
 
 impl From<Note> for ProposeInput {

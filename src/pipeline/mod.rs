@@ -72,7 +72,6 @@ pub mod plan;
 pub mod propose;
 pub(crate) mod script;
 pub mod simulate;
-mod surcharges;
 pub mod values;
 mod wiring;
 

@@ -6,6 +6,9 @@
 //! ever, because two would be a fault. Together the ranks propose no more than the [chain's room](crate::load::room).
 //! Occurrences in no proposal are carried over.
 
+mod batches;
+mod prices;
+
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -15,21 +18,21 @@ use ditto_core::telemetry::spans;
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::consent::{Proposal, SigningDomain};
-use ditto_protocol::internal::{Surcharge, largest_transaction};
 use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::proposal::{BatchId, MAX_BATCHES, MAX_TASKS, ProposedBatch, hash_batches, hash_tasks};
+use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batches, hash_tasks};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 use ditto_protocol::wire;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::Signer;
 use tracing::Instrument;
 
+use self::batches::{OwnTask, covered};
+use self::prices::Prices;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
-use crate::pipeline::surcharges;
+use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SeenTask, SlotContext};
 use crate::slashing_protection::Journal;
 
 /// A performer waits for its own simulations until this part of the slot at most.
@@ -41,17 +44,10 @@ const STEP_PERCENT: u64 = 25;
 const LAST_PERCENT: u64 = 140;
 /// A later rank adds nothing to proposals that fill this much of the chain's room.
 const FILLED_PERCENT: usize = 75;
-/// On a full chain, a proposal with more batches than this leaves out an incomplete last one. It would take the place
-/// of a complete one in a block.
-const FEW_BATCHES: usize = 4;
 /// Pause before a proposal is gossiped again.
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
 const TICK_INTERVAL: Duration = Duration::from_millis(100);
-/// Size of a message without call data, per task and in total: the encodings, rounded up.
-const TASK_BYTES: usize = 320;
-const OBSERVATION_BYTES: usize = 96;
-const HEADER_BYTES: usize = 8 * 1024;
 
 pub struct Propose {
     /// The network's rules.
@@ -79,9 +75,6 @@ pub struct Propose {
     pub open: BTreeMap<Slot, OpenSlot>,
 }
 
-/// A task of this operator, with its hashes.
-type OwnTask = (Task, TaskHashes);
-
 /// State of a slot.
 pub struct OpenSlot {
     context: Arc<SlotContext>,
@@ -92,7 +85,8 @@ pub struct OpenSlot {
     /// Whether no more are added.
     is_listed: bool,
     results: HashMap<Occurrence, Arc<LocalResult>>,
-    covered: HashSet<B256>,
+    /// The tasks of other proposals.
+    covered: HashMap<Occurrence, Vec<SeenTask>>,
     rank: u64,
     completed: Option<Instant>,
     done: bool,
@@ -103,20 +97,6 @@ impl OpenSlot {
         if self.is_listed && self.pending.is_empty() {
             self.completed.get_or_insert_with(Instant::now);
         }
-    }
-
-    fn surcharge(&self, task: &Task) -> Surcharge {
-        match self.results.get(&task.occurrence).map(AsRef::as_ref) {
-            Some(LocalResult::Operation { surcharge, .. }) => *surcharge,
-            _ => Surcharge::default(),
-        }
-    }
-
-    /// Whether another proposal has this task, without a surcharge or with the right one.
-    fn is_proposed(&self, domain: &SigningDomain, (task, hashes): &OwnTask) -> bool {
-        let id = |(count, gas)| surcharges::id_among(&domain.hashes(&surcharges::added(task, gas)), count);
-        let is_covered = |id| self.covered.contains(&id);
-        !self.covered.is_empty() && (is_covered(hashes.id()) || self.surcharge(task).amounts().map(id).any(is_covered))
     }
 }
 
@@ -138,7 +118,7 @@ impl Actor for Propose {
                     OpenSlot {
                         context,
                         results: HashMap::with_capacity(due.len()),
-                        covered: HashSet::new(),
+                        covered: HashMap::new(),
                         rank: rank as u64,
                         completed: None,
                         done: due.is_empty() && is_listed,
@@ -171,7 +151,9 @@ impl Actor for Propose {
             }
             ProposeInput::Seen { slot, covered } => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
-                open.covered.extend(covered);
+                for (occurrence, task) in covered {
+                    open.covered.entry(occurrence).or_default().push(task);
+                }
             }
         }
         self.perform().await;
@@ -227,7 +209,8 @@ impl Propose {
                 .collect();
             let fitting = open.context.room.fitting(tasks.iter().map(|(task, _)| task.occurrence));
             let all = tasks.len();
-            tasks.retain(|task| !open.is_proposed(&self.domain, task));
+            let prices = Prices { domain: &self.domain, results: &open.results };
+            tasks.retain(|task| !prices.is_proposed(task, &open.covered));
             let proposed = all - tasks.len();
             // Estimates of the room differ a little, which is not worth another batch.
             let is_filled = fitting < all && proposed * 100 >= fitting * FILLED_PERCENT;
@@ -235,18 +218,17 @@ impl Propose {
             if tasks.is_empty() || is_filled {
                 continue;
             }
-            let tasks = covered(tasks, &open.context);
-            let (context, rank) = (open.context.clone(), open.rank);
+            let context = open.context.clone();
+            let rank = open.rank;
+            let rules = self.network.at(slot);
+            let mut batches = batches::cut(&rules, &context, self.max_message_bytes, covered(tasks, &context));
+            prices.apply(&rules, &context, &mut batches);
             // Otherwise the log would show it as part of the last result.
-            self.propose(&context, rank, tasks).instrument(spans::slot(slot)).await;
+            self.propose(&context, rank, batches).instrument(spans::slot(slot)).await;
         }
     }
 
-    async fn propose(&self, context: &Arc<SlotContext>, rank: u64, tasks: Vec<OwnTask>) {
-        let mut batches = self.cut(context, tasks);
-        if let [only] = &mut batches[..] {
-            self.add_surcharges(context.slot, only);
-        }
+    async fn propose(&self, context: &Arc<SlotContext>, rank: u64, batches: Vec<Vec<OwnTask>>) {
         let hash = |tasks: &Vec<OwnTask>| hash_tasks(tasks.iter().map(|(_, hashes)| *hashes));
         let batch_hashes: Vec<B256> = batches.iter().map(hash).collect();
         let proposal = Proposal {
@@ -338,100 +320,6 @@ impl Propose {
         let own = JudgeInput::Proposed { batch: Box::new(batch), from: None };
         self.judge.offer_now(own, context.votes_until);
     }
-
-    /// Lets a proposal's only batch pay for its certificate, unless that exceeds the batch's limits or a payer's funds.
-    fn add_surcharges(&self, slot: Slot, batch: &mut Vec<OwnTask>) {
-        let Some(open) = self.open.get(&slot).filter(|_| batch.len() <= Surcharge::MOST_OPERATIONS) else { return };
-        let add = |(task, _): &OwnTask| surcharges::added(task, open.surcharge(task).of(batch.len()));
-        let tasks: Vec<Task> = batch.iter().map(add).collect();
-        if !self.network.at(slot).fits(&tasks) {
-            return;
-        }
-        let hashes: Vec<_> = tasks.iter().map(|task| self.domain.hashes(task)).collect();
-        let payable = covered(tasks.into_iter().zip(hashes).collect(), &open.context);
-        if payable.len() == batch.len() {
-            *batch = payable;
-        }
-    }
-
-    /// Divides tasks into batches that one transaction can execute and one message can contain. Tasks beyond the
-    /// last allowed batch are carried over.
-    fn cut(&self, context: &SlotContext, tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
-        let rules = self.network.at(context.slot);
-        let most_batched = rules.batch_gas.min(context.room.batch_gas());
-        let most_gas = rules.batch_gas.max(NetworkConfig::TRANSACTION_GAS).min(context.room.batch_gas());
-        let mut batched = 0u64;
-        let most = rules.batch_tasks.clamp(1, MAX_TASKS);
-        let room = self.max_message_bytes.saturating_sub(HEADER_BYTES);
-        let count = tasks.len();
-        let mut batches: Vec<Vec<OwnTask>> = Vec::new();
-        let (mut gas, mut submitted, mut bytes) = (0u64, 0usize, 0usize);
-        for (task, hashes) in tasks {
-            let (task_gas, task_submitted) = (NetworkConfig::task_gas(&task), NetworkConfig::task_bytes(&task));
-            let task_bytes = task_bytes(&task);
-            let task_batched = ditto_protocol::internal::batched_gas(&rules, &task);
-            let full = batches.last().is_none_or(|batch| {
-                batch.len() >= most
-                    || batched + task_batched > most_batched
-                    || gas + task_gas > most_gas
-                    || submitted + task_submitted > largest_transaction(&rules)
-                    || exceeds_fee_cap(gas + task_gas, &task)
-                    || bytes + task_bytes > room
-            });
-            if full {
-                if batches.len() == MAX_BATCHES {
-                    let left = count - batches.iter().map(Vec::len).sum::<usize>();
-                    tracing::warn!(
-                        left,
-                        "the proposal is full; the next rank, or a later attempt, takes the tasks that are left"
-                    );
-                    break;
-                }
-                batches.push(Vec::new());
-                gas = NetworkConfig::transaction_gas(&[]);
-                batched = gas;
-                (submitted, bytes) = (NetworkConfig::transaction_bytes(&[]), 0);
-            }
-            gas += task_gas;
-            batched += task_batched;
-            submitted += task_submitted;
-            bytes += task_bytes;
-            if let Some(batch) = batches.last_mut() {
-                batch.push((task, hashes));
-            }
-        }
-        let ends_short = matches!(&batches[..], [.., before, last] if last.len() < before.len());
-        if ends_short && batches.len() > FEW_BATCHES && context.room.is_full() {
-            batches.pop();
-        }
-        batches.iter_mut().for_each(|batch| batch.sort_unstable_by_key(|(task, _)| task.occurrence));
-        batches
-    }
-}
-
-/// Whether a transaction with this much gas would cost more than one coin, which endpoints refuse by default
-/// (`--rpc.txfeecap`). An operation offers twice the pin's base fee, and a rise by a quarter must remain possible.
-fn exceeds_fee_cap(gas: u64, task: &Task) -> bool {
-    const COIN: u128 = 1_000_000_000_000_000_000;
-    u128::from(gas).saturating_mul(task.op.max_fee / 8 * 5) > COIN
-}
-
-/// The tasks that their accounts or paymasters can pay for together; each dry run checked only one task. The
-/// remaining tasks return in a later slot.
-fn covered(mut tasks: Vec<OwnTask>, context: &SlotContext) -> Vec<OwnTask> {
-    let Some(funds) = context.funds.get() else { return tasks };
-    let mut left = funds.clone();
-    tasks.retain(|(task, _)| {
-        let Some(left) = left.get_mut(&task.op.payer()) else { return true };
-        let prefund = U256::from(task.op.gas()).saturating_mul(U256::from(task.op.max_fee));
-        left.checked_sub(prefund).map(|rest| *left = rest).is_some()
-    });
-    tasks
-}
-
-fn task_bytes(task: &Task) -> usize {
-    let inputs: usize = task.inputs.iter().map(|input| input.len()).sum();
-    TASK_BYTES + task.op.call_data.len() + inputs + OBSERVATION_BYTES * task.evidence.len()
 }
 
 #[cfg(test)]

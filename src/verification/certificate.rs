@@ -13,6 +13,7 @@ use ditto_protocol::bls::{Purpose, Signature, SignatureSum};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Electorate;
 use ditto_protocol::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
+use ditto_protocol::internal::BatchSize;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::task::{Occurrence, Share};
 use serde::Deserialize;
@@ -35,8 +36,7 @@ pub(super) struct Certified {
     pub pins: B256,
     pub set: Arc<OperatorSet>,
     pub signers: Vec<Address>,
-    /// The number of tasks that share the certificate, if it is their proposal's only one.
-    pub sharers: Option<usize>,
+    pub size: BatchSize,
     pub operations: Vec<Approved>,
 }
 
@@ -77,7 +77,7 @@ impl Certificates {
         });
         let (proposal, batch, consents) =
             signed.context("the transaction's data has no batch that the event's signers have signed")?;
-        let sharers = (batch.batchHashes.len() == 1).then_some(batch.verdicts.len());
+        let size = BatchSize { tasks: batch.verdicts.len(), is_only_batch: batch.batchHashes.len() == 1 };
         let operations = batch.approved;
         let id = proposal.taskDefinitionId;
         let rule =
@@ -95,14 +95,7 @@ impl Certificates {
             Approved { occurrence, account: operation.sender, session_key: consent.sessionKey, op: operation }
         });
         let signers = signers.into_iter().map(|index| set.members[index].controller).collect();
-        Ok(Certified {
-            slot: proposal.slot,
-            pins: proposal.pins,
-            set,
-            signers,
-            sharers,
-            operations: operations.collect(),
-        })
+        Ok(Certified { slot: proposal.slot, pins: proposal.pins, set, signers, size, operations: operations.collect() })
     }
 
     /// The message that attesters sign for a batch.

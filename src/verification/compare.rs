@@ -2,17 +2,13 @@
 
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
 use ditto_evaluator::internal::Built;
+use ditto_protocol::internal::BatchSize;
 
-/// The first part in which an operation differs; `None` if it is the same. `sharers` is the size of its batch, if that may
-/// have a surcharge.
-pub(super) fn difference(
-    executed: &PackedUserOperation,
-    built: &Built,
-    sharers: Option<usize>,
-) -> Option<&'static str> {
+/// The first part in which an operation differs; `None` if it is the same.
+pub(super) fn difference(executed: &PackedUserOperation, built: &Built, batch: BatchSize) -> Option<&'static str> {
     let own: PackedUserOperation = built.task.packed().into();
-    let surcharge = sharers.map_or(0, |sharers| built.surcharge.of(sharers));
-    let added = executed.preVerificationGas.checked_sub(own.preVerificationGas);
+    let usual = built.task.op.pre_verification_gas;
+    let paid = u64::try_from(executed.preVerificationGas);
     // A signature has the session's key and the spent number, and then the validity.
     let parts = [
         (executed.callData == own.callData, "its run returns other calls than were executed"),
@@ -24,7 +20,7 @@ pub(super) fn difference(
         (executed.nonce == own.nonce, "its nonce is not the one at its pin"),
         (executed.accountGasLimits == own.accountGasLimits, "its gas limits are not those of its dry run"),
         (
-            added.is_some_and(|added| added.is_zero() || added == surcharge),
+            paid.is_ok_and(|paid| built.certificate.allows(usual, paid, batch)),
             "it pays the submitter another amount than the terms",
         ),
         (executed.gasFees == own.gasFees, "its fees are not those at its pin"),

@@ -11,7 +11,7 @@ use ditto_chain::{Batcher, ContractsConfig, Head, Request};
 use ditto_evaluator::internal::{Evaluation, Ran, Refusal, Trailer, read_call_data, without_script};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::{added_chains, proposed_pins, reads_chain};
+use ditto_protocol::internal::{BatchSize, added_chains, proposed_pins, reads_chain};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{Pin, hash_pins};
 use ditto_runtime::stage::Deadline;
@@ -103,7 +103,7 @@ impl Reruns {
         for operation in &batch.operations {
             let compared = self.due(operation, &context).await;
             findings.push(match compared {
-                Ok(due) => self.compare(operation, &due, batch.sharers).await.unwrap_or_else(|finding| finding),
+                Ok(due) => self.compare(operation, &due, batch.size).await.unwrap_or_else(|finding| finding),
                 Err(finding) => finding,
             });
         }
@@ -208,7 +208,7 @@ impl Reruns {
         Ok(Due { context, occurrence, due_slot, workflow, code: code.bytes, evidence, events })
     }
 
-    async fn compare(&self, operation: &Approved, due: &Due, sharers: Option<usize>) -> Result<Finding, Finding> {
+    async fn compare(&self, operation: &Approved, due: &Due, batch: BatchSize) -> Result<Finding, Finding> {
         let script = DueScript {
             sandbox: &self.sandbox,
             network: &self.network,
@@ -233,7 +233,7 @@ impl Reruns {
         };
         let evaluation = at_pin.evaluate(&script, Ran { outcome, reads: B256::ZERO }).await;
         Ok(match evaluation.map_err(|error| Finding::Unknown(format!("its dry run is not possible: {error}")))? {
-            Evaluation::Operation(built) => match difference(&operation.op, &built, sharers) {
+            Evaluation::Operation(built) => match difference(&operation.op, &built, batch) {
                 Some(difference) => Finding::Different(difference.into()),
                 None if has_feeds => Finding::Unverifiable(NO_VALUES.into()),
                 None => Finding::Same,

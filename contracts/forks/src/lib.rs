@@ -140,22 +140,30 @@ impl Recorded {
 
     fn call(&self, state: CacheDB<EmptyDB>, to: Address, data: Bytes, gas: u64, fork: SpecId) -> ExecutionResult {
         let transaction = TxEnv::builder().caller(AGGREGATOR).kind(TxKind::Call(to)).data(data).gas_limit(gas);
-        self.transact(state, (U256::from(1_000), self.timestamp), transaction, fork)
+        self.transact(state, (U256::from(1_000), self.timestamp), 0, transaction, fork)
     }
 
     /// Runs a transaction with this gas under a fork's rules. The chain's state does not change.
     #[must_use]
     pub fn replay(&self, transaction: &Transaction, gas: u64, fork: SpecId) -> ExecutionResult {
+        self.replay_at(0, transaction, gas, fork)
+    }
+
+    /// The same in a block with this base fee, which is at most [`GAS_PRICE`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn replay_at(&self, base_fee: u64, transaction: &Transaction, gas: u64, fork: SpecId) -> ExecutionResult {
         let Transaction { from, to, data, value, block, mut state } = transaction.clone();
         state.insert_account_info(from, AccountInfo { balance: U256::from(u64::MAX), ..AccountInfo::default() });
         let call = TxEnv::builder().caller(from).kind(TxKind::Call(to)).data(data).value(value);
-        self.transact(state, block, call.gas_price(GAS_PRICE.into()).gas_limit(gas), fork)
+        self.transact(state, block, base_fee, call.gas_price(GAS_PRICE.into()).gas_limit(gas), fork)
     }
 
     fn transact(
         &self,
         state: CacheDB<EmptyDB>,
         (number, timestamp): (U256, U256),
+        base_fee: u64,
         transaction: TxEnvBuilder,
         fork: SpecId,
     ) -> ExecutionResult {
@@ -169,6 +177,7 @@ impl Recorded {
             .modify_block_chained(|block| {
                 block.timestamp = timestamp;
                 block.number = number;
+                block.basefee = base_fee;
                 block.gas_limit = 60_000_000;
             });
         let transaction = transaction.chain_id(Some(self.chain));

@@ -96,6 +96,8 @@ pub struct Rules {
     pub late_plans: bool,
     /// A batch must fit the target chain's own limit on a transaction's size.
     pub chain_size_limits: bool,
+    /// The operations of a large batch pay only their share of its certificate.
+    pub discounts: bool,
 }
 
 impl Edition {
@@ -148,6 +150,7 @@ impl Edition {
             exact_data_fees: fifth,
             late_plans: fifth,
             chain_size_limits: fifth,
+            discounts: fifth,
         }
     }
 }

@@ -34,6 +34,7 @@
 
 #[cfg(unix)]
 pub mod bls;
+mod certificate_cost;
 mod chains;
 pub mod clock;
 #[cfg(unix)]
@@ -55,7 +56,6 @@ pub mod quorum;
 #[cfg(unix)]
 mod released;
 mod signers;
-mod surcharge;
 mod target_pin;
 pub mod task;
 pub mod terms;
@@ -67,6 +67,7 @@ pub mod wire;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
     pub use crate::network::batch_bytes::largest_transaction;
     pub use crate::network::batch_gas::{batched_gas, gas_excess};
@@ -76,7 +77,6 @@ pub mod internal {
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::proposal::checked_pins;
     pub use crate::proposed_pins::proposed_pins;
-    pub use crate::surcharge::Surcharge;
     pub use crate::target_pin::pinned_number;
 }
 

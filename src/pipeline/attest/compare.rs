@@ -1,29 +1,34 @@
 //! Decides verdicts: compares a proposed task with this operator's own result.
 
 use alloy::primitives::B256;
+use ditto_protocol::internal::BatchSize;
 use ditto_protocol::task::Task;
 use ditto_protocol::userop::UserOperation;
 use ditto_protocol::verdict::{Reason, Verdict};
 
 use crate::pipeline::messages::LocalResult;
 
-/// As [`verdict`], in a batch whose certificate `sharers` operations pay for. A performer may waive the surcharge.
-pub(super) fn verdict_among(
-    sharers: Option<usize>,
+/// As [`verdict`], in a batch whose size may change the operation's `preVerificationGas`.
+pub(super) fn verdict_in(
+    batch: BatchSize,
     task: &Task,
     hash: B256,
     result: Option<&LocalResult>,
     planned: bool,
 ) -> Verdict {
-    if let Some(LocalResult::Operation { task: own, hash: own_hash, surcharge }) = result
-        && let pre_verification_gas = own.op.pre_verification_gas
-        && let Some(added) = task.op.pre_verification_gas.checked_sub(pre_verification_gas)
-        && surcharge.amounts().any(|(_, gas)| gas == added)
-        && own.op == (UserOperation { pre_verification_gas, ..task.op.clone() })
+    let proposed = task.op.pre_verification_gas;
+    if let Some(LocalResult::Operation { task: own, hash: own_hash, certificate, .. }) = result
+        && let usual = own.op.pre_verification_gas
+        && proposed != usual
+        && own.op == (UserOperation { pre_verification_gas: usual, ..task.op.clone() })
     {
-        // With the amount for another size of batch, a rejection would bind this operator where it is correct.
-        let is_due = sharers.is_some_and(|count| surcharge.of(count) == added);
-        return if is_due { verdict(task, *own_hash, result, planned) } else { Verdict::Abstain };
+        if certificate.allows(usual, proposed, batch) {
+            return verdict(task, *own_hash, result, planned);
+        }
+        // A rejection would bind this operator in the batch where the same operation is correct.
+        if certificate.allows_in_any_batch(usual, proposed) {
+            return Verdict::Abstain;
+        }
     }
     verdict(task, hash, result, planned)
 }
@@ -73,6 +78,9 @@ mod tests {
     use super::*;
     use alloy::primitives::{Address, U256};
     use ditto_protocol::evidence::{Observation, Observed};
+    use ditto_protocol::internal::CertificateCost;
+    use ditto_protocol::network::Edition;
+    use ditto_protocol::terms::Terms;
     use ditto_protocol::userop::nonce_keys;
 
     fn observation() -> Observation {
@@ -93,27 +101,53 @@ mod tests {
     #[test]
     fn only_an_identical_task_is_approved() {
         let hash = B256::repeat_byte(9);
-        let own = LocalResult::Operation { task: Box::new(task()), hash, surcharge: Default::default() };
+        let own = LocalResult::operation(task(), hash);
         assert_eq!(verdict(&task(), hash, Some(&own), true), Verdict::Approve);
         let other = B256::repeat_byte(8);
         assert_eq!(verdict(&task(), other, Some(&own), true), Verdict::Reject(Reason::OtherOperation));
     }
 
+    const USUAL: u64 = 80_000;
+    const OTHER: Verdict = Verdict::Reject(Reason::OtherOperation);
+
+    fn cost_in(edition: Edition) -> CertificateCost {
+        CertificateCost::new(1, edition, &Terms { pre_verification_gas: USUAL, ..Terms::default() }, 1, 4, 0)
+    }
+
+    fn only(tasks: usize) -> BatchSize {
+        BatchSize { tasks, is_only_batch: true }
+    }
+
+    /// The verdict on our own task with another `preVerificationGas`.
+    fn judge(batch: BatchSize, proposed: u64, certificate: CertificateCost) -> Verdict {
+        let priced = |gas| Task { op: UserOperation { pre_verification_gas: gas, ..task().op }, ..task() };
+        let hash = |gas| B256::from(U256::from(gas));
+        let own = Box::new(priced(USUAL));
+        let own = LocalResult::Operation { task: own, hash: hash(USUAL), certificate, is_doubtful: false };
+        verdict_in(batch, &priced(proposed), hash(proposed), Some(&own), true)
+    }
+
     #[test]
     fn only_the_surcharge_of_the_batchs_size_is_approved() {
-        let terms = ditto_protocol::terms::Terms { pre_verification_gas: 80_000, ..Default::default() };
-        let surcharge =
-            ditto_protocol::internal::Surcharge::new(1, ditto_protocol::network::Edition::Four, &terms, 1, 4, 0);
-        let judge = |sharers, added, surcharge| {
-            let own = LocalResult::Operation { task: Box::new(task()), hash: B256::ZERO, surcharge };
-            let proposed = crate::pipeline::surcharges::added(&task(), added);
-            verdict_among(sharers, &proposed, B256::from(U256::from(added)), Some(&own), true)
-        };
-        let (alone, other) = (surcharge.of(1), Verdict::Reject(Reason::OtherOperation));
-        assert_eq!([alone, 0].map(|added| judge(Some(1), added, surcharge)), [Verdict::Approve; 2]);
-        assert_eq!([Some(2), None].map(|sharers| judge(sharers, alone, surcharge)), [Verdict::Abstain; 2]);
-        assert_eq!(judge(Some(1), alone + 1, surcharge), other);
-        assert_eq!(judge(Some(1), alone, Default::default()), other, "its limits allow none");
+        let cost = cost_in(Edition::Four);
+        let alone = USUAL + cost.surcharge(1);
+        assert_eq!([alone, USUAL].map(|gas| judge(only(1), gas, cost)), [Verdict::Approve; 2]);
+        let one_of_several = BatchSize { tasks: 1, is_only_batch: false };
+        assert_eq!([only(2), one_of_several].map(|batch| judge(batch, alone, cost)), [Verdict::Abstain; 2]);
+        assert_eq!(judge(only(1), alone + 1, cost), OTHER);
+        assert_eq!(judge(only(1), alone, cost.without_surcharge()), OTHER, "its limits allow none");
+    }
+
+    #[test]
+    fn only_the_discount_of_the_batchs_size_is_approved() {
+        let cost = cost_in(Edition::Five);
+        let shared = USUAL - cost.discount(24);
+        let one_of_several = BatchSize { tasks: 24, is_only_batch: false };
+        assert_eq!([only(24), one_of_several].map(|batch| judge(batch, shared, cost)), [Verdict::Approve; 2]);
+        assert_eq!(judge(only(24), USUAL, cost), Verdict::Approve, "a performer may keep the usual amount");
+        assert_eq!([1, 23, 25].map(|tasks| judge(only(tasks), shared, cost)), [Verdict::Abstain; 3]);
+        assert_eq!([0, shared - 1].map(|gas| judge(only(24), gas, cost)), [OTHER; 2]);
+        assert_eq!(judge(only(24), shared, cost_in(Edition::Four)), OTHER);
     }
 
     #[test]
@@ -122,7 +156,7 @@ mod tests {
         for key in nonce_keys(module, task().occurrence.lane()) {
             let mut proposed = task();
             proposed.op.nonce = (key << 64) | U256::from(3);
-            let own = LocalResult::Operation { task: Box::new(proposed.clone()), hash, surcharge: Default::default() };
+            let own = LocalResult::operation(proposed.clone(), hash);
             assert_eq!(verdict(&proposed, hash, Some(&own), true), Verdict::Approve, "{key:x}");
             proposed.occurrence.slot += 1;
             assert_eq!(
@@ -137,7 +171,7 @@ mod tests {
     #[test]
     fn the_right_operation_in_a_wrong_task_is_neither_approved_nor_rejected() {
         let hash = B256::repeat_byte(9);
-        let own = LocalResult::Operation { task: Box::new(task()), hash, surcharge: Default::default() };
+        let own = LocalResult::operation(task(), hash);
         let wrapped = |change: fn(&mut Task)| {
             let mut forged = task();
             change(&mut forged);
@@ -152,7 +186,7 @@ mod tests {
     #[test]
     fn another_operation_for_wrong_evidence_is_rejected_with_its_reason() {
         let (hash, other_hash) = (B256::repeat_byte(9), B256::repeat_byte(8));
-        let own = LocalResult::Operation { task: Box::new(task()), hash, surcharge: Default::default() };
+        let own = LocalResult::operation(task(), hash);
         let other = |change: fn(&mut Vec<Observation>)| {
             let mut forged = task();
             change(&mut forged.evidence);

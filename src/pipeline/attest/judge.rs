@@ -16,6 +16,7 @@ use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::internal::BatchSize;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
@@ -35,9 +36,9 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
-    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, Unplanned, ValueInput,
+    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SeenTask, SlotContext, Trouble, Unplanned,
+    ValueInput,
 };
-use crate::pipeline::surcharges;
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
 /// set back.
@@ -481,8 +482,8 @@ impl Judge {
                 let hashes: Arc<[B256]> = hashes.iter().map(|task| task.operation).collect();
                 let verdict = |(task, hash): (&Task, &B256)| {
                     let result = open.results.get(&task.occurrence).map(AsRef::as_ref);
-                    let verdict = compare::verdict_among(
-                        surcharges::sharers(&batch),
+                    let verdict = compare::verdict_in(
+                        BatchSize::of(&batch),
                         task,
                         *hash,
                         result,
@@ -548,9 +549,11 @@ impl Judge {
     /// for this stage.
     fn cover(&self, context: &SlotContext, checked: &Checked) {
         self.load.proposed(context.slot, checked.batch.tasks.iter().map(|task| task.occurrence));
-        let sharers = surcharges::sharers(&checked.batch);
-        let ids = |task: &TaskHashes| [Some(task.id()), sharers.map(|count| surcharges::id_among(task, count))];
-        let covered = checked.hashes.iter().flat_map(ids).flatten().collect();
+        let batch = BatchSize::of(&checked.batch);
+        let seen = |(task, hashes): (&Task, &TaskHashes)| {
+            (task.occurrence, SeenTask { id: hashes.id(), pre_verification_gas: task.op.pre_verification_gas, batch })
+        };
+        let covered = checked.batch.tasks.iter().zip(&checked.hashes).map(seen).collect();
         self.propose.offer_now(ProposeInput::Seen { slot: context.slot, covered }, context.results_until);
     }
 

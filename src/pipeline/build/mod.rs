@@ -125,7 +125,7 @@ impl Build {
 
     /// Completes a task whose trials have passed, and counts it.
     fn accept(&self, due: &Due, built: Built) -> LocalResult {
-        let Built { mut task, surcharge, gas_used, reads, .. } = built;
+        let Built { mut task, certificate, gas_used, reads, .. } = built;
         task.evidence = due.evidence.to_vec();
         task.inputs = due.events.inputs.bytes();
         let (context, workflow) = (&due.context, &due.workflow);
@@ -156,7 +156,17 @@ impl Build {
             return LocalResult::Trouble(Trouble::Listed);
         }
         self.finish.stats.participation.note(context.slot, |record| record.has_operation = true);
-        LocalResult::Operation { task: Box::new(task), hash, surcharge }
+        LocalResult::Operation { task: Box::new(task), hash, certificate, is_doubtful: self.is_doubtful(due) }
+    }
+
+    /// Whether an operation that this operator approved for the workflow should have executed by now, and has not.
+    fn is_doubtful(&self, due: &Due) -> bool {
+        let context = &due.context;
+        // With `overlap`, planning learns of an execution only at the occurrence's next attempt.
+        let is_serial = due.workflow.is_serial(context.edition);
+        let patience = if is_serial { 0 } else { self.network.attempt_every_in(context.slot) };
+        let approved = self.finish.in_flight.first_approved(due.workflow.id);
+        approved.is_some_and(|slot| slot.saturating_add(patience) < context.slot)
     }
 
     fn refuse(&self, due: &Due, refusal: &Refusal) -> LocalResult {

@@ -1,13 +1,17 @@
 //! Which rank proposes when, which tasks it leaves out, and how it divides them into batches: sections 6 and 7 of
 //! `docs/protocol.md`.
 
+mod prices;
+
 use std::sync::Mutex;
 
 use alloy::primitives::Address;
 use ditto_chain::Head;
 use ditto_p2p::{Acceptance, MessageToken, PeerId, SendError, VoteReceipt};
 use ditto_protocol::bls::SecretKey;
-use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::internal::BatchSize;
+use ditto_protocol::network::Edition;
+use ditto_protocol::proposal::{MAX_BATCHES, Pin, hash_pins};
 use ditto_runtime::stage::{Inbox, Pipeline, StageConfig};
 use ditto_runtime::store::WriterConfig;
 use ditto_testing::ManualClock;
@@ -47,6 +51,7 @@ struct Bench {
     propose: Propose,
     clock: Arc<ManualClock>,
     heard: Arc<RecordingTransport>,
+    edition: Edition,
     /// Its own proposals stay here.
     _judge: Inbox<crate::pipeline::messages::JudgeInput>,
     _state: tempfile::TempDir,
@@ -95,7 +100,7 @@ impl Bench {
             judge,
             open: BTreeMap::new(),
         };
-        let mut bench = Self { propose, clock, heard, _judge: inbox, _state: state };
+        let mut bench = Self { propose, clock, heard, edition: Edition::One, _judge: inbox, _state: state };
         assert_eq!(bench.plan(Some(rank), due, Deadline::none()).await, "noted");
         bench
     }
@@ -111,6 +116,7 @@ impl Bench {
             pins,
             own_rank,
             results_until,
+            edition: self.edition,
             ..SlotContext::bare(SLOT)
         });
         let due = (1..=due).map(|workflow| task(workflow).occurrence).collect();
@@ -121,11 +127,7 @@ impl Bench {
 
     async fn find(&mut self, task: Task) {
         let hash = self.propose.domain.user_op_hash(&task);
-        self.found(
-            task.occurrence,
-            LocalResult::Operation { task: Box::new(task), hash, surcharge: Default::default() },
-        )
-        .await;
+        self.found(task.occurrence, LocalResult::operation(task, hash)).await;
     }
 
     async fn found(&mut self, occurrence: Occurrence, result: LocalResult) {
@@ -135,7 +137,12 @@ impl Bench {
 
     /// The judge accepted a proposal with these tasks.
     async fn seen(&mut self, tasks: &[Task]) {
-        let covered = tasks.iter().map(|task| self.propose.domain.task_id(task)).collect();
+        let batch = BatchSize { tasks: tasks.len(), is_only_batch: true };
+        let seen = |task: &Task| {
+            let id = self.propose.domain.task_id(task);
+            (task.occurrence, SeenTask { id, pre_verification_gas: task.op.pre_verification_gas, batch })
+        };
+        let covered = tasks.iter().map(seen).collect();
         self.propose.handle(ProposeInput::Seen { slot: SLOT, covered }, Deadline::none()).await;
     }
 

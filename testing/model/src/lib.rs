@@ -3,7 +3,8 @@
 //! [`History`] holds the final chains and the authors' actions. `owed` computes from scratch which run a workflow is
 //! owed in a slot, or why none is. `ledger` records what the executions have settled, `expiry` how long events wait, and
 //! `payments` what stops a payment. [`History::judge`] compares that with what executed. `curator` says which
-//! release a follower runs, and `overlap` judges the workflows that are not serial.
+//! release a follower runs, and `overlap` judges the workflows that are not serial. `price` bounds what an operation pays for
+//! its certificate.
 //!
 //! The model says what executes, and not in which slot or in how many operations: retries, nonces, gas and load are the
 //! network's business.
@@ -16,6 +17,7 @@ mod ledger;
 mod overlap;
 mod owed;
 mod payments;
+mod price;
 mod run;
 mod violation;
 
@@ -24,6 +26,7 @@ pub use history::{
     Schedule, Version, Workflow,
 };
 pub use judge::Patience;
+pub use price::PricedBatch;
 pub use violation::{Reason, Violation};
 
 #[cfg(test)]

@@ -27,12 +27,10 @@ use ditto_settlement::ledger::{TaskRecord, TaskState};
 
 use crate::chain::{Block, Chain, Executed, token};
 use crate::os::{self, MS};
+use crate::prices;
 
 /// The time from a submitter's last look at a pin until its transaction arrives, without the endpoint's distance.
 const SENDING: u64 = 100 * MS;
-/// An operation's `preVerificationGas` in a full batch, with a paymaster's data; and a certificate's gas.
-const MOST_OWN_GAS: u64 = 81_000;
-const MOST_BATCH_GAS: u64 = 290_000;
 
 /// An operator's verdict on an occurrence in a slot.
 #[derive(Debug, Default)]
@@ -250,11 +248,10 @@ impl InvariantChecker {
         let index = self.batches.get(&id).and_then(|batch| {
             (0u16..).zip(&batch.tasks).find(|(_, task)| self.domain.user_op_hash(task) == executed.hash)
         });
-        let paid = index.map(|(_, task)| task.op.pre_verification_gas - 16 * task.op.call_data.len() as u64);
         let index = index.map(|(index, _)| index);
-        let sharers = self.batches.get(&id).map_or(1, |batch| (batch.tasks.len() * batch.batch_hashes.len()) as u64);
-        if let Some(paid) = paid.filter(|paid| *paid > MOST_OWN_GAS.max(MOST_BATCH_GAS / sharers + 16_000)) {
-            self.violation(format!("(3) an operation of workflow {workflow} paid {paid} gas as one of {sharers}"));
+        let wrong_price = index.and_then(|index| prices::wrong_price(self.batches.get(&id)?, index.into()));
+        if let Some(what) = wrong_price {
+            self.violation(format!("(3) an operation of workflow {workflow} {what}"));
         }
         let approving = index.and_then(|index| self.approvals.get(&(id, index))).cloned().unwrap_or_default();
         let approves = |signer: Address| approving.iter().any(|node| self.operators[*node].0 == signer);

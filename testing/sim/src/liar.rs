@@ -7,9 +7,9 @@ use alloy::signers::local::PrivateKeySigner;
 use ditto_p2p::Topic;
 use ditto_protocol::bls::{Purpose, SecretKey};
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::Surcharge;
+use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::network::Edition;
-use ditto_protocol::proposal::{BatchId, ProposedBatch, hash_batch, hash_batches};
+use ditto_protocol::proposal::{BatchId, MAX_TASKS, ProposedBatch, hash_batch, hash_batches};
 use ditto_protocol::terms::Terms;
 use ditto_protocol::verdict::{Reason, Verdict};
 use ditto_protocol::wire::{Vote, decode_batch, encode_batch};
@@ -27,7 +27,8 @@ pub enum Lie {
     Invented,
     /// The same, without the correct operations: all its proposals are wrong.
     Wrong,
-    /// It charges each operation as if it were alone, in a second proposal that it sends first.
+    /// It charges each operation the price of another batch size, in a second proposal that it sends first: that of a lone
+    /// operation in even slots, and that of the largest batch in odd ones.
     Greedy,
     /// It sends nothing.
     Silent,
@@ -98,11 +99,15 @@ impl Liar {
         let domain = self.domain;
         let mut batch: ProposedBatch = decode_batch(bytes).ok()?;
         let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
-        let surcharge = Surcharge::new(domain.chain_id, Edition::Four, &terms, 1, self.members, 0);
-        let more = surcharge.of(1) - surcharge.of(batch.tasks.len());
+        let cost = CertificateCost::new(domain.chain_id, Edition::Five, &terms, 1, self.members, 0);
+        let tasks = batch.tasks.len();
+        let more = cost.surcharge(1) - cost.surcharge(tasks) + cost.discount(tasks);
+        let less = cost.surcharge(tasks) + cost.discount(MAX_TASKS) - cost.discount(tasks);
+        let is_even = batch.proposal.slot.is_multiple_of(2);
         for task in &mut batch.tasks {
             if self.lie == Lie::Greedy {
-                task.op.pre_verification_gas += more;
+                let gas = task.op.pre_verification_gas;
+                task.op.pre_verification_gas = if is_even { gas + more } else { gas.saturating_sub(less) };
                 continue;
             }
             let mut data = task.op.call_data.to_vec();

@@ -32,6 +32,7 @@ mod net;
 mod operator;
 mod os;
 mod plan;
+mod prices;
 mod random;
 mod run;
 mod scripts;

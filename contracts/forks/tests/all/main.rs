@@ -3,3 +3,4 @@
 
 mod hot_paths;
 mod other_paths;
+mod transfer_prices;

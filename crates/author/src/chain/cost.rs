@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_protocol::internal::Surcharge;
+use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
 use ditto_workflow::internal::with_margin;
@@ -20,6 +20,8 @@ const AROUND: u64 = 52_000;
 const USUAL_DATA: usize = 1_024;
 /// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
 pub(crate) const OPERATORS: usize = 16;
+/// The default of `network.batch_tasks`.
+const FULL_BATCH: usize = 32;
 
 /// Gas of the smallest useful call: a plain transfer.
 pub(crate) const LEAST_CALL_GAS: u64 = 30_000;
@@ -48,13 +50,23 @@ pub(crate) fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
 }
 
+fn certificate_cost(block: &Block) -> CertificateCost {
+    let Rules { chain, edition, terms, storage, .. } = block.rules;
+    let base_fee = block.base_fee_per_gas.unwrap_or_default();
+    CertificateCost::new(chain, edition, &terms, base_fee, OPERATORS, storage.validation_gas(0, false))
+}
+
 /// What a run pays in addition if it is alone in its slot, in wei.
 #[must_use]
 pub(crate) fn surcharge(block: &Block) -> U256 {
-    let Rules { chain, edition, terms, storage, .. } = block.rules;
-    let (base_fee, storage) = (block.base_fee_per_gas.unwrap_or_default(), storage.validation_gas(0, false));
-    let gas = Surcharge::new(chain, edition, &terms, base_fee, OPERATORS, storage).of(1);
-    U256::from(gas).saturating_mul(U256::from(least_fee(block)))
+    U256::from(certificate_cost(block).surcharge(1)).saturating_mul(U256::from(least_fee(block)))
+}
+
+/// The cost in a full batch of a run that costs `alone` if it is alone, in wei.
+#[must_use]
+pub(crate) fn in_full_batch(block: &Block, alone: U256) -> U256 {
+    let discount = U256::from(certificate_cost(block).discount(FULL_BATCH)) * U256::from(least_fee(block));
+    alone.saturating_sub(surcharge(block)).saturating_sub(discount)
 }
 
 /// The typical cost of a lone run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.

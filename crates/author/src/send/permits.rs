@@ -104,7 +104,7 @@ impl Permits {
             limits: on_chain,
             until: (until != 0).then_some(until),
             run_wei: expected.run_wei,
-            busy_wei: expected.run_wei.saturating_sub(cost::surcharge(block)),
+            busy_wei: cost::in_full_batch(block, expected.run_wei),
             most_wei: expected.most_wei,
             attempts: if repeats { REVERTS as u64 } else { 1 },
             in_a_day: due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > 0),

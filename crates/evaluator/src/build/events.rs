@@ -9,8 +9,8 @@ use ditto_sandbox_api::outcome::Outcome;
 
 use super::failures::{Blame, Fault, estimated_limit};
 use super::items::smaller;
-use super::operation::Session;
 use super::part::Work;
+use super::session::Session;
 use super::simulator::{Script, Simulator, may_return_false, redeems_grant};
 use super::{Built, Evaluator, Failed, Ran, failure_of};
 use crate::list::{Key, List};

@@ -13,7 +13,7 @@ use ditto_workflow::policy::{Breach, account};
 use ditto_workflow::registry::REVERTS;
 
 use super::Evaluator;
-use super::operation::Session;
+use super::session::Session;
 use super::simulator::{Script, Simulator, item_meter_call, payer_of, redeems_grant};
 use crate::limits::amounts;
 use crate::list::Key;

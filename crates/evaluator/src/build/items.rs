@@ -7,8 +7,8 @@ use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_sandbox_api::Call;
 
 use super::failures::{Blame, Fault, estimated_limit};
-use super::operation::Session;
 use super::part::{Listed, Work};
+use super::session::Session;
 use super::simulator::{Script, Simulator, redeems_grant};
 use super::{Built, Evaluator, Failed};
 use crate::list::{Item, List, MAX_ITEMS};

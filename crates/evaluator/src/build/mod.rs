@@ -17,12 +17,13 @@ mod failures;
 mod items;
 mod operation;
 mod part;
+mod session;
 pub(crate) mod simulator;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{ContractsConfig, RpcError};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::Surcharge;
+use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::task::{Occurrence, Task};
 use ditto_protocol::terms::Terms;
@@ -74,8 +75,8 @@ pub struct Ran {
 pub struct Built {
     /// Without evidence, signed values and proof.
     pub task: Task,
-    /// What it pays in addition in a small batch.
-    pub surcharge: Surcharge,
+    /// Sets its `preVerificationGas` in a batch.
+    pub certificate: CertificateCost,
     /// The gas that the EntryPoint used for it.
     pub gas_used: u64,
     /// The gas that its calls used.

@@ -1,23 +1,21 @@
 //! Builds one operation from its calls, and tries it.
 
-use std::sync::Arc;
-
-use alloy::primitives::{Bytes, U256};
-use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-use ditto_chain::{RpcError, StoragePrice};
-use ditto_protocol::internal::{Surcharge, gas_excess};
+use alloy::primitives::Bytes;
+use ditto_chain::RpcError;
+use ditto_protocol::internal::{CertificateCost, gas_excess};
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_protocol::task::{ConsentTerms, Task};
 use ditto_protocol::terms::Terms;
-use ditto_protocol::userop::{UserOperation, kernel_key};
+use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::{Metered, Trial, with_margin};
 use ditto_workflow::operation::{Draft, Prices};
-use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::policy::Breach;
 
 use super::part::Work;
+use super::session::Session;
 use super::simulator::{Payers, Script, Simulator};
-use super::{Built, Evaluator, Failed};
+use super::{Built, Evaluator, Failed, Pricing};
 use crate::call_data::call_data;
 use crate::cursor::VALIDATION_GAS;
 use crate::refusal::Refusal;
@@ -30,63 +28,7 @@ const MAX_VALIDATION_GAS: u64 = 8_000_000;
 /// The measuring operation pays nothing. A real one also pays its prefund, and stores what it took from a daily fee limit.
 const PAYMENT_GAS: u64 = 40_000;
 
-/// An open session at the pin, with its policy.
-pub(super) struct Session {
-    pub policy: Arc<Policy>,
-    /// Without rules if it has none, or if they were not asked for.
-    pub limits: Limits,
-    /// The most gas of an operation's calls.
-    pub gas: u64,
-    /// Those of the run, as far as its calls are known.
-    pub payers: Payers,
-    nonce: U256,
-    is_kernel: bool,
-    storage: StoragePrice,
-}
-
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
-    /// The workflow's session, if it allows an operation now.
-    pub(super) async fn session(&self, with_limits: bool) -> Result<Session, Failed> {
-        let workflow = self.run.workflow;
-        let pricing = self.pricing;
-        let lane = workflow.lane(self.run.occurrence, pricing.edition);
-        let limits = async {
-            match with_limits {
-                true => self.chain.limits(workflow.account, workflow.session_key).await,
-                false => Ok(Limits { rules: Vec::new(), budgets: Vec::new() }),
-            }
-        };
-        let standing = self.chain.standing(workflow.account, workflow.session_key, lane);
-        let (standing, limits) = futures::try_join!(standing, limits)?;
-        if !standing.known {
-            return Err(Refusal::NoSession.into());
-        }
-        let is_kernel = standing.nonce >> 64 == kernel_key(self.contracts.validator_module, lane);
-        if is_kernel && !pricing.edition.rules().kernel_accounts {
-            return Err(Refusal::KernelUnknown.into());
-        }
-        let session = standing.session;
-        let ends = session.validUntil.to::<u64>();
-        let is_open = session.sessionKey == workflow.session_key
-            && session.validAfter.to::<u64>() <= pricing.timestamp
-            && (ends == 0 || self.network.valid_until(pricing.slot) <= ends);
-        if !is_open {
-            return Err(Refusal::SessionClosed.into());
-        }
-        let policy = self.chain.policy(session.policyHash).await?.map_err(Refusal::Policy)?;
-        if let Some(paymaster) = workflow.paymaster(pricing.edition) {
-            policy.check_paymaster(paymaster.address).map_err(Refusal::Policy)?;
-        }
-        let needed = pricing.terms.least_fee(pricing.base_fee);
-        if policy.maxFeePerGas < needed {
-            return Err(Refusal::FeeCap { cap: policy.maxFeePerGas, needed }.into());
-        }
-        let storage = self.chain.storage_price().await?;
-        let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
-        let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
-        Ok(Session { policy, limits, gas, payers: Payers::Unknown, nonce: standing.nonce, is_kernel, storage })
-    }
-
     /// The session for a run that may be divided, whose script has returned these calls.
     pub(super) async fn session_for(&self, calls: &[Call], with_limits: bool) -> Result<Session, Failed> {
         let has_several = self.progress().is_some_and(|progress| progress.spent.has_several_payers);
@@ -158,13 +100,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         };
         // Both run to their end, so that the result does not depend on which one fails first.
         let (limited, whole) = futures::join!(limited, whole);
-        let (task, surcharge, gas_used) = match (limited, whole) {
+        let (task, certificate, gas_used) = match (limited, whole) {
             (_, Err(failed @ (Failed::Rpc(_) | Failed::Refused(Refusal::Transaction { .. })))) | (Err(failed), _) => {
                 return Err(failed);
             }
             (Ok(()), whole) => whole?,
         };
-        Ok(Built { task, surcharge, gas_used, call_gas_used, reads: work.reads, calls: work.calls, trailer })
+        Ok(Built { task, certificate, gas_used, call_gas_used, reads: work.reads, calls: work.calls, trailer })
     }
 
     /// The task with these gas limits. `logging` is the gas for recording a trailer.
@@ -215,34 +157,36 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 
     /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, it runs
-    /// without a surcharge. Returns it with its surcharge and the gas that it used.
-    async fn try_whole(&self, session: &Session, task: Task) -> Result<(Task, Surcharge, u64), Failed> {
+    /// without a surcharge. Returns it with its certificate's cost and the gas that it used.
+    async fn try_whole(&self, session: &Session, task: Task) -> Result<(Task, CertificateCost, u64), Failed> {
         let rules = self.network.at(self.pricing.slot);
         if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&task)) {
             return Err(Refusal::Transaction { gas, most }.into());
         }
-        let surcharge = self.surcharge(session);
+        let certificate = self.certificate_cost(session);
+        let surcharge = certificate.surcharge(1);
         let mut alone = task.clone();
-        alone.op.pre_verification_gas = alone.op.pre_verification_gas.saturating_add(surcharge.of(1));
-        if surcharge.of(1) > 0
+        alone.op.pre_verification_gas = alone.op.pre_verification_gas.saturating_add(surcharge);
+        if surcharge > 0
             && rules.fits(std::slice::from_ref(&alone))
             && let Trial::Works { gas } = self.chain.dry_run(&alone).await?
         {
-            return Ok((task, surcharge, gas));
+            return Ok((task, certificate, gas));
         }
         match self.chain.dry_run(&task).await? {
-            Trial::Works { gas } => Ok((task, Surcharge::default(), gas)),
+            Trial::Works { gas } => Ok((task, certificate.without_surcharge(), gas)),
             Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
         }
     }
 
-    fn surcharge(&self, session: &Session) -> Surcharge {
-        let pricing = self.pricing;
-        // A workflow keeps the price that its author saw, because an edition needs no notice.
-        let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
-        let edition = self.network.edition(published.unwrap_or_default()).min(pricing.edition);
+    fn certificate_cost(&self, session: &Session) -> CertificateCost {
+        let Pricing { edition, terms, base_fee, members, .. } = self.pricing;
         let storage = session.storage.validation_gas(0, false);
-        Surcharge::new(self.network.target_chain, edition, &pricing.terms, pricing.base_fee, pricing.members, storage)
+        let cost = CertificateCost::new(self.network.target_chain, edition, &terms, base_fee, members, storage);
+        // A workflow pays no more than its author saw, because an edition needs no notice.
+        let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
+        let knew_surcharge = self.network.edition(published.unwrap_or_default()).rules().surcharges;
+        if knew_surcharge { cost } else { cost.without_surcharge() }
     }
 
     /// The gas of the calls; none for an operation without calls.

@@ -217,7 +217,7 @@ impl Bench {
     async fn find(&mut self, task: Task) {
         let hash = self.judge.domain.user_op_hash(&task);
         let occurrence = task.occurrence;
-        let result = Arc::new(LocalResult::Operation { task: Box::new(task), hash, surcharge: Default::default() });
+        let result = Arc::new(LocalResult::operation(task, hash));
         self.judge.handle(Note::Found { slot: SLOT, occurrence, result }.into(), Deadline::none()).await;
     }
 
@@ -418,18 +418,21 @@ async fn a_batch_beyond_the_limits_covers_nothing() {
 #[tokio::test]
 async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
     let mut bench = Bench::new().await;
-    let expected = bench.judge.domain.task_id(&task(1));
+    let seen = SeenTask {
+        id: bench.judge.domain.task_id(&task(1)),
+        pre_verification_gas: task(1).op.pre_verification_gas,
+        batch: BatchSize { tasks: 1, is_only_batch: true },
+    };
     let refused = bench.batch(2, vec![task(2)], |_| {});
     assert_eq!(bench.hear(refused).await, "not_elected");
     let batch = bench.batch(0, vec![task(1)], |_| {});
-    let alone = crate::pipeline::surcharges::id_among(&bench.judge.domain.hashes(&task(1)), 1);
     assert_eq!(bench.hear(batch).await, "taken");
     let notifications = bench.notifications.clone();
     drop(bench.judge);
     bench.pipeline.shutdown().await;
     let notifications = std::mem::take(&mut *notifications.lock().unwrap());
     assert!(
-        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [expected, alone])
+        matches!(&notifications[..], [crate::pipeline::messages::ProposeInput::Seen { slot: SLOT, covered }] if *covered == [(task(1).occurrence, seen)])
     );
 }
 

@@ -6,6 +6,7 @@
 //! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that
 //!   none of its operations is in flight, so the module's spent occurrences are exactly the executed ones.
 
+use std::collections::HashSet;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -98,6 +99,7 @@ impl Occurrences {
         let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
         let executed = self.executions.bitmap.of((id, Region::Whole), account, since, &schedule, context).await?;
         let last = executed.recent.last().map(|execution| execution.slot);
+        self.in_flight.executed(id, last);
         let served = last.is_some_and(|last| last >= span.last);
         let spent = limit.count != 0 && executed.count >= limit.count;
         let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
@@ -138,7 +140,12 @@ impl Occurrences {
     /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
     /// Without an answer in time, this is unknown.
     pub async fn unspent(&self, carried: Vec<Candidate>, block: B256, until: Deadline) -> Vec<Candidate> {
-        self.executions.bitmap.unspent(&carried, block, until).await
+        let open = self.executions.bitmap.unspent(&carried, block, until).await;
+        let is_open: HashSet<Occurrence> = open.iter().map(|open| open.occurrence).collect();
+        for Candidate { occurrence, .. } in carried.iter().filter(|carried| !is_open.contains(&carried.occurrence)) {
+            self.in_flight.executed(occurrence.workflow, Some(occurrence.slot));
+        }
+        open
     }
 
     pub(super) async fn overlapping(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {

@@ -8,10 +8,11 @@ use serde_json::{Value, json};
 
 use super::{Block, Transaction};
 
-/// The gas of a certificate and of an operation, and the gas that an operation pays for: about those of the demo.
+/// The gas of a certificate and of an operation, and the part of the latter that the EntryPoint measures: about those of the
+/// demo.
 const CERTIFICATE_GAS: u64 = 250_000;
 pub(super) const OPERATION_GAS: u64 = 120_000;
-const PAID_GAS: u128 = 175_000;
+const MEASURED_GAS: u64 = 105_000;
 const TRANSFER_GAS: u64 = 21_000;
 
 /// Gas that pays one tip.
@@ -69,7 +70,7 @@ impl Transaction {
 /// The amount that an operation pays its submitter, in wei.
 pub(super) fn payment(op: &PackedUserOperation, base_fee: u128) -> U256 {
     let (tip, max_fee) = (U256::from_be_slice(&op.gasFees[..16]), U256::from_be_slice(&op.gasFees[16..]));
-    U256::from(PAID_GAS) * max_fee.min(tip + U256::from(base_fee))
+    (U256::from(MEASURED_GAS) + op.preVerificationGas) * max_fee.min(tip + U256::from(base_fee))
 }
 
 /// The gas that a transaction with this data and these logs uses, and what it earns in wei.

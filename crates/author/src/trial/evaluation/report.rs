@@ -150,12 +150,14 @@ fn add_operation(
     if !evaluated.is_validated && checked.trial.works == Some(true) {
         checked.trial.explanation += "; the account's validation of the operation could not be tried";
     }
+    let lacks_deposit =
+        checked.cost.as_ref().is_some_and(|cost| cost.paymaster.is_none() && cost.deposit_wei.is_zero());
+    let excess = if lacks_deposit && evaluated.is_validated { EMPTY_DEPOSIT_GAS } else { 0 };
     if let Some(cost) = checked.cost.as_mut().filter(|_| evaluated.is_validated) {
         let operation = &built.task.op;
         let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
         let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
-        let excess = if cost.paymaster.is_none() && cost.deposit_wei.is_zero() { EMPTY_DEPOSIT_GAS } else { 0 };
-        cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.surcharge.of(1)) * fee;
+        cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
         cost.runs = cost::runs(funds, cost.run_wei, U256::from(operation.gas()) * U256::from(operation.max_fee));
     }
     let Some(part) = &built.trailer.part else { return };
@@ -168,6 +170,7 @@ fn add_operation(
                                       earlier ones use up what they need, such as a contract's funds";
         if let Some(cost) = &mut checked.cost {
             let surcharges = cost::surcharge(context.block) * U256::from(operations);
+            let gas = gas.saturating_sub(excess.saturating_mul(operations));
             let whole = U256::from(gas) * U256::from(cost::least_fee(context.block)) + surcharges;
             cost.runs = cost.runs.saturating_mul(cost.run_wei).checked_div(whole).unwrap_or(cost.runs);
             cost.run_wei = whole;

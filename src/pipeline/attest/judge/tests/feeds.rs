@@ -46,12 +46,8 @@ async fn judge(
     assert!(own.iter().all(|value| feeds.add(workflow.feeds().next().unwrap().id(), value, Instant::now()).is_ok()));
     let (domain, occurrence, size) = (bench.judge.domain, task(1).occurrence, StageConfig::waiting(16, 1));
     let run = move |due: Due| -> JudgeInput {
-        let task = due.events.inputs.missing.is_none().then(|| Box::new(task_with(due.events.inputs.bytes())));
-        let operation = task.map(|task| LocalResult::Operation {
-            surcharge: Default::default(),
-            hash: domain.user_op_hash(&task),
-            task,
-        });
+        let task = due.events.inputs.missing.is_none().then(|| task_with(due.events.inputs.bytes()));
+        let operation = task.map(|task| LocalResult::operation(task.clone(), domain.user_op_hash(&task)));
         Note::Found {
             slot: SLOT,
             occurrence,

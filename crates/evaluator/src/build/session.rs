@@ -1,0 +1,82 @@
+//! Reads a workflow's session, and checks that it allows an operation in the slot.
+
+use std::sync::Arc;
+
+use alloy::primitives::U256;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::{RpcError, StoragePrice};
+use ditto_protocol::userop::kernel_key;
+use ditto_workflow::policy::Policy;
+
+use super::simulator::{Payers, Simulator};
+use super::{Evaluator, Failed};
+use crate::refusal::Refusal;
+
+/// An open session at the pin, with its policy.
+pub(super) struct Session {
+    pub policy: Arc<Policy>,
+    /// Without rules if it has none, or if they were not asked for.
+    pub limits: Limits,
+    /// The most gas of an operation's calls.
+    pub gas: u64,
+    /// Those of the run, as far as its calls are known.
+    pub payers: Payers,
+    pub nonce: U256,
+    pub is_kernel: bool,
+    pub storage: StoragePrice,
+}
+
+impl<C: Simulator, S> Evaluator<'_, C, S> {
+    /// Whether the workflow's session allows an operation now, whatever its calls. This needs no script.
+    ///
+    /// # Errors
+    /// When the endpoint fails.
+    pub async fn has_open_session(&self) -> Result<bool, RpcError> {
+        match self.session(false).await {
+            Err(Failed::Rpc(error)) => Err(error),
+            session => Ok(session.is_ok()),
+        }
+    }
+
+    /// The workflow's session, if it allows an operation now.
+    pub(super) async fn session(&self, with_limits: bool) -> Result<Session, Failed> {
+        let workflow = self.run.workflow;
+        let pricing = self.pricing;
+        let lane = workflow.lane(self.run.occurrence, pricing.edition);
+        let limits = async {
+            match with_limits {
+                true => self.chain.limits(workflow.account, workflow.session_key).await,
+                false => Ok(Limits { rules: Vec::new(), budgets: Vec::new() }),
+            }
+        };
+        let standing = self.chain.standing(workflow.account, workflow.session_key, lane);
+        let (standing, limits) = futures::try_join!(standing, limits)?;
+        if !standing.known {
+            return Err(Refusal::NoSession.into());
+        }
+        let is_kernel = standing.nonce >> 64 == kernel_key(self.contracts.validator_module, lane);
+        if is_kernel && !pricing.edition.rules().kernel_accounts {
+            return Err(Refusal::KernelUnknown.into());
+        }
+        let session = standing.session;
+        let ends = session.validUntil.to::<u64>();
+        let is_open = session.sessionKey == workflow.session_key
+            && session.validAfter.to::<u64>() <= pricing.timestamp
+            && (ends == 0 || self.network.valid_until(pricing.slot) <= ends);
+        if !is_open {
+            return Err(Refusal::SessionClosed.into());
+        }
+        let policy = self.chain.policy(session.policyHash).await?.map_err(Refusal::Policy)?;
+        if let Some(paymaster) = workflow.paymaster(pricing.edition) {
+            policy.check_paymaster(paymaster.address).map_err(Refusal::Policy)?;
+        }
+        let needed = pricing.terms.least_fee(pricing.base_fee);
+        if policy.maxFeePerGas < needed {
+            return Err(Refusal::FeeCap { cap: policy.maxFeePerGas, needed }.into());
+        }
+        let storage = self.chain.storage_price().await?;
+        let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
+        let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
+        Ok(Session { policy, limits, gas, payers: Payers::Unknown, nonce: standing.nonce, is_kernel, storage })
+    }
+}

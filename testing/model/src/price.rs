@@ -1,0 +1,33 @@
+//! What an operation may pay its submitter for the certificate, on a chain with the default terms and no data fee.
+
+use std::ops::RangeInclusive;
+
+/// The terms' amount, which a performer may always keep.
+const USUAL_GAS: u64 = 80_000;
+/// A certificate's gas for the smallest set, and for the largest that seeds draw.
+const CERTIFICATE_GAS: RangeInclusive<u64> = 275_000..=290_000;
+/// The operation's own part of the transaction.
+const OWN_GAS: u64 = 15_000;
+/// The submitter's margin in a batch with a discount.
+const MARGIN_GAS: u64 = 6_000;
+/// The most that a paymaster's data adds.
+const PAYMASTER_GAS: u64 = 1_000;
+
+/// The batch in which an operation was proposed.
+#[derive(Clone, Copy, Debug)]
+pub struct PricedBatch {
+    pub operations: u64,
+    /// Whether its proposal had no other batch.
+    pub is_only_batch: bool,
+}
+
+impl PricedBatch {
+    /// The bounds of an operation's `preVerificationGas`, without that for its call data. No account pays more than the
+    /// usual amount unless its share needs that, and none pays less unless its share and the margin are covered.
+    #[must_use]
+    pub fn fair_prices(self) -> RangeInclusive<u64> {
+        let least = CERTIFICATE_GAS.start() / self.operations + OWN_GAS + MARGIN_GAS;
+        let most = if self.is_only_batch { CERTIFICATE_GAS.end() / self.operations + OWN_GAS } else { 0 };
+        least.min(USUAL_GAS)..=most.max(USUAL_GAS) + PAYMASTER_GAS
+    }
+}
