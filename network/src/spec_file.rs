@@ -7,7 +7,7 @@ use ditto_core::config::Layers;
 use ditto_core::config::presets::Preset;
 use ditto_core::internal::{NOTICE_SECONDS, needs_notice};
 use ditto_core::onchain_config::{NOTICE_SLOTS, change_settings};
-use ditto_protocol::internal::Chain;
+use ditto_protocol::internal::{Chain, DEFAULT_SERVICE_GAS};
 use ditto_protocol::network::Change;
 use serde_json::Value;
 
@@ -39,6 +39,10 @@ base = 350000
 const GWEI: u64 = 1_000_000_000;
 /// Governance can raise the vaults' fees to this multiple of their first values.
 const CEILING_FACTOR: u64 = 20;
+/// How the performer, the attesters and the aggregator divide an operation's reward.
+const RATE_PARTS: [u128; 3] = [2, 6, 1];
+/// The rewards' ceilings are fixed, so they allow for this base fee even on a quiet chain.
+const LEAST_CEILING_BASE_FEE: u128 = 10 * GWEI as u128;
 
 /// A tip that grows by more than this is probably mistyped.
 const UNUSUAL_FACTOR: u64 = 100;
@@ -92,7 +96,27 @@ pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
 pub(crate) fn adapt_to_node(planner: &mut Planner, text: String) -> Result<String> {
     let remote = planner.fork(planner.target_chain())?.remote();
     let has_forked = remote.head.block_access_list_hash.is_some() || remote.storage_price().is_dear();
+    let text = with_rates(&text, planner.head(planner.target_chain())?.base_fee_per_gas);
     without_builders_on_forks(planner, if has_forked { with_gas_terms(&text) } else { text })
+}
+
+/// Writes the rates that pay out the default service fee at this base fee.
+fn with_rates(text: &str, base_fee: u128) -> String {
+    let table = |base_fee: u128| {
+        let part = base_fee.saturating_mul(DEFAULT_SERVICE_GAS.into()) / RATE_PARTS.iter().sum::<u128>();
+        // TOML's integers are signed.
+        let [performer, attesters, aggregator] =
+            RATE_PARTS.map(|parts| i64::try_from(part * parts).unwrap_or(i64::MAX));
+        format!("{{ performer_wei = {performer}, attesters_wei = {attesters}, aggregator_wei = {aggregator} }}")
+    };
+    let line = |line: &str| match line.split_once(" = ") {
+        Some((key @ "# rates", _)) => format!("{key} = {}\n", table(base_fee)),
+        Some((key @ "# ceilings", _)) => {
+            format!("{key} = {}\n", table(base_fee.saturating_mul(CEILING_FACTOR.into()).max(LEAST_CEILING_BASE_FEE)))
+        }
+        _ => format!("{line}\n"),
+    };
+    text.lines().map(line).collect()
 }
 
 fn with_gas_terms(text: &str) -> String {
@@ -144,6 +168,7 @@ pub(crate) fn template(founding: &Founding, first_block: u64, genesis: u64) -> S
         // Twice the nodes' settling time, in case the chain misses blocks, and at least a minute.
         ("grace", (2 * preset.set_settles_blocks * preset.block_ms / 1_000).max(60)),
         ("vault_slot_blocks", VAULT_SLOT_MS.div_ceil(preset.block_ms)),
+        ("service_fee", DEFAULT_SERVICE_GAS.into()),
         ("tip", tip),
         ("tip_ceiling", CEILING_FACTOR * tip),
         ("fixed_fee", fixed_fee),

@@ -47,11 +47,12 @@ pub fn rewards(setup: &mut Setup) -> Result<()> {
 }
 
 pub fn service_fee(setup: &mut Setup) -> Result<()> {
-    let Some(gas) = setup.spec.service_fee_gas else { return Ok(()) };
+    let Some(gas) = setup.spec.service_fee() else { return Ok(()) };
     let [hook, center, rewards] = [Kind::Hook, Kind::Center, Kind::Rewards].map(|kind| setup.layout.contract(kind));
     let (planner, recipient) = (&mut *setup.planner, rewards.address);
     let Some(fee) = planner.try_read(hook, DittoHook::serviceFeeCall {})? else {
-        require!(gas == 0, "service_fee_gas", "this network's contracts are from an earlier release, and have none");
+        let is_wanted = setup.spec.service_fee_gas.is_some_and(|gas| gas > 0);
+        require!(!is_wanted, "service_fee_gas", "this network's contracts are from an earlier release, and have none");
         return Ok(());
     };
     if fee.gas != gas || (gas != 0 && fee.recipient != recipient) {

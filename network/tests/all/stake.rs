@@ -64,7 +64,7 @@ fn stake_on_another_chain_is_added_and_handed_over() {
     for line in ["fund rewards 0.5", "fund bounties 1", "fund stakers 1000", &format!("admit {operator}")] {
         assert_eq!(founder.send(line)["transactions"].as_array().unwrap().len(), 1);
     }
-    founder.edit("performer_wei = 10_", "performer_wei = 20_");
+    founder.edit("rates = { performer_wei = ", "rates = { performer_wei = 1");
     founder.edit("dissent_bps = 0", "dissent_bps = 10");
     assert_eq!(
         column(&founder.send("apply")["steps"], "what"),
@@ -90,9 +90,9 @@ fn a_live_network_gets_a_second_target_with_the_same_stake() {
     let mut founder = Founder::new(1);
     founder.init("ethereum", founder.address);
     enable_stake(&founder, &founder.chain);
-    founder.edit("service_fee_gas = 0", "service_fee_gas = 20000");
+    founder.edit("# service_fee_gas = 4000", "service_fee_gas = 20000");
     founder.send("apply");
-    assert!(founder.run("plan")["notes"].to_string().contains("`schedule pre_verification_gas=100000`"));
+    assert!(founder.run("plan")["notes"].to_string().contains("`schedule pre_verification_gas=96000`"));
     let add = format!("add-target --aggregator {}", founder.address);
     founder.refused(&add, "is a target already");
 
