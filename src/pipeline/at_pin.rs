@@ -42,6 +42,9 @@ pub enum Signed {
 /// Signed content that is read once for all occurrences that need it, and the block at which it is read.
 pub type Reading = (B256, Shared<BoxFuture<'static, Result<Signed, NoPolicy>>>);
 
+/// Policies by hash, read or being read.
+pub(crate) type Policies = Mutex<HashMap<B256, Reading>>;
+
 /// Why there is no policy.
 #[derive(Clone, Debug)]
 pub enum NoPolicy {
@@ -54,8 +57,7 @@ pub enum NoPolicy {
 pub(crate) struct AtPin<'a> {
     pub node: &'a Batcher,
     pub dry_runs: &'a DryRuns,
-    /// Policies by hash, read or being read.
-    pub policies: &'a Mutex<HashMap<B256, Reading>>,
+    pub policies: &'a Policies,
     pub contracts: ContractsConfig,
     pub domain: &'a SigningDomain,
     pub context: &'a SlotContext,
@@ -111,8 +113,23 @@ impl Simulator for AtPin<'_> {
 impl AtPin<'_> {
     /// The operation for the outcome of a script's first run.
     pub(crate) async fn evaluate(&self, script: &DueScript<'_>, ran: Ran) -> Result<Evaluation, RpcError> {
-        let context = self.context;
         let due = script.due;
+        let run = Run {
+            workflow: &due.workflow,
+            occurrence: due.occurrence,
+            is_declared: declared_calls(&due.code).is_some(),
+            owed: &due.events.owed,
+        };
+        self.evaluator(script, script.network, run).evaluate(ran).await
+    }
+
+    pub(crate) fn evaluator<'a, S>(
+        &'a self,
+        script: &'a S,
+        network: &'a NetworkConfig,
+        run: Run<'a>,
+    ) -> Evaluator<'a, Self, S> {
+        let context = self.context;
         let pricing = Pricing {
             slot: context.slot,
             edition: context.edition,
@@ -121,15 +138,7 @@ impl AtPin<'_> {
             base_fee: context.head.base_fee,
             members: context.set.members.len(),
         };
-        let run = Run {
-            workflow: &due.workflow,
-            occurrence: due.occurrence,
-            is_declared: declared_calls(&due.code).is_some(),
-            owed: &due.events.owed,
-        };
-        let evaluator =
-            Evaluator { chain: self, script, network: script.network, contracts: self.contracts, pricing, run };
-        evaluator.evaluate(ran).await
+        Evaluator { chain: self, script, network, contracts: self.contracts, pricing, run }
     }
 
     fn block(&self) -> B256 {

@@ -188,6 +188,7 @@ impl Wiring {
             )
             .with_feeds(feeds.clone()),
             dry_runs: DryRuns::start(target, contracts, dry_run::BENEFICIARY),
+            policies: Default::default(),
             operations: self.operations.clone(),
             opener: Opener {
                 network: network.clone(),

@@ -2,6 +2,7 @@
 
 use alloy::primitives::B256;
 use ditto_chain::RpcError;
+use ditto_evaluator::internal::Run;
 use ditto_protocol::paymaster::{Payer, Paymaster};
 use ditto_protocol::task::{ConsentTerms, Share, Task};
 use ditto_workflow::dry_run::{Trial, with_margin};
@@ -11,6 +12,7 @@ use ditto_workflow::policy::account::empty_batch;
 use super::due::Candidate;
 use super::{Plan, funds};
 use crate::load::sponsors::{Need, is_refusal};
+use crate::pipeline::at_pin::AtPin;
 use crate::pipeline::messages::SlotContext;
 
 impl Plan {
@@ -55,8 +57,8 @@ impl Plan {
             context.sponsors.accepted(workflow.id, false);
             return Ok(true);
         };
-        if standing.session.validAfter.to::<u64>() > context.head.timestamp {
-            // A paused run never reaches the paymaster, so it would only start the back-off.
+        if !self.has_open_session(due, context).await? {
+            // The run would never reach the paymaster, so it would only start the back-off.
             return Ok(false);
         }
         let is_refusal = is_refusal(&data);
@@ -65,5 +67,19 @@ impl Plan {
             context.sponsors.refused(workflow.id, context.slot, is_refusal.is_some());
         }
         Ok(is_refusal == Some(true))
+    }
+
+    async fn has_open_session(&self, due: &Candidate, context: &SlotContext) -> Result<bool, RpcError> {
+        let at_pin = AtPin {
+            node: &self.target,
+            dry_runs: &self.dry_runs,
+            policies: &self.policies,
+            contracts: self.contracts,
+            domain: &self.domain,
+            context,
+        };
+        let run =
+            Run { workflow: &due.workflow, occurrence: due.occurrence, is_declared: false, owed: &due.events.owed };
+        at_pin.evaluator(&(), &self.network, run).has_open_session().await
     }
 }

@@ -27,6 +27,7 @@ use crate::feeds::Feeds;
 use crate::load::budget::Budget;
 use crate::observe::reaction::record_step;
 use crate::observe::slot_stats::SlotStats;
+use crate::pipeline::at_pin::Policies;
 use crate::pipeline::ending::Finish;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::in_flight::InFlight;
@@ -71,6 +72,8 @@ pub struct Plan {
     pub(crate) occurrences: Occurrences,
     /// Asks paymasters for their consent.
     pub(crate) dry_runs: DryRuns,
+    /// The policies of workflows whose paymasters have refused.
+    pub(crate) policies: Policies,
     /// The build stage's dry runs, for which the plan prefetches the price of storage.
     pub(crate) operations: DryRuns,
     pub(crate) budget: Arc<Budget>,
