@@ -35,6 +35,8 @@ PATIENCE_SLOTS = 45
 QUIET_SLOTS = 12
 LONGEST_WAIT_SECONDS = 3600
 POLL_SECONDS = 0.5
+# How far a price that `publish` showed may be from the one that is paid.
+PRICE_TOLERANCE = 0.1
 
 Balances = Mapping[str, int]
 
@@ -59,6 +61,8 @@ class Job(ABC):
     """The runner calls `prepare`, `publish`, `on_past_day` and `run`, each for all jobs side by side."""
 
     name: str
+    # Such a job runs after the others, so that it has its batches to itself.
+    runs_alone = False
 
     def __init__(self, network: Network, size: Size) -> None:
         self.network = network
@@ -185,6 +189,10 @@ def compare(balances: Balances, expected: Balances, when: str) -> None:
             lines += [f"  {holder} has {balances[holder]} instead of {expected[holder]}" for holder in holders[:3]]
     if lines:
         raise Failure("\n".join(lines))
+
+
+def is_near_price(paid: int, least: int, most: int) -> bool:
+    return least / (1 + PRICE_TOLERANCE) <= paid <= most / (1 - PRICE_TOLERANCE)
 
 
 def monthly(due: datetime) -> str:

@@ -26,7 +26,9 @@ from orders import Orders
 from orders_at_a_price import OrdersAtAPrice
 from payroll import Payroll
 from predictions import Predictions
+from prices import Prices
 from resolver import Resolver
+from rollup import Rollup
 from stop_loss import StopLoss
 from system import ROOT
 from upkeep import Upkeep
@@ -45,7 +47,10 @@ KINDS: tuple[type[Job], ...] = (
     Resolver,
     BridgePayouts,
     Predictions,
+    Prices,
 )
+# The others need the devnet's second chain, or its chain id in their examples.
+KINDS_ON_ROLLUP: tuple[type[Job], ...] = (Predictions, Prices)
 # Time to publish the schedules and start the nodes. If that takes longer, the nodes catch up on the due time.
 LEAD_SECONDS = 20
 BEGAN = time.monotonic()
@@ -69,7 +74,13 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--only", action="append", choices=[kind.name for kind in KINDS], help="run this job; repeatable")
     parser.add_argument("--latency", type=positive, default=0, metavar="MS", help="the nodes' round trip to the chains")
     parser.add_argument("--operators", type=positive, default=4, metavar="N", help="number of operators (default: 4)")
-    return parser.parse_args()
+    parser.add_argument("--rollup", action="store_true", help="run `predictions` and `prices` with Arbitrum's preset")
+    arguments = parser.parse_args()
+    kinds = KINDS_ON_ROLLUP if arguments.rollup else KINDS
+    arguments.kinds = [kind for kind in kinds if not arguments.only or kind.name in arguments.only]
+    if not arguments.kinds:
+        parser.error("--rollup runs only `predictions` and `prices`")
+    return arguments
 
 
 def side_by_side(network: Network, jobs: Sequence[Job], step: Callable[[Job], None]) -> None:
@@ -82,7 +93,7 @@ def side_by_side(network: Network, jobs: Sequence[Job], step: Callable[[Job], No
             job.failure = str(error) if isinstance(error, Failure) else traceback.format_exc()
             say(f"{job.name} failed")
 
-    with ThreadPoolExecutor(len(jobs)) as pool:
+    with ThreadPoolExecutor(max(1, len(jobs))) as pool:
         try:
             list(pool.map(take, [job for job in jobs if not job.failure]))
         except KeyboardInterrupt:
@@ -111,23 +122,29 @@ def run_jobs(network: Network, kinds: Sequence[type[Job]], size: Size) -> bool:
         side_by_side(network, jobs, lambda job: job.on_past_day())
     network.start_nodes()
     say(f"the nodes are ready; schedules are due at {due:%H:%M} UTC")
-    side_by_side(network, jobs, run_job)
+    side_by_side(network, [job for job in jobs if not job.runs_alone], run_job)
+    for job in jobs:
+        if job.runs_alone:
+            side_by_side(network, [job], run_job)
     failed = [job for job in jobs if job.failure]
     for job in failed:
         print(f"\n{report.explanation(network, job)}")
     print(f"\n{report.table(network, jobs)}")
-    return not failed
+    gain = network.balance(network.submitter) - network.submitter_funds
+    print(f"\nThe aggregator's gain, which must be positive: {gain // 10**9:,} gwei")
+    return not failed and gain > 0
 
 
 def main() -> None:
     arguments = parse_arguments()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    kinds = [kind for kind in KINDS if not arguments.only or kind.name in arguments.only]
     directory = Path(tempfile.mkdtemp(prefix="ditto-jobs-"))
-    network = Network(arguments.bin.resolve(), directory, arguments.operators, arguments.latency)
+    network = (Rollup if arguments.rollup else Network)(
+        arguments.bin.resolve(), directory, arguments.operators, arguments.latency
+    )
     has_passed = False
     try:
-        has_passed = run_jobs(network, kinds, Size(arguments.small, arguments.scale))
+        has_passed = run_jobs(network, arguments.kinds, Size(arguments.small, arguments.scale))
     except (Failure, OSError, RuntimeError) as error:
         print(error, file=sys.stderr)
     except KeyboardInterrupt:

@@ -41,12 +41,16 @@ def start_of_second() -> None:
 
 
 class Network(Processes):
+    chain_id = CHAIN_ID
     chain: Chain
     # The network only reads this one.
     other_chain: Chain
     entry_point: str
     # The last block before the nodes started.
     last_past_block: int
+    # The aggregator's address, and its balance in that block.
+    submitter: str
+    submitter_funds: int
 
     def __init__(self, binaries: Path, directory: Path, operators: int, latency_ms: int) -> None:
         super().__init__(directory)
@@ -71,6 +75,7 @@ class Network(Processes):
         target = settings["chains"][str(CHAIN_ID)]
         self.chain = Chain(target["rpc"][0])
         self.entry_point = target["contracts"]["entry_point"]
+        self.submitter = settings["network"]["aggregator"]
         self.stop_devnet_nodes()
         self.rewind()
         self.announce_other_chain(target["contracts"]["attestation_center"], settings["network"]["genesis_seconds"])
@@ -141,25 +146,34 @@ class Network(Processes):
         start_of_second()
         self.chain.ask("evm_setIntervalMining", 1)
         self.last_past_block = block(self.chain)["number"]
-        chains = (self.chain, self.other_chain) if self.latency_ms else ()
-        delayed = {chain.url: Delay(chain.url, self.latency_ms).url for chain in chains}
+        self.submitter_funds = self.balance(self.submitter)
+        delayed = {chain.url: Delay(chain.url, self.latency_ms).url for chain in self.chains() if self.latency_ms}
         for name in ("aggregator", *self.operators):
             self.start_node(name, delayed)
         for name in ("aggregator", *self.operators):
             self.wait_for(name, functools.partial(self.is_ready, name))
 
+    def chains(self) -> list[Chain]:
+        return [self.chain, self.other_chain]
+
+    def balance(self, holder: str) -> int:
+        return int(self.chain.ask("eth_getBalance", holder, "latest"), 16)
+
     def start_node(self, name: str, endpoints: dict[str, str]) -> None:
         file = self.files / f"{name}.toml"
-        self.add_other_chain(file)
+        self.prepare_node(name, file)
         settings = file.read_text()
         for direct, delayed in endpoints.items():
             settings = settings.replace(f'"{direct}"', f'"{delayed}"')
         file.write_text(settings)
-        shutil.rmtree(self.files / name)
         if name in self.operators:
             self.start(name, self.binaries / "ditto-operator", "run", "--config", file, "--new-journal")
         else:
             self.start(name, self.binaries / "ditto-aggregator", "run", "--config", file)
+
+    def prepare_node(self, name: str, file: Path) -> None:
+        self.add_other_chain(file)
+        shutil.rmtree(self.files / name)
 
     def listens(self, name: str, table: str) -> str:
         return f"http://{tomllib.loads((self.files / f'{name}.toml').read_text())[table]['listen']}"

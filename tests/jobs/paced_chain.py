@@ -20,6 +20,9 @@ ORACLE_CODE = "0x6402540be4005f5260205ff3"
 # Arbitrum's ArbSys, and code that returns the block's number, or the hash of the block in its argument.
 ARB_SYS = "0x0000000000000000000000000000000000000064"
 ARB_SYS_CODE = "0x4336600414600c57600435405b5f5260205ff3"
+# Arbitrum's ArbGasInfo, and code that answers every call with 80,000,000 wei for a byte.
+ARB_GAS_INFO = "0x000000000000000000000000000000000000006C"
+ARB_GAS_INFO_CODE = "0x6304c4b40060205260c05ff3"
 
 
 @dataclass(frozen=True)

@@ -9,9 +9,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from chain import CHAIN_ID
 from evm import Failure, Token, addresses, fund, words
-from job import Job
+from job import Job, is_near_price
 from report import operation_logs
 from safe import Safe
 
@@ -22,8 +21,6 @@ SCRIPT = Path(__file__).with_suffix(".ts")
 # The codes with which the commands say that a run would not finish.
 PROBLEMS = {"call_gas", "fee_cap", "lacks_funds", "no_gas_funds", "out_of_limits", "policy", "reverts", "run_limit", "too_large"}
 PROBLEMS |= {"not_tried", "script_fails", "validation"}
-# How far a price may be from the one that `publish` showed.
-PRICE_TOLERANCE = 0.1
 
 
 @dataclass(frozen=True)
@@ -145,7 +142,7 @@ class Predictions(Job):
             most = int(one.prices["usual_wei"])
             least = most if is_alone else int(one.prices["busy_wei"])
             print(f"{count} calls paid {paid / most:.0%} of the price shown, {'alone' if is_alone else 'beside others'}")
-            if not least / (1 + PRICE_TOLERANCE) <= paid <= most / (1 - PRICE_TOLERANCE):
+            if not is_near_price(paid, least, most):
                 wrong.append(f"`publish` showed {least} to {most} wei, and it paid {paid}: {one.case}")
         return wrong
 
@@ -175,7 +172,7 @@ class Predictions(Job):
         shutil.copy(SCRIPT, project / "workflow.ts")
         file = project / "workflow.toml"
         # `new` writes the network's tables last.
-        tables = file.read_text()[file.read_text().index(f"\n[chains.{CHAIN_ID}]") :]
+        tables = file.read_text()[file.read_text().index(f"\n[chains.{self.network.chain_id}]") :]
         # The other chain is younger than the target chain's present block, so no dry run could read it.
         tables = re.sub(rf"\[chains\.{OTHER_CHAIN_ID}\].*?(?=\n\[)", "", tables, flags=re.DOTALL)
         file.write_text(self.manifest(case, account, shop, recipients[0]) + tables)
@@ -200,13 +197,13 @@ class Predictions(Job):
 
     def manifest(self, case: Case, account: str, shop: str, first: str) -> str:
         order = "Order(uint256 indexed id, address seller, uint256 amount)"
-        event = f'event = {{ chainId = {CHAIN_ID}, contractAddress = "{shop}", signature = "{order}" }}'
+        event = f'event = {{ chainId = {self.network.chain_id}, contractAddress = "{shop}", signature = "{order}" }}'
         shorts = {"per_run": case.per_run_short, "per_day": case.per_day_short}
         amounts = [f'{key} = "{case.count - short}"' for key, short in shorts.items() if short is not None]
         budget = f'budget = {{ amount = "amount", {", ".join(amounts)} }}' if amounts else ""
         return f"""name = "case"
 account = "{account}"
-target_chain = {CHAIN_ID}
+target_chain = {self.network.chain_id}
 count = 1
 on_failure = "{"skip" if case.skips else "wait"}"
 triggers = [{{ {event if shop else "every = 1"} }}]

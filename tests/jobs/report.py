@@ -24,11 +24,13 @@ def operation_logs(network: Network) -> list[Any]:
 
 
 def operations(network: Network) -> dict[str, list[int]]:
-    """The gas of each operation since the nodes started, by account."""
+    """The gas of each workflow's operation since the nodes started, by account."""
     gas = defaultdict(list)
     for log in operation_logs(network):
-        _nonce, _success, _cost, used = words(log["data"])
-        gas[address(int(log["topics"][2], 16))].append(used)
+        nonce, _success, _cost, used = words(log["data"])
+        # An owner's own operations, such as a publication, have no nonce key.
+        if nonce >> 64:
+            gas[address(int(log["topics"][2], 16))].append(used)
     return gas
 
 
