@@ -8,9 +8,9 @@
 /// `sol!` with a client for alloy's providers, which WebAssembly lacks.
 macro_rules! with_client {
     ($($contract:tt)*) => {
-        #[cfg(unix)]
+        #[cfg(not(target_family = "wasm"))]
         alloy::sol! { #[sol(rpc)] $($contract)* }
-        #[cfg(not(unix))]
+        #[cfg(target_family = "wasm")]
         alloy::sol! { $($contract)* }
     };
 }

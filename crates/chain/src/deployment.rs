@@ -63,11 +63,11 @@ async fn first_publication(
     };
     let topics = vec![vec![WorkflowPublished::SIGNATURE_HASH]];
     let mut filter = LogFilter { address: vec![contracts.registry], topics, from: start, to: head.number };
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     let mut pager = crate::LogPager::default();
     while filter.from <= filter.to {
         let (last, logs) = cfg_select! {
-            unix => pager.page(rpc, head, &filter).await.map(|page| (page.last.number, page.logs))?,
+            not(target_family = "wasm") => pager.page(rpc, head, &filter).await.map(|page| (page.last.number, page.logs))?,
             _ => rpc.first_page(head, &filter).await?,
         };
         match logs.first().map(of_first) {

@@ -19,7 +19,7 @@ pub trait Host: Debug + Send + Sync {
 /// As [`Rpc::new`].
 pub fn hosted(chain: u64, host: Arc<dyn Host>) -> Result<Rpc, RpcConfigError> {
     cfg_select! {
-        unix => {
+        not(target_family = "wasm") => {
             let mut config = crate::ChainConfig::new(vec!["http://host.invalid".into()]);
             // The host limits its own requests.
             config.limits.concurrency = 256;
@@ -29,11 +29,11 @@ pub fn hosted(chain: u64, host: Arc<dyn Host>) -> Result<Rpc, RpcConfigError> {
     }
 }
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 #[derive(Debug)]
 struct Transport(Arc<dyn Host>);
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 impl crate::MockTransport for Transport {
     fn answer<'a>(
         &'a self,

@@ -8,87 +8,87 @@
 #![warn(unreachable_pub)]
 
 mod ask;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod batcher;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod behind;
 pub mod bindings;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod cadence;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod chain_id_check;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod clients;
 mod config;
 mod deployment;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod endpoint;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod endpoint_watch;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod endpoints;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod evm;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub mod fuzz_api;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod gathering;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod head;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod headers;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod heads;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod health;
 mod hosted;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod http;
 mod intent;
 mod jsonrpc;
 mod last_log;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod log_reader;
 mod logs;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod meters;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod metrics;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod mock_transport;
 mod newest_logs;
 #[cfg(unix)]
 mod obstacle;
 mod outcomes;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod priority_queues;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod pruning;
 mod refusals;
 mod refused;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod registration;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod released;
 mod released_code;
 mod request;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod rpc;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod rules;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod sets;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod slow;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod stall;
 #[doc(hidden)]
 pub mod storage_price;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod subscription;
 mod url;
-#[cfg(not(unix))]
+#[cfg(target_family = "wasm")]
 mod wasm_rpc;
 
 pub use ditto_protocol::contracts::ContractsConfig;
@@ -100,9 +100,9 @@ pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
 pub use storage_price::StoragePrice;
 pub use url::{RpcUrl, list as urls};
-#[cfg(not(unix))]
+#[cfg(target_family = "wasm")]
 pub use wasm_rpc::{Batcher, Rpc};
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub use {
     batcher::Batcher,
     clients::Clients,
@@ -128,9 +128,9 @@ pub mod internal {
     pub use crate::refusals::{in_words as refusal_in_words, of_module as refusal_of_module};
     pub use crate::released_code::released;
     pub use crate::url::optional_list as optional_urls;
-    #[cfg(not(unix))]
+    #[cfg(target_family = "wasm")]
     pub use crate::wasm_rpc::connect_with;
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::{
         heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
         obstacle::Obstacle,
@@ -141,6 +141,6 @@ pub mod internal {
 }
 
 // Released names.
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 #[doc(hidden)]
 pub use {heads::stall as still, mock_transport::MockTransport as Played, stall::Stall as Still};

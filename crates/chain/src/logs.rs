@@ -6,7 +6,7 @@
 //! ranges are read in pages (`log_reader`). A [`Batcher`](crate::Batcher) also leaves out blocks whose headers show that they have no such
 //! logs, and lets searches that begin together share requests.
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub(super) mod cache;
 
 use alloy::eips::BlockNumHash;

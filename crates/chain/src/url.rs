@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use alloy::transports::http::reqwest::Url;
 use serde::de::{self, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -22,14 +22,14 @@ impl RpcUrl {
     }
 
     /// WebAssembly leaves URLs to its host, so it has no parser.
-    #[cfg(not(unix))]
+    #[cfg(target_family = "wasm")]
     pub fn redacted(&self) -> String {
         "…".into()
     }
 
     /// Scheme, host and port, and `…` for the omitted rest.
     #[must_use]
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub fn redacted(&self) -> String {
         let Ok(url) = self.0.parse::<Url>() else { return "[not a URL]".into() };
         let Some(host) = url.host_str() else { return "[a URL without a host]".into() };

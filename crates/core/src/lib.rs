@@ -7,38 +7,38 @@
 //! Nothing here links a JavaScript engine, and only [`config::presets`] names particular chains.
 
 pub mod config;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod console;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod doctor;
 pub mod exposed;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod hardening;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod instance;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod journald;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod keystore;
 pub mod onchain_config;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod secret;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod telemetry;
 pub mod terminal;
 pub mod text;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod top;
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::instance::{InstanceCommand, Role, as_service, locate_files};
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::journald::with_priority;
     pub use crate::onchain_config::extensions::announced_changes;
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
@@ -46,15 +46,15 @@ pub mod internal {
         NOTICED_KINDS, Noticed, deployer_of, noticed, noticed_on_l1, read_quickly, remaining_faults, settled_text,
         with_any_registry,
     };
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::powers::UsedPowers;
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
 }
 
 // Released paths of modules that are in other crates or have another name: docs/promises.md.
 #[doc(hidden)]
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub use {
     ditto_chain as chain,
     ditto_p2p::{self as p2p, admission},

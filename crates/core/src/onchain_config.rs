@@ -7,9 +7,9 @@
 //! must be [a release's](origin), some values apply only after a [notice](guarded), and none changes [the past](past).
 
 pub(crate) mod extensions;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod flags;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod follow;
 pub(crate) mod guarded;
 mod history;
@@ -17,16 +17,16 @@ mod notice;
 pub(crate) mod origin;
 mod past;
 pub(crate) mod pending;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod powers;
 #[cfg(test)]
 mod properties;
 mod reads;
 mod search;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod tracker;
 mod validation;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod with_state;
 
 use std::path::Path;
@@ -45,9 +45,9 @@ use serde_json::{Value, json};
 
 use self::extensions::Extensions;
 pub use self::extensions::{Addresses, change_settings, extension_lines};
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub use self::flags::{ContractFlags, parse_with_contract};
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub use self::follow::Follower;
 use self::guarded::is_guarded;
 use self::history::{Entry, History, Text, followed};
@@ -165,12 +165,12 @@ impl Announcement {
     /// Adds what follows from earlier texts, and checks the registry. It continues the history in `state_dir`, if any.
     async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth, state_dir: Option<&Path>) -> Result<Self, RpcError> {
         let search = Search::at(&self, rpc, block).await?;
-        #[cfg(unix)]
+        #[cfg(not(target_family = "wasm"))]
         let history = match state_dir.and_then(|directory| tracker::load(&directory.join(tracker::FILE), &self)) {
             Some(known) => search.resume(&known).await?,
             None => search.read(depth).await?,
         };
-        #[cfg(not(unix))]
+        #[cfg(target_family = "wasm")]
         let history = search.read(depth).await?;
         let mut announcement = Self { is_for_report: depth == Depth::Report, ..self.clone() }.with_history(&history);
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
@@ -371,7 +371,7 @@ impl Announcement {
     /// Makes the announced editions and changes apply to all clones of `network`. Without a good text, they keep what
     /// they have.
     pub fn adopt(&self, network: &NetworkConfig) {
-        #[cfg(unix)]
+        #[cfg(not(target_family = "wasm"))]
         self.adopt_route(network);
         if self.text.is_none() {
             return;
@@ -391,7 +391,7 @@ impl Announcement {
         }
     }
 
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     fn adopt_route(&self, network: &NetworkConfig) {
         let (known, extensions) = (announced_route(&network.adopted), self.extensions(self.text()));
         let is_good = self.text.is_some() && extensions.check_builders(self.chain).is_ok();

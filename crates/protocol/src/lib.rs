@@ -32,28 +32,28 @@
 #![doc = include_str!("../tests/all/certificate.rs")]
 //! ```
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod bls;
 mod certificate_cost;
 mod chains;
 pub mod clock;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod committee;
 pub mod consent;
 pub mod contracts;
 pub mod edition;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod election;
 pub mod evidence;
 pub mod network;
 pub mod occurrence;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod operators;
 pub mod paymaster;
 pub mod proposal;
 mod proposed_pins;
 pub mod quorum;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod released;
 mod signers;
 mod target_pin;
@@ -61,7 +61,7 @@ pub mod task;
 pub mod terms;
 pub mod userop;
 pub mod verdict;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod wire;
 
 /// For the other crates of this repository. No release promises these items.

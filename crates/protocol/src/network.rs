@@ -22,7 +22,7 @@ pub use self::timing::PinTimes;
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use crate::operators::Settling;
 use crate::task::Task;
 
@@ -268,7 +268,7 @@ impl NetworkConfig {
 
     /// The time for which operator sets settle.
     #[must_use]
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub fn settling(&self) -> Settling {
         let later = self.later();
         let since = later.edition_2_from.map(|from| self.schedule().start_seconds(from));

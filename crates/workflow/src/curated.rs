@@ -117,7 +117,7 @@ pub fn versions(answer: &Bytes) -> Vec<Version> {
 ///
 /// # Errors
 /// When the endpoint does not answer.
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub async fn at_pin(
     node: &ditto_chain::Batcher,
     registry: Address,

@@ -12,35 +12,35 @@
 
 #![warn(unreachable_pub)]
 
-#[cfg(not(unix))]
+#[cfg(target_family = "wasm")]
 #[path = "reads/answer.rs"]
 mod answer;
 pub mod curated;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod dry_run;
 pub mod feeds;
 pub mod governance;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod history;
 mod margin;
 pub mod operation;
 pub mod policy;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod reads;
 pub mod registry;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod released;
 pub mod slot;
 pub mod state;
 mod trial;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub mod watching;
 
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
     /// Answers a script's read without a cache.
-    #[cfg(not(unix))]
+    #[cfg(target_family = "wasm")]
     pub async fn answer_read(
         node: &ditto_chain::Batcher,
         read: &ditto_sandbox_api::Read,
@@ -50,7 +50,7 @@ pub mod internal {
     }
 
     pub use crate::margin::with_margin;
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::registry::codes::Codes;
     pub use crate::registry::published::finality;
     pub use crate::registry::run_options::RunOptions;

@@ -27,7 +27,7 @@ const BACK: Slot = 2;
 
 /// Waits until a slot begins, and returns the present slot: that one, a later one if it was missed, or an earlier
 /// one if the clock was set back, in which case the caller should not wait for the slot.
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub async fn begins(clock: &SlotClock, slot: Slot) -> Slot {
     loop {
         match clock.current() {
@@ -48,5 +48,5 @@ pub fn seed(slot: Slot, workflow: WorkflowId, pins_hash: B256) -> B256 {
 }
 
 /// The chains' request batchers, by chain id.
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub type Chains = BTreeMap<u64, ditto_chain::Batcher>;

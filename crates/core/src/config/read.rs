@@ -16,7 +16,7 @@ use super::redact::unquoted;
 use super::renamed::renamed;
 use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use crate::journald::with_priority;
 
 /// A configuration and where each of its values came from.
@@ -40,7 +40,7 @@ impl<T> Loaded<T> {
 
     /// Returns the configuration. Prints renamed keys and lints to standard error, because there is no log yet.
     #[must_use]
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub fn into_value(self) -> T {
         for warning in self.old_names.into_iter().chain(self.doubts.iter().map(Lint::to_string)) {
             let warning = format!("warning: {}", without_keys(&warning));

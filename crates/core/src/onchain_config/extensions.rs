@@ -2,7 +2,7 @@
 //! submitters' route.
 
 use alloy::primitives::Address;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use alloy::transports::http::reqwest::Url;
 use ditto_protocol::internal::Route;
 use ditto_protocol::network::{Change, Changes, Later};
@@ -51,7 +51,7 @@ impl Extensions {
     }
 
     /// Refuses credentials, and builders without TLS: governance could make nodes post to their private networks.
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub(super) fn check_builders(&self, chain: u64) -> Result<(), (String, String)> {
         let is_local = ditto_protocol::internal::Chain::of(chain).is_some_and(|chain| chain.is_local());
         let problem = |url: &String| match url.parse::<Url>() {

@@ -11,7 +11,7 @@ use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, OwnershipTransferred};
 use ditto_chain::bindings::obls::OBLS;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use ditto_chain::internal::has_pruned_logs;
 use ditto_chain::internal::{LastLog, last_log};
 use ditto_chain::{LogFilter, Rpc, RpcError};
@@ -130,7 +130,7 @@ impl<'a> Search<'a> {
     }
 
     /// A history with the texts that were announced since it was read.
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     pub(super) async fn resume(mut self, known: &History) -> Result<History, RpcError> {
         let stored = self.stored_entry();
         let mut entries = known.entries.clone();
@@ -160,7 +160,7 @@ impl<'a> Search<'a> {
         Ok(self.history(entries))
     }
 
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     async fn was_replaced(&self, block: BlockNumHash) -> Result<bool, RpcError> {
         if block.number > self.head.number {
             return Ok(true);

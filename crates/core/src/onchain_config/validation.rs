@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
 use ditto_chain::ChainConfig;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::network::{Change, Changes, Later, NetworkConfig};
@@ -26,7 +26,7 @@ const MAX_CATCH_UP: u64 = 7_200;
 const MAX_CHANGED_COUNT: u64 = 60;
 
 /// WebAssembly has no peers and submits nothing, so it checks neither this table nor the builders.
-#[cfg(not(unix))]
+#[cfg(target_family = "wasm")]
 type P2pConfig = Value;
 
 /// The content of a valid announcement.
@@ -122,10 +122,10 @@ pub(super) fn parse(contract: Address, text: &str, chain: u64, schedule: SlotSch
     let loaded = layers.load::<SharedConfig>()?;
     let SharedConfig { network, chains, registry_first_block: first_block, p2p } = loaded.value;
     let extensions = Extensions::read(contract, text)?;
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     extensions.check_builders(chain).map_err(|(key, cause)| refuse(key, cause))?;
     let Extensions { addresses, changes, .. } = extensions;
-    #[cfg(unix)]
+    #[cfg(not(target_family = "wasm"))]
     p2p.validate().map_err(|error| refuse(format!("p2p.{}", error.field), error.to_string()))?;
     let target = chains.get(&chain);
     let registry = target.and_then(|target| target.contracts).map_or(Address::ZERO, |contracts| contracts.registry);

@@ -52,7 +52,7 @@ pub(super) async fn ask(node: &Batcher, read: &Read, pin: &Pin) -> Result<ReadAn
         let Some(range) = read.log_range(pin.number) else { return Err(shape("no range")) };
         let (from, to) = range.into_inner();
         let filter = LogFilter { address: address.clone(), topics: topics.clone(), from, to };
-        #[cfg(unix)]
+        #[cfg(not(target_family = "wasm"))]
         ditto_chain::internal::require_logs(node.rpc(), from, pin.number).await?;
         let logs = node.logs(anchor, &filter).await?;
         return serde_json::to_string(&logs).map(ReadAnswer::Ok).map_err(|error| shape(&error.to_string()));

@@ -5,9 +5,9 @@
 //!
 //! The events are not trusted to be complete: `audit` compares the result with the contract's state.
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod audit;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod codes;
 pub mod crossing;
 mod crossing_option;
@@ -15,20 +15,20 @@ pub mod declared;
 pub mod due_slots;
 mod feeds;
 pub mod options;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod probe;
 pub(crate) mod published;
 pub(crate) mod run_options;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod running;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod store;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod sync;
 pub(crate) mod takeover;
 pub mod triggers;
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 use {
     alloy::primitives::Address, audit::Audit, ditto_chain::LogPager, ditto_protocol::task::WorkflowId,
     published::Published, std::sync::Arc,
@@ -37,7 +37,7 @@ use {
 pub use declared::{DeclaredError, declared_calls};
 pub use published::{Publication, Workflow};
 pub use triggers::{PublishedTrigger, Trigger, TriggerError};
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub use {codes::CodeError, probe::FirstEvents, running::Code};
 
 /// Number of consecutive reverted operations after which a workflow is suspended until it is published again. Each
@@ -46,7 +46,7 @@ pub use {codes::CodeError, probe::FirstEvents, running::Code};
 pub const REVERTS: usize = 5;
 
 /// The state of following the registry.
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 pub struct Registry {
     address: Address,
     first_block: u64,
@@ -57,7 +57,7 @@ pub struct Registry {
     codes: Arc<codes::Codes>,
 }
 
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 impl Registry {
     /// The registry at this address, created in or after `first_block`.
     #[must_use]
