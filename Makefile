@@ -224,10 +224,12 @@ audit:
 lint: lint-scripts clippy
 
 # The same lints as `cargo clippy --workspace --all-targets -- -D warnings`, without compiling all dependencies again.
+# Then the same lints for WebAssembly.
 .PHONY: clippy
 clippy: setup-rust
 	cargo fmt --all --check
 	scripts/lint.sh
+	scripts/module.sh --lint
 
 # Python, shell, TypeScript and JavaScript, except the files in scripts/lint-exempt.txt.
 .PHONY: lint-scripts

@@ -1,31 +1,30 @@
 //! Tools for workflow authors: commands, document import, and a web page. No pipeline stage uses them.
 //!
-//! Each layer imports only those before it: `model`, `chain`, `trial`, `send`, `package`, and then `commands` and
-//! `author_api`. Only `commands` prints.
+//! Each layer imports only those before it: `system`, `model`, `chain`, `trial`, `send`, `package`, and then `commands`
+//! and `author_api`. Only `commands` prints.
 //!
-//! The npm package runs this crate as WebAssembly (`scripts/module.sh`), which leaves out the items marked `cfg(unix)`.
+//! What the npm package also runs is in `ditto-author-core`, which has the same layers. This crate re-exports each of
+//! them, and adds the modules that need sockets, keys or the sandbox, or that only its commands use.
 
-#![cfg_attr(unix, warn(unreachable_pub))]
+#![warn(unreachable_pub)]
 
-#[cfg(unix)]
 pub mod author_api;
 mod chain;
-#[cfg_attr(not(unix), path = "commands/portable.rs")]
 mod commands;
+#[cfg(test)]
+mod fixtures;
 mod model;
-mod package;
-#[cfg(unix)]
 mod released;
 mod send;
 mod trial;
 
+use ditto_author_core::internal::{package, system};
+
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
-#[cfg(unix)]
 pub mod internal {
     pub use crate::commands::command_line::AuthorCommand;
     pub use crate::commands::export::simulate;
 }
 
-#[cfg(unix)]
 pub use released::{document, workflow};

@@ -25,7 +25,8 @@ pub mod workflow {
         pub use crate::trial::compile::{Built, build};
     }
     pub mod check {
-        pub use crate::commands::check::{CheckOptions, Finding, Status, run};
+        pub use crate::commands::check::{CheckOptions, Finding, Status};
+        pub use crate::commands::shared::check as run;
     }
     pub mod curators {
         pub mod announce {
@@ -45,7 +46,8 @@ pub mod workflow {
         pub use crate::send::options::SigningFlags;
     }
     pub mod feeds {
-        pub use crate::chain::feeds::{FeedFlags, FeedStatus};
+        pub use crate::chain::feed_status::FeedStatus;
+        pub use crate::chain::feeds::FeedFlags;
         pub mod command {
             pub use crate::commands::feed::{FeedOptions, run};
         }
@@ -87,11 +89,12 @@ pub mod workflow {
         };
     }
     pub mod run {
-        pub use crate::commands::run::run;
+        pub use crate::commands::shared::run;
         pub use crate::trial::simulation::RunOptions;
     }
     pub mod scaffold {
-        pub use crate::commands::scaffold::{NewOptions, new};
+        pub use crate::commands::scaffold::NewOptions;
+        pub use crate::commands::shared::new;
     }
     pub mod watch {
         pub use self::{inspect as look, published as standing};

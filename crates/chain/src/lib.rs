@@ -6,6 +6,8 @@
 //! endpoints per chain, all answers of a slot are about the block that most endpoints have ([`Rpc::agree`]).
 
 #![warn(unreachable_pub)]
+// WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
+#![cfg_attr(target_family = "wasm", allow(unused))]
 
 mod ask;
 #[cfg(not(target_family = "wasm"))]

@@ -28,7 +28,7 @@ impl Rpc {
     pub fn new(chain: u64, config: &ChainConfig) -> Result<Self, RpcConfigError> {
         let unable = || RpcConfigError::Client { chain, index: 0, cause: "the host connects to no URLs".into() };
         let connect = CONNECT.get().ok_or_else(unable)?;
-        Ok(Self { chain, host: connect(&config.rpc), limits: config.limits.clone() })
+        Ok(Self { chain, host: connect(&config.rpc), limits: config.limits })
     }
 
     /// The last block of a filter's first page that the endpoint accepts, and the page's logs.

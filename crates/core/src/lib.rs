@@ -6,6 +6,9 @@
 //!
 //! Nothing here links a JavaScript engine, and only [`config::presets`] names particular chains.
 
+// WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
+#![cfg_attr(target_family = "wasm", allow(unused))]
+
 pub mod config;
 #[cfg(not(target_family = "wasm"))]
 pub mod console;

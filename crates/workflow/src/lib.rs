@@ -11,6 +11,8 @@
 //! It links no JavaScript engine.
 
 #![warn(unreachable_pub)]
+// WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
+#![cfg_attr(target_family = "wasm", allow(unused))]
 
 #[cfg(target_family = "wasm")]
 #[path = "reads/answer.rs"]

@@ -59,13 +59,21 @@ fn no_stage_imports_another() {
     }
 }
 
-/// The layers of `ditto-author`, lowest first.
-const LAYERS: [&[&str]; 6] = [&["model"], &["chain"], &["trial"], &["send"], &["package"], &["commands", "author_api"]];
+/// The layers of `ditto-author-core` and `ditto-author`, lowest first.
+const LAYERS: [&[&str]; 7] =
+    [&["system"], &["model"], &["chain"], &["trial"], &["send"], &["package"], &["commands", "author_api"]];
+
+/// The sources of a crate in `crates/`.
+fn sources_of(name: &str) -> Vec<Source> {
+    let mut files = Vec::new();
+    sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("crates").join(name).join("src"), &mut Vec::new(), &mut files);
+    files
+}
 
 #[test]
 fn the_authors_layers_import_downwards_and_only_commands_print() {
-    let mut files = Vec::new();
-    sources(&Path::new(env!("CARGO_MANIFEST_DIR")).join("crates/author/src"), &mut Vec::new(), &mut files);
+    // `ditto-author` re-exports each layer of the core under the same path, so the two form one tree of modules.
+    let files: Vec<Source> = ["author-core", "author"].into_iter().flat_map(sources_of).collect();
     let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
     let found = imports(&files);
     assert_eq!(found.keys().filter(|name| layer(name).is_none()).collect::<Vec<_>>(), ["released"]);
@@ -75,9 +83,50 @@ fn the_authors_layers_import_downwards_and_only_commands_print() {
     assert_eq!(upwards.map(|import| import.location.as_str()).collect::<Vec<_>>(), [""; 0]);
 
     let prints = |file: &&Source| tokens(&file.text).iter().any(|(word, _)| PRINTS.contains(word));
-    let below =
-        without_tests(&files).into_iter().filter(|file| file.module.first().is_some_and(|top| top != "commands"));
+    // `system` defines how the commands print.
+    let is_below = |file: &&Source| file.module.first().is_some_and(|top| top != "commands" && top != "system");
+    let below = without_tests(&files).into_iter().filter(is_below);
     assert_eq!(below.filter(prints).map(|file| file.name.as_str()).collect::<Vec<_>>(), [""; 0]);
+}
+
+/// The crates that the npm package's module contains.
+const PORTABLE: [&str; 8] =
+    ["protocol", "chain", "core", "sandbox-api", "workflow", "evaluator", "author-core", "author-wasm"];
+
+#[test]
+fn portable_crates_do_not_take_unix_for_native() {
+    let files: Vec<Source> = PORTABLE.into_iter().flat_map(sources_of).collect();
+    assert_eq!(mentions(&files, &["unix"]), [""; 0], "write `not(target_family = \"wasm\")`");
+}
+
+#[test]
+fn in_the_authors_core_only_system_selects_a_target() {
+    let mut files = sources_of("author-core");
+    files.retain(|file| file.module != ["system"]);
+    assert_eq!(mentions(&files, &["windows", "target_family", "target_arch", "target_os"]), [""; 0]);
+    let has_path = |file: &&Source| file.text.contains("#[path") || file.text.contains(", path = ");
+    assert_eq!(files.iter().filter(has_path).map(|file| file.name.as_str()).collect::<Vec<_>>(), [""; 0]);
+}
+
+/// The places where one of these conditions of `cfg` occurs. A part of a path or a method's name does not count.
+fn mentions(files: &[Source], conditions: &[&str]) -> Vec<String> {
+    let mut found = Vec::new();
+    for file in files {
+        for pair in tokens(&file.text).windows(2) {
+            let (word, line) = pair[1];
+            if conditions.contains(&word) && !["::", "."].contains(&pair[0].0) {
+                found.push(format!("{}:{line}", file.name));
+            }
+        }
+    }
+    found
+}
+
+#[test]
+fn a_condition_is_found_in_every_form() {
+    let text = "use std::os::unix::fs; // unix\n#[cfg(not(unix))]\nfn f() { cfg!(unix);\ncfg_select! { unix => 1 } }";
+    let file = Source { name: "a.rs".to_owned(), module: Vec::new(), text: text.to_owned() };
+    assert_eq!(mentions(&[file], &["unix"]), ["a.rs:2", "a.rs:3", "a.rs:4"]);
 }
 
 const PRINTS: [&str; 4] = ["print", "println", "eprint", "eprintln"];

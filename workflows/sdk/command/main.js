@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// `ditto-workflow`: runs crates/author/src/commands/portable.rs, and finishes the commands that need viem.
+// `ditto-workflow`: runs crates/author-wasm/src/command.rs, and finishes the commands that need viem.
 import { converse } from "../engine/index.js";
 import { reasonOf } from "../fields.js";
 import { wholeModule } from "../testing/module.js";

@@ -96,7 +96,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use super::*;
-    use crate::chain::published::tests::twice;
+    use crate::fixtures::twice;
 
     #[test]
     fn a_workflow_is_chosen_by_its_number_or_name() {

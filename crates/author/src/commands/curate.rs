@@ -30,6 +30,7 @@ use crate::send::owner;
 use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards::{self, Severity};
+use crate::trial::sandbox::SandboxRunner;
 
 /// The notice period that followers are advised to sign: a week.
 const NOTICE: u64 = 604_800;
@@ -111,7 +112,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         let steps = announcing(&project, &rpc, registry, &block, name, &versions).await?;
         if !steps.is_empty() {
             warnings = waiting(&versions, block.timestamp);
-            let expected = expected::of(&everywhere, &block, Default::default(), false).await;
+            let expected = expected::of::<SandboxRunner>(&everywhere, &block, Default::default(), false).await;
             warnings.extend(expected.warnings.iter().map(ToString::to_string));
         }
         steps

@@ -9,7 +9,6 @@
 pub(crate) mod account;
 pub(crate) mod addresses;
 pub(crate) mod build;
-pub(crate) mod check;
 pub(crate) mod command_line;
 pub(crate) mod curate;
 pub(crate) mod curated;
@@ -21,21 +20,18 @@ mod items_csv;
 pub(crate) mod list;
 mod package_copy;
 pub(crate) mod pause;
-mod placeholders;
 pub(crate) mod publish;
 pub(crate) mod replay;
 mod retry;
-pub(crate) mod run;
-pub(crate) mod scaffold;
 pub(crate) mod sending;
+pub(crate) mod shared;
 pub(crate) mod status;
 pub(crate) mod stop;
 pub(crate) mod watch;
 pub(crate) mod withdraw;
 
-// For the commands that the npm package shares, where the host prints.
-use anstream::println;
 use clap::Subcommand;
+pub(crate) use ditto_author_core::internal::commands::*;
 
 #[derive(Subcommand)]
 pub enum WorkflowCommand {
@@ -94,14 +90,14 @@ pub enum WorkflowCommand {
 pub fn act(command: WorkflowCommand) -> anyhow::Result<bool> {
     match command {
         WorkflowCommand::Account(command) => runtime()?.block_on(account::run(&command)).map(|()| true),
-        WorkflowCommand::New(options) => scaffold::new(&options).map(|()| true),
+        WorkflowCommand::New(options) => shared::new(&options).map(|()| true),
         WorkflowCommand::Import(options) => runtime()?.block_on(import::run(&options)),
-        WorkflowCommand::Check(options) => check::run(&options),
+        WorkflowCommand::Check(options) => shared::check(&options),
         WorkflowCommand::Replay(options) => replay::run(&options),
         WorkflowCommand::Network(flags) => runtime()?.block_on(dapp::describe(&flags)).map(|()| true),
         WorkflowCommand::Build(options) => build::run(&options).map(|()| true),
         WorkflowCommand::Engine => runtime()?.block_on(dapp::engine()).map(|()| true),
-        WorkflowCommand::Run(options) => runtime()?.block_on(run::run(options)),
+        WorkflowCommand::Run(options) => runtime()?.block_on(shared::run(options)),
         WorkflowCommand::Publish(options) => runtime()?.block_on(publish::run(options)).map(|()| true),
         WorkflowCommand::Curate(options) => runtime()?.block_on(crate::commands::curate::run(options)).map(|()| true),
         WorkflowCommand::Curated(options) => {

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use crate::model::system;
+use crate::system;
 
 /// The files of the package `@ditto/workflow`, under `sdk/`. `build.rs` lists them.
 const PACKAGE: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/package.rs"));

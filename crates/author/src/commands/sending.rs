@@ -151,7 +151,7 @@ pub(crate) async fn send_and_report(
     {
         return send_plainly(network, flags, key, what, &calls, next, further).await;
     }
-    wallet.try_key(rpc, owner.as_ref(), block.hash).await?;
+    operation::try_key(&mut wallet, rpc, owner.as_ref(), block.hash).await?;
     owner.take_if(|_| !wallet.signs_here());
     if owner.is_none() && !flags.dry_run && flags.signing.file().is_none() {
         let key = if wallet.maker == Maker::Safe { "" } else { " that does not accept this key" };

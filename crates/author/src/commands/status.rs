@@ -27,8 +27,8 @@ use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
+use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses};
-use crate::trial::notes::Notes;
 use crate::trial::status::{FullStatus, Status};
 
 /// Columns before the text of an entry.
@@ -80,7 +80,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
 
 pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow::Result<bool> {
     // The run's own report contains its details.
-    tracing_subscriber::registry().with(Notes::default()).try_init().ok();
+    tracing_subscriber::registry().with(LogNotes::default()).try_init().ok();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
     let id = options.id.id(&network).await?;
     let nearby = Nearby::of(&options.network);

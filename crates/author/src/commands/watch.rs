@@ -35,9 +35,9 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
+use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses, Search};
 use crate::trial::missed::Memory;
-use crate::trial::notes::Notes;
 use crate::trial::overdue::{OverdueCheck, patience};
 use crate::trial::sources::Sources;
 use crate::trial::vaults::troubles;
@@ -139,7 +139,7 @@ fn with_codes(messages: impl IntoIterator<Item = Message>, codes: &[Code]) -> Ve
 /// # Errors
 /// When the first check fails, which means that the command's options are wrong.
 pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
-    tracing_subscriber::registry().with(Notes::default()).try_init().ok();
+    tracing_subscriber::registry().with(LogNotes::default()).try_init().ok();
     let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
     let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
     let mut watcher = Watcher::new(&options);

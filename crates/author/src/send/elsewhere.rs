@@ -44,7 +44,7 @@ fn replace(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
 
     #[test]
     fn only_the_network_is_replaced() {

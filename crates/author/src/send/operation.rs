@@ -256,19 +256,17 @@ fn refusal(data: &[u8]) -> String {
     format!("the EntryPoint says {reason:?}{inner}: {meaning}")
 }
 
-impl Wallet {
-    /// Asks a Kernel or Nexus whether this key can sign its operations.
-    pub(crate) async fn try_key(
-        &mut self,
-        rpc: &Rpc,
-        key: Option<&PrivateKeySigner>,
-        block: B256,
-    ) -> anyhow::Result<()> {
-        if let (Maker::Kernel | Maker::Nexus, Some(key), Some(entry_point)) = (self.maker, key, self.entry_point) {
-            self.accepts_key = lane_for(rpc, (self.address, entry_point), key, block).await?.is_some();
-        }
-        Ok(())
+/// Asks a Kernel or Nexus whether this key can sign its operations.
+pub(crate) async fn try_key(
+    wallet: &mut Wallet,
+    rpc: &Rpc,
+    key: Option<&PrivateKeySigner>,
+    block: B256,
+) -> anyhow::Result<()> {
+    if let (Maker::Kernel | Maker::Nexus, Some(key), Some(entry_point)) = (wallet.maker, key, wallet.entry_point) {
+        wallet.accepts_key = lane_for(rpc, (wallet.address, entry_point), key, block).await?.is_some();
     }
+    Ok(())
 }
 
 #[cfg(test)]

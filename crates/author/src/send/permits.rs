@@ -246,7 +246,7 @@ mod tests {
     use ditto_workflow::registry::options::Successes;
 
     use super::*;
-    use crate::model::manifest::tests::{GOOD, load};
+    use crate::fixtures::{GOOD, load};
     use crate::model::tokens::Unit;
 
     const TOKEN: Address = address!("0000000000000000000000000000000000000002");

@@ -29,10 +29,12 @@ use crate::send::options::PublishOptions;
 use crate::send::permits::Permits;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::send::steps::Steps;
-use crate::send::{elsewhere, owner, renewal};
+use crate::send::{elsewhere, operation, owner, renewal};
 use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards;
+use crate::trial::missed;
+use crate::trial::sandbox::SandboxRunner;
 
 /// The key that signs the account's operation, and the one that sends the transactions.
 pub(crate) struct Keys {
@@ -111,7 +113,14 @@ impl Prepared {
         found.outdated = outdated;
         let PublishOptions { reset_state, keep_state, keep_earlier, .. } = *options;
         let choices = Choices { reset_state, keep_state, keep_earlier };
-        let inputs = Inputs { network: &network, manifest, options: choices, found: &found, known: &known };
+        let inputs = Inputs {
+            network: &network,
+            manifest,
+            options: choices,
+            found: &found,
+            known: &known,
+            would_act: Some(missed::would_act),
+        };
         let mut plan = Plan::make(inputs, wanted).await?;
         let steps = Steps::of(&mut plan, inputs, options, &keys.payer).await?;
         warnings.extend(
@@ -147,7 +156,8 @@ impl Prepared {
     async fn try_run(&mut self, everywhere: &Project, options: &PublishOptions) -> anyhow::Result<()> {
         let Self { project, network, found, plan, known, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
-        let mut expected = expected::of(everywhere, block, options.feeds.clone(), plan.resets_state).await;
+        let mut expected =
+            expected::of::<SandboxRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
         let edition = block.rules.edition;
         if expected.threw
             && plan.publishes.is_some()
@@ -214,7 +224,7 @@ async fn wallet(
         None => Wallet::default(),
     };
     wallet.check(contracts.entry_point, block.rules.edition)?;
-    wallet.try_key(rpc, owner, block.hash).await?;
+    operation::try_key(&mut wallet, rpc, owner, block.hash).await?;
     anyhow::ensure!(
         owner.is_none() || wallet.signs_here() || wallet.maker == wallet::Maker::Safe || options.dry_run,
         "nothing was sent: account {} does not accept this key. Replace `--key` with `--unsigned FILE`, and send that \

@@ -36,6 +36,7 @@ use crate::trial::dry_run::{DryRun, plain};
 use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
 use crate::trial::report::RunReport;
+use crate::trial::sandbox::SandboxRunner;
 use crate::trial::simulation::{Published, RunOptions, simulate_with};
 
 /// Runs the workflow as of now, or as of a slot of the last minutes.
@@ -94,7 +95,7 @@ pub(super) async fn of_owed(
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
     let has_begun = subject.has_begun();
     let published = Some(Published { sdk, subject, is_owed, time: None });
-    let run = simulate_with(&project, &options, &Notes::default(), published).await?;
+    let run = simulate_with::<SandboxRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
     let DryRun { mut report, mut warnings, keys, .. } = run;
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {

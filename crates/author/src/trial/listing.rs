@@ -143,9 +143,7 @@ async fn entry(
 ) -> Entry {
     let health = health::check(network, &mut status, &nearby.known).await;
     match &health {
-        #[cfg(unix)]
         Some(health) if view == View::DryRun && (status.state != State::Active || health.is_refused) => {}
-        #[cfg(unix)]
         Some(_) if view == View::DryRun => {
             let problems = crate::trial::next_attempt::problems(network, &status).await;
             status.add_hindrances(problems);
@@ -153,7 +151,6 @@ async fn entry(
         Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
         None => {}
     }
-    #[cfg(unix)]
     add_losses(network, &mut status, nearby, view).await;
     let mut summary = health.map(|health| health.summary);
     let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
@@ -168,7 +165,6 @@ async fn entry(
     Entry { line, session_key, diagnostics, dates, summary }
 }
 
-#[cfg(unix)]
 async fn add_losses(network: &Network, status: &mut WorkflowStatus, nearby: &Nearby, view: View) {
     use crate::trial::losses::{self, Losses, Search};
     use crate::trial::next_attempt;
@@ -227,7 +223,7 @@ pub(crate) fn line(network: &Network, status: WorkflowStatus, nearby: &Nearby) -
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;
-    use crate::chain::published::tests::twice;
+    use crate::fixtures::twice;
 
     pub(crate) fn line(state: State, ended: Option<u64>) -> Line {
         Line {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use ditto_evaluator::internal::Diagnostic;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::declared_calls;
+use futures::future::BoxFuture;
 
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::published;
@@ -39,14 +40,23 @@ impl Memory {
         if let Some((_, text)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
             return text.clone();
         }
-        let text = would_act(look, status, date).await;
+        let text = missed_at(look, status, date).await;
         seen.tried = Some((date, text.clone()));
         text
     }
 }
 
+/// Whether the run that was due at that time makes calls.
+pub(crate) fn would_act<'a>(
+    look: &'a OverdueCheck<'a>,
+    status: &'a WorkflowStatus,
+    second: u64,
+) -> BoxFuture<'a, bool> {
+    Box::pin(async move { missed_at(look, status, second).await.is_some() })
+}
+
 /// The calls of a run at that time, if it returns any.
-pub(super) async fn would_act(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
+async fn missed_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
     let has_begun = status.unfinished.is_some();
     match attempt_at(look, status, second).await {
         Some(tried) => describe_missed(&tried, &status.hindrances, second, has_begun),

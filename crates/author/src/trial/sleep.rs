@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
-use ditto_sandbox::{Observed, Outcome, Report};
+use ditto_sandbox::Outcome;
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::slot::Chains;
 use ditto_workflow::watching::{LIGHT_GAS, MAX_READS, WATCH_SLOTS, are_few, query_of};
@@ -12,6 +12,7 @@ use crate::chain::block::Block;
 use crate::model::manifest::Manifest;
 use crate::model::units::grouped;
 use crate::model::{due, publication};
+use crate::trial::recorder::RecordedRun;
 
 const SCRIPT_SLEEPS: &str =
     "its script may sleep until a value that it reads changes; operators record few runs meanwhile";
@@ -19,7 +20,7 @@ const SCRIPT_SLEEPS: &str =
 /// What applies to a workflow's triggers, and to its script after this run.
 pub(crate) async fn in_words(
     manifest: &Manifest,
-    (report, observed): (&Report, Observed),
+    run: &RecordedRun,
     nodes: &Chains,
     blocks: &BTreeMap<u64, Block>,
 ) -> Vec<String> {
@@ -41,8 +42,8 @@ pub(crate) async fn in_words(
     }
     if is_rare {
         lines.push("it sleeps between its due times".to_owned());
-    } else if report.outcome == Outcome::NothingToDo && !has_events {
-        lines.push(match why_awake(manifest, report, observed) {
+    } else if run.report.outcome == Outcome::NothingToDo && !has_events {
+        lines.push(match why_awake(manifest, run) {
             Some(why) => format!("its script runs at every due time, because it {why}"),
             None => SCRIPT_SLEEPS.to_owned(),
         });
@@ -59,12 +60,13 @@ pub(crate) async fn in_words(
     lines
 }
 
-fn why_awake(manifest: &Manifest, report: &Report, observed: Observed) -> Option<String> {
+fn why_awake(manifest: &Manifest, run: &RecordedRun) -> Option<String> {
+    let report = &run.report;
     if manifest.overlap || !manifest.feeds.is_empty() || manifest.follow.is_some() {
         Some("has `overlap`, feeds or a curator".to_owned())
     } else if report.reads.iter().any(|(request, _)| request.read().is_ok_and(|read| query_of(read).is_none())) {
         Some("reads blocks, logs, fees or past state".to_owned())
-    } else if observed == Observed::Slot {
+    } else if !run.depends_only_on_reads {
         Some("uses the time, the slot, random numbers or the first SDK".to_owned())
     } else {
         (!are_few(&report.reads)).then(|| format!("has more than {MAX_READS} reads, or a very long one"))

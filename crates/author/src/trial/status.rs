@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use crate::chain::block::Block;
 use crate::chain::executions::Execution;
-use crate::chain::feeds::FeedStatus;
+use crate::chain::feed_status::FeedStatus;
 use crate::chain::following::Following;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::{self, Next, WorkflowStatus};

@@ -15,7 +15,7 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use parking_lot::Mutex;
 
-use crate::chain::feeds::client::Operator;
+use crate::chain::feed_client::Operator;
 use crate::model::due::now;
 use crate::model::units::date;
 

@@ -23,7 +23,7 @@ use ditto_workflow::feeds::pyth::Pyth;
 use ditto_workflow::feeds::signed::MAX_PERIOD_SECONDS;
 
 use self::courier::{Courier, LEAD, Signer, warn};
-use crate::chain::feeds::client::{Endpoint, Operator};
+use crate::chain::feed_client::{Endpoint, Operator};
 use crate::chain::feeds::{PERIOD, named, pyth_update, text_of};
 use crate::model::due::now;
 use crate::model::project::Project;

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 
-use crate::chain::feeds::client::MAX_BODY;
+use crate::chain::feed_client::MAX_BODY;
 use crate::commands::feed::answered::{Answer, Answered};
 use crate::commands::feed::courier::{Backlog, Courier, Signer, warn};
 

@@ -12,6 +12,7 @@ use serde_json::json;
 
 use crate::commands::import::destination::{Destination, checked_address, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
+use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::manifest::function;
@@ -78,7 +79,7 @@ pub(super) async fn run(flags: &ResolverFlags, destination: &Destination) -> any
     ];
     let script = SCRIPT.replace("\"@FUNCTION@\"", &json!(format!("function {called}")).to_string());
     let directory = destination.directory(&format!("resolver-{}", hex::encode(&resolver[..4])));
-    scaffold::make(&directory, &network, destination.account, &script, TABLE, &values)?;
+    scaffold::make(&directory, &network, destination.account, &script, TABLE, &values, package_copy::write)?;
     keep_if_valid(&directory)?;
     let through = proxy.map(|proxy| format!(" through {proxy}")).unwrap_or_default();
     let does = format!("it asks {resolver}, and calls {called} of {target}{through} when that says so");

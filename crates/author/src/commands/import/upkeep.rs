@@ -13,6 +13,7 @@ use serde_json::json;
 use crate::chain::nodes::RpcFlag;
 use crate::commands::import::ImportOptions;
 use crate::commands::import::endpoint::Endpoint;
+use crate::commands::package_copy;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
@@ -109,7 +110,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         ("CHECKDATA", check_data.clone().unwrap_or_default().to_string()),
     ];
     let script = if event.is_some() { LOGS } else { CONDITIONAL };
-    scaffold::make(&directory, &network, options.account, script, TABLE, &values)?;
+    scaffold::make(&directory, &network, options.account, script, TABLE, &values, package_copy::write)?;
     // Refuses an invalid signature now, instead of at publication.
     let project = Project::open(&directory, &[])?;
     if let Err(error) = publication::triggers(&project.manifest) {

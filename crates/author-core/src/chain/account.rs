@@ -1,0 +1,84 @@
+//! A DittoAccount's address, creation and owner.
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::SolCall;
+use anyhow::{Context, bail};
+use ditto_chain::Rpc;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::internal::Intent;
+
+use crate::chain::wallet;
+use crate::model::manifest::ManifestError;
+
+alloy::sol! {
+    struct Session { address sessionKey; uint48 validAfter; uint48 validUntil; bytes32 policyHash; }
+    function createAccount(address owner, address module, Session[] sessions, bytes32 salt) returns (address);
+    function signer() external view returns (address);
+    function accountOf(address owner, address module, Session[] sessions, bytes32 salt) view returns (address);
+}
+
+/// The values that determine a DittoAccount and its address.
+#[derive(Clone, Debug)]
+pub struct NewAccount {
+    pub factory: Address,
+    pub owner: Address,
+    /// The validator module to install.
+    pub module: Address,
+    /// Sessions that are open from the start, without limits on the chain.
+    pub sessions: Vec<DittoValidatorModule::Session>,
+    pub salt: B256,
+}
+
+impl NewAccount {
+    /// The transaction that creates the account. Anybody can send it, also more than once.
+    #[must_use]
+    pub fn intent(&self) -> Intent {
+        let what = format!("create an account of {}", self.owner);
+        Intent {
+            what,
+            to: self.factory,
+            value: U256::ZERO,
+            data: createAccountCall::new(self.arguments()).abi_encode().into(),
+        }
+    }
+
+    /// The account's address, whether or not it exists.
+    ///
+    /// # Errors
+    /// When the factory does not answer.
+    pub async fn address(&self, rpc: &Rpc, block: B256) -> anyhow::Result<Address> {
+        let address = rpc.call(self.factory, &accountOfCall::new(self.arguments()), block).await;
+        address.with_context(|| format!("{} does not answer as a DittoAccountFactory", self.factory))
+    }
+
+    /// The account's address, and whether it exists. Refuses one that has another owner by now.
+    #[doc(hidden)]
+    pub async fn find(&self, rpc: &Rpc, block: B256) -> anyhow::Result<(Address, bool)> {
+        let account = self.address(rpc, block).await?;
+        if wallet::code(rpc, account, block).await?.is_empty() {
+            return Ok((account, false));
+        }
+        match owner(rpc, account, block).await.filter(|current| *current != self.owner) {
+            Some(other) => bail!(ManifestError::new(
+                "salt",
+                format!("account {account} now belongs to {other}: choose another one")
+            )),
+            None => Ok((account, true)),
+        }
+    }
+
+    fn arguments(&self) -> (Address, Address, Vec<Session>, B256) {
+        let sessions = self.sessions.iter().map(|session| Session {
+            sessionKey: session.sessionKey,
+            validAfter: session.validAfter,
+            validUntil: session.validUntil,
+            policyHash: session.policyHash,
+        });
+        (self.owner, self.module, sessions.collect(), self.salt)
+    }
+}
+
+/// The address of an account's owner. DittoAccount and OpenZeppelin's accounts with an ECDSA signer expose it.
+pub async fn owner(rpc: &Rpc, account: Address, block: B256) -> Option<Address> {
+    rpc.call(account, &signerCall {}, block).await.ok().filter(|owner| !owner.is_zero())
+}

@@ -1,0 +1,155 @@
+//! A block at which a run reads, with the rules by which operators price operations there.
+
+use alloy::primitives::{Address, B256, Bytes};
+use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
+use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::internal::Chain;
+use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::terms::Terms;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+/// The default of `network.batch_gas`.
+const USUAL_BATCH_GAS: u64 = 16_000_000;
+
+/// The parts of a block that a run needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, Serialize)]
+#[serde(rename_all(deserialize = "camelCase"))]
+pub struct Block {
+    #[serde(deserialize_with = "alloy::serde::quantity::deserialize")]
+    pub number: u64,
+    pub hash: B256,
+    /// Unix time, in seconds.
+    #[serde(deserialize_with = "alloy::serde::quantity::deserialize")]
+    pub timestamp: u64,
+    /// Wei per gas; `None` if the chain has no base fee.
+    #[serde(default, deserialize_with = "alloy::serde::quantity::opt::deserialize")]
+    pub base_fee_per_gas: Option<u128>,
+    /// Further costs of operations, by the rules of the network that executes on this chain.
+    #[serde(skip)]
+    pub rules: Rules,
+}
+
+/// The rules of a network that determine what an operation costs, and how long it takes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Rules {
+    /// The edition of the protocol at the block.
+    pub edition: Edition,
+    /// The terms of operations in that edition.
+    pub terms: Terms,
+    /// Slots between two attempts: after that, an operation cannot execute any more.
+    pub attempt_every: u64,
+    /// Seconds between the target chain's pin and its slot.
+    pub pin_lag: u64,
+    /// The gas of a new storage slot at the block.
+    pub storage: StoragePrice,
+    /// The target chain's id.
+    pub(crate) chain: u64,
+    /// The most gas of a batch.
+    pub(crate) batch_gas: u64,
+    /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
+    pub(crate) starts: [Option<(Edition, u64)>; 4],
+}
+
+impl Default for Rules {
+    fn default() -> Self {
+        if crate::system::IS_NATIVE { Self::usual(1) } else { Self::without_terms(1) }
+    }
+}
+
+impl Rules {
+    /// The newest edition, with operations that cost nothing.
+    pub(crate) fn without_terms(chain: u64) -> Self {
+        Self {
+            edition: Edition::NEWEST,
+            starts: [Some((Edition::NEWEST, 0)), None, None, None],
+            terms: Terms::default(),
+            attempt_every: 5,
+            pin_lag: 1,
+            batch_gas: USUAL_BATCH_GAS,
+            chain,
+            storage: StoragePrice::CHEAP,
+        }
+    }
+
+    /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
+    #[must_use]
+    pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
+        let (edition, later) = (network.edition(slot.unwrap_or(Slot::MAX)), network.later());
+        let start = |from| if slot.is_none() || from == 0 { 0 } else { network.schedule().start_seconds(from) };
+        let announced = [
+            (Edition::Two, later.edition_2_from),
+            (Edition::Three, later.edition_3_from),
+            (Edition::Four, later.edition_4_from),
+            (Edition::Five, later.edition_5_from),
+        ];
+        Self {
+            edition,
+            chain: network.target_chain,
+            batch_gas: network.at(slot.unwrap_or(Slot::MAX)).batch_gas,
+            starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
+            terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
+            attempt_every: network.attempt_every_in(slot.unwrap_or(Slot::MAX / 2)),
+            pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
+            storage: StoragePrice::CHEAP,
+        }
+    }
+
+    /// A network with these rules, for the evaluator. It lacks the announced changes, so earlier slots get today's times.
+    pub(crate) fn network(&self, schedule: SlotSchedule) -> Option<NetworkConfig> {
+        let from = |edition: Edition| {
+            let start = self.starts.into_iter().flatten().find(|(of, _)| *of == edition).map_or(0, |(_, start)| start);
+            (edition <= self.edition).then(|| schedule.slot_at_ms(start.saturating_mul(1_000)).unwrap_or_default())
+        };
+        let network = json!({
+            "name": "",
+            "target_chain": self.chain,
+            "aggregator": Address::ZERO,
+            "genesis_seconds": schedule.genesis_seconds,
+            "slot_seconds": schedule.slot_seconds,
+            "batch_gas": self.batch_gas,
+            "edition_2_from": from(Edition::Two),
+            "edition_3_from": from(Edition::Three),
+            "edition_4_from": from(Edition::Four),
+            "edition_5_from": from(Edition::Five),
+        });
+        let usual: NetworkConfig = serde_json::from_value(network).ok()?;
+        let pause = usual.attempt_every() - usual.validity_slots;
+        Some(NetworkConfig { validity_slots: self.attempt_every.saturating_sub(pause).max(1), ..usual })
+    }
+
+    /// The gas that an operation has for its validation. From the fifth edition on, it gets what it needs.
+    pub(crate) fn validation_room(&self) -> u64 {
+        if self.edition.rules().measured_validation { u64::MAX } else { self.terms.verification_gas }
+    }
+
+    /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.
+    pub(crate) async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
+        let (storage, rules) = futures::join!(rpc.storage_price(block), self.with_data_fee(rpc, block));
+        Self { storage: storage.unwrap_or(StoragePrice::CHEAP), ..rules }
+    }
+
+    /// The edition that was in force at an earlier time, in Unix seconds.
+    #[must_use]
+    pub fn edition_at(&self, time: u64) -> Edition {
+        let begun = self.starts.into_iter().flatten().filter(|(_, start)| *start <= time);
+        begun.map(|(edition, _)| edition).max().unwrap_or(Edition::One).min(self.edition)
+    }
+
+    /// Adds a rollup's data fee at this block, if it can be read.
+    pub async fn with_data_fee(mut self, rpc: &Rpc, block: B256) -> Self {
+        if let Some(price) = Chain::for_terms(rpc.chain(), self.edition).data_price {
+            let (to, data) = price.question();
+            let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
+            self.terms.data_wei =
+                answer.ok().and_then(|answer| price.read_in(self.edition, &answer)).unwrap_or_default();
+        }
+        self
+    }
+}
+
+/// The time of a block, in Unix seconds.
+pub async fn time_of(rpc: &Rpc, block: u64) -> Option<u64> {
+    let request = Request::new("eth_getBlockByNumber", &json!([format!("0x{block:x}"), false]));
+    rpc.ask_for::<Option<Block>>(request).await.ok().flatten().map(|block| block.timestamp)
+}

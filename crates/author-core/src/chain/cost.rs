@@ -1,0 +1,188 @@
+//! Computes the cost of an operation for the account, by the rules with which operators build one.
+
+use alloy::primitives::{Address, B256, Bytes, U256, address};
+use ditto_chain::bindings::EntryPoint;
+use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_protocol::internal::CertificateCost;
+use ditto_protocol::paymaster::Paymaster;
+use ditto_protocol::userop::UserOperation;
+use ditto_workflow::internal::with_margin;
+use ditto_workflow::operation::{Draft, Prices};
+use serde_json::json;
+
+use crate::chain::block::{Block, Rules};
+
+/// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
+/// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
+/// run, today's for every tenth. The gas limit for this is several times higher, because session limits may need it.
+const AROUND: u64 = 52_000;
+/// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
+const USUAL_DATA: usize = 1_024;
+/// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
+pub(crate) const OPERATORS: usize = 16;
+/// The default of `network.batch_tasks`.
+const FULL_BATCH: usize = 32;
+
+/// Gas of the smallest useful call: a plain transfer.
+pub const LEAST_CALL_GAS: u64 = 30_000;
+
+/// EntryPoint v0.7 has the same address on every chain (ERC-4337's deployments).
+pub(crate) const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
+
+/// The account's deposit at the EntryPoint, and its own balance, in wei.
+///
+/// # Errors
+/// When the endpoint does not respond, or there is no EntryPoint.
+pub async fn funds(rpc: &Rpc, entry_point: Address, block: B256, account: Address) -> Result<(U256, U256), RpcError> {
+    let request = EntryPoint::balanceOfCall { account };
+    let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
+    futures::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
+}
+
+/// The minimum fee per unit of gas that an operation must offer.
+#[must_use]
+pub(crate) fn least_fee(block: &Block) -> u128 {
+    block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
+}
+
+fn certificate_cost(block: &Block) -> CertificateCost {
+    let Rules { chain, edition, terms, storage, .. } = block.rules;
+    let base_fee = block.base_fee_per_gas.unwrap_or_default();
+    CertificateCost::new(chain, edition, &terms, base_fee, OPERATORS, storage.validation_gas(0, false))
+}
+
+/// What a run pays in addition if it is alone in its slot, in wei.
+#[must_use]
+pub(crate) fn surcharge(block: &Block) -> U256 {
+    U256::from(certificate_cost(block).surcharge(1)).saturating_mul(U256::from(least_fee(block)))
+}
+
+/// The cost in a full batch of a run that costs `alone` if it is alone, in wei.
+#[must_use]
+pub fn in_full_batch(block: &Block, alone: U256) -> U256 {
+    let discount = U256::from(certificate_cost(block).discount(FULL_BATCH)) * U256::from(least_fee(block));
+    alone.saturating_sub(surcharge(block)).saturating_sub(discount)
+}
+
+/// The typical cost of a lone run at the current fee, in wei: the measured gas of its calls plus the operation's overhead.
+#[must_use]
+pub(crate) fn of_run(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
+    let built = operation(block, call_gas, call_data, paymaster);
+    let unused = built.verification_gas.saturating_sub(AROUND);
+    U256::from(built.gas().saturating_sub(unused))
+        .saturating_mul(U256::from(least_fee(block)))
+        .saturating_add(surcharge(block))
+}
+
+/// The maximum that one run can cost under a policy, in wei: all gas limits, at the highest fee that the policy allows.
+#[must_use]
+pub(crate) fn most_of_run(
+    block: &Block,
+    (call_gas, fee): (u64, u128),
+    call_data: Option<&[u8]>,
+    paymaster: Option<&Paymaster>,
+) -> U256 {
+    let base_fee = fee.saturating_sub(block.rules.terms.priority_fee_wei.into());
+    let at_cap = Block { base_fee_per_gas: Some(base_fee), ..*block };
+    let built = operation(&at_cap, call_gas, call_data.unwrap_or(&[0; USUAL_DATA]), paymaster);
+    U256::from(built.gas()).saturating_mul(U256::from(fee)).saturating_add(surcharge(&at_cap))
+}
+
+/// The number of runs that these funds pay for. Each run needs `prefund` at its start, and costs less.
+#[must_use]
+pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
+    match funds.checked_sub(prefund) {
+        None => U256::ZERO,
+        Some(rest) => rest.checked_div(run).map_or(U256::MAX, |runs| runs.saturating_add(U256::ONE)),
+    }
+}
+
+/// The funds that an operation needs: its gas limits, at the highest fee that it offers.
+#[must_use]
+pub fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
+    let operation = operation(block, with_margin(call_gas), call_data, paymaster);
+    U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
+}
+
+/// What an operation counts against a session's daily fee limit, under a policy's cap on the fee per unit of gas.
+#[must_use]
+pub(crate) fn offered(block: &Block, call_gas: u64, paymaster: Option<&Paymaster>, cap: U256) -> U256 {
+    let operation = operation(block, with_margin(call_gas), &[], paymaster);
+    U256::from(operation.gas()) * U256::from(operation.max_fee).min(cap)
+}
+
+/// An operation as operators build it, without its account. It is the first one of its lane, which needs the most gas.
+#[must_use]
+pub(crate) fn operation(
+    block: &Block,
+    call_gas: u64,
+    call_data: &[u8],
+    paymaster: Option<&Paymaster>,
+) -> UserOperation {
+    let Rules { terms, storage, .. } = block.rules;
+    let prices = Prices { terms, base_fee: block.base_fee_per_gas.unwrap_or_default(), storage };
+    let call_data = Bytes::copy_from_slice(call_data);
+    prices.operation(Draft {
+        sender: Address::ZERO,
+        nonce: U256::ZERO,
+        call_data,
+        call_gas,
+        fee_cap: u128::MAX,
+        paymaster,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_chain::StoragePrice;
+    use ditto_protocol::terms::Terms;
+
+    use super::*;
+
+    fn block(rules: Rules) -> Block {
+        Block { number: 1, hash: B256::ZERO, timestamp: 1, base_fee_per_gas: Some(1_000_000_000), rules }
+    }
+
+    #[test]
+    fn an_operation_costs_its_calls_plus_overhead() {
+        let (block, data) = (block(Rules::default()), [7; 100]);
+        assert!(least_fee(&block) > 1_000_000_000);
+        let more = of_run(&block, 40_000, &data, None) - of_run(&block, 0, &[], None);
+        assert_eq!(more, U256::from(41_600) * U256::from(least_fee(&block)));
+        assert!(of_run(&block, 0, &[], None) > more, "the fixed part costs more than a small call");
+        assert!(
+            prefund(&block, 40_000, &data, None) > of_run(&block, 40_000, &data, None),
+            "the prefund has a margin for limits and fees"
+        );
+    }
+
+    #[test]
+    fn typical_cost_matches_receipts_and_maximum_cost_follows_the_policy() {
+        // A token transfer to an existing holder: the operation used 140,456 gas, 22,596 of it in the call.
+        let (block, transfer) = (block(Rules::default()), [7; 228]);
+        let usual = (of_run(&block, 22_596, &transfer, None) - surcharge(&block)) / U256::from(least_fee(&block));
+        assert!((140_456..165_000).contains(&usual.to::<u64>()), "{usual}");
+        let most = most_of_run(&block, (500_000, 1 << 30), Some(&transfer), None);
+        assert_eq!(most, U256::from((500_000_u64 + 200_000 + 80_000 + 223_600 + 16 * 228) << 30));
+        assert!(most_of_run(&block, (500_000, 1 << 30), None, None) > most);
+    }
+
+    #[test]
+    fn the_prefund_covers_expensive_storage() {
+        let gas = |storage| operation(&block(Rules { storage, ..Rules::default() }), 40_000, &[], None).gas();
+        assert_eq!(gas(StoragePrice(110_020)) - gas(StoragePrice::CHEAP), 264_000);
+    }
+
+    #[test]
+    fn the_last_run_needs_its_prefund() {
+        let runs = |funds: u64| runs(U256::from(funds), U256::from(10), U256::from(35)).to::<u64>();
+        assert_eq!([34, 35, 44, 45, 135].map(runs), [0, 1, 1, 2, 11]);
+    }
+
+    #[test]
+    fn a_rollup_s_data_costs_too() {
+        let rules = Rules::usual(8_453);
+        let with_data_fee = Rules { terms: Terms { data_wei: 1_000_000_000_000, ..rules.terms }, ..rules };
+        assert!(of_run(&block(with_data_fee), 0, &[], None) > of_run(&block(rules), 0, &[], None));
+    }
+}

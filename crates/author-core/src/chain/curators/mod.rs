@@ -1,0 +1,48 @@
+//! Workflows that a curator maintains: `workflow curate` announces versions, `workflow curated` shows them, [`signing`]
+//! builds the terms that an owner signs to follow them, and [`following`] reports the current and upcoming versions to
+//! owners.
+
+pub mod signing;
+
+use alloy::primitives::{Address, B256, Bytes};
+use ditto_chain::bindings::curators::Curators::Version;
+use ditto_chain::{Rpc, RpcError};
+use ditto_workflow::curated;
+
+use crate::chain::block::Block;
+
+/// All versions under a name.
+pub async fn versions(
+    rpc: &Rpc,
+    registry: Address,
+    publication: (Address, B256),
+    block: &Block,
+) -> Result<Vec<Version>, RpcError> {
+    let answer: Bytes = rpc.ask_for(curated::request(registry, publication, block.hash)).await?;
+    Ok(curated::versions(&answer))
+}
+
+/// A name as text. It is untrusted, so control characters are sanitized.
+pub fn text(name: B256) -> String {
+    let end = name.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+    String::from_utf8_lossy(&name[..end]).chars().filter(|c| !c.is_control()).collect()
+}
+
+/// A name as the contract stores it; `None` if it is empty or longer than 32 bytes.
+pub fn name(text: &str) -> Option<B256> {
+    let fits = !text.is_empty() && text.len() <= 32 && !text.contains('\0');
+    fits.then(|| B256::right_padding_from(text.as_bytes()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_name_round_trips_unless_it_is_hostile() {
+        assert_eq!(name("usdc vault").map(text), Some("usdc vault".into()));
+        assert_eq!([name(""), name("a\0"), name(&"a".repeat(33))], [None; 3]);
+        assert_eq!(text(B256::right_padding_from(b"\x1b[2Jx")), "[2Jx");
+        assert_eq!(text(B256::repeat_byte(b'a')).len(), 32);
+    }
+}

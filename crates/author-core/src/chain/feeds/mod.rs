@@ -1,0 +1,155 @@
+//! Signed values from outside the chain: their declaration, their values in dry runs, and `workflow feed`.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use alloy::primitives::Bytes;
+use alloy::primitives::utils::parse_units;
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_workflow::feeds::pyth::Price;
+use ditto_workflow::feeds::{self, Content, Feed, Source, Value, signed};
+
+use crate::model::manifest::Manifest;
+use crate::model::publication::feed_triggers;
+
+/// The decimals of an invented price, as in Pyth's prices of the large coins.
+const DECIMALS: u8 = 8;
+/// The default period of a signed value, in seconds. It leaves time for retries.
+pub const PERIOD: u64 = 60;
+
+/// Where a dry run gets its signed values.
+#[derive(Args, Clone, Default)]
+pub struct FeedFlags {
+    /// A feed's value for the dry run: a text, a Pyth price such as 3000.5, or @FILE with a text or an answer of Pyth's
+    /// Hermes. Repeatable
+    #[arg(long = "feed", value_name = "NAME=VALUE", value_parser = crate::model::manifest::pair)]
+    pub values: Vec<(String, String)>,
+    /// Take the other feeds' current values from this operator
+    #[arg(long, env = "DITTO_OPERATOR_URL", value_name = "URL")]
+    pub operator: Option<String>,
+}
+
+/// Takes the values of feeds from an operator.
+pub trait FeedReader {
+    /// The verified value that the operator at `url` has for its last slot.
+    async fn current_value(url: &str, feed: Feed<'_>, chain_id: u64) -> anyhow::Result<Value>;
+}
+
+impl FeedFlags {
+    /// The entry of a job's additions for a run at this Unix time; `None` without feeds.
+    pub(crate) async fn for_script<F: FeedReader>(
+        &self,
+        manifest: &Manifest,
+        time: u64,
+    ) -> anyhow::Result<Option<(String, serde_json::Value)>> {
+        feed_triggers(manifest)?;
+        for (name, _) in &self.values {
+            named(manifest, name).context("--feed")?;
+        }
+        let mut values = serde_json::Map::new();
+        for (name, source) in &manifest.feeds {
+            let (feed, chain_id) = (Feed { name, source }, manifest.target_chain);
+            let value = match (self.values.iter().rfind(|(given, _)| given == name), &self.operator) {
+                (Some((_, text)), _) => given(feed, chain_id, text, time).with_context(|| format!("--feed {name}"))?,
+                (None, Some(url)) => F::current_value(url, feed, chain_id).await?,
+                (None, None) => bail!(
+                    "feed `{name}` needs a value: `--operator URL` takes the current one, and `workflow run --feed {name}=VALUE` \
+                     invents one"
+                ),
+            };
+            values.insert(name.clone(), value.for_script());
+        }
+        Ok((!values.is_empty()).then(|| (feeds::JOB_KEY.to_owned(), values.into())))
+    }
+}
+
+/// The value of `--feed`. Only a Pyth update has signatures.
+fn given(feed: Feed<'_>, chain_id: u64, argument: &str, time: u64) -> anyhow::Result<Value> {
+    let text = text_of(argument)?;
+    let content = match feed.source {
+        Source::Signer(_) => signed::check_size(text.len()).map(|()| Content::Text(text))?,
+        Source::Pyth(_) if argument.starts_with('@') => return pyth_update(feed, chain_id, &text),
+        Source::Pyth(pyth) => {
+            let units = parse_units(&text, DECIMALS).ok().filter(|_| text.parse::<f64>().is_ok());
+            let price = units.and_then(|units| units.to_string().parse().ok());
+            let price = price.context("write a price such as 3000.5, or @FILE with an answer of Hermes")?;
+            let expo = -i32::from(DECIMALS);
+            Content::Price(Price { id: pyth.id, price, ema_price: price, expo, publish_time: time, ..Price::default() })
+        }
+    };
+    Ok(Value { from: time, until: time.saturating_add(PERIOD), content, bytes: Bytes::new() })
+}
+
+/// A flag's text, or that of the file after `@`, without surrounding white space.
+pub fn text_of(argument: &str) -> anyhow::Result<String> {
+    let Some(path) = argument.strip_prefix('@').map(Path::new) else { return Ok(argument.trim().to_owned()) };
+    let text = crate::system::read_text(path).with_context(|| format!("cannot read {}", path.display()))?;
+    Ok(text.trim().to_owned())
+}
+
+/// Verifies an answer of Hermes, or an update in hexadecimal.
+pub fn pyth_update(feed: Feed<'_>, chain_id: u64, text: &str) -> anyhow::Result<Value> {
+    let answer: serde_json::Value = serde_json::from_str(text).unwrap_or_default();
+    let bytes = alloy::hex::decode(answer["binary"]["data"][0].as_str().unwrap_or(text)).ok();
+    Ok(feed
+        .verify(chain_id, &bytes.context("not a Pyth update: `binary.data` of Hermes, in hexadecimal, is expected")?)?)
+}
+
+pub fn named<'a>(manifest: &'a Manifest, name: &'a str) -> anyhow::Result<Feed<'a>> {
+    let source = manifest.feeds.get(name).with_context(|| format!("workflow.toml has no table [feeds.{name}]"))?;
+    Ok(Feed { name, source })
+}
+
+/// Whom a workflow trusts, in one line for each feed.
+pub fn in_words(feeds: &BTreeMap<String, Source>) -> impl Iterator<Item = String> {
+    feeds.iter().map(|(name, source)| describe(name, source))
+}
+
+pub fn describe(name: &str, source: &Source) -> String {
+    match source {
+        Source::Signer(signer) => format!("`{name}`, signed by {signer}"),
+        Source::Pyth(of) => {
+            format!("`{name}`, Pyth's price {}, signed by {} of {}", of.id, of.threshold, of.signers.len())
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+
+    struct Offline;
+
+    impl FeedReader for Offline {
+        async fn current_value(url: &str, _: Feed<'_>, _: u64) -> anyhow::Result<Value> {
+            bail!("{url} was asked")
+        }
+    }
+
+    #[tokio::test]
+    async fn the_guides_feeds_load_and_take_invented_values() {
+        let blocks = include_str!("../../../../../docs/feeds.md").split("```");
+        let tables: String = blocks.filter_map(|block| block.strip_prefix("toml")).collect();
+        let manifest = load(&format!("{GOOD}{tables}")).unwrap();
+        let values = async |price: &str| {
+            let values = vec![("nav".into(), "12.5\r\n".into()), ("btc".into(), price.into())];
+            FeedFlags { values, operator: None }
+                .for_script::<Offline>(&manifest, 100)
+                .await
+                .map(|entry| entry.unwrap().1)
+        };
+        let good = values("95000.5").await.unwrap();
+        assert_eq!(
+            [&good["nav"]["value"], &good["btc"]["price"]],
+            ["12.5", "9500050000000"].map(serde_json::Value::from).each_ref()
+        );
+        for wrong in ["", "95,000", "1e3", "0x10", "100000000000"] {
+            assert!(
+                format!("{:#}", values(wrong).await.unwrap_err()).starts_with("--feed btc: write a price"),
+                "{wrong}"
+            );
+        }
+    }
+}

@@ -1,0 +1,243 @@
+//! Checks for each trigger whether it holds now: why the workflow would run, or would not.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use alloy::primitives::Bytes;
+use alloy::rpc::types::Log;
+use ditto_chain::{Request, Rpc, RpcError};
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_sandbox_api::event::{Event, first_events};
+use ditto_workflow::registry::triggers::{Condition, EventFilter, Trigger};
+use serde::Serialize;
+use serde_json::json;
+
+use crate::chain::block::Block;
+use crate::chain::logs::logs;
+use crate::model::decoder::Decoder;
+use crate::model::manifest::Manifest;
+use crate::model::tokens::Unit;
+use crate::model::units::{counted, grouped};
+use crate::model::{describe, due, publication};
+
+const NO_RESULT: &str = "the call returns no value: is there a contract at this address?";
+const REVERTS: &str = "the call reverts";
+
+/// A trigger and its current state.
+#[derive(Clone, Debug, Serialize)]
+pub struct Holding {
+    pub trigger: String,
+    /// Whether it fires at the run's block and slot; `None` if that is unknown.
+    pub holds: Option<bool>,
+    /// Since when, until when, or why not.
+    pub detail: String,
+    /// Whether it is a condition whose call gives no value.
+    #[serde(skip)]
+    pub is_broken: bool,
+}
+
+/// A condition's present state.
+pub(crate) struct Compared {
+    /// `None` if that is unknown.
+    pub holds: Option<bool>,
+    /// The value that it reads, or why it has none.
+    detail: String,
+    is_broken: bool,
+}
+
+impl Holding {
+    pub fn as_warning(&self) -> Diagnostic {
+        Code::InvalidTrigger.warning(format!("its trigger cannot be evaluated: {}: {}", self.trigger, self.detail))
+    }
+}
+
+/// Checks every trigger.
+pub(crate) async fn triggers(
+    manifest: &Manifest,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+    slot: u64,
+    known: &Decoder,
+) -> Vec<Holding> {
+    // `check` and `publish` report invalid triggers.
+    let Ok(published) = publication::triggers(manifest) else { return Vec::new() };
+    let now = blocks.get(&manifest.target_chain).map_or(0, |block| block.timestamp);
+    let mut written = Decoder::default();
+    written.learn_triggers(manifest);
+    // A published trigger has no signature text that could be wrong.
+    let declared = |signature| written.event(signature).map(|_| written.indexed(signature).len());
+    let mut messages = Vec::new();
+    for ((mut words, one), table) in describe::triggers(manifest).into_iter().zip(&published).zip(&manifest.triggers) {
+        let Ok(trigger) = Trigger::parse(one.kind, &one.data) else { continue };
+        let unit = match &trigger {
+            Trigger::Condition(condition) => describe::unit(condition, known),
+            _ => None,
+        };
+        if unit.is_some() || table.published.is_some() {
+            words = describe::published(one.kind, &one.data, known) + &describe::crossing(table);
+        }
+        let at = |chain: u64| chains.get(&chain).zip(blocks.get(&chain));
+        let mut is_broken = false;
+        let (holds, detail) = match &trigger {
+            _ if table.feed.is_some() => (None, "this run treats its value as new".into()),
+            Trigger::Event(event) => match at(event.chain_id) {
+                Some((rpc, block)) => emitted(rpc, block, event, declared(event.signature)).await,
+                None => (None, format!("chain {} is not connected", event.chain_id)),
+            },
+            Trigger::Condition(condition) => match at(condition.chain_id) {
+                Some((rpc, block)) => {
+                    let compared = compared(rpc, block, condition, unit).await;
+                    is_broken = compared.is_broken;
+                    (compared.holds, compared.detail)
+                }
+                None => (None, format!("chain {} is not connected", condition.chain_id)),
+            },
+            trigger => {
+                let holds = manifest.network.map(|schedule| trigger.fires(slot, &schedule));
+                // The limits and the validity are the workflow's. With several triggers, each one's own dates help
+                // more.
+                let next = match manifest.triggers.len() {
+                    1 => due::next(manifest, &published, now, 3),
+                    _ => due::named(std::slice::from_ref(one), (0, 0), manifest.network, now, 3),
+                };
+                let next = next.map(|next| {
+                    format!(
+                        "next at {} UTC{}",
+                        due::in_words(&next, false),
+                        due::in_zone(&next, std::slice::from_ref(one))
+                    )
+                });
+                (holds, next.unwrap_or_else(|| "the times are unknown without `[network]`".into()))
+            }
+        };
+        messages.push(Holding { trigger: words, holds, detail, is_broken });
+    }
+    messages
+}
+
+/// `ctx.events` in a dry run: the last events that would have triggered the workflow, as if they had just happened.
+pub(crate) async fn events(
+    manifest: &Manifest,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+) -> (Vec<Event>, bool) {
+    let published = publication::triggers(manifest).unwrap_or_default();
+    let mut found = Vec::new();
+    for one in &published {
+        let Ok(Trigger::Event(filter)) = Trigger::parse(one.kind, &one.data) else { continue };
+        let Some((rpc, block)) = chains.get(&filter.chain_id).zip(blocks.get(&filter.chain_id)) else { continue };
+        let logs = last(rpc, block, &filter).await.unwrap_or_default();
+        let latest = logs.last().and_then(|log| log.block_number);
+        let of_block = logs.iter().filter(|log| log.block_number == latest);
+        found.extend(of_block.map(|log| as_event(filter.chain_id, log)));
+    }
+    first_events(found)
+}
+
+/// A log as a script receives it.
+pub(crate) fn as_event(chain_id: u64, log: &Log) -> Event {
+    Event {
+        chain_id,
+        address: log.address(),
+        topics: log.topics().to_vec(),
+        data: log.data().data.clone(),
+        block_number: log.block_number.unwrap_or_default(),
+        block_hash: log.block_hash.unwrap_or_default(),
+        log_index: log.log_index.unwrap_or_default(),
+        transaction_hash: log.transaction_hash.unwrap_or_default(),
+    }
+}
+
+/// An event trigger in the form of `eth_getLogs`.
+pub(crate) fn filter(event: &EventFilter) -> serde_json::Value {
+    let mut topics = vec![json!([event.signature])];
+    topics.extend(event.topics.iter().map(|values| if values.is_empty() { json!(null) } else { json!(values) }));
+    json!({ "address": event.emitter, "topics": topics })
+}
+
+/// The logs of the last blocks, as many as one request returns.
+pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Vec<Log>, RpcError> {
+    let from = (block.number + 1).saturating_sub(rpc.limits().log_blocks);
+    logs(rpc, &filter(event), (from, block.number), 1).await.map(|found| found.logs)
+}
+
+/// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `declared`
+/// is the number of indexed parameters in the manifest's signature.
+async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> (Option<bool>, String) {
+    match last(rpc, block, event).await {
+        Ok(logs) => match logs.last() {
+            Some(last) => {
+                let number = last.block_number.unwrap_or_default();
+                let given = "`ctx.events` has it here";
+                (
+                    Some(number == block.number),
+                    format!("the last one was in block {number}, this is {}; {given}", block.number),
+                )
+            }
+            None => {
+                let none = format!(
+                    "none in the last {} blocks. If the contract is behind a proxy, name the proxy, which emits its events",
+                    grouped(rpc.limits().log_blocks)
+                );
+                (Some(false), misread(rpc, block, event, declared).await.unwrap_or(none))
+            }
+        },
+        Err(error) => (None, format!("the endpoint does not return its logs: {error}")),
+    }
+}
+
+/// Explains why existing events do not match the filter: the contract indexes different parameters than the manifest's
+/// signature. `None` if the latest event does not show this.
+async fn misread(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> Option<String> {
+    let declared = declared.filter(|_| !event.topics.is_empty())?;
+    let indexed = indexed(rpc, block, event).await?;
+    (indexed != declared).then(|| {
+        format!(
+            "none fits, and none will: the signature marks {} as `indexed`, and this contract's events have {indexed}. Copy it from the \
+             contract's source. `filter` finds indexed parameters only; compare others in the code",
+            counted(declared, "parameter")
+        )
+    })
+}
+
+/// Whether a condition holds, and the value that it reads.
+pub(crate) async fn compared(rpc: &Rpc, block: &Block, condition: &Condition, unit: Option<&Unit>) -> Compared {
+    let returned: Result<Bytes, RpcError> =
+        rpc.ask_for(Request::call(condition.target, &condition.data, block.hash)).await;
+    match returned {
+        Ok(returned) => {
+            let value = describe::compared(condition, &returned, unit);
+            let is_broken = value.is_none();
+            let detail = value.map_or_else(|| NO_RESULT.into(), |value| format!("it is {value}"));
+            Compared { holds: Some(condition.holds(&returned)), detail, is_broken }
+        }
+        Err(RpcError::Reverted(_)) => Compared { holds: Some(false), detail: REVERTS.into(), is_broken: true },
+        Err(error) => Compared { holds: None, detail: error.to_string(), is_broken: false },
+    }
+}
+
+/// The number of indexed parameters in the contract's latest event with this signature.
+pub(crate) async fn indexed(rpc: &Rpc, block: &Block, event: &EventFilter) -> Option<usize> {
+    let unfiltered = EventFilter { topics: Vec::new(), ..event.clone() };
+    last(rpc, block, &unfiltered).await.ok()?.last()?.topics().len().checked_sub(1)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+
+    #[tokio::test]
+    async fn the_dates_of_a_schedule_keep_to_the_limits() {
+        let dates = async |text: &str| {
+            let message =
+                triggers(&load(text).unwrap(), &BTreeMap::new(), &BTreeMap::new(), 0, &Decoder::standard()).await;
+            message[0].detail.matches("00:00").count()
+        };
+        let daily = GOOD.replace("0 * * * *", "0 0 * * *");
+        assert_eq!(dates(&daily).await, 3);
+        assert_eq!(dates(&daily.replace("target_chain = 31337", "target_chain = 31337\ncount = 1")).await, 1);
+    }
+}

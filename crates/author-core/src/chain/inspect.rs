@@ -1,0 +1,464 @@
+//! The status of published workflows, with their sessions, funds and executions. `list`, `status`, `watch`, `publish`
+//! and the web page for authors all use it, so that they agree.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, U256};
+use ditto_evaluator::internal::{Diagnostic, rendered};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_workflow::registry::due_slots::Done;
+use futures::{StreamExt, TryStreamExt, stream};
+use serde::Serialize;
+
+use crate::chain::executions::{Ended, Execution, Operations, executed};
+use crate::chain::grant::GrantStatus;
+use crate::chain::history::Chains;
+use crate::chain::index::Publication;
+use crate::chain::network::Network;
+use crate::chain::owed::Unfinished;
+use crate::chain::published::{self, Found, Past};
+use crate::chain::{cost, recent, wallet};
+use crate::model::decoder::Decoder;
+use crate::model::due;
+use crate::model::state::State;
+use crate::model::units::date;
+
+/// The number of consecutive reverted operations after which a workflow is suspended in the second edition.
+const MAX_REVERTS: usize = ditto_workflow::registry::REVERTS;
+/// The number of latest operations that are checked for a workflow with a `count`, because reverted ones do not
+/// count.
+const COUNTED: usize = 100;
+/// The number of an account's workflows that are read at the same time.
+const CONCURRENCY: usize = 8;
+const HOUR: u64 = 3_600;
+
+/// A time at which a workflow is due.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct Next {
+    /// `None` if the network's slots are unknown.
+    pub slot: Option<Slot>,
+    /// Unix seconds.
+    pub at: i64,
+}
+
+impl Next {
+    /// The time, and the slot if it is known.
+    #[must_use]
+    pub fn in_words(&self) -> String {
+        self.with_slot(date(self.at.unsigned_abs()))
+    }
+
+    #[doc(hidden)]
+    pub fn with_slot(&self, time: String) -> String {
+        self.slot.map_or_else(|| time.clone(), |slot| format!("{time} (slot {slot})"))
+    }
+}
+
+/// The state of a workflow.
+pub struct WorkflowStatus {
+    /// The workflow with its session, policy and funds.
+    pub found: Found,
+    /// Its state.
+    pub state: State,
+    /// The number of its executions.
+    pub executed: u64,
+    /// The latest of them, newest first.
+    pub executions: Vec<Execution>,
+    /// The number of executions by the versions that it continues, and in earlier deployments.
+    pub executed_earlier: u64,
+    /// The latest of them, newest first.
+    pub earlier: Vec<Execution>,
+    /// The problems that prevent it from running.
+    pub hindrances: Vec<String>,
+    /// The same as types, and findings that prevent nothing.
+    #[doc(hidden)]
+    pub diagnostics: Vec<Diagnostic>,
+    /// The successes, also of earlier versions.
+    done: Done,
+    /// The operations of all versions that count towards no limit.
+    #[doc(hidden)]
+    pub uncounted: Uncounted,
+    /// Its last run, if that needs further operations.
+    #[doc(hidden)]
+    pub unfinished: Option<Unfinished>,
+    /// The further operations of its latest runs, by the slot of their first.
+    #[doc(hidden)]
+    pub continued: BTreeMap<Slot, Vec<Execution>>,
+    /// The wallet's permission that funds it.
+    #[doc(hidden)]
+    pub grant: Option<GrantStatus>,
+    /// The cost of a run, estimated from the latest ones.
+    pub run_wei: U256,
+    /// The funds that a run needs at its start.
+    pub(crate) prefund: U256,
+}
+
+/// Operations that only saved state, re-armed a crossing or discarded events.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Uncounted {
+    pub count: u64,
+    pub last: Option<Slot>,
+}
+
+impl WorkflowStatus {
+    /// Adds problems that prevent it from running.
+    #[doc(hidden)]
+    pub fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
+        for problem in problems {
+            self.hindrances.push(problem.to_string());
+            self.diagnostics.push(problem);
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn is_failing(&self) -> bool {
+        published::is_failing(self.state, &self.diagnostics)
+    }
+
+    /// Whether its crossing can fire; `None` without one.
+    #[doc(hidden)]
+    pub fn is_armed(&self) -> Option<bool> {
+        let workflow = self.found.for_operators();
+        workflow.has_crossing().then(|| workflow.is_armed(self.done.last, self.uncounted.last))
+    }
+
+    /// The next scheduled due times, at most `count`. Call this just before displaying them, because some may pass in
+    /// the meantime.
+    #[must_use]
+    pub fn next(&self, network: &Network, count: usize) -> Vec<Next> {
+        if !self.state.goes_on() {
+            return Vec::new();
+        }
+        let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
+        let next = due::next_of(&self.found.for_operators(), operators, self.done, due::now(), count);
+        let next = next.unwrap_or_default().into_iter();
+        next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
+    }
+
+    /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew.
+    #[doc(hidden)]
+    pub fn waits_for_another_day(&self, network: &Network) -> bool {
+        // A slot may begin before its scheduled time.
+        let slot_seconds = network.schedule.map_or(0, |schedule| schedule.slot_seconds);
+        let next = self.next(network, 1).first().map(|next| next.at.unsigned_abs().saturating_add(slot_seconds));
+        next.is_some_and(|next| next / due::DAY > network.block.timestamp / due::DAY)
+    }
+
+    /// The successes that count for `count`, also those of earlier versions.
+    #[must_use]
+    pub fn counted(&self) -> u64 {
+        self.done.successes
+    }
+
+    /// The slot of the last of these successes.
+    #[doc(hidden)]
+    pub fn last_success(&self) -> Option<Slot> {
+        self.done.last
+    }
+
+    /// The latest execution of any version.
+    #[must_use]
+    pub fn latest(&self) -> Option<&Execution> {
+        self.executions.first().into_iter().chain(self.earlier.first()).max_by_key(|execution| execution.slot)
+    }
+
+    /// The number of runs that the account, or its paymaster, can still pay for.
+    #[must_use]
+    pub fn runs_left(&self) -> Option<U256> {
+        (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, self.prefund))
+    }
+}
+
+/// Reads a workflow, with this many of its latest executions.
+///
+/// # Errors
+/// When no workflow has this id, or the endpoint does not respond.
+pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+    let found = published::find(network, id).await?;
+    at(network, found, last, known).await
+}
+
+/// Reads the remaining state of a workflow that is already loaded.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+    let account = found.workflow.account;
+    let acted = ExecutionHistory::of(network, &found).await?;
+    let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
+    let mut status = evaluate(network, found, acted, operations.as_ref(), last, known);
+    ask_account(network, account, std::slice::from_mut(&mut status)).await?;
+    Ok(status)
+}
+
+/// Whether a workflow has not ended. Only one with a `count` needs its history for that.
+pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
+    if found.limit().count == 0 {
+        return !found.state(Past::default(), network.block.timestamp).is_over();
+    }
+    Box::pin(at(network, found.clone(), 0, &Decoder::default())).await.is_ok_and(|status| !status.state.is_over())
+}
+
+/// Reads an account's publications, in order.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn all(
+    network: &Network,
+    account: Address,
+    published: Vec<Publication>,
+    last: usize,
+    known: &Decoder,
+) -> anyhow::Result<Vec<WorkflowStatus>> {
+    let look = |publication: Publication| async move {
+        let Publication { id, workflow, block, cancelled } = publication;
+        let published_at = recent::block(network, block).await;
+        let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
+        let acted = ExecutionHistory::of(network, &found).await?;
+        anyhow::Ok((found, acted))
+    };
+    let looked: Vec<(Found, ExecutionHistory)> =
+        stream::iter(published).map(look).buffered(CONCURRENCY).try_collect().await?;
+    let both = looked.iter().map(|(found, acted)| (found, acted));
+    let operations = operations(network, account, both, last).await?;
+    let status =
+        looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, operations.as_ref(), last, known));
+    let mut status: Vec<_> = status.collect();
+    ask_account(network, account, &mut status).await?;
+    Ok(status)
+}
+
+/// A workflow's successes in its whole history. Its status reads the results of the latest executions only.
+pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> anyhow::Result<u64> {
+    let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::of(network, &status.found).await?;
+    let Some((schedule, first)) = network.schedule.zip(occurrences.first()).filter(|_| occurrences.len() > MAX_REVERTS)
+    else {
+        return Ok(status.counted());
+    };
+    let (workflow, since) = (&status.found.workflow, schedule.start_seconds(first.slot));
+    let times = Vec::from_iter(occurrences.iter().map(|one| schedule.start_seconds(one.slot)));
+    let failed =
+        Operations::selected(network, workflow.account, (since, &times), |outcome| outcome.failure.is_some()).await?;
+    let known = Decoder::default();
+    let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &known).ended);
+    Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
+}
+
+/// Adds what only the account and its wallet show to its workflows that could still run.
+async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
+    let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);
+    let (module, block) = (network.contracts.validator_module, network.block.hash);
+    if !all.iter().all(has_ended) && wallet::is_detached(&network.rpc, module, account, block).await? {
+        for status in all.iter_mut().filter(|status| !has_ended(status)) {
+            status.hindrances.insert(0, wallet::detached().to_string());
+            status.diagnostics.insert(0, wallet::detached());
+        }
+    }
+    for status in all.iter_mut().filter(|status| !has_ended(status)) {
+        status.grant = GrantStatus::of(network, &status.found).await?;
+        let Some(grant) = &status.grant else { continue };
+        let lost = || {
+            let next = status.next(network, 1).first()?.at.unsigned_abs();
+            let lost = |wait| grant.lost_run(network.block.timestamp, next, wait);
+            // An hour's wait is no problem. A run can wait longer while it is retried, and the following one is not due.
+            lost(HOUR)?;
+            let following = status.next(network, 2).get(1).map_or(u64::MAX, |then| then.at.unsigned_abs());
+            let retried = (status.found.options().late_hours * HOUR).min(following.saturating_sub(next));
+            lost(retried.saturating_sub(HOUR))
+        };
+        let problem = grant.state.problem().or_else(lost);
+        status.add_hindrances(problem);
+    }
+    Ok(())
+}
+
+/// The executions of a workflow, including replaced versions.
+#[derive(Debug, Default)]
+struct ExecutionHistory {
+    /// Oldest first.
+    occurrences: Vec<Occurrence>,
+    /// The executions in an earlier deployment of the contracts.
+    elsewhere: u64,
+    uncounted: Uncounted,
+    /// The further operations of the runs that began in these slots.
+    continued: BTreeMap<Slot, Vec<Occurrence>>,
+    unfinished: Option<Unfinished>,
+    /// Whether reverts have suspended it, if its latest operations are parts of runs.
+    rests: Option<bool>,
+}
+
+impl ExecutionHistory {
+    async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
+        let Some(schedule) = network.schedule else { return Ok(Self::default()) };
+        let slot_at = |seconds: u64| schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default();
+        let (account, now) = (found.workflow.account, slot_at(network.block.timestamp));
+        let options = found.options();
+        // In the first edition, versions do not continue each other.
+        let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
+        let rules = network.block.rules.edition.rules();
+        let has_discards = rules.parts || (rules.discards && found.for_operators().publication().has_discards);
+        let regions = &[Region::Whole, Region::Parts, Region::Discards][..if has_discards { 3 } else { 2 }];
+        let mut versions: Vec<_> = replaces.into_iter().map(|earlier| (earlier, 0)).collect();
+        versions.push((found.id, slot_at(found.window().0)));
+        let reads = versions.into_iter().map(|(id, first)| executed(regions, network, account, id, (first, now)));
+        let mut all = futures::future::try_join_all(reads).await?.concat();
+        all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
+        let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
+        let mut history = Self { elsewhere, ..Self::default() };
+        let mut continues_run = false;
+        for (occurrence, share) in &all {
+            if share.makes_calls() {
+                history.occurrences.push(*occurrence);
+            } else if *share == Share::Discarded {
+                history.uncounted.count += u64::from(!continues_run);
+                history.uncounted.last = Some(occurrence.slot);
+            }
+            if let Some(first) = history.occurrences.last().filter(|_| continues_run && !share.makes_calls()) {
+                history.continued.entry(first.slot).or_default().push(*occurrence);
+            }
+            continues_run = rules.parts && share.leaves_events();
+        }
+        let has_parts = rules.parts && all.iter().rev().take(MAX_REVERTS + 1).any(|(_, share)| share.leaves_events());
+        if has_parts
+            && !found.cancelled
+            && let Some(chains) = Chains::open(network, found).await?
+            && let Ok(past) = chains.past().await
+        {
+            history.unfinished = chains.unfinished(&past);
+            history.rests = Some(past.reverted >= MAX_REVERTS);
+        }
+        Ok(history)
+    }
+
+    /// The latest executions, whose results are read.
+    fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
+        let counts = network.is_in_second_edition() && found.limit().count > 0;
+        let looked_into = shown.max(if counts { COUNTED } else { MAX_REVERTS });
+        &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
+    }
+}
+
+/// The operations with the latest executions of these workflows; empty if there are none.
+async fn operations<'a>(
+    network: &Network,
+    account: Address,
+    of: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
+    shown: usize,
+) -> anyhow::Result<Option<Operations>> {
+    let Some(schedule) = network.schedule else { return Ok(None) };
+    let mut times = Vec::new();
+    for (found, acted) in of {
+        for first in acted.last(network, found, shown) {
+            let run = acted.continued.get(&first.slot).into_iter().flatten().chain([first]);
+            times.extend(run.map(|one| schedule.start_seconds(one.slot)));
+        }
+    }
+    times.sort_unstable();
+    let Some(first) = times.first() else { return Ok(None) };
+    Operations::selected(network, account, (*first, &times), |_| true).await.map(Some)
+}
+
+fn evaluate(
+    network: &Network,
+    found: Found,
+    acted: ExecutionHistory,
+    operations: Option<&Operations>,
+    shown: usize,
+    known: &Decoder,
+) -> WorkflowStatus {
+    let ending = |occurrence: &Occurrence| {
+        Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
+    };
+    let mut continued: BTreeMap<Slot, Vec<Execution>> = BTreeMap::new();
+    let of_run = |first: &Occurrence| {
+        let mut run = ending(first)?;
+        for further in acted.continued.get(&first.slot).into_iter().flatten().filter_map(ending) {
+            run.cost_wei = [run.cost_wei, further.cost_wei].into_iter().flatten().reduce(U256::saturating_add);
+            run.at = further.at.or(run.at);
+            continued.entry(first.slot).or_default().push(further);
+        }
+        Some(run)
+    };
+    let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(of_run).collect();
+    let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
+    let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
+    let run_wei = paid.unwrap_or_else(|| cost::of_run(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
+    let own = |execution: &Execution| execution.workflow == found.id;
+    let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
+    let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
+    let mut past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
+    // Any success ends a series of reverts.
+    past.rests &= acted.uncounted.last < looked_into.get(MAX_REVERTS - 1).map(|first| first.slot);
+    let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
+    executions.truncate(shown);
+    earlier.truncate(shown);
+    past.rests = acted.rests.unwrap_or(past.rests);
+    // `count` and `interval` do not apply to the rest of a run.
+    let limited = if acted.unfinished.is_some() { Past { counted: 0, last: None, ..past } } else { past };
+    let state = found.state(limited, network.block.timestamp);
+    let diagnostics = found.diagnostics(network, limited);
+    let done = Done { successes: past.counted, last: past.last };
+    let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
+    WorkflowStatus {
+        found,
+        state,
+        executed,
+        executions,
+        executed_earlier,
+        earlier,
+        hindrances: rendered(&diagnostics),
+        diagnostics,
+        done,
+        uncounted: acted.uncounted,
+        unfinished: acted.unfinished,
+        continued,
+        grant: None,
+        run_wei,
+        prefund,
+    }
+}
+
+/// The executions that decide whether a workflow continues. In the second edition, only successful ones count, and an
+/// edit that follows reverted ones is tried again.
+fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], second_edition: bool) -> Past {
+    let reverted = |execution: &&Execution| second_edition && execution.ended == Ended::Reverted;
+    let is_own = |execution: &&Execution| execution.workflow == id;
+    let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
+    let earlier = earlier.saturating_sub(failed(false));
+    let last_own: Vec<&Execution> = executions.iter().filter(is_own).take(MAX_REVERTS).collect();
+    Past {
+        counted: own.saturating_sub(failed(true)).saturating_add(earlier),
+        earlier,
+        last: executions.iter().find(|execution| !reverted(execution)).map(|execution| execution.slot),
+        rests: last_own.len() >= MAX_REVERTS && last_own.iter().all(reverted),
+    }
+}
+
+// Released names.
+#[doc(hidden)]
+pub use WorkflowStatus as Standing;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
+        let (reason, transaction, at, cost_wei) = (None, None, None, None);
+        Execution { workflow, slot, due: 0, ended, reason, transaction, at, cost_wei }
+    }
+
+    #[test]
+    fn reverted_executions_do_not_count_and_retries_are_limited() {
+        let mixed =
+            [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
+        let text = past(4, (10, 2), &mixed, true);
+        assert_eq!((text.counted, text.earlier, text.last, text.rests), (11, 2, Some(7), false));
+        let first = past(4, (12, 0), &mixed, false);
+        assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
+        let failing: Vec<_> = (0..5).map(|slot| execution(4, slot, Ended::Reverted)).collect();
+        assert!(past(4, (5, 0), &failing, true).rests && !past(4, (5, 0), &failing[1..], true).rests);
+        assert!(!past(4, (5, 0), &failing, false).rests);
+        assert!(!past(6, (0, 5), &failing, true).rests, "an edit is tried again");
+    }
+}

@@ -1,0 +1,199 @@
+//! What an execution did: its calls, and the tokens and ether that it moved. Before Glamsterdam, ether that an account
+//! receives leaves no log, and is missing here.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, Bytes, I256, U256};
+use alloy::rpc::types::Log;
+use alloy::sol_types::{SolCall, SolEvent, SolValue};
+use ditto_chain::Request;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::Occurrence;
+use ditto_sandbox_api::Call;
+use ditto_workflow::policy::account::{self, executeCall};
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::chain::executions::{Ended, Execution, locate};
+use crate::chain::network::Network;
+use crate::model::amount::Amount;
+use crate::model::tokens::Units;
+
+/// The emitter of transfers of ether (EIP-7708).
+const ETHER: Address = alloy::primitives::address!("fffffffffffffffffffffffffffffffffffffffe");
+
+alloy::sol! {
+    event BeforeExecution();
+    event Transfer(address indexed from, address indexed to, uint256 value);
+    /// WETH9 has these instead of transfers from and to the zero address.
+    event Deposit(address indexed to, uint256 value);
+    event Withdrawal(address indexed from, uint256 value);
+}
+
+/// Changes of an account's balances by token; `None` is ether.
+#[derive(Debug, Default)]
+pub struct Changes(pub BTreeMap<Option<Address>, I256>);
+
+impl Changes {
+    pub fn add(&mut self, token: Option<Address>, change: I256) {
+        let sum = self.0.entry(token).or_default();
+        *sum = sum.saturating_add(change);
+    }
+
+    /// Each change, such as `-1.5 USDC`, with its token.
+    pub fn in_words(&self, units: &Units) -> Vec<(String, Option<Address>)> {
+        let describe = |(token, change): (&Option<Address>, &I256)| {
+            let (sign, size) = (if change.is_negative() { '-' } else { '+' }, change.unsigned_abs());
+            let amount = match token.map(|token| units.here(token)) {
+                None => Amount(size).to_string(),
+                Some(Some(unit)) => unit.in_words(size),
+                Some(None) => "an unknown token".to_owned(),
+            };
+            (format!("{sign}{amount}"), *token)
+        };
+        self.0.iter().filter(|(_, change)| !change.is_zero()).map(describe).collect()
+    }
+}
+
+#[derive(Default)]
+pub struct Moved {
+    pub calls: Vec<Call>,
+    pub changes: Changes,
+}
+
+/// Adds up the successful operations of a run; `None` if there is none, or one is unknown.
+pub async fn of_run(
+    network: &Network,
+    session: (Address, Address),
+    first: &Execution,
+    continued: &BTreeMap<Slot, Vec<Execution>>,
+) -> Option<Moved> {
+    let further = continued.get(&first.slot).into_iter().flatten().filter(|further| further.ended != Ended::Reverted);
+    let reads = Vec::from_iter([first].into_iter().chain(further).map(|operation| of(network, session, operation)));
+    let mut run = Moved::default();
+    for moved in futures::future::join_all(reads).await {
+        let Moved { calls, changes } = moved?;
+        run.calls.extend(calls);
+        changes.0.into_iter().for_each(|(token, change)| run.changes.add(token, change));
+    }
+    Some(run)
+}
+
+/// Reads a successful execution from its transaction; `None` if the endpoint no longer has that.
+pub(crate) async fn of(network: &Network, session: (Address, Address), execution: &Execution) -> Option<Moved> {
+    #[derive(Deserialize)]
+    struct Transaction {
+        input: Bytes,
+    }
+    #[derive(Deserialize)]
+    struct Receipt {
+        logs: Vec<Log>,
+    }
+    let hash = json!([execution.transaction.filter(|_| execution.ended == Ended::Succeeded)?]);
+    let Transaction { input } = network.rpc.ask_for(Request::new("eth_getTransactionByHash", &hash)).await.ok()?;
+    let Receipt { logs } = network.rpc.ask_for(Request::new("eth_getTransactionReceipt", &hash)).await.ok()?;
+    let entry_point = network.contracts.entry_point;
+    let of_entry_point = logs.iter().filter(|log| log.address() == entry_point).cloned().collect();
+    let (start, end) =
+        locate(&input, of_entry_point, session, Occurrence { workflow: execution.workflow, slot: execution.slot })?;
+    let calls = calls(input.get(start..)?)?;
+    // A batch has other operations, and those may pay the same account.
+    let borders = [BeforeExecution::SIGNATURE_HASH, UserOperationEvent::SIGNATURE_HASH];
+    let is_border =
+        |log: &Log| log.address() == entry_point && log.topic0().is_some_and(|topic| borders.contains(topic));
+    let own = logs.get(..logs.iter().position(|log| *log == end)?)?.rsplit(is_border).next()?;
+    Some(Moved { changes: changes(session.0, &calls, own), calls })
+}
+
+/// The calls of the ABI-encoded operation with which these bytes begin.
+fn calls(operation: &[u8]) -> Option<Vec<Call>> {
+    let number = |bytes: &[u8]| usize::try_from(U256::from_be_bytes(*bytes.first_chunk::<32>()?)).ok();
+    // The fourth field is the offset of the call data.
+    let field = operation.get(number(operation.get(96..)?)?..)?;
+    let executeCall { mode, executionCalldata: data } =
+        executeCall::abi_decode(field.get(32..)?.get(..number(field)?)?).ok()?;
+    if mode.is_zero() {
+        let (to, rest) = data.split_first_chunk()?;
+        let (value, data) = rest.split_first_chunk()?;
+        return Some(vec![Call { to: *to, value: *value, data: data.to_vec() }]);
+    }
+    let batch = Vec::<account::Execution>::abi_decode(&data).ok()?.into_iter();
+    Some(
+        batch
+            .map(|one| Call { to: one.target.into(), value: one.value.to_be_bytes(), data: one.callData.into() })
+            .collect(),
+    )
+}
+
+fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
+    let signed = |amount: U256| I256::try_from(amount).unwrap_or(I256::MAX);
+    let mut changes = Changes::default();
+    let transfers: Vec<_> = logs.iter().filter_map(|log| Transfer::decode_log(&log.inner).ok()).collect();
+    if transfers.iter().all(|transfer| transfer.address != ETHER) {
+        calls.iter().for_each(|call| changes.add(None, -signed(U256::from_be_bytes(call.value))));
+    }
+    for transfer in &transfers {
+        let token = Some(transfer.address).filter(|address| *address != ETHER);
+        match (transfer.from == account, transfer.to == account) {
+            (true, false) => changes.add(token, -signed(transfer.value)),
+            (false, true) => changes.add(token, signed(transfer.value)),
+            _ => {}
+        }
+    }
+    // Other contracts have events of these names, too, so only direct wrapping counts.
+    for call in calls {
+        let (token, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+        let emits = |data| logs.iter().any(|log| log.address() == token && log.inner.data == data);
+        let mints = transfers.iter().any(|one| one.address == token && (one.from.is_zero() || one.to.is_zero()));
+        let withdrawn = call.data.get(4..).and_then(U256::try_from_be_slice).unwrap_or_default();
+        if !mints && emits(Deposit { to: account, value }.encode_log_data()) {
+            changes.add(Some(token), signed(value));
+        } else if !mints && emits(Withdrawal { from: account, value: withdrawn }.encode_log_data()) {
+            changes.add(Some(token), -signed(withdrawn));
+        }
+    }
+    changes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_accounts_transfers_and_wrapping_count() {
+        let [account, other, weth] = [1, 2, 3].map(Address::repeat_byte);
+        let log = |data| Log { inner: alloy::primitives::Log { address: weth, data }, ..Log::default() };
+        let transfer = |from, to| log(Transfer { from, to, value: U256::from(2) }.encode_log_data());
+        let deposit = log(Deposit { to: account, value: U256::from(9) }.encode_log_data());
+        let logs = [deposit, transfer(account, other), transfer(account, account), transfer(other, weth)];
+        let wraps = Call { to: weth.into(), value: U256::from(9).to_be_bytes(), data: Vec::new() };
+        let found: Vec<_> =
+            changes(account, &[wraps], &logs).0.into_iter().map(|(of, sum)| (of, sum.as_i64())).collect();
+        assert_eq!(found, [(None, -9), (Some(weth), 7)]);
+    }
+
+    #[test]
+    fn logged_ether_counts_once_and_in_both_directions() {
+        let [account, other] = [1, 2].map(Address::repeat_byte);
+        let transfer = |from, to, value: u8| {
+            let data = Transfer { from, to, value: U256::from(value) }.encode_log_data();
+            Log { inner: alloy::primitives::Log { address: ETHER, data }, ..Log::default() }
+        };
+        let pays = Call { to: other.into(), value: U256::from(9).to_be_bytes(), data: Vec::new() };
+        let found = changes(account, &[pays], &[transfer(account, other, 9), transfer(other, account, 2)]).0;
+        assert_eq!(found.into_iter().map(|(of, sum)| (of, sum.as_i64())).collect::<Vec<_>>(), [(None, -7)]);
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn calls_read_back_and_damage_causes_no_panic(data: Vec<u8>, count in 1_usize..4, at: usize, byte: u8) {
+            let made = vec![Call { to: [1; 20], value: [2; 32], data }; count];
+            let mut encoded = (Address::ZERO, U256::ZERO, Bytes::new(), account::execute(&made)).abi_encode_params();
+            assert_eq!(calls(&encoded), Some(made));
+            let at = at % encoded.len();
+            encoded[at] = byte;
+            calls(&encoded);
+        }
+    }
+}

@@ -1,0 +1,276 @@
+//! The author's access to the chains: endpoints by URL, and the blocks at which a run reads.
+
+use std::collections::BTreeMap;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use alloy::primitives::{B256, U64};
+use anyhow::{Context, bail};
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc};
+use serde_json::json;
+
+use crate::chain::block::Block;
+use crate::model::manifest::Manifest;
+use crate::system::IS_NATIVE;
+
+/// The chain id of anvil and the devnet: a network on the author's own machine.
+pub const DEVNET: u64 = 31_337;
+
+/// `--rpc`: `URL` for the target chain, `CHAIN=URL` for another one.
+#[derive(Clone, Debug)]
+pub struct RpcFlag {
+    chain: Option<u64>,
+    url: String,
+}
+
+/// The endpoint of a chain besides the target, from a flag or from the network's file.
+pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], chain: u64) -> Option<Arc<Rpc>> {
+    // A dapp's wallet reaches only the target chain.
+    if !IS_NATIVE {
+        return None;
+    }
+    let config = match flags.iter().rfind(|flag| flag.chain == Some(chain)) {
+        Some(flag) => serde_json::from_value(json!({ "rpc": [flag.url] })).ok()?,
+        None => chains.get(&chain).filter(|config| !config.rpc.is_empty())?.clone(),
+    };
+    Rpc::new(chain, &config).ok().map(Arc::new)
+}
+
+/// The number of a chain's last finalized block.
+pub async fn finalized(rpc: &Rpc) -> anyhow::Result<u64> {
+    let block: Block = rpc.ask_for(Request::new("eth_getBlockByNumber", &json!(["finalized", false]))).await?;
+    Ok(block.number)
+}
+
+impl RpcFlag {
+    /// The URL, if it is for this chain. `target`: the chain that is meant where none is named.
+    #[must_use]
+    pub fn url_of(&self, chain: u64, target: u64) -> Option<&str> {
+        (self.chain.unwrap_or(target) == chain).then_some(self.url.as_str())
+    }
+}
+
+impl FromStr for RpcFlag {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (chain, url) = match text.split_once('=') {
+            Some((chain, url)) if chain.bytes().all(|byte| byte.is_ascii_digit()) && !chain.is_empty() => {
+                (Some(chain.parse().map_err(|_| format!("{chain} is too large for a chain id"))?), url)
+            }
+            _ => (None, text),
+        };
+        if !url.starts_with("http://") && !url.starts_with("https://") {
+            return Err("write an http(s) URL, or CHAIN=URL".into());
+        }
+        Ok(Self { chain, url: url.to_owned() })
+    }
+}
+
+/// `--block`: `latest`, a number or a hash; `CHAIN=…` for another chain than the target.
+#[derive(Clone, Debug)]
+pub struct BlockFlag {
+    chain: Option<u64>,
+    at: At,
+}
+
+/// How a block is chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum At {
+    /// The newest one.
+    Latest,
+    /// By its number.
+    Number(u64),
+    /// By its hash.
+    Hash(B256),
+    /// The last one at or before this second.
+    Time(u64),
+}
+
+impl FromStr for BlockFlag {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (chain, block) = match text.split_once('=') {
+            Some((chain, block)) => (Some(chain.parse().map_err(|_| format!("{chain} is not a chain id"))?), block),
+            None => (None, text),
+        };
+        let at = match block {
+            "latest" => At::Latest,
+            _ if block.len() == 66 => At::Hash(block.parse().map_err(|_| format!("{block} is not a block's hash"))?),
+            _ => At::Number(block.parse().map_err(|_| format!("{block} is not a block: latest, a number or a hash"))?),
+        };
+        Ok(Self { chain, at })
+    }
+}
+
+/// The command line's URL for the target chain.
+#[must_use]
+pub fn url_for(flags: &[RpcFlag], target: u64) -> Option<&str> {
+    let named = flags.iter().rev().find(|flag| flag.chain.is_none_or(|chain| chain == target));
+    named.map(|flag| flag.url.as_str())
+}
+
+/// Adds the URLs of the command line to the manifest.
+///
+/// # Errors
+/// When one is invalid.
+pub fn apply(manifest: &mut Manifest, flags: &[RpcFlag]) -> anyhow::Result<()> {
+    for RpcFlag { chain, url } in flags {
+        let id = chain.unwrap_or(manifest.target_chain);
+        let given: ChainConfig = serde_json::from_value(json!({ "rpc": [url] }))?;
+        match manifest.chains.get_mut(&id) {
+            Some(chain) => chain.rpc = given.rpc,
+            None => {
+                manifest.chains.insert(id, given);
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Ditto's contracts on the target chain, for commands that need them.
+///
+/// # Errors
+/// When they are not set. The error explains where to find them.
+pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
+    let target = manifest.target_chain;
+    manifest.contracts().with_context(|| {
+        let devnet = if target == DEVNET {
+            ". Those of `ditto-devnet --keep` are in its `network.toml`, whose path it prints: replace [chains.31337] by \
+             the one there, or start with `ditto-operator workflow new DIRECTORY --network FILE`"
+        } else {
+            ""
+        };
+        format!("[chains.{target}.contracts] is missing in workflow.toml: your network's announcement names them{devnet}")
+    })
+}
+
+/// Connects to every chain of the manifest, and checks each one's chain id.
+///
+/// # Errors
+/// Names the chain, and what to do.
+pub async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64, Arc<Rpc>>> {
+    let target = manifest.target_chain;
+    if !manifest.chains.contains_key(&target) {
+        bail!("there is no endpoint for chain {target}: give `--rpc URL`, or a table [chains.{target}] with `rpc`");
+    }
+    let mut nodes = BTreeMap::new();
+    for (id, chain) in &manifest.chains {
+        if chain.rpc.is_empty() {
+            let flag = if *id == target { "--rpc URL".to_owned() } else { format!("--rpc {id}=URL") };
+            bail!("there is no endpoint for chain {id}: give `{flag}`, or set `rpc` in [chains.{id}] of workflow.toml");
+        }
+        // For traces of calls that fail.
+        let mut chain = chain.clone();
+        chain.evm.calls = CallsAt::Auto;
+        let rpc = Arc::new(Rpc::new(*id, &chain)?);
+        let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await.with_context(|| {
+            let flag = if *id == target { "--rpc URL".to_owned() } else { format!("--rpc {id}=URL") };
+            format!("chain {id} cannot be reached; name another endpoint with `{flag}`")
+        })?;
+        if found.to::<u64>() != *id {
+            bail!("the endpoint for chain {id} is on chain {found}");
+        }
+        nodes.insert(*id, rpc);
+    }
+    Ok(nodes)
+}
+
+/// The block at which each chain is read: the one in the flags; otherwise `target` for the target chain, and for
+/// the others the last block that is not newer than the target's.
+///
+/// # Errors
+/// When an endpoint does not have the block.
+pub async fn blocks(
+    nodes: &BTreeMap<u64, Arc<Rpc>>,
+    target_chain: u64,
+    target: At,
+    flags: &[BlockFlag],
+) -> anyhow::Result<BTreeMap<u64, Block>> {
+    if let Some(chain) = flags.iter().filter_map(|flag| flag.chain).find(|chain| !nodes.contains_key(chain)) {
+        bail!("--block {chain}=…: there is no table [chains.{chain}]");
+    }
+    let flag = |id: u64| flags.iter().find(|flag| flag.chain.unwrap_or(target_chain) == id).map(|flag| flag.at);
+    let rpc = nodes.get(&target_chain).context("the target chain is not connected")?;
+    let first = block(rpc, flag(target_chain).unwrap_or(target)).await?;
+    let mut found = BTreeMap::from([(target_chain, first)]);
+    for (id, rpc) in nodes.iter().filter(|(id, _)| **id != target_chain) {
+        found.insert(*id, block(rpc, flag(*id).unwrap_or(At::Time(first.timestamp))).await?);
+    }
+    Ok(found)
+}
+
+pub(crate) async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
+    let chain = rpc.chain();
+    let (method, which, named) = match at {
+        At::Latest => ("eth_getBlockByNumber", json!("latest"), "a newest block".to_owned()),
+        At::Number(number) => ("eth_getBlockByNumber", json!(format!("0x{number:x}")), format!("block {number}")),
+        At::Hash(hash) => ("eth_getBlockByHash", json!(hash), format!("block {hash}")),
+        At::Time(seconds) => return at_time(rpc, seconds).await,
+    };
+    let found: Option<Block> = rpc.ask_for(Request::new(method, &json!([which, false]))).await?;
+    found.with_context(|| format!("the endpoint of chain {chain} does not have {named}"))
+}
+
+/// The last block at or before `seconds`.
+async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Block> {
+    let by_number = async |number: u64| Box::pin(block(rpc, At::Number(number))).await;
+    let newest = Box::pin(block(rpc, At::Latest)).await?;
+    if newest.timestamp <= seconds {
+        return Ok(newest);
+    }
+    let last = first_after(rpc, seconds, newest.number).await?.checked_sub(1);
+    by_number(last.with_context(|| format!("chain {} began later than that", rpc.chain()))?).await
+}
+
+/// The number of the first block after `seconds`, given a block that is. It searches backwards in growing steps, because
+/// nodes with history expiry do not have the oldest blocks.
+pub(crate) async fn first_after(rpc: &Rpc, seconds: u64, mut after: u64) -> anyhow::Result<u64> {
+    let (mut lowest, mut step) = (0, 16_u64);
+    while lowest < after {
+        let probe = after.saturating_sub(step).max(lowest.midpoint(after));
+        if Box::pin(block(rpc, At::Number(probe))).await?.timestamp > seconds {
+            after = probe;
+        } else {
+            lowest = probe + 1;
+        }
+        step = step.saturating_mul(4);
+    }
+    Ok(after)
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+
+    #[test]
+    fn the_error_for_missing_contracts_names_their_source() {
+        let result_of = |text: &str| contracts(&load(text).unwrap()).unwrap_err().to_string();
+        let devnet = result_of(GOOD);
+        assert!(devnet.contains("[chains.31337.contracts]") && devnet.contains("`network.toml`"), "{devnet}");
+        let other = result_of(&GOOD.replace("31337", "8453"));
+        assert!(other.ends_with("announcement names them"), "{other}");
+    }
+
+    #[test]
+    fn flags_are_read() {
+        let flag: RpcFlag = "8453=https://node.example/key=7".parse().unwrap();
+        assert_eq!((flag.chain, flag.url.as_str()), (Some(8453), "https://node.example/key=7"));
+        let flag: RpcFlag = "https://node.example/?a=7".parse().unwrap();
+        assert_eq!((flag.chain, flag.url.as_str()), (None, "https://node.example/?a=7"));
+        assert!("ftp://x".parse::<RpcFlag>().is_err() && "1=".parse::<RpcFlag>().is_err());
+        assert!("99999999999999999999=http://x".parse::<RpcFlag>().is_err());
+
+        assert_eq!("latest".parse::<BlockFlag>().unwrap().at, At::Latest);
+        let flag: BlockFlag = "10=77".parse().unwrap();
+        assert_eq!((flag.chain, flag.at), (Some(10), At::Number(77)));
+        assert!(matches!(B256::ZERO.to_string().parse::<BlockFlag>().unwrap().at, At::Hash(_)));
+        for wrong in ["", "newest", "0x12", "x=1", "-1"] {
+            assert!(wrong.parse::<BlockFlag>().is_err(), "{wrong}");
+        }
+    }
+}

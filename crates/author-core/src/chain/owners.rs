@@ -1,0 +1,129 @@
+//! Finds the owners of accounts and vaults. Each maker has its own getter, and modular accounts keep the owner in a
+//! validator.
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::{Request, Rpc, RpcError};
+
+/// Most validators of an account that are asked.
+const VALIDATORS: usize = 8;
+/// Most owners of a Safe that are kept: any contract can return a list.
+const SAFE_OWNERS: usize = 64;
+/// The start of the linked lists of Safe and Nexus.
+const SENTINEL: Address = Address::with_last_byte(1);
+
+alloy::sol! {
+    /// Vaults, and most other contracts with one owner (ERC-173).
+    function owner() external view returns (address);
+    /// DittoAccount, and OpenZeppelin's accounts with an ECDSA signer.
+    function signer() external view returns (address);
+    /// Safe.
+    function getOwners() external view returns (address[]);
+    /// Kernel: the type of validation in one byte, then the validator.
+    function rootValidator() external view returns (bytes21);
+    function ecdsaValidatorStorage(address account) external view returns (address);
+    /// Nexus, and its K1Validator before and since 1.2.
+    function getValidatorsPaginated(address cursor, uint256 size) external view returns (address[] page, address next);
+    function smartAccountOwners(address account) external view returns (address);
+    function getOwner(address account) external view returns (address);
+}
+
+/// Words of the errors that a contract can cause without reverting, such as by using all gas.
+const EXECUTION: [&str; 7] = ["execution", "revert", "gas", "oog", "vm ", "memory", "too large"];
+
+/// The answer of a function that a contract may not have. An endpoint's own failure stays an error, because it says
+/// nothing about the contract.
+pub fn optional<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
+    match answer {
+        Ok(value) => Ok(Some(value)),
+        Err(RpcError::Reverted(_) | RpcError::Shape { .. } | RpcError::TooLarge { .. }) => Ok(None),
+        Err(RpcError::Node { message, .. }) if EXECUTION.iter().any(|word| message.to_lowercase().contains(word)) => {
+            Ok(None)
+        }
+        Err(error) => Err(error),
+    }
+}
+
+/// The first validators of a Nexus.
+pub async fn validators(rpc: &Rpc, block: B256, account: Address) -> Result<Vec<Address>, RpcError> {
+    let listed = optional(rpc.call(account, &first_page(), block).await)?;
+    Ok(listed.into_iter().flat_map(|listed| listed.page).take(VALIDATORS).collect())
+}
+
+fn first_page() -> getValidatorsPaginatedCall {
+    getValidatorsPaginatedCall { cursor: SENTINEL, size: U256::from(VALIDATORS) }
+}
+
+/// An owner, and the validator that names it, or zero.
+#[derive(Clone, Copy, Debug)]
+pub struct Owner {
+    pub address: Address,
+    pub validator: Address,
+}
+
+/// For each contract, the owners that can act alone. A Safe's signers are not among them.
+pub async fn direct(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Owner>>, RpcError> {
+    let mut owners = vec![Vec::new(); contracts.len()];
+    let getters = [
+        signerCall {}.abi_encode(),
+        ownerCall {}.abi_encode(),
+        rootValidatorCall {}.abi_encode(),
+        first_page().abi_encode(),
+    ];
+    let mut questions: Vec<Question> = Vec::new();
+    for (index, contract) in contracts.iter().enumerate() {
+        questions.extend(getters.iter().map(|data| (index, *contract, data.clone())));
+    }
+    // The second round asks the validators that the first one found.
+    while !questions.is_empty() {
+        for ((index, asked, data), answer) in ask(rpc, block, std::mem::take(&mut questions)).await? {
+            let account = contracts[index];
+            if data == getters[2] {
+                let root = answer.get(1..21).map(Address::from_slice);
+                questions.extend(root.map(|root| (index, root, ecdsaValidatorStorageCall { account }.abi_encode())));
+            } else if data == getters[3] {
+                let listed = getValidatorsPaginatedCall::abi_decode_returns(&answer);
+                for validator in listed.into_iter().flat_map(|listed| listed.page).take(VALIDATORS) {
+                    questions.push((index, validator, smartAccountOwnersCall { account }.abi_encode()));
+                    questions.push((index, validator, getOwnerCall { account }.abi_encode()));
+                }
+            } else if let Ok(address) = ownerCall::abi_decode_returns_validate(&answer)
+                && !address.is_zero()
+            {
+                owners[index].push(Owner { address, validator: if asked == account { Address::ZERO } else { asked } });
+            }
+        }
+    }
+    Ok(owners)
+}
+
+/// For each contract, everybody with a say in it: its owners, and the signers of a Safe that it is or that owns it.
+pub async fn all(rpc: &Rpc, block: B256, contracts: &[Address]) -> Result<Vec<Vec<Address>>, RpcError> {
+    let direct = direct(rpc, block, contracts).await?;
+    let mut owners: Vec<Vec<Address>> =
+        direct.iter().map(|of| of.iter().map(|owner| owner.address).collect()).collect();
+    let mut questions = Vec::new();
+    for (index, contract) in contracts.iter().enumerate() {
+        let safes = owners[index].first().into_iter().chain([contract]);
+        questions.extend(safes.map(|safe| (index, *safe, getOwnersCall {}.abi_encode())));
+    }
+    for ((index, ..), answer) in ask(rpc, block, questions).await? {
+        owners[index].extend(getOwnersCall::abi_decode_returns(&answer).into_iter().flatten().take(SAFE_OWNERS));
+    }
+    Ok(owners)
+}
+
+/// The index of the contract that it is about, the called contract, and the call.
+type Question = (usize, Address, Vec<u8>);
+
+/// The questions that have an answer.
+async fn ask(rpc: &Rpc, block: B256, questions: Vec<Question>) -> Result<Vec<(Question, Bytes)>, RpcError> {
+    let requests = questions.iter().map(|(_, to, data)| Request::call(*to, data, block)).collect();
+    let answers = rpc.ask_all(requests).await;
+    let mut answered = Vec::new();
+    for (question, answer) in questions.into_iter().zip(answers) {
+        let returned = optional(answer)?.and_then(|answer| serde_json::from_str(answer.get()).ok());
+        answered.extend(returned.map(|returned| (question, returned)));
+    }
+    Ok(answered)
+}

@@ -1,0 +1,234 @@
+//! What a published workflow may do, read from the chain and with amounts in token units.
+
+use alloy::primitives::{Address, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::RpcError;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
+
+use crate::chain::block::Block;
+use crate::chain::cost;
+use crate::chain::network::Network;
+use crate::chain::numbering;
+use crate::chain::published::Found;
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::limits::ETHER;
+use crate::model::limits::inner_call::InnerCall;
+use crate::model::limits::onchain;
+use crate::model::tokens::{Units, counts_token};
+
+/// A session's limits on the chain.
+pub struct Permissions {
+    /// Without rules if the session has no limits.
+    pub limits: Limits,
+    /// Each budget's spending since midnight (UTC).
+    pub today: Vec<U256>,
+    /// With the units of the tokens that the rules name.
+    pub known: Decoder,
+}
+
+/// Why a session's limits refuse a run.
+#[derive(Default)]
+pub struct Refusal {
+    /// After the spending since midnight (UTC).
+    pub today: Option<String>,
+    /// Even with unspent budgets.
+    pub on_any_day: Option<String>,
+}
+
+impl Permissions {
+    pub async fn read(network: &Network, session: (Address, Address), mut known: Decoder) -> Result<Self, RpcError> {
+        let (Network { rpc, block, .. }, module) = (network, network.contracts.validator_module);
+        let limits = match rpc.call(module, &limitsOfCall::new(session), block.hash).await {
+            // The module of the first deployment has no limits.
+            Err(RpcError::Reverted(_)) => Limits { rules: Vec::new(), budgets: Vec::new() },
+            answer => answer?,
+        };
+        let today = numbering::spent_today(rpc, module, block, session, limits.budgets.len()).await?;
+        let mut tokens: Vec<Address> = Vec::new();
+        for rule in &limits.rules {
+            let words = rule.arguments.iter().map(|argument| argument.number).chain([rule.amountArgument]);
+            tokens.extend(words.filter_map(|word| token(rule, word, &known)));
+        }
+        known.units = Units::on(rpc.chain());
+        known.units.learn(rpc, block.hash, tokens).await;
+        Ok(Self { limits, today, known })
+    }
+
+    /// Why the module would refuse a run with these calls, if they use this much gas.
+    pub fn refusal<'a>(
+        &self,
+        block: &Block,
+        found: &Found,
+        calls: impl Iterator<Item = (Address, U256, &'a [u8])> + Clone,
+        gas: Option<u64>,
+    ) -> Refusal {
+        let fee = gas.zip(found.policy.as_ref()).map(|(gas, policy)| {
+            cost::offered(block, gas, found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas))
+        });
+        let after = |spent: &[U256]| {
+            onchain::refused_in_units(&self.limits, spent, |rule, amount| self.spending(rule, amount), calls.clone())
+                .or_else(|| onchain::refused_fee(&self.limits, spent, fee?))
+        };
+        Refusal { today: after(&self.today), on_any_day: after(&[]) }
+    }
+
+    /// For each rule, the call and its conditions.
+    pub fn in_words(&self) -> Vec<(String, Vec<String>)> {
+        self.limits.rules.iter().map(|rule| (self.call(rule), self.conditions(rule))).collect()
+    }
+
+    /// An amount that a rule takes from its budget.
+    pub fn spending(&self, rule: &CallRule, amount: U256) -> String {
+        if rule.target.is_zero() {
+            return Amount(amount).rounded().to_string();
+        }
+        self.value(rule, rule.amountArgument, amount)
+    }
+
+    /// Adds the unit to the amounts in an operator's report of an exceeded budget.
+    pub fn with_units(&self, text: &str) -> String {
+        let rewritten = self.limits.rules.iter().find_map(|rule| {
+            let (_, rest) = text.split_once(&format!("budget {} of the session allows, ", rule.budget))?;
+            let (limit, rest) = rest.split_once(" (counted: ")?;
+            let (counted, rest) = rest.split_once(')')?;
+            let (limit, counted) =
+                (self.spending(rule, limit.parse().ok()?), self.spending(rule, counted.parse().ok()?));
+            Some(format!("BudgetExceeded: it would bring the spending to {counted}, and the budget is {limit}{rest}"))
+        });
+        rewritten.unwrap_or_else(|| text.to_owned())
+    }
+
+    fn call(&self, rule: &CallRule) -> String {
+        match self.known.name(rule.selector.0) {
+            _ if rule.target.is_zero() => "pay for gas".to_owned(),
+            _ if rule.selector.is_zero() => format!("send ether to {}", rule.target),
+            Some(name) => format!("call `{name}` of {}", rule.target),
+            None => format!("call function {} of {}", rule.selector, rule.target),
+        }
+    }
+
+    fn conditions(&self, rule: &CallRule) -> Vec<String> {
+        let mut all = Vec::new();
+        if !rule.recipients.is_empty() {
+            let recipients: Vec<String> = rule.recipients.iter().map(Address::to_string).collect();
+            all.push(format!("{} is {}", self.name(rule, rule.recipientArgument), recipients.join(" or ")));
+        }
+        let (inner, arguments) = InnerCall::split(&rule.arguments);
+        for ArgumentRule { number, least, most } in arguments {
+            let (name, from, to) =
+                (self.name(rule, number), self.value(rule, number, least), self.value(rule, number, most));
+            all.push(match (least.is_zero(), most == U256::MAX) {
+                _ if least == most => format!("{name} is {to}"),
+                (true, _) => format!("{name} is at most {to}"),
+                (_, true) => format!("{name} is at least {from}"),
+                _ => format!("{name} is from {from} to {to}"),
+            });
+        }
+        if let Some(InnerCall { offset_word, selector, .. }) = inner {
+            let function = self.known.signature(selector.0).unwrap_or_else(|| format!("function {selector}"));
+            all.push(format!("{} is a call of {function}", self.name(rule, offset_word)));
+        }
+        if all.is_empty() && !rule.selector.is_zero() {
+            all.push("with any arguments".to_owned());
+        }
+        let index = usize::from(rule.budget).checked_sub(1);
+        let budget = index.and_then(|index| self.limits.budgets.get(index).zip(self.today.get(index)));
+        if !rule.maxValue.is_zero() && (budget.is_none() || !rule.target.is_zero()) {
+            all.push(format!("at most {} each time", Amount(rule.maxValue)));
+        }
+        if let Some((budget, today)) = budget {
+            if budget.maxPerOperation != budget.maxPerDay {
+                all.push(format!("at most {} a run", self.spending(rule, budget.maxPerOperation)));
+            }
+            if !budget.maxPerDay.is_zero() {
+                let (most, used) = (self.spending(rule, budget.maxPerDay), self.spending(rule, *today));
+                all.push(format!("at most {most} a day; {used} used since 00:00 UTC"));
+            }
+        }
+        all
+    }
+
+    fn name(&self, rule: &CallRule, word: u16) -> String {
+        match self.known.words(rule.selector.0).get(usize::from(word)) {
+            Some((name, _)) if !name.is_empty() => format!("`{name}`"),
+            _ => format!("word {} of its arguments", u32::from(word) + 1),
+        }
+    }
+
+    fn value(&self, rule: &CallRule, word: u16, value: U256) -> String {
+        let words = self.known.words(rule.selector.0);
+        let kind = words.get(usize::from(word)).map_or("", |(_, kind)| kind);
+        match token(rule, word, &self.known).and_then(|token| self.known.units.here(token)) {
+            _ if word == ETHER => Amount(value).to_string(),
+            _ if kind == "address" && value.bit_len() <= 160 => Address::from_word(value.into()).to_string(),
+            Some(unit) => unit.in_words(value),
+            // No amount is that large: it is an address or a hash.
+            None if value.bit_len() > 128 => format!("{value:#x}"),
+            None => value.to_string(),
+        }
+    }
+}
+
+/// The token in which an argument counts: the called one, or the one that the rule fixes for a swap or a loan.
+pub fn token(rule: &CallRule, word: u16, known: &Decoder) -> Option<Address> {
+    if counts_token(known.name(rule.selector.0)?) {
+        return Some(rule.target);
+    }
+    let words = known.words(rule.selector.0);
+    let named = match words.get(usize::from(word))?.0.as_str() {
+        "amountIn" | "amountInMaximum" => "tokenIn",
+        "amountOut" | "amountOutMinimum" => "tokenOut",
+        "amount" => "asset",
+        _ => return None,
+    };
+    let position = u16::try_from(words.iter().position(|(name, _)| name == named)?).ok()?;
+    if let ([only], true) = (&rule.recipients[..], rule.recipientArgument == position) {
+        return Some(*only);
+    }
+    let fixed =
+        rule.arguments.iter().find(|argument| argument.number == position && argument.least == argument.most)?;
+    Some(Address::from_word(fixed.most.into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::keccak256;
+
+    use super::*;
+
+    #[test]
+    fn the_function_that_bytes_must_call_is_named() {
+        use crate::model::manifest::tests::{GOOD, load};
+        let entry = "\"run(bytes data, uint256 value)\"\nwhere = { data.call = 'increase(uint256)', value = 0 }";
+        let manifest = load(&GOOD.replace("\"transfer(address to, uint256 amount)\"", entry)).unwrap();
+        let conditions = |code| {
+            let limits = crate::model::limits::of_all(&manifest).unwrap().encoded;
+            let permissions = Permissions { limits, today: Vec::new(), known: Decoder::gather(&manifest, code) };
+            permissions.in_words().remove(1).1
+        };
+        assert_eq!(conditions(""), ["`value` is 0", "`data` is a call of function 0x30f3f0db"]);
+        assert_eq!(conditions("\"function increase(uint256)\"")[1], "`data` is a call of increase(uint256)");
+    }
+
+    #[test]
+    fn a_swap_counts_in_a_token_only_if_the_rule_fixes_it() {
+        let mut known = Decoder::standard();
+        known.learn_code(
+            r#""function swap((address tokenIn, address tokenOut, uint256 amountIn, uint256 amountOut) params)""#,
+        );
+        let rule = CallRule {
+            target: Address::repeat_byte(1),
+            selector: alloy::primitives::FixedBytes::from_slice(
+                &keccak256("swap((address,address,uint256,uint256))")[..4],
+            ),
+            maxValue: U256::ZERO,
+            arguments: vec![ArgumentRule { number: 0, least: U256::from(7), most: U256::from(7) }],
+            recipientArgument: 0,
+            recipients: Vec::new(),
+            budget: 0,
+            amountArgument: 0,
+        };
+        assert_eq!([2, 3, 9].map(|word| token(&rule, word, &known)), [Some(Address::with_last_byte(7)), None, None]);
+    }
+}

@@ -1,0 +1,476 @@
+//! A published workflow with its session, policy and funds, and the problems that prevent it from running.
+
+use alloy::primitives::{B256, Bytes, U256};
+use alloy::sol_types::SolEvent;
+use anyhow::{Context, bail};
+use ditto_chain::RpcError;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::curated::Follow;
+use ditto_workflow::policy::{self, Policy};
+use ditto_workflow::registry::options::Options;
+use ditto_workflow::registry::triggers::{Limit, Trigger};
+use ditto_workflow::registry::{Publication, Workflow};
+
+use crate::chain::block::time_of;
+use crate::chain::following::{Following, content};
+use crate::chain::network::Network;
+use crate::chain::recent::{self, MAX_REQUESTS};
+use crate::chain::sponsor::Sponsor;
+use crate::chain::{cost, index};
+use crate::model::amount::Amount;
+use crate::model::due_dates::DueDates;
+use crate::model::schedule;
+pub use crate::model::session::NEVER;
+use crate::model::session::Opening;
+use crate::model::state::State;
+use crate::model::units::{counted, date};
+
+/// A workflow in the registry, with its session and funds.
+#[derive(Clone, Debug)]
+pub struct Found {
+    /// Its id.
+    pub id: WorkflowId,
+    pub workflow: WorkflowRegistry::Workflow,
+    /// Whether it is cancelled.
+    pub cancelled: bool,
+    /// The Unix time of its publication, if that was in the last minutes; otherwise zero.
+    pub published_at: u64,
+    /// Its session, if the account has it.
+    pub session: Option<DittoValidatorModule::Session>,
+    /// The session's policy, if it can be read.
+    pub policy: Option<Policy>,
+    /// The account's deposit at the EntryPoint, in wei.
+    pub deposit: U256,
+    /// The account's own balance, in wei.
+    pub balance: U256,
+    /// The paymaster that pays for its operations instead of the account.
+    pub paymaster: Option<Sponsor>,
+}
+
+/// The executions that decide whether a workflow continues.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Past {
+    /// Executions that count for `count` and `interval`.
+    pub counted: u64,
+    /// How many of them were by earlier versions.
+    pub earlier: u64,
+    /// The last of these executions.
+    pub last: Option<Slot>,
+    /// Whether operators have suspended it after too many consecutive reverts.
+    pub rests: bool,
+}
+
+/// Reads a workflow.
+///
+/// # Errors
+/// When there is no workflow with this number, or the endpoint does not respond.
+pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+    let found = read(network, id).await?;
+    let published_at = recent::event(network, WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, id).await;
+    Ok(Found { published_at: published_at.unwrap_or_default(), ..found })
+}
+
+/// The same without its time of publication, which takes a search of logs.
+pub async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
+    let Network { rpc, contracts, block, .. } = network;
+    let workflow = match rpc.call(contracts.registry, &WorkflowRegistry::workflowOfCall { id }, block.hash).await {
+        Ok(workflow) => workflow,
+        Err(RpcError::Reverted(_)) => {
+            let count = rpc.call(contracts.registry, &WorkflowRegistry::countCall {}, block.hash).await.unwrap_or(0);
+            bail!("there is no workflow {id}: {} published on this network", counted(count as usize, "workflow"));
+        }
+        Err(error) => return Err(error).context("the registry does not answer"),
+    };
+    let cancelled = rpc.call(contracts.registry, &WorkflowRegistry::isCancelledCall { id }, block.hash).await?;
+    surrounded(network, id, workflow, cancelled, None).await
+}
+
+/// What operators keep of a replaced version, without its time of publication.
+pub(crate) async fn as_publication(network: &Network, id: WorkflowId) -> Result<Publication, RpcError> {
+    let request = WorkflowRegistry::workflowOfCall { id };
+    let workflow = network.rpc.call(network.contracts.registry, &request, network.block.hash).await?;
+    Ok(Workflow::new(id, workflow, 0).publication())
+}
+
+/// Reads the session, policy and funds of a loaded workflow.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn surrounded(
+    network: &Network,
+    id: WorkflowId,
+    workflow: WorkflowRegistry::Workflow,
+    cancelled: bool,
+    published_at: Option<u64>,
+) -> anyhow::Result<Found> {
+    let Network { rpc, contracts, block, .. } = network;
+    let (account, session_key) = (workflow.account, workflow.sessionKey);
+    let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
+    let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
+        Ok(session) => Some(session),
+        Err(RpcError::Reverted(_)) => None,
+        Err(error) => return Err(error.into()),
+    };
+    let policy = match &session {
+        Some(session) => policy_of(network, session.policyHash).await?,
+        None => None,
+    };
+    let (deposit, balance) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
+    let published_at = published_at.unwrap_or_default();
+    let mut found = Found { id, workflow, cancelled, published_at, session, policy, deposit, balance, paymaster: None };
+    // In the first edition, accounts pay.
+    if let Some(named) = found.options().paymaster.filter(|_| network.is_in_second_edition()) {
+        found.paymaster = Some(Sponsor::read(rpc, contracts.entry_point, block.hash, named.address).await?);
+    }
+    Ok(found)
+}
+
+/// Reads the published code, or the curator's that is in force.
+///
+/// # Errors
+/// When the node does not return it.
+pub async fn code(network: &Network, found: &Found) -> anyhow::Result<Bytes> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = content(rpc, contracts.registry, block, found.workflow.codeHash).await?;
+    let Some(follow) = Follow::read(&published) else { return Ok(published) };
+    match Following::read(rpc, contracts.registry, &follow, block).await?.0 {
+        Some(version) => content(rpc, contracts.registry, block, version.code).await,
+        None => bail!("its curator has announced no version"),
+    }
+}
+
+/// Reads the policy that a session's hash stands for at the network's block; `None` if it cannot be read.
+///
+/// # Errors
+/// When the node does not respond.
+pub async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, RpcError> {
+    let Network { rpc, contracts, block, .. } = network;
+    let published = async |hash| {
+        let request = WorkflowRegistry::policyOfCall { policyHash: hash };
+        match rpc.call(contracts.registry, &request, block.hash).await {
+            Ok(bytes) => Ok(Some(bytes)),
+            Err(RpcError::Reverted(_)) => Ok(None),
+            Err(error) => Err(error),
+        }
+    };
+    let Some(signed) = published(hash).await? else { return Ok(None) };
+    let Some(follow) = Follow::read(&signed) else { return Ok(policy::read(&signed).ok()) };
+    let (version, _) = Following::read(rpc, contracts.registry, &follow, block).await?;
+    let Some(version) = version else { return Ok(None) };
+    let curated = published(version.policy).await?.and_then(|policy| policy::read(&policy).ok());
+    Ok(curated.map(|policy| policy.within(&follow.within)))
+}
+
+impl Found {
+    /// First and last second of its validity, zero if there is none.
+    #[must_use]
+    pub fn window(&self) -> (u64, u64) {
+        (self.workflow.validAfter.to(), self.workflow.validUntil.to())
+    }
+
+    /// The triggers, or why it can never be due.
+    ///
+    /// # Errors
+    /// Names the trigger that operators cannot parse.
+    pub fn triggers(&self) -> Result<Vec<Trigger>, String> {
+        let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
+        Trigger::parse_all(published).map_err(|error| error.to_string())
+    }
+
+    #[doc(hidden)]
+    pub fn due_dates(&self) -> DueDates {
+        DueDates::of(self.triggers().unwrap_or_default())
+    }
+
+    /// The workflow as operators read it.
+    #[must_use]
+    pub fn for_operators(&self) -> Workflow {
+        Workflow::new(self.id, self.workflow.clone(), self.published_at)
+    }
+
+    /// The options for operators in its arguments. Invalid options count as none, as they do for operators.
+    #[must_use]
+    pub fn options(&self) -> Options {
+        let args = std::str::from_utf8(&self.workflow.args).ok();
+        args.and_then(|args| Options::read(args).ok()).unwrap_or_default()
+    }
+
+    /// The funds available for its operations, in wei.
+    #[must_use]
+    pub fn funds(&self) -> U256 {
+        self.paymaster.map_or(self.deposit.saturating_add(self.balance), |paymaster| paymaster.deposit_wei)
+    }
+
+    /// Limits on its executions.
+    #[must_use]
+    pub fn limit(&self) -> Limit {
+        let triggers = self.triggers().unwrap_or_default();
+        let limits = triggers.into_iter().filter_map(|trigger| match trigger {
+            Trigger::Limit(limit) => Some(limit),
+            _ => None,
+        });
+        limits.last().unwrap_or_default()
+    }
+
+    /// Its session at this time; `None` if the account has none.
+    #[must_use]
+    pub fn opening(&self, now: u64) -> Option<Opening> {
+        self.session.as_ref().map(|session| Opening::of(session, now))
+    }
+
+    /// Its state at this time, after these executions.
+    #[must_use]
+    pub fn state(&self, past: Past, now: u64) -> State {
+        let (after, until) = self.window();
+        let count = self.limit().count;
+        match self.opening(now) {
+            _ if self.cancelled => State::Cancelled,
+            _ if count != 0 && past.counted >= count => State::Done,
+            _ if until != 0 && now > until => State::Expired,
+            None => State::Revoked,
+            Some(Opening::Ended(_)) => State::Revoked,
+            Some(Opening::Paused(_)) => State::Paused,
+            _ if now < after => State::Waiting,
+            _ if past.rests => State::Resting,
+            _ => State::Active,
+        }
+    }
+
+    /// The problems that prevent it from running, each with its fix.
+    #[must_use]
+    pub fn hindrances(&self, network: &Network, past: Past) -> Vec<String> {
+        rendered(&self.diagnostics(network, past))
+    }
+
+    /// What its state, triggers, policy and funds show.
+    pub(crate) fn diagnostics(&self, network: &Network, past: Past) -> Vec<Diagnostic> {
+        let now = network.block.timestamp;
+        let mut found = Vec::from_iter(self.of_state(past, now));
+        if matches!(self.state(past, now), State::Cancelled | State::Done | State::Expired) {
+            return found;
+        }
+        if let Err(problem) = self.triggers() {
+            found.push(Code::InvalidTrigger.error(format!("it can never be due: {problem}")));
+        }
+        let published = self.workflow.triggers.iter().map(|trigger| (trigger.kind, &trigger.data[..]));
+        found.extend(schedule::never_together(published).map(|problem| Code::NeverDue.error(problem)));
+        let limit = self.limit();
+        if let (Some(schedule), Some(last)) = (network.schedule, past.last) {
+            let until = schedule.start_seconds(last).saturating_add(limit.interval_seconds);
+            if limit.interval_seconds > 0 && until > now {
+                let message = format!("it waits until {}, because of its `interval`", date(until));
+                found.push(Code::IntervalWait.note(message).with("until", until));
+            }
+        }
+        found.extend(self.of_policy(network));
+        found.extend(self.missing_funds(network));
+        found
+    }
+
+    /// Why it is not active.
+    fn of_state(&self, past: Past, now: u64) -> Option<Diagnostic> {
+        let resume = format!("`workflow resume {}` resumes it", self.id);
+        let (after, until) = self.window();
+        Some(match (self.state(past, now), self.opening(now)) {
+            (State::Active, _) => return None,
+            (State::Cancelled, _) => Code::Cancelled
+                .error("the account cancelled or replaced it")
+                .command(Join::Semicolon, "`workflow publish` makes it run again"),
+            (State::Done, _) => {
+                let earlier = match past.earlier {
+                    0 => String::new(),
+                    earlier => format!(", {earlier} of them by earlier versions"),
+                };
+                let message = format!("it executed {}{earlier}, as often as its `count` allows", times(past.counted));
+                Code::Done.note(message).with("executed", past.counted)
+            }
+            (State::Expired, _) => {
+                Code::Expired.error(format!("its time was over at {}", date(until))).with("valid_until", until)
+            }
+            (State::Revoked, Some(Opening::Ended(end))) => Code::NoSession
+                .error(format!("its session ended at {}", date(end)))
+                .with("ended", end)
+                .command(Join::Colon, "`workflow publish` opens it again"),
+            (State::Revoked, _) => Code::NoSession
+                .error("the account has no session for it (revoked?)")
+                .command(Join::Colon, "`workflow publish` opens one"),
+            (State::Paused, Some(Opening::Paused(Some(end)))) => Code::Paused
+                .error(format!("it is paused until {}", date(end)))
+                .with("until", end)
+                .command(Join::Semicolon, format!("{resume} at once")),
+            (State::Paused, _) => Code::Paused.error("it is paused").command(Join::Colon, resume),
+            (State::Waiting, _) => {
+                Code::NotBegun.note(format!("its time begins at {}", date(after))).with("valid_after", after)
+            }
+            (State::Resting, _) => Code::Suspended
+                .error("its last operations reverted, so it is suspended")
+                .command(
+                    Join::Colon,
+                    "correct the cause, and run `workflow publish`, which makes it run again even if nothing has changed",
+                )
+                .without_commands(Join::Colon, "correct the cause, and publish it again"),
+        })
+    }
+
+    fn of_policy(&self, network: &Network) -> Option<Diagnostic> {
+        let Some(policy) = &self.policy else {
+            let unreadable = Code::Policy.error("its session's policy cannot be read");
+            return self.session.is_some().then(|| unreadable.remedy(Join::Colon, "publish it again"));
+        };
+        let cap = U256::from(policy.maxFeePerGas);
+        let needed = U256::from(cost::least_fee(&network.block));
+        (cap < needed).then(|| {
+            let message = format!(
+                "its policy pays at most {} for a unit of gas, and the chain asks for {} now",
+                Amount(cap),
+                Amount(needed)
+            );
+            Code::FeeCap
+                .error(message)
+                .with("cap_wei", cap.to_string())
+                .with("needed_wei", needed.to_string())
+                .remedy(Join::Colon, "raise `policy.max_fee_per_gas`")
+        })
+    }
+
+    /// Reports that the payer cannot afford an operation.
+    fn missing_funds(&self, network: &Network) -> Option<Diagnostic> {
+        let named = self.options().paymaster.filter(|_| self.paymaster.is_some());
+        if let Some((named, policy)) = named.as_ref().zip(self.policy.as_ref())
+            && let Err(breach) = policy.check_paymaster(named.address)
+        {
+            let refused = Code::Policy.error(format!("{breach} in its session's policy"));
+            return Some(refused.command(Join::Colon, "`workflow publish` adds it"));
+        }
+        let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], named.as_ref());
+        let has = self.funds();
+        if has >= needed {
+            return None;
+        }
+        let (payer, remedy) = match &named {
+            Some(named) => (format!("paymaster {}", named.address), "Its owner must deposit for it"),
+            None => ("the account".to_owned(), "Send it ether, or deposit for it"),
+        };
+        let message = format!(
+            "{payer} cannot pay for gas: it has {}, and an operation needs {} at least",
+            Amount(has),
+            Amount(needed).rounded(),
+        );
+        let unfunded = Code::NoGasFunds.error(message).with("has_wei", has.to_string());
+        let remedy = format!("{remedy} at the EntryPoint {}", network.contracts.entry_point);
+        Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Sentence, remedy))
+    }
+}
+
+/// `once`, `7 times`.
+#[must_use]
+pub fn times(number: u64) -> String {
+    if number == 1 { "once".into() } else { format!("{number} times") }
+}
+
+/// Whether a workflow should run, but does not work.
+pub fn is_failing(state: State, diagnostics: &[Diagnostic]) -> bool {
+    state == State::Active && diagnostics.iter().any(Diagnostic::is_error)
+}
+
+impl Following {
+    /// The curator that a published workflow follows, from its session or code; `None` if there is none or the RPC
+    /// request fails.
+    pub async fn of_workflow(network: &Network, found: &Found) -> Option<Self> {
+        let registry = network.contracts.registry;
+        let signed = found.session.iter().map(|session| session.policyHash).chain([found.workflow.codeHash]);
+        for hash in signed {
+            let content = content(&network.rpc, registry, &network.block, hash).await;
+            if let Some(follow) = content.ok().and_then(|content| Follow::read(&content)) {
+                return Self::read(&network.rpc, registry, &follow, &network.block)
+                    .await
+                    .ok()
+                    .map(|(_, following)| following);
+            }
+        }
+        None
+    }
+}
+
+/// When a workflow was published, in Unix seconds, however long ago. Without its event, the start of the search.
+pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
+    if found.published_at != 0 {
+        return Some(found.published_at);
+    }
+    let events = index::publication_logs(network, found.id, MAX_REQUESTS).await.ok()?;
+    let published = events.logs.first().and_then(|log| log.block_number);
+    time_of(&network.rpc, published.unwrap_or(events.from)).await
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    use alloy::primitives::{Address, Uint};
+    use alloy::sol_types::SolValue;
+    use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
+
+    use super::*;
+
+    const NOW: u64 = 1_000;
+
+    /// A workflow that is due in every slot, at most twice, with an open session.
+    pub(crate) fn twice() -> Found {
+        let trigger = |kind, data: Vec<u8>| WorkflowRegistry::Trigger { kind, data: data.into() };
+        let triggers =
+            vec![trigger(KIND_INTERVAL, (1_u64, 0_u64).abi_encode()), trigger(KIND_LIMIT, (2_u64, 0_u64).abi_encode())];
+        let (account, key) = (Address::ZERO, Address::repeat_byte(7));
+        let workflow = WorkflowRegistry::Workflow {
+            account,
+            codeHash: B256::ZERO,
+            sessionKey: key,
+            triggers,
+            args: Vec::new().into(),
+            validAfter: Uint::ZERO,
+            validUntil: Uint::ZERO,
+        };
+        let session = DittoValidatorModule::Session {
+            sessionKey: key,
+            validAfter: Uint::ZERO,
+            validUntil: Uint::ZERO,
+            policyHash: B256::ZERO,
+        };
+        let (deposit, balance) = (U256::ZERO, U256::ZERO);
+        Found {
+            id: 5,
+            workflow,
+            cancelled: false,
+            published_at: 0,
+            session: Some(session),
+            policy: None,
+            deposit,
+            balance,
+            paymaster: None,
+        }
+    }
+
+    fn with_session(after: u64, until: u64) -> Found {
+        let mut found = twice();
+        found.session = found.session.map(|session| DittoValidatorModule::Session {
+            validAfter: Uint::from(after),
+            validUntil: Uint::from(until),
+            ..session
+        });
+        found
+    }
+
+    #[test]
+    fn only_a_workflow_that_will_run_is_active() {
+        let past = |counted| Past { counted, ..Past::default() };
+        assert_eq!(twice().state(past(1), NOW), State::Active);
+        assert_eq!(twice().state(past(2), NOW), State::Done, "used up");
+        assert_eq!(Found { session: None, ..twice() }.state(past(0), NOW), State::Revoked);
+        assert_eq!(with_session(0, NOW).state(past(0), NOW), State::Revoked, "its session has ended");
+        assert_eq!(with_session(NOW + 1, 0).state(past(0), NOW), State::Paused);
+        assert_eq!(with_session(NEVER, 0).state(past(0), NOW), State::Paused);
+        assert_eq!(twice().state(Past { rests: true, ..past(0) }, NOW), State::Resting);
+        assert_eq!(Found { cancelled: true, session: None, ..twice() }.state(past(2), NOW), State::Cancelled);
+    }
+}

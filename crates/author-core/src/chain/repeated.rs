@@ -1,0 +1,138 @@
+//! Recognises a payment that an earlier run of the same command has made. Commands store nothing, so this searches the
+//! EntryPoint's recent events.
+//!
+//! Create the [`Sender`](ditto_tx::sender::Sender) before searching. It continues transactions that are pending then,
+//! so none is missed in between.
+
+use std::collections::BTreeSet;
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::rpc::types::{Header, Log};
+use alloy::sol_types::{SolCall, SolEvent};
+use anyhow::{Context, ensure};
+use ditto_chain::Request;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::internal::Intent;
+use ditto_protocol::userop::{handleOpsCall, lane_of};
+use futures::{StreamExt, TryStreamExt, stream};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::chain::index::MAX_REQUESTS;
+use crate::chain::logs::logs;
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, At};
+use crate::model::amount::Amount;
+
+/// An equal payment within this time is a repetition. It covers a retry on the next morning, but not a daily top-up.
+const WINDOW_SECONDS: u64 = 20 * 3_600;
+/// Transactions that are fetched at the same time.
+const CONCURRENCY: usize = 16;
+const UNKNOWN: &str = "cannot find out whether this was paid already; `--again` pays without checking";
+
+alloy::sol! {
+    function depositTo(address account) external payable;
+    event Deposited(address indexed account, uint256 totalDeposit);
+}
+
+#[derive(Deserialize)]
+struct Transaction {
+    hash: B256,
+    value: U256,
+    input: Bytes,
+}
+
+/// A deposit for the account's gas. The EntryPoint ignores the appended `purpose`, which distinguishes equal deposits
+/// for different workflows.
+pub fn deposit(entry_point: Address, account: Address, amount: Amount, purpose: Address) -> Intent {
+    let data = [depositToCall { account }.abi_encode().as_slice(), purpose.as_slice()].concat();
+    Intent {
+        what: format!("deposit {amount} for the account's gas"),
+        to: entry_point,
+        value: amount.0,
+        data: data.into(),
+    }
+}
+
+/// The recent transaction that made this deposit.
+pub async fn earlier_deposit(network: &Network, account: Address, intent: &Intent) -> anyhow::Result<Option<B256>> {
+    let search = async {
+        let window = window(network).await?;
+        let mut deposits = events(network, json!([Deposited::SIGNATURE_HASH, account.into_word()]), window).await?;
+        if !deposits.is_empty() {
+            // An account that pays from its balance deposits in every operation.
+            let operations: BTreeSet<_> =
+                operations(network, account, window).await?.iter().map(|log| log.transaction_hash).collect();
+            deposits.retain(|log| !operations.contains(&log.transaction_hash));
+        }
+        find(network, &deposits, |transaction| transaction.value == intent.value && transaction.input == intent.data)
+            .await
+    };
+    search.await.context(UNKNOWN)
+}
+
+/// The recent transaction in which an operation of the owner made these calls successfully.
+pub async fn earlier_operation(network: &Network, account: Address, call_data: &Bytes) -> anyhow::Result<Option<B256>> {
+    let search = async {
+        let mut found = operations(network, account, window(network).await?).await?;
+        let is_owners = |nonce: U256| lane_of(network.contracts.validator_module, nonce >> 64).is_none();
+        found.retain(|log| {
+            UserOperationEvent::decode_log(&log.inner).is_ok_and(|event| event.success && is_owners(event.nonce))
+        });
+        let is_same = |transaction: &Transaction| {
+            handleOpsCall::abi_decode(&transaction.input)
+                .is_ok_and(|call| call.ops.iter().any(|op| op.sender == account && op.callData == *call_data))
+        };
+        find(network, &found, is_same).await
+    };
+    search.await.context(UNKNOWN)
+}
+
+/// The blocks to search, up to the current head, which may be newer than the command's block.
+async fn window(network: &Network) -> anyhow::Result<(u64, u64)> {
+    let head = nodes::block(&network.rpc, At::Latest).await?;
+    let (last, since) = (head.number.max(network.block.number), head.timestamp.saturating_sub(WINDOW_SECONDS));
+    let first = nodes::first_after(&network.rpc, since, head.number).await?;
+    ensure!(is_pruned(network, first, last).await != Some(true), "the endpoint has pruned the logs of the last hours");
+    Ok((first, last))
+}
+
+/// Whether the endpoint omits logs that the headers at the start of a range show; `None` if that cannot be tested.
+async fn is_pruned(network: &Network, first: u64, last: u64) -> Option<bool> {
+    /// On a chain that is in use, one of this many blocks has logs. As many newest ones may only be late.
+    const BLOCKS: usize = 16;
+    for number in (first..last.saturating_sub(BLOCKS as u64)).take(BLOCKS) {
+        let header: Header = network.rpc.ask_for(Request::block(number)).await.ok()?;
+        if !header.logs_bloom.is_zero() {
+            let request = Request::new("eth_getLogs", &json!([{ "blockHash": header.hash }]));
+            return Some(network.rpc.ask_for::<Vec<Value>>(request).await.ok()?.is_empty());
+        }
+    }
+    None
+}
+
+async fn operations(network: &Network, account: Address, window: (u64, u64)) -> anyhow::Result<Vec<Log>> {
+    events(network, json!([UserOperationEvent::SIGNATURE_HASH, null, account.into_word()]), window).await
+}
+
+async fn events(network: &Network, topics: Value, window: (u64, u64)) -> anyhow::Result<Vec<Log>> {
+    let filter = json!({ "address": network.contracts.entry_point, "topics": topics });
+    let found = logs(&network.rpc, &filter, window, MAX_REQUESTS).await?;
+    ensure!(found.from <= window.0, "the endpoint returns logs only back to block {}", found.from);
+    Ok(found.logs)
+}
+
+async fn find(network: &Network, logs: &[Log], matches: impl Fn(&Transaction) -> bool) -> anyhow::Result<Option<B256>> {
+    // By position, because an endpoint's index of hashes can be late or pruned.
+    let fetch = |log: &Log| {
+        let position = json!([log.block_hash, format!("{:#x}", log.transaction_index.unwrap_or_default())]);
+        network.rpc.ask_for::<Transaction>(Request::new("eth_getTransactionByBlockHashAndIndex", &position))
+    };
+    let mut transactions = stream::iter(logs.iter().rev()).map(fetch).buffered(CONCURRENCY);
+    while let Some(transaction) = transactions.try_next().await? {
+        if matches(&transaction) {
+            return Ok(Some(transaction.hash));
+        }
+    }
+    Ok(None)
+}

@@ -1,0 +1,53 @@
+//! Which network executes for an account. A successor shares the registry, so both networks list the same workflows.
+
+use alloy::primitives::Address;
+use ditto_chain::RpcError;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, predecessorCall};
+use ditto_evaluator::internal::{Unknown, predecessors};
+
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Residence {
+    Here,
+    /// It uses this module, of the network that this one succeeds.
+    Predecessor(Address),
+    /// It has moved to a successor, or uses no module.
+    Elsewhere,
+}
+
+impl Residence {
+    pub async fn of(network: &Network, account: Address) -> Result<Self, RpcError> {
+        let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+        let uses = async |module| rpc.call(module, &isInitializedCall { account }, block).await;
+        let old = optional(rpc.call(module, &predecessorCall {}, block).await)?.unwrap_or_default();
+        if !old.is_zero() && uses(old).await? {
+            return Ok(Self::Predecessor(old));
+        }
+        Ok(if uses(module).await? { Self::Here } else { Self::Elsewhere })
+    }
+
+    /// Why this network's sessions do not show whether the account's workflows run.
+    pub fn warning(self) -> Option<&'static str> {
+        match self {
+            Self::Here => None,
+            Self::Predecessor(_) => {
+                Some("the account has not moved here, so its workflows run on the preceding network: name that one")
+            }
+            Self::Elsewhere => Some(
+                "the account does not use this network's module. If it has moved to a successor, its workflows run there: \
+                 name that network",
+            ),
+        }
+    }
+}
+
+/// The network's module, followed by those of the networks that it succeeds.
+pub(crate) async fn modules(network: &Network) -> Result<Vec<Address>, Unknown> {
+    let Network { rpc, contracts, block, .. } = network;
+    let of = |module| async move { optional(rpc.call(module, &predecessorCall {}, block.hash).await).or(Err(Unknown)) };
+    let mut modules = predecessors(contracts.validator_module, of).await?;
+    modules.insert(0, contracts.validator_module);
+    Ok(modules)
+}

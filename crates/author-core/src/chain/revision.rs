@@ -1,0 +1,151 @@
+//! Makes an owner's calls safe to execute late or twice.
+//!
+//! A batch that can permit more begins with a call that reverts unless the session is as it was when the batch was
+//! prepared. The module counts revisions for that. Earlier modules do not, so a `StateGuard` compares the session there, and
+//! nonces that the account raises at the EntryPoint take the place of the revision.
+
+use alloy::primitives::aliases::{U48, U192};
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::sol_types::{SolCall, SolConstructor};
+use ditto_chain::RpcError::Reverted;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::curators::DEPLOYER;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    Session, advanceRevisionCall, enableSessionCall, restrictSessionCall, revisionOfCall, sessionOfCall,
+    setSessionStartCall,
+};
+use ditto_chain::{Request, RpcError};
+use ditto_sandbox_api::Call;
+
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
+
+/// Keeps these nonce keys apart from those of operations.
+const LANE_TAG: [u8; 4] = *b"rev1";
+
+mod guard {
+    alloy::sol!(StateGuard, "../../abi/StateGuard.json");
+}
+
+alloy::sol! {
+    function incrementNonce(uint192 key);
+}
+
+/// An account's call without ether.
+pub fn call(to: Address, call: &impl SolCall) -> Call {
+    Call { to: to.into(), value: [0; 32], data: call.abi_encode() }
+}
+
+/// A session's revision; `None` if the module is from an earlier release.
+pub(crate) async fn of(network: &Network, account: Address, key: Address) -> Result<Option<U256>, RpcError> {
+    let request = revisionOfCall { account, sessionKey: key };
+    optional(network.rpc.call(network.contracts.validator_module, &request, network.block.hash).await)
+}
+
+/// The first calls of a batch that changes a session or its workflows.
+pub async fn guard(network: &Network, account: Address, key: Address) -> Result<Vec<Call>, RpcError> {
+    let module = network.contracts.validator_module;
+    if let Some(revision) = of(network, account, key).await? {
+        return Ok(vec![call(module, &advanceRevisionCall { sessionKey: key, revision })]);
+    }
+    let session = call(module, &sessionOfCall { account, sessionKey: key });
+    let reads = [session, nonce(network, account, key), nonce(network, account, Address::ZERO)];
+    Ok(vec![unchanged(network, &reads).await?, supersede(network, key)])
+}
+
+/// The first calls of a payment, with which it executes once. Other payments do not affect it.
+pub async fn once(network: &Network, account: Address, payment: &Bytes) -> Result<Vec<Call>, RpcError> {
+    let key = Address::from_word(keccak256(payment));
+    Ok(vec![unchanged(network, &[nonce(network, account, key)]).await?, supersede(network, key)])
+}
+
+/// The first calls of a batch with these payments, with which each of them executes once. The caller has checked that
+/// none [`is_used`] at the network's block.
+pub async fn each_once(network: &Network, account: Address, payments: &[Address]) -> Result<Vec<Call>, RpcError> {
+    let reads: Vec<Call> = payments.iter().map(|key| nonce(network, account, *key)).collect();
+    let raises = payments.iter().map(|key| supersede(network, *key));
+    Ok([unchanged(network, &reads).await?].into_iter().chain(raises).collect())
+}
+
+/// Whether a payment of [`each_once`] has executed.
+pub(crate) async fn is_used(network: &Network, account: Address, payment: Address) -> Result<bool, RpcError> {
+    let request = getNonceCall { sender: account, key: lane(payment) };
+    let [sequence, ..] =
+        network.rpc.call(network.contracts.entry_point, &request, network.block.hash).await?.into_limbs();
+    Ok(sequence != 0)
+}
+
+/// On an earlier module, makes the prepared batches for a session revert. The zero key stands for all sessions.
+pub(crate) fn supersede(network: &Network, key: Address) -> Call {
+    call(network.contracts.entry_point, &incrementNonceCall { key: lane(key) })
+}
+
+/// The calls that pause a session until `not_before`, or end it at `not_after`. Zero keeps a time.
+pub async fn restrict(
+    network: &Network,
+    (account, session): (Address, &Session),
+    (not_before, not_after): (u64, u64),
+) -> Result<Vec<Call>, RpcError> {
+    let (key, [before, after]) = (session.sessionKey, [not_before, not_after].map(U48::from));
+    if of(network, account, key).await?.is_some() {
+        let restrict = restrictSessionCall { sessionKey: key, notBefore: before, notAfter: after };
+        return Ok(vec![call(network.contracts.validator_module, &restrict)]);
+    }
+    let valid_until = if after.is_zero() { session.validUntil } else { after };
+    replace(
+        network,
+        account,
+        Session { validAfter: before.max(session.validAfter), validUntil: valid_until, ..session.clone() },
+    )
+    .await
+}
+
+/// The calls that let a paused session begin earlier.
+pub async fn start_at(
+    network: &Network,
+    (account, session): (Address, &Session),
+    time: u64,
+) -> Result<Vec<Call>, RpcError> {
+    let (key, time) = (session.sessionKey, U48::from(time));
+    let Some(revision) = of(network, account, key).await? else {
+        return replace(network, account, Session { validAfter: time, ..session.clone() }).await;
+    };
+    Ok(vec![call(
+        network.contracts.validator_module,
+        &setSessionStartCall { sessionKey: key, validAfter: time, revision },
+    )])
+}
+
+/// An earlier module changes a session only as a whole, and refuses one that begins after its end.
+async fn replace(network: &Network, account: Address, mut session: Session) -> Result<Vec<Call>, RpcError> {
+    if !session.validUntil.is_zero() {
+        session.validAfter = session.validAfter.min(session.validUntil);
+    }
+    let mut calls = guard(network, account, session.sessionKey).await?;
+    calls.push(call(network.contracts.validator_module, &enableSessionCall { session }));
+    Ok(calls)
+}
+
+/// A call that reverts unless these reads give the answers that they give now.
+pub async fn unchanged(network: &Network, reads: &[Call]) -> Result<Call, RpcError> {
+    let expect = async |read: &Call| {
+        let answer =
+            match network.rpc.ask_for::<Bytes>(Request::call(read.to.into(), &read.data, network.block.hash)).await {
+                Err(Reverted(_)) => Bytes::new(),
+                answer => answer?,
+            };
+        Ok::<_, RpcError>((Address::from(read.to), Bytes::from(read.data.clone()), keccak256(answer)).into())
+    };
+    let expectations = futures::future::try_join_all(reads.iter().map(expect)).await?;
+    let arguments = guard::StateGuard::constructorCall { expectations }.abi_encode();
+    let data = [B256::ZERO.as_slice(), &guard::StateGuard::BYTECODE, &arguments].concat();
+    Ok(Call { to: DEPLOYER.into(), value: [0; 32], data })
+}
+
+fn nonce(network: &Network, account: Address, key: Address) -> Call {
+    call(network.contracts.entry_point, &getNonceCall { sender: account, key: lane(key) })
+}
+
+fn lane(key: Address) -> U192 {
+    U192::from_be_slice(&[&LANE_TAG, key.as_slice()].concat())
+}

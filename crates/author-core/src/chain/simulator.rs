@@ -1,0 +1,177 @@
+//! Lets the evaluator try operations through an endpoint, under a session that need not exist yet.
+//!
+//! State overrides make the session open, with the given limits and with nothing spent today, and give the account
+//! ether for its prefund. The views report a closed session, today's spending and missing gas money separately.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, U64, U256, address, keccak256};
+use alloy::sol_types::{SolCall, SolStruct, SolValue};
+use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::bindings::item_meter::ItemMeter;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, isInitializedCall, revisionOfCall};
+use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
+use ditto_evaluator::internal::Simulator;
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::task::Task;
+use ditto_protocol::userop::lane_key;
+use ditto_workflow::internal::{Metered, Trial};
+use ditto_workflow::policy::{Breach, Policy};
+use serde_json::{Map, Value, json};
+
+use crate::chain::block::Block;
+use crate::chain::owners::optional;
+use crate::chain::wallet::{self, Maker, Wallet};
+
+/// The storage slots of the frozen module's mappings `_grants`, `_limits` and `_spendings`.
+const GRANTS: u8 = 3;
+const LIMITS: u8 = 8;
+const SPENDINGS: u8 = 9;
+/// The bits of a `Grant`'s first word.
+const ENABLED: usize = 96;
+const LIMITED: usize = 104;
+const OF_SAFE: usize = 160;
+/// Holds the session's limits as its code. Nobody has its key.
+const LIMITS_STORE: Address = address!("000000000000000000000000000000000000bEEF");
+/// Receives the fees. Nobody has its key, so it never has code.
+const BENEFICIARY: Address = address!("000000000000000000000000000000000000dEaD");
+
+/// The target chain at a block, with one assumed session.
+pub struct Assumed<'a> {
+    pub rpc: &'a Rpc,
+    pub block: &'a Block,
+    pub contracts: ContractsConfig,
+    pub policy: Arc<Policy>,
+    pub limits: Limits,
+    /// The overrides for validation; `None` if the account or the module cannot validate an operation here.
+    pub session: Option<Value>,
+}
+
+/// The overrides that open a session with these limits. `None` if the account has not installed the module, or the module
+/// is from an earlier release, whose storage has another layout.
+pub(crate) async fn open_session(
+    rpc: &Rpc,
+    block: B256,
+    module: Address,
+    (account, key): (Address, Address),
+    limits: &Limits,
+) -> anyhow::Result<Option<Value>> {
+    let installed = isInitializedCall { account };
+    let revision = revisionOfCall { account, sessionKey: key };
+    let (is_installed, revision, wallet, is_detached) = futures::join!(
+        rpc.call(module, &installed, block),
+        rpc.call(module, &revision, block),
+        Wallet::of(rpc, account, block),
+        wallet::is_detached(rpc, module, account, block),
+    );
+    if !is_installed? || optional(revision)?.is_none() || is_detached? {
+        return Ok(None);
+    }
+    let entry = |mapping: u8, outer: B256| {
+        let inner = keccak256((outer, U256::from(mapping)).abi_encode());
+        keccak256((account, inner).abi_encode()).to_string()
+    };
+    let mut grant = U256::ZERO;
+    grant.set_bit(ENABLED, true);
+    grant.set_bit(LIMITED, !limits.rules.is_empty());
+    grant.set_bit(OF_SAFE, wallet?.maker == Maker::Safe);
+    let mut storage = Map::new();
+    storage.insert(entry(GRANTS, key.into_word()), json!(B256::from(grant)));
+    storage.insert(entry(LIMITS, key.into_word()), json!(LIMITS_STORE.into_word()));
+    for budget in 1..=limits.budgets.len() {
+        let id: U256 = (U256::from_be_slice(key.as_slice()) << 8) | U256::from(budget);
+        storage.insert(entry(SPENDINGS, id.into()), json!(B256::ZERO));
+    }
+    // `CodeStore` begins with a STOP.
+    let stored = Bytes::from([vec![0], limits.abi_encode()].concat());
+    Ok(Some(json!({
+        module.to_string(): { "stateDiff": storage },
+        LIMITS_STORE.to_string(): { "code": stored },
+        // Creating its account would count as the operation's gas.
+        BENEFICIARY.to_string(): { "balance": U256::ONE },
+        account.to_string(): { "balance": U256::from(u128::MAX) },
+    })))
+}
+
+impl Assumed<'_> {
+    /// Makes a call with other code at its target, and with further overrides.
+    async fn call<C: SolCall>(
+        &self,
+        (to, code): (Address, &Bytes),
+        call: &C,
+        mut overrides: Value,
+    ) -> Result<C::Return, RpcError> {
+        overrides[to.to_string()] = json!({ "code": code });
+        let gas = U64::from(self.block.rules.storage.trial_gas());
+        let call = json!({ "from": Address::ZERO, "to": to, "data": Bytes::from(call.abi_encode()), "gas": gas });
+        let request = Request::new("eth_call", &json!([call, at(self.block.hash), overrides]));
+        let answer: Bytes = self.rpc.ask_for(request.anchored(Anchor::Hash(self.block.hash))).await?;
+        C::abi_decode_returns(&answer).map_err(|error| RpcError::shape(self.rpc.chain(), error.to_string()))
+    }
+
+    fn only<T>(&self, mut answers: Vec<T>) -> Result<T, RpcError> {
+        answers.pop().ok_or_else(|| RpcError::shape(self.rpc.chain(), "it gives a call too little gas for a dry run"))
+    }
+}
+
+impl Simulator for Assumed<'_> {
+    async fn standing(&self, account: Address, key: Address, lane: u32) -> Result<DryRun::Standing, RpcError> {
+        let ContractsConfig { entry_point, validator_module: module, hook, .. } = self.contracts;
+        let question = DryRun::Question { account, sessionKey: key, nonceKey: lane_key(module, lane).to() };
+        let call = DryRun::standingCall { entryPoint: entry_point, module, questions: vec![question] };
+        let mut standing = self.only(self.call((hook, &DryRun::DEPLOYED_BYTECODE), &call, json!({})).await?)?;
+        standing.known = true;
+        standing.session.sessionKey = key;
+        standing.session.validAfter = Default::default();
+        standing.session.validUntil = Default::default();
+        Ok(standing)
+    }
+
+    async fn policy(&self, _: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError> {
+        Ok(Ok(self.policy.clone()))
+    }
+
+    async fn limits(&self, _: Address, _: Address) -> Result<Limits, RpcError> {
+        Ok(self.limits.clone())
+    }
+
+    async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
+        Ok(self.block.rules.storage)
+    }
+
+    async fn meter(&self, account: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
+        let execution = CallMeter::Execution { account, callData: call_data.clone(), gasCap: U256::from(gas) };
+        let call = CallMeter::meterCall { executions: vec![execution] };
+        let meter = (self.contracts.entry_point, &CallMeter::DEPLOYED_BYTECODE);
+        let tried = self.only(self.call(meter, &call, json!({})).await?)?;
+        let trial =
+            if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) };
+        Ok(Metered { trial, enough_gas: None })
+    }
+
+    async fn try_items(
+        &self,
+        account: Address,
+        call: &ItemMeter::tryItemsCall,
+    ) -> Result<Vec<ItemMeter::Outcome>, RpcError> {
+        self.call((account, &ItemMeter::DEPLOYED_BYTECODE), call, json!({})).await
+    }
+
+    async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
+        // The caller says that validation was not tried.
+        let Some(session) = self.session.clone() else { return Ok(Trial::Works { gas: 0 }) };
+        let ContractsConfig { entry_point, validator_module: module, hook, attestation_center, .. } = self.contracts;
+        let domain = SigningDomain { chain_id: self.rpc.chain(), attestation_center, entry_point };
+        let certified =
+            DryRun::Certified { op: task.packed_for_trial(), consent: domain.consent(task).eip712_hash_struct() };
+        let call = DryRun::dryRunCall {
+            entryPoint: entry_point,
+            module,
+            operations: vec![certified],
+            beneficiary: BENEFICIARY,
+        };
+        let tried = self.only(self.call((hook, &DryRun::DEPLOYED_BYTECODE), &call, session).await?)?;
+        Ok(if tried.ok { Trial::Works { gas: tried.gasUsed.saturating_to() } } else { Trial::Fails(tried.reason) })
+    }
+}

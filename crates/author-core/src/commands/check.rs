@@ -1,0 +1,387 @@
+//! `workflow check`: checks everything about a workflow that needs no chain.
+
+use std::ops::Range;
+use std::path::PathBuf;
+
+use clap::Args;
+use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::Code;
+use ditto_sandbox_api::job::{Input, Job};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use serde::Serialize;
+
+use crate::model::decoder::Decoder;
+use crate::model::project::{Declared, EDITION, MAX_UPLOAD, Project};
+use crate::model::units::{bytes, counted};
+use crate::model::{describe, due, limits, publication, schedule};
+use crate::system::println;
+use crate::system::{compile_module_of, now_ms};
+use crate::trial::compile::build;
+use crate::trial::explain::{Facts, explain};
+use crate::trial::hazards::{self, Hazard, Severity};
+use crate::trial::runner::Runner;
+use crate::trial::typecheck::{self, Types};
+use crate::trial::{policy_check, report, sample};
+
+#[derive(Args)]
+pub struct CheckOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// Print the findings as JSON
+    #[arg(long)]
+    pub json: bool,
+    /// Set one key of the manifest. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    pub overrides: Vec<(String, String)>,
+}
+
+/// Severity of a finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Status {
+    /// No problem.
+    Ok,
+    /// Should be looked at, but does not prevent publishing.
+    Warning,
+    /// Must be fixed.
+    Failed,
+    /// Not checked.
+    Skipped,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct Finding {
+    /// Name of the check.
+    pub what: &'static str,
+    pub status: Status,
+    /// The finding and its fix.
+    pub detail: String,
+    /// Line in the code, from 1.
+    pub line: Option<u32>,
+    /// Columns of the line, in characters from 0: the first one, and the one after the last.
+    pub columns: Option<Range<usize>>,
+}
+
+impl Finding {
+    fn new(what: &'static str, status: Status, detail: impl Into<String>) -> Self {
+        Self { what, status, detail: detail.into(), line: None, columns: None }
+    }
+}
+
+/// A finding, with the code of its diagnostic unless all is well.
+#[derive(Serialize)]
+struct Coded {
+    #[serde(flatten)]
+    finding: Finding,
+    code: Option<&'static str>,
+}
+
+impl Finding {
+    fn coded(self, code: Code) -> Coded {
+        let has_problem = matches!(self.status, Status::Warning | Status::Failed);
+        Coded { code: has_problem.then(|| code.name()), finding: self }
+    }
+}
+
+/// Runs and prints all checks, and returns whether none failed.
+///
+/// # Errors
+/// When there is no workflow to check, or its manifest cannot be read.
+pub fn run<R: Runner>(options: &CheckOptions) -> anyhow::Result<bool> {
+    let project = Project::open(&options.path, &options.overrides)?;
+    project.has_own_code()?;
+    let findings = check::<R>(&project);
+    let good = findings.iter().all(|Coded { finding, .. }| finding.status != Status::Failed);
+    if options.json {
+        let text = serde_json::json!({ "workflow": project.manifest.name, "ok": good, "checks": findings });
+        println!("{}", serde_json::to_string_pretty(&text)?);
+        return Ok(good);
+    }
+    for Coded { finding, .. } in &findings {
+        let (style, word) = match finding.status {
+            Status::Ok => (GOOD, "ok"),
+            Status::Warning => (WARNING, "warn"),
+            Status::Failed => (BAD, "fail"),
+            Status::Skipped => (DIM, "skip"),
+        };
+        println!("  {style}{word:<4}{style:#}  {DIM}{:<9}{DIM:#} {}", finding.what, hanging(&finding.detail, 18));
+        if let Some(line) = finding.line {
+            print_location(&project, line, finding.columns.clone());
+        }
+    }
+    match good {
+        true if project.manifest.account.is_none() => {
+            println!("\n{GOOD}{} is good{GOOD:#}; set `account` to publish it", project.manifest.name);
+        }
+        true => println!("\n{GOOD}{} can be published{GOOD:#}", project.manifest.name),
+        false => println!("\n{BAD}{} needs corrections{BAD:#}", project.manifest.name),
+    }
+    Ok(good)
+}
+
+fn print_location(project: &Project, line: u32, columns: Option<Range<usize>>) {
+    for line in project.excerpt(line, columns).lines() {
+        println!("        {line}");
+    }
+}
+
+fn check<R: Runner>(project: &Project) -> Vec<Coded> {
+    let triggers = triggers(project);
+    let of_triggers = if triggers.status == Status::Failed { Code::InvalidTrigger } else { Code::NeverDue };
+    let mut findings = vec![
+        manifest(project).coded(Code::ManifestMistake),
+        triggers.coded(of_triggers),
+        policy(project).coded(Code::Policy),
+    ];
+    let interval = hazards::interval::warning(&project.manifest, None, due::now());
+    for message in schedule::doubts(&project.manifest).into_iter().chain(interval) {
+        findings.push(Finding::new("triggers", Status::Warning, message).coded(Code::Schedule));
+    }
+    for Hazard { severity, code, problem, line, columns } in hazards::of(project) {
+        let status = if severity == Severity::Error { Status::Failed } else { Status::Warning };
+        findings.push(Finding { what: "mistakes", status, detail: problem, line, columns }.coded(code));
+    }
+    if let Some(declared) = &project.declared {
+        findings.push(steps(project, declared).coded(Code::Policy));
+        return findings;
+    }
+    let compiles = code(project);
+    let runs = compiles.status != Status::Failed;
+    findings.push(compiles.coded(if runs { Code::CodeMistake } else { Code::ScriptFails }));
+    findings.push(types(project).coded(Code::CodeMistake));
+    if runs {
+        findings.push(start::<R>(project).coded(Code::ScriptFails));
+        findings
+            .extend(R::unchecked().map(|limits| Finding::new("limits", Status::Skipped, limits).coded(Code::NotTried)));
+    }
+    findings
+}
+
+fn manifest(project: &Project) -> Finding {
+    let manifest = &project.manifest;
+    let checked = publication::published_args(manifest, publication::Beside::default())
+        .and_then(|args| publication::window(manifest).map(|_| args));
+    match checked {
+        Err(error) => Finding::new("manifest", Status::Failed, error.to_string()),
+        Ok(_) if manifest.account.is_none() => {
+            let detail =
+                "`account` is not set; it is needed to publish, and until then runs are made for the zero address";
+            Finding::new("manifest", Status::Warning, detail)
+        }
+        Ok(args) => {
+            let detail = format!(
+                "arguments of {}; whether `account` is a smart account, `run` and `publish` find out on the chain",
+                bytes(args.len() as u64)
+            );
+            Finding::new("manifest", Status::Ok, detail)
+        }
+    }
+}
+
+fn triggers(project: &Project) -> Finding {
+    let manifest = &project.manifest;
+    let triggers = match publication::triggers(manifest) {
+        Ok(triggers) => triggers,
+        Err(error) => return Finding::new("triggers", Status::Failed, error.to_string()),
+    };
+    let limits = describe::limits(manifest).map_or_else(String::new, |limits| format!("\n{limits}"));
+    let now = due::now();
+    // A separate finding reports a `valid_until` in the past.
+    let is_over = hazards::written::over(manifest, now).is_some();
+    match due::next(manifest, &triggers, now, 3).filter(|_| !is_over) {
+        None => {
+            let text = describe::triggers(manifest).join("\nand ");
+            let by_chain = manifest
+                .triggers
+                .iter()
+                .any(|table| table.event.is_some() || table.onchain.is_some() || table.feed.is_some());
+            let why = match (by_chain, manifest.network) {
+                (false, None) if !is_over => {
+                    "\n(the times are unknown without `[network]`: an interval counts the network's slots)"
+                }
+                _ => "",
+            };
+            Finding::new("triggers", Status::Ok, format!("due {text}{why}{limits}"))
+        }
+        Some(due) if due.is_empty() => {
+            let detail = due::not_within_a_year(manifest, &triggers, now).unwrap_or_default();
+            Finding::new("triggers", Status::Warning, detail)
+        }
+        Some(due) => {
+            let times = due::in_words(&due, manifest.network.is_some());
+            Finding::new(
+                "triggers",
+                Status::Ok,
+                format!("next due at {times} UTC{}{limits}", due::in_zone(&due, &triggers)),
+            )
+        }
+    }
+}
+
+fn policy(project: &Project) -> Finding {
+    let table = &project.manifest.policy;
+    match publication::policy(&project.manifest) {
+        Err(error) => Finding::new("policy", Status::Failed, error.to_string()),
+        Ok(_) => {
+            let detail = format!(
+                "{} allowed, with {} and {} gas in all, at {} per gas at most",
+                counted(table.allow.len(), "call"),
+                table.max_value,
+                crate::model::units::grouped(table.max_call_gas),
+                table.max_fee_per_gas,
+            );
+            let held = limits::of(&project.manifest).ok().flatten().map(|limits| limits.in_words());
+            let paid = project
+                .manifest
+                .paymaster
+                .as_ref()
+                .map(|paymaster| format!("paymaster {} pays for gas", paymaster.address));
+            let lines: Vec<String> = std::iter::once(detail).chain(paid).chain(held.unwrap_or_default()).collect();
+            Finding::new("policy", Status::Ok, lines.join("\n"))
+        }
+    }
+}
+
+/// The declared calls as text, and whether the policy allows them. For a script, only a run shows this.
+fn steps(project: &Project, declared: &Declared) -> Finding {
+    let known = Decoder::gather(&project.manifest, "");
+    let calls: Vec<String> =
+        report::of_calls(&declared.calls, &known).iter().map(crate::trial::report::in_words).collect();
+    let verdict = publication::policy(&project.manifest)
+        .ok()
+        .map(|policy| policy_check::policy(&project.manifest, &policy, &declared.calls, &known))
+        .filter(|verdict| !verdict.allowed);
+    match verdict {
+        Some(verdict) => {
+            let fix = verdict.fix.map(|fix| format!("\nIf it is meant to be, write in workflow.toml:\n{fix}"));
+            let breach = verdict.breach.unwrap_or_default();
+            let detail = format!("the policy refuses them: {breach}{}", fix.unwrap_or_default());
+            Finding::new("steps", Status::Failed, detail)
+        }
+        None => {
+            let published = format!(
+                "{}, no script; {} are published, with hash {}",
+                counted(calls.len(), "call"),
+                bytes(declared.code.len() as u64),
+                project.code_hash()
+            );
+            Finding::new("steps", Status::Ok, format!("{published}\n{}", calls.join("\n")))
+        }
+    }
+}
+
+fn code(project: &Project) -> Finding {
+    let limits = Limits::default();
+    if let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting) {
+        let mut finding = ending("code", project, &outcome, &limits, std::time::Duration::ZERO);
+        if let Some(problem) = &project.unjoined {
+            finding.detail = format!("{problem}\n{}", finding.detail);
+        }
+        return finding;
+    }
+    match build(project) {
+        Ok(built) if built.code.len() > MAX_UPLOAD => {
+            let detail = format!(
+                "compiles, but has {}, and before Glamsterdam a transaction can publish only about {} (EIP-7825)",
+                bytes(built.code.len() as u64),
+                bytes(MAX_UPLOAD as u64)
+            );
+            Finding::new("code", Status::Warning, detail)
+        }
+        Ok(built) => {
+            let detail =
+                format!("compiles; {} are published, with hash {}", bytes(built.code.len() as u64), built.hash);
+            Finding::new("code", Status::Ok, detail)
+        }
+        Err(error) => Finding::new("code", Status::Failed, format!("{error:#}")),
+    }
+}
+
+fn types(project: &Project) -> Finding {
+    match typecheck::check(&project.dir) {
+        Types::Fit => Finding::new("types", Status::Ok, "tsc found no errors"),
+        Types::Wrong(lines) => Finding::new("types", Status::Failed, lines.join("\n")),
+        Types::Skipped(why) => Finding::new("types", Status::Skipped, why),
+    }
+}
+
+/// Runs the code up to its first read.
+fn start<R: Runner>(project: &Project) -> Finding {
+    let manifest = &project.manifest;
+    if let Some(name) = manifest.feeds.keys().next() {
+        return Finding::new(
+            "start",
+            Status::Skipped,
+            format!("it needs values: try `workflow run --feed {name}=VALUE`"),
+        );
+    }
+    let limits = Limits::default();
+    // Code that does not read the events cannot fail because of them.
+    let events = if project.code.contains("events") { sample::events(manifest) } else { Vec::new() };
+    let is_invented = !events.is_empty();
+    let job = Job {
+        code: project.code.as_bytes().into(),
+        input: Input {
+            workflow: "1".into(),
+            occurrence: "18446744073709551616".into(),
+            account: manifest.account.unwrap_or_default().to_string(),
+            slot: 0,
+            // Slots begin with whole seconds.
+            timestamp_ms: now_ms() / 1_000 * 1_000,
+            seed: [0; 32],
+            args_json: manifest.args_json(),
+            chains: manifest.chain_ids().into_iter().collect(),
+            edition: EDITION,
+            additions: crate::chain::saved_state::additions(manifest, Some(Default::default())),
+            events,
+            ..Input::default()
+        },
+        limits: limits.clone(),
+        until: None,
+    };
+    let report = match R::without_chain(job) {
+        Ok(report) => report,
+        Err(error) => return Finding::new("start", Status::Skipped, error.to_string()),
+    };
+    match &report.outcome {
+        Outcome::ReadFailed => {
+            Finding::new("start", Status::Ok, format!("it runs in {} up to its first read", R::PLACE))
+        }
+        Outcome::Calls(_) | Outcome::NothingToDo => {
+            Finding::new("start", Status::Ok, format!("it runs in {} to its end, without reading a chain", R::PLACE))
+        }
+        outcome if is_invented => {
+            let ended = ending("start", project, outcome, &limits, report.wall);
+            let detail = format!(
+                "with an event that `check` invented from the trigger's signature, it fails: {}\nIf no real event has such values, this does \
+                 not matter: `workflow run` takes the last real one. If values are missing, compare the signature with the contract's: \
+                 `indexed` must mark the same parameters",
+                ended.detail
+            );
+            Finding { status: Status::Warning, detail, ..ended }
+        }
+        outcome => ending("start", project, outcome, &limits, report.wall),
+    }
+}
+
+fn ending(
+    what: &'static str,
+    project: &Project,
+    outcome: &Outcome,
+    limits: &Limits,
+    wall: std::time::Duration,
+) -> Finding {
+    let facts = Facts { code: &project.code, args: &project.manifest.args, limits, wall, reads: &[], notes: &[] };
+    match explain(outcome, &facts) {
+        Some(explanation) => Finding {
+            what,
+            status: Status::Failed,
+            detail: format!("{}\n{}", explanation.headline, explanation.advice),
+            line: explanation.line,
+            columns: explanation.columns,
+        },
+        None => Finding::new(what, Status::Ok, "fine"),
+    }
+}

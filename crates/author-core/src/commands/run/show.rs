@@ -1,0 +1,304 @@
+//! Displays a run's report for people.
+
+use alloy::primitives::{Address, U256};
+use chrono::DateTime;
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use serde_json::Value;
+
+use crate::chain::holding::Holding;
+use crate::chain::sponsor::Sponsor;
+use crate::model::amount::Amount;
+use crate::model::decoder::bytes as hex;
+use crate::model::project::Project;
+use crate::model::units::{bytes, counted, grouped};
+use crate::system::{IS_NATIVE, println};
+use crate::trial::dry_run::DryRun;
+use crate::trial::report::{CallReport, Cost, ReadReport, RunReport, Trial, Verdict, in_words};
+
+/// Columns before the text of an entry: two spaces, the entry's name, one space.
+const INDENT: usize = 10;
+/// Maximum number of reads, logs and calls that are displayed; `--json` has all of them.
+const READS: usize = 24;
+const LOGS: usize = 24;
+const CALLS: usize = 24;
+/// Maximum number of levels of calls that are indented.
+const DEEPEST: usize = 8;
+/// Emits transfers of ether in a dry run. They are left out, because the account's gains and losses show them.
+const ETHER: Address = Address::repeat_byte(0xee);
+
+/// Displays a run.
+pub(crate) fn run(project: &Project, run: &DryRun) {
+    let report = &run.report;
+    headline(run);
+    if !report.logs.is_empty() {
+        println!();
+        for line in &report.logs {
+            entry("log", &hanging(line, INDENT));
+        }
+    }
+    if !report.reads.is_empty() {
+        println!();
+        report.reads.iter().take(READS).for_each(read);
+        if report.reads.len() > READS {
+            entry("", &format!("and {} more; --json shows all", counted(report.reads.len() - READS, "read")));
+        }
+    }
+    if !report.calls.is_empty() {
+        println!();
+        report.calls.iter().take(CALLS).for_each(call);
+        if report.calls.len() > CALLS {
+            entry("", &format!("and {} more; --json shows all", counted(report.calls.len() - CALLS, "call")));
+        }
+    }
+    if let Some(state) = &report.state {
+        entry("state", &state.in_words());
+    }
+    for log in report.events.iter().filter(|log| log.address != ETHER).take(LOGS) {
+        let words = log.decoded.clone().unwrap_or_else(|| match log.topics.first() {
+            Some(topic) => format!("event {topic}"),
+            None => format!("event {}", hex(&log.data)),
+        });
+        entry("emits", &hanging(&format!("{} {words}", log.address), INDENT));
+    }
+    if !report.changes.is_empty() {
+        println!();
+    }
+    for change in &report.changes {
+        let style = if change.change.is_negative() { WARNING } else { GOOD };
+        entry("account", &format!("{style}{}{style:#}", change.in_words()));
+    }
+    if let Some(problem) = &report.problem {
+        println!();
+        println!("  {BAD}{:<7}{BAD:#} {}", "error", hanging(&problem.message, INDENT));
+        if let Some(line) = problem.line {
+            for line in project.excerpt(line, problem.columns.clone()).lines() {
+                println!("  {line}");
+            }
+        }
+        println!("  {BOLD}{:<7}{BOLD:#} {}", "help", hanging(&problem.advice, INDENT));
+    }
+    println!();
+    if !report.blocks.is_empty() {
+        used(report, !run.keys.is_empty());
+    }
+    for words in &report.session_limits {
+        entry("limits", &hanging(words, INDENT));
+    }
+    if let Some(verdict) = &report.policy {
+        policy(verdict, run.reaches_limit());
+    }
+    if let Some(trial) = &report.trial {
+        chain(trial);
+    }
+    if let Some(cost) = &report.cost {
+        costs(cost);
+    }
+    report.triggers.iter().for_each(trigger);
+    report.watching.iter().for_each(|line| entry("idle", &hanging(line, INDENT)));
+    for mistake in &report.mistakes {
+        entry("wrong", &hanging(&format!("{BAD}{mistake}{BAD:#}"), INDENT));
+    }
+    for warning in report.warnings.iter().filter(|warning| !report.mistakes.contains(warning)) {
+        entry("mind", &hanging(&format!("{WARNING}{warning}{WARNING:#}"), INDENT));
+    }
+}
+
+fn costs(cost: &Cost) {
+    let run = Amount(cost.run_wei).rounded();
+    let has = match (cost.paymaster, cost.deposit_wei.is_zero(), cost.balance_wei.is_zero()) {
+        (Some(Sponsor { address, deposit_wei }), ..) => {
+            let deposit = Amount(deposit_wei).rounded();
+            format!("paymaster {address} pays, and its deposit of {deposit} is enough for {}", runs(cost.runs))
+        }
+        (None, true, true) => {
+            format!("{BAD}the account has nothing to pay it from{BAD:#}: `publish --deposit AMOUNT`")
+        }
+        (None, true, false) => format!("the account's {} pay for {}", Amount(cost.balance_wei), runs(cost.runs)),
+        (None, false, _) => format!("the account's deposit and balance pay for {}", runs(cost.runs)),
+    };
+    let most = match cost.most_wei.is_zero() {
+        true => String::new(),
+        false => format!(", and {} at most, by the policy's limits", Amount(cost.most_wei).rounded()),
+    };
+    entry("cost", &hanging(&format!("usually {run} of gas at the present fee{most}; {has}"), INDENT));
+}
+
+fn runs(runs: U256) -> String {
+    match u64::try_from(runs) {
+        Ok(runs) if runs < 1_000_000 => format!("{} such runs", grouped(runs)),
+        _ => "more than a million such runs".into(),
+    }
+}
+
+fn trigger(held: &Holding) {
+    let text = match held.holds {
+        Some(true) => format!("{GOOD}holds{GOOD:#}"),
+        Some(false) => format!("{WARNING}not now{WARNING:#}"),
+        None => "may hold".into(),
+    };
+    let detail = if held.detail.is_empty() { String::new() } else { format!(" ({})", held.detail) };
+    entry("due", &hanging(&format!("{text}: {}{detail}", held.trigger), INDENT));
+}
+
+fn headline(run: &DryRun) {
+    let report = &run.report;
+    let (good, ended) = ended(report, run.reaches_limit());
+    let style = if good { GOOD } else { BAD };
+    println!("{style}{ended}{style:#}");
+    for at in &report.blocks {
+        let time = i64::try_from(at.block.timestamp).ok().and_then(|seconds| DateTime::from_timestamp(seconds, 0));
+        let time = time.map_or_else(String::new, |time| format!(", {}", time.format("%Y-%m-%d %H:%M:%S UTC")));
+        println!("{DIM}at block {} of chain {}{time}{DIM:#}", at.block.number, at.chain);
+    }
+    if !report.blocks.is_empty() {
+        let slot = match report.slot {
+            0 => "slot 0, as workflow.toml has no [network]".to_owned(),
+            slot => format!("slot {slot}"),
+        };
+        println!("{DIM}{slot}{DIM:#}");
+    }
+}
+
+/// How the run ended, and whether that is a success. A run with a definite mistake is not, even if operators accept it.
+fn ended(report: &RunReport, reaches_limit: bool) -> (bool, String) {
+    let (name, calls) = (&report.workflow, || counted(report.calls.len(), "call"));
+    let (good, ended) = match (report.outcome, report.good()) {
+        (_, true) if report.state.as_ref().is_some_and(|state| state.only_saves) => {
+            (true, format!("{name} only saves its state"))
+        }
+        ("calls", true) if reaches_limit => {
+            (false, format!("{name} returned {}, of which operators would make only some", calls()))
+        }
+        ("calls", true) => (true, format!("{name} makes {}", calls())),
+        ("calls", false) => (false, format!("{name} returned {}, which operators would refuse", calls())),
+        ("nothing_to_do", _) if report.discards => (true, format!("{name} discards its events")),
+        ("nothing_to_do", _) => (true, format!("{name} has nothing to do")),
+        ("threw", _) => (false, format!("{name} threw an error")),
+        (outcome, _) => (false, format!("{name} failed: {}", outcome.replace('_', " "))),
+    };
+    match report.mistakes.len() {
+        0 => (good, ended),
+        some => {
+            let has = if some == 1 { "a mistake".to_owned() } else { counted(some, "mistake") };
+            (false, format!("{ended}. It has {has}, so `publish` refuses it: see `wrong` below"))
+        }
+    }
+}
+
+fn entry(name: &str, text: &str) {
+    println!("  {DIM}{name:<7}{DIM:#} {text}");
+}
+
+fn read(read: &ReadReport) {
+    let target = read.params.get(0);
+    let request = match (&read.decoded, read.method.as_str()) {
+        (Some(call), _) => format!("{} {call}", text(target.and_then(|call| call.get("to")))),
+        (None, "eth_call") => {
+            let data = target.and_then(|call| call.get("data")).and_then(Value::as_str).unwrap_or_default();
+            let data = alloy::hex::decode(data).unwrap_or_default();
+            format!("eth_call {} {}", text(target.and_then(|call| call.get("to"))), hex(&data))
+        }
+        (None, method) => {
+            let params = read.params.as_array().map(Vec::as_slice).unwrap_or_default();
+            let params: Vec<String> = params.iter().map(|param| text(Some(param))).collect();
+            format!("{method} {}", params.join(" ")).trim_end().to_owned()
+        }
+    };
+    let request = format!("{request} {DIM}(chain {}, {:.1} ms){DIM:#}", read.chain, read.milliseconds);
+    entry("read", &hanging(&request, INDENT));
+    let answer = match (read.status, &read.answer_decoded) {
+        ("ok", Some(words)) => format!("= {words}"),
+        ("ok", None) => format!("= {}", quantity(read)),
+        ("reverted", words) => format!("{WARNING}reverted{WARNING:#} {}", words.as_deref().unwrap_or_default()),
+        ("failed", _) => format!("{BAD}failed{BAD:#}"),
+        _ => format!("{DIM}the run ended before there was an answer{DIM:#}"),
+    };
+    entry("", &hanging(&answer, INDENT));
+}
+
+/// A result without a signature: balances in ether, other quantities as numbers, shortened data.
+fn quantity(read: &ReadReport) -> String {
+    let answer = text(Some(&read.answer));
+    match (read.method.as_str(), answer.parse::<U256>()) {
+        ("eth_getBalance", Ok(wei)) => Amount(wei).to_string(),
+        ("eth_blockNumber", Ok(number)) => number.to_string(),
+        _ => match alloy::hex::decode(&answer) {
+            Ok(data) => hex(&data),
+            Err(_) => answer.chars().take(400).collect(),
+        },
+    }
+}
+
+fn text(value: Option<&Value>) -> String {
+    match value {
+        Some(Value::String(text)) => text.clone(),
+        Some(value) => value.to_string(),
+        None => "?".into(),
+    }
+}
+
+fn call(call: &CallReport) {
+    println!("  {BOLD}{:<7}{BOLD:#} {}", "call", hanging(&in_words(call), INDENT));
+}
+
+fn used(report: &RunReport, is_list: bool) {
+    if report.declared {
+        entry("used", "no script: operators make the declared calls as they are, whenever the workflow is due");
+        return;
+    }
+    let (used, limits) = (&report.used, &report.limits);
+    // Only the sandbox measures these.
+    let measured = IS_NATIVE.then(|| {
+        format!(
+            "{} of {} ms, {} of memory (the engine's included), ",
+            grouped(used.wall_ms.round() as u64),
+            grouped(limits.wall_ms),
+            bytes(used.peak_memory_bytes)
+        )
+    });
+    // The sandbox returns a long list in parts, so the limit does not apply to its total.
+    let of_limit = if is_list { String::new() } else { format!(" of {}", bytes(limits.output_bytes.into())) };
+    let line = format!(
+        "{}{} of {} reads, {}{of_limit} of calls, {} of {} of code",
+        measured.unwrap_or_default(),
+        used.reads,
+        limits.reads,
+        bytes(used.output_bytes as u64),
+        bytes(used.code_bytes as u64),
+        bytes(limits.code_bytes.into()),
+    );
+    entry("used", &hanging(&line, INDENT));
+}
+
+fn policy(verdict: &Verdict, reaches_limit: bool) {
+    match &verdict.breach {
+        None if reaches_limit => entry("policy", &format!("{BAD}does not cover the whole list{BAD:#}: see below")),
+        None => entry("policy", &format!("{GOOD}allows it{GOOD:#}")),
+        Some(breach) => {
+            entry("policy", &hanging(&format!("{BAD}refuses it{BAD:#}: {breach}"), INDENT));
+            if let Some(fix) = &verdict.fix {
+                entry("", "If it is meant to be, write in workflow.toml:");
+                for line in fix.lines() {
+                    entry("", &format!("  {line}"));
+                }
+            }
+        }
+    }
+}
+
+fn chain(trial: &Trial) {
+    let (style, word) = match trial.works {
+        Some(true) => (GOOD, "works"),
+        Some(false) => (BAD, "fails"),
+        None => (WARNING, "not tried"),
+    };
+    entry("chain", &hanging(&format!("{style}{word}{style:#}: {}", trial.explanation), INDENT));
+    for (depth, failed) in trial.failure.iter().enumerate() {
+        let indent = "  ".repeat(depth.min(DEEPEST));
+        let line = |text: String| entry("", &format!("{indent}{}", hanging(&text, INDENT + indent.len())));
+        line(format!("{} {}", failed.to, failed.call));
+        if failed.is_own {
+            line(format!("{BAD}fails{BAD:#}: {}", failed.reason));
+        }
+    }
+}

@@ -1,0 +1,511 @@
+//! Describes calls, results, logs and errors as text if their signatures are known: from the policy and steps,
+//! from ABI strings in the author's code, and for common token standards.
+
+use std::collections::HashMap;
+
+use alloy::dyn_abi::{DynSolType, DynSolValue, EventExt, FunctionExt, JsonAbiExt};
+use alloy::json_abi::{Error, Event, Function, Param};
+use alloy::primitives::{B256, I256, U256, hex};
+use alloy::sol_types::{Panic, Revert, SolError};
+use ditto_chain::internal::refusal_in_words;
+use serde_json::Value;
+
+use crate::model::document::signature::{self, Structs};
+use crate::model::manifest::{Manifest, function};
+use crate::model::tokens::{Unit, Units, counts_token};
+
+/// Maximum number of elements of an array, and most bytes of a string or data, that are shown. All fields of a struct
+/// are shown, because the last one may be the important one.
+const SHOWN_ELEMENTS: usize = 6;
+const SHOWN_BYTES: usize = 32;
+
+/// Functions of tokens, vaults and wrapped ether (ERC-20, 721, 4626). Scripts import these from a package, so their
+/// own strings do not contain them.
+const STANDARD: [&str; 36] = [
+    "function name() view returns (string)",
+    "function symbol() view returns (string)",
+    "function decimals() view returns (uint8)",
+    "function totalSupply() view returns (uint256)",
+    "function balanceOf(address account) view returns (uint256)",
+    "function allowance(address owner, address spender) view returns (uint256)",
+    "function transfer(address to, uint256 amount) returns (bool)",
+    "function approve(address spender, uint256 amount) returns (bool)",
+    "function transferFrom(address from, address to, uint256 amount) returns (bool)",
+    "function ownerOf(uint256 tokenId) view returns (address)",
+    "function safeTransferFrom(address from, address to, uint256 tokenId)",
+    "function asset() view returns (address)",
+    "function totalAssets() view returns (uint256)",
+    "function convertToAssets(uint256 shares) view returns (uint256)",
+    "function convertToShares(uint256 assets) view returns (uint256)",
+    "function deposit(uint256 assets, address receiver) returns (uint256 shares)",
+    "function withdraw(uint256 assets, address receiver, address owner) returns (uint256 shares)",
+    "function redeem(uint256 shares, address receiver, address owner) returns (uint256 assets)",
+    "function deposit() payable",
+    "function withdraw(uint256 amount)",
+    "event Transfer(address indexed from, address indexed to, uint256 value)",
+    "event Approval(address indexed owner, address indexed spender, uint256 value)",
+    "error ERC20InsufficientBalance(address sender, uint256 balance, uint256 needed)",
+    "error ERC20InsufficientAllowance(address spender, uint256 allowance, uint256 needed)",
+    "error ERC20InvalidReceiver(address receiver)",
+    "error SafeERC20FailedOperation(address token)",
+    // The SDK's own calls to the registry.
+    "function stateOf(address account, address sessionKey) view returns (bytes)",
+    "function saveState(address sessionKey, bytes state)",
+    "event StateSaved(address indexed account, address indexed sessionKey, bytes state)",
+    // Of OpenZeppelin's other contracts, which most projects use.
+    "error OwnableUnauthorizedAccount(address account)",
+    "error AccessControlUnauthorizedAccount(address account, bytes32 neededRole)",
+    "error EnforcedPause()",
+    "error ReentrancyGuardReentrantCall()",
+    "error InsufficientBalance(uint256 balance, uint256 needed)",
+    "error AddressEmptyCode(address target)",
+    "error ERC4626ExceededMaxWithdraw(address owner, uint256 assets, uint256 max)",
+];
+
+/// Known signatures, by selector.
+#[derive(Clone, Debug, Default)]
+pub struct Decoder {
+    functions: HashMap<[u8; 4], Function>,
+    errors: HashMap<[u8; 4], Error>,
+    events: HashMap<B256, Event>,
+    /// The units of tokens, for amounts that people read.
+    pub units: Units,
+}
+
+impl Decoder {
+    /// The common signatures.
+    #[must_use]
+    pub fn standard() -> Self {
+        let mut known = Self::default();
+        STANDARD.iter().for_each(|text| known.learn(text, &Structs::default()));
+        known
+    }
+
+    /// The common signatures, and those in the manifest's policy and steps and in the code.
+    #[must_use]
+    pub fn gather(manifest: &Manifest, code: &str) -> Self {
+        let mut known = Self::standard();
+        let of_policy = manifest.policy.allow.iter().filter_map(|allow| function(allow.call.as_deref()?));
+        let of_steps = manifest.steps.iter().filter_map(|step| match step.get("abi")? {
+            Value::String(text) => function(text),
+            json => function(&json.to_string()),
+        });
+        for function in of_policy.chain(of_steps) {
+            known.functions.insert(function.selector().0, function);
+        }
+        known.learn_triggers(manifest);
+        // The code's signatures come last, because they contain return types, which a policy does not.
+        known.learn_code(code);
+        known
+    }
+
+    /// The signatures in published code without a known manifest.
+    pub fn learn_code(&mut self, code: &str) {
+        let (mut structs, texts) = (Structs::default(), strings(code));
+        // An unknown type name makes the signature invalid. The compiler reports it to the author.
+        texts.iter().filter(|text| text.starts_with("struct ")).for_each(|text| drop(structs.declare(text)));
+        texts.iter().for_each(|text| self.learn(text, &structs));
+        self.learn_json(code);
+    }
+
+    /// The events and functions in a manifest's triggers.
+    pub fn learn_triggers(&mut self, manifest: &Manifest) {
+        let structs = Structs::default();
+        for table in &manifest.triggers {
+            let (event, onchain) = (table.event.as_ref(), table.onchain.as_ref());
+            let signature = event.and_then(|event| event.get("signature")?.as_str());
+            let function = onchain.and_then(|onchain| onchain.get("abi")?.as_str());
+            signature.into_iter().for_each(|text| self.learn_one("event", text, &structs));
+            function.into_iter().for_each(|text| self.learn_one("function", text, &structs));
+        }
+    }
+
+    fn learn(&mut self, text: &str, structs: &Structs) {
+        self.learn_one(text.split(' ').next().unwrap_or_default(), text, structs);
+    }
+
+    /// Signatures that cannot be read stay unknown, and are shown in hexadecimal.
+    fn learn_one(&mut self, kind: &str, text: &str, structs: &Structs) {
+        match kind {
+            "error" => {
+                let read = signature::error(text, structs).ok();
+                self.errors.extend(read.map(|error| (error.selector().0, error)));
+            }
+            "event" => {
+                let read = signature::event(text, structs).ok();
+                self.events.extend(read.map(|event| (event.selector(), event)));
+            }
+            "function" => {
+                let read = signature::function(text, structs).ok();
+                self.functions.extend(read.map(|function| (function.selector().0, function)));
+            }
+            _ => {}
+        }
+    }
+
+    /// Reads ABIs that `build` added to the code from files: each is a constant on its own line.
+    fn learn_json(&mut self, code: &str) {
+        let values = code.lines().filter_map(|line| {
+            let (_, value) = line.strip_prefix("const ")?.split_once(" = ")?;
+            serde_json::from_str::<Value>(value.strip_suffix(';')?).ok()
+        });
+        for value in values {
+            let abi = value.get("abi").unwrap_or(&value);
+            for item in abi.as_array().into_iter().flatten() {
+                let kind = item["type"].as_str().unwrap_or_default();
+                self.learn_one(kind, &item.to_string(), &Structs::default());
+            }
+        }
+    }
+
+    /// The signature for a selector, as a policy would write it.
+    #[must_use]
+    pub fn signature(&self, selector: [u8; 4]) -> Option<String> {
+        self.functions.get(&selector).map(Function::signature)
+    }
+
+    /// Replaces selectors in an operator's text by the names of the functions, and describes one that is revert data.
+    #[must_use]
+    pub fn with_names(&self, text: &str) -> String {
+        if let Some(data) = text.strip_prefix("0x").and_then(|digits| hex::decode(digits).ok()) {
+            return self.revert(&data);
+        }
+        let named = |word: &str| {
+            let digits = word.strip_prefix("0x").filter(|digits| digits.len() == 8)?;
+            self.signature(hex::decode_to_array(digits).ok()?)
+        };
+        text.split(' ').map(|word| named(word).unwrap_or_else(|| word.to_owned())).collect::<Vec<_>>().join(" ")
+    }
+
+    /// The name and type of each word after a selector, as far as positions are fixed.
+    pub fn words(&self, selector: [u8; 4]) -> Vec<(String, String)> {
+        fn add(inputs: &[Param], words: &mut Vec<(String, String)>) -> Option<()> {
+            for input in inputs {
+                match DynSolType::parse(&input.selector_type()).ok()? {
+                    kind @ DynSolType::Tuple(_) if !kind.is_dynamic() => add(&input.components, words)?,
+                    DynSolType::FixedArray(..) => return None,
+                    _ => words.push((input.name.clone(), input.ty.clone())),
+                }
+            }
+            Some(())
+        }
+        let mut words = Vec::new();
+        if let Some(function) = self.functions.get(&selector) {
+            add(&function.inputs, &mut words);
+        }
+        words
+    }
+
+    /// The name of a function.
+    #[must_use]
+    pub fn name(&self, selector: [u8; 4]) -> Option<&str> {
+        self.functions.get(&selector).map(|function| function.name.as_str())
+    }
+
+    /// The name of an event.
+    #[must_use]
+    pub fn event(&self, signature: B256) -> Option<String> {
+        self.events.get(&signature).map(|event| event.name.clone())
+    }
+
+    /// The names and types of an event's indexed parameters; empty if the event is unknown.
+    #[must_use]
+    pub fn indexed(&self, signature: B256) -> Vec<(String, DynSolType)> {
+        let inputs = self.events.get(&signature).into_iter().flat_map(|event| &event.inputs);
+        let indexed = inputs.filter(|input| input.indexed);
+        let known = indexed.map(|input| Some((input.name.clone(), DynSolType::parse(&input.selector_type()).ok()?)));
+        known.collect::<Option<_>>().unwrap_or_default()
+    }
+
+    /// Describes a call, such as `transfer(to: 0x…, amount: 5)`.
+    #[must_use]
+    pub fn call(&self, data: &[u8]) -> Option<String> {
+        self.call_in(data, None)
+    }
+
+    /// Describes a call of a contract with this unit, such as `transfer(to: 0x…, amount: 5 USDC)`.
+    #[must_use]
+    pub fn call_in(&self, data: &[u8], unit: Option<&Unit>) -> Option<String> {
+        let (function, values) = self.arguments(data)?;
+        let unit = unit.filter(|_| counts_token(&function.name));
+        Some(format!("{}({})", function.name, named(&function.inputs, &values, unit)))
+    }
+
+    /// The called function and its arguments.
+    #[must_use]
+    pub fn arguments(&self, data: &[u8]) -> Option<(&Function, Vec<DynSolValue>)> {
+        let (selector, rest) = data.split_first_chunk::<4>()?;
+        let function = self.functions.get(selector)?;
+        Some((function, function.abi_decode_input(rest).ok()?))
+    }
+
+    /// Describes the result of the call with this data.
+    #[must_use]
+    pub fn answer(&self, call: &[u8], returned: &[u8]) -> Option<String> {
+        self.answer_in(call, returned, None)
+    }
+
+    /// Describes the result of the call with this data, of a contract with this unit.
+    #[must_use]
+    pub fn answer_in(&self, call: &[u8], returned: &[u8], unit: Option<&Unit>) -> Option<String> {
+        let function = self.functions.get(call.first_chunk::<4>()?)?;
+        let values = function.abi_decode_output(returned).ok().filter(|values| !values.is_empty())?;
+        Some(named(&function.outputs, &values, unit.filter(|_| counts_token(&function.name))))
+    }
+
+    /// Describes a log, such as `Transfer(from: 0x…, to: 0x…, value: 5)`.
+    #[must_use]
+    pub fn log(&self, topics: &[B256], data: &[u8]) -> Option<String> {
+        self.log_in(topics, data, None)
+    }
+
+    /// Describes a log of a contract with this unit.
+    #[must_use]
+    pub fn log_in(&self, topics: &[B256], data: &[u8], unit: Option<&Unit>) -> Option<String> {
+        let event = self.events.get(topics.first()?)?;
+        let unit = unit.filter(|_| counts_token(&event.name));
+        // Tokens have the same event names but index different parameters: ERC-721 also indexes the third parameter
+        // of its transfers.
+        let mut event = event.clone();
+        if event.inputs.iter().filter(|input| input.indexed).count() + 1 != topics.len() {
+            event.inputs.iter_mut().enumerate().for_each(|(at, input)| input.indexed = at + 1 < topics.len());
+        }
+        let decoded = event.decode_log_parts(topics.iter().copied(), data).ok()?;
+        let (mut indexed, mut body) = (decoded.indexed.iter(), decoded.body.iter());
+        let shown = event.inputs.iter().map(|input| {
+            let value = if input.indexed { indexed.next() } else { body.next() }?;
+            let value = show(value, &input.components, unit);
+            Some(if input.name.is_empty() { value } else { format!("{}: {value}", input.name) })
+        });
+        Some(format!("{}({})", event.name, shown.collect::<Option<Vec<_>>>()?.join(", ")))
+    }
+
+    /// Describes revert data.
+    #[must_use]
+    pub fn revert(&self, data: &[u8]) -> String {
+        if data.is_empty() {
+            return "without saying why".into();
+        }
+        if data == hex!("acfdb444") {
+            return "ExecutionFailed(), with which a Safe hides why a call reverted: check balances and allowances"
+                .into();
+        }
+        if let Ok(revert) = Revert::abi_decode(data) {
+            return format!("{:?}", revert.reason);
+        }
+        if let Ok(panic) = Panic::abi_decode(data) {
+            return panic.to_string();
+        }
+        let error = data.split_first_chunk::<4>().and_then(|(selector, rest)| {
+            let error = self.errors.get(selector)?;
+            let values = error.abi_decode_input(rest).ok()?;
+            Some(format!("{}({})", error.name, named(&error.inputs, &values, None)))
+        });
+        error.or_else(|| refusal_in_words(data)).unwrap_or_else(|| match data.len() % 32 {
+            // A selector and whole words: an error with arguments.
+            4 => format!(
+                "{}, an error of the contract: to see its name, add `error Name(…)` to your `parseAbi`",
+                bytes(data)
+            ),
+            _ => bytes(data),
+        })
+    }
+}
+
+fn named(params: &[Param], values: &[DynSolValue], unit: Option<&Unit>) -> String {
+    let shown = params.iter().zip(values).map(|(param, value)| match param.name.as_str() {
+        "" => show(value, &param.components, unit),
+        name => format!("{name}: {}", show(value, &param.components, unit)),
+    });
+    shown.collect::<Vec<_>>().join(", ")
+}
+
+/// A value; for a struct or a list of structs, with these field names. `unit`: of whole numbers, if they are amounts.
+fn show(value: &DynSolValue, fields: &[Param], unit: Option<&Unit>) -> String {
+    let list = |values: &[DynSolValue]| {
+        let mut shown: Vec<String> =
+            values.iter().take(SHOWN_ELEMENTS).map(|value| show(value, fields, unit)).collect();
+        if values.len() > SHOWN_ELEMENTS {
+            shown.push(format!("… {} in all", values.len()));
+        }
+        shown.join(", ")
+    };
+    match value {
+        DynSolValue::Bool(truth) => truth.to_string(),
+        DynSolValue::Int(number, _) => I256::to_string(number),
+        DynSolValue::Uint(number, _) => unit.map_or_else(|| U256::to_string(number), |unit| unit.in_words(*number)),
+        DynSolValue::Address(address) => address.to_string(),
+        DynSolValue::FixedBytes(word, size) => hex::encode_prefixed(&word[..*size]),
+        DynSolValue::Function(function) => hex::encode_prefixed(function),
+        DynSolValue::Bytes(data) => bytes(data),
+        DynSolValue::String(text) => {
+            let cut: String = text.chars().take(2 * SHOWN_BYTES).collect();
+            if cut.len() < text.len() { format!("{cut:?}…") } else { format!("{text:?}") }
+        }
+        DynSolValue::Array(values) | DynSolValue::FixedArray(values) => format!("[{}]", list(values)),
+        DynSolValue::Tuple(values) if values.len() == fields.len() => format!("({})", named(fields, values, unit)),
+        DynSolValue::Tuple(values) => {
+            format!("({})", values.iter().map(|value| show(value, &[], unit)).collect::<Vec<_>>().join(", "))
+        }
+        #[allow(unreachable_patterns, reason = "a feature of the library adds a kind")]
+        _ => format!("{value:?}"),
+    }
+}
+
+/// Data in hexadecimal, shortened if it is long.
+#[must_use]
+pub(crate) fn bytes(data: &[u8]) -> String {
+    match data.get(..SHOWN_BYTES + 4) {
+        Some(start) if data.len() > SHOWN_BYTES + 4 => {
+            format!("{}… ({} bytes)", hex::encode_prefixed(start), data.len())
+        }
+        _ => hex::encode_prefixed(data),
+    }
+}
+
+/// The signatures among the string literals of a source, approximately: an apostrophe in a comment may start a
+/// false literal, but that contains no line break and does not begin like a signature.
+fn strings(code: &str) -> Vec<String> {
+    const KINDS: [&str; 4] = ["function ", "error ", "event ", "struct "];
+    let mut found = Vec::new();
+    for line in code.lines() {
+        let mut rest = line;
+        while let Some(from) = rest.find(['"', '\'', '`']) {
+            let quote = rest[from..].chars().next().unwrap_or('"');
+            let inner = &rest[from + 1..];
+            let Some(to) = inner.find(quote) else {
+                // An apostrophe: continue after it.
+                rest = inner;
+                continue;
+            };
+            if KINDS.iter().any(|kind| inner[..to].starts_with(kind)) {
+                found.push(inner[..to].to_owned());
+                rest = &inner[to + 1..];
+            } else {
+                // The closing quote may be the next opening one if an apostrophe came before.
+                rest = inner;
+            }
+        }
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::{Address, address};
+    use alloy::sol_types::SolValue;
+    use proptest::prelude::*;
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+
+    const CODE: &str = r#"
+        // It's what the author's ABI says.
+        const abi = parseAbi(["function balanceOf(address owner) view returns (uint256)", 'error Paused(uint256 since)']);
+        const other = parseAbi([`function latest() view returns (int256 price, bytes data)`]);
+        const no = "functional";
+    "#;
+    const OWNER: Address = address!("00000000000000000000000000000000000000aa");
+
+    fn known() -> Decoder {
+        Decoder::gather(&load(GOOD).unwrap(), CODE)
+    }
+
+    fn data(signature: &str, arguments: &[u8]) -> Vec<u8> {
+        [function(signature).unwrap().selector().as_slice(), arguments].concat()
+    }
+
+    #[test]
+    fn calls_and_answers_are_shown_in_words() {
+        let known = known();
+        let call = data("balanceOf(address)", &OWNER.abi_encode());
+        assert_eq!(known.call(&call).unwrap(), format!("balanceOf(owner: {OWNER})"));
+        assert_eq!(known.answer(&call, &U256::from(7).abi_encode()).unwrap(), "7");
+        assert_eq!(known.answer(&call, &[1]), None);
+        let latest = data("latest()", &[]);
+        let returned = (I256::MINUS_ONE, vec![7_u8; 64]).abi_encode_params();
+        let shown = known.answer(&latest, &returned).unwrap();
+        assert!(shown.starts_with("price: -1, data: 0x0707") && shown.ends_with("(64 bytes)"), "{shown}");
+        // From the policy; no ABI in the code contains it.
+        let transfer = data("transfer(address,uint256)", &(OWNER, U256::from(5)).abi_encode_params());
+        assert_eq!(known.call(&transfer).unwrap(), format!("transfer(to: {OWNER}, amount: 5)"));
+        assert_eq!(known.call(&[1, 2, 3, 4]), None);
+        assert_eq!(
+            known.with_names(&hex::encode_prefixed(data("Paused(uint256)", &7_u64.abi_encode()))),
+            "Paused(since: 7)"
+        );
+        let text = known.with_names("call 0: no rule allows 0xa9059cbb on 0x01");
+        assert_eq!(text, "call 0: no rule allows transfer(address,uint256) on 0x01");
+    }
+
+    #[test]
+    fn a_token_s_amounts_have_its_unit_and_other_numbers_do_not() {
+        let (known, unit) = (known(), Unit::new(6, "USDC"));
+        let call = data("transfer(address,uint256)", &(OWNER, U256::from(1_500_000)).abi_encode_params());
+        assert_eq!(known.call_in(&call, Some(&unit)).unwrap(), format!("transfer(to: {OWNER}, amount: 1.5 USDC)"));
+        let request = data("balanceOf(address)", &OWNER.abi_encode());
+        assert_eq!(known.answer_in(&request, &U256::from(5).abi_encode(), Some(&unit)).unwrap(), "0.000005 USDC");
+        let topics = [alloy::primitives::keccak256("Transfer(address,address,uint256)"), OWNER.into_word(), B256::ZERO];
+        assert!(known.log_in(&topics, &U256::MAX.abi_encode(), Some(&unit)).unwrap().ends_with("value: unlimited)"));
+        let decimals = data("decimals()", &[]);
+        assert_eq!(known.answer_in(&decimals, &U256::from(6).abi_encode(), Some(&unit)).unwrap(), "6");
+    }
+
+    #[test]
+    fn structs_are_shown_with_all_their_fields_by_name() {
+        let code = r#"parseAbi(["struct Fee { address to; uint24 share; }", "function fill(Fee[] fees, (uint8 a, bool b) flags)"])"#;
+        let known = Decoder::gather(&load(GOOD).unwrap(), code);
+        let call = function("fill((address,uint24)[],(uint8,bool))").unwrap();
+        let fee = DynSolValue::Tuple(vec![OWNER.into(), DynSolValue::Uint(U256::from(7), 24)]);
+        let flags = DynSolValue::Tuple(vec![DynSolValue::Uint(U256::from(1), 8), true.into()]);
+        let data = call.abi_encode_input(&[DynSolValue::Array(vec![fee]), flags]).unwrap();
+        assert_eq!(
+            known.call(&data).unwrap(),
+            format!("fill(fees: [(to: {OWNER}, share: 7)], flags: (a: 1, b: true))")
+        );
+        assert_eq!(known.signature(call.selector().0).unwrap(), "fill((address,uint24)[],(uint8,bool))");
+    }
+
+    #[test]
+    fn standard_token_signatures_are_built_in() {
+        let known = Decoder::gather(&load(GOOD).unwrap(), "import { erc20Abi } from \"viem\";");
+        let transfer = alloy::primitives::keccak256("Transfer(address,address,uint256)");
+        let topics = [transfer, OWNER.into_word(), Address::ZERO.into_word()];
+        let text = known.log(&topics, &U256::from(5).abi_encode()).unwrap();
+        assert_eq!(text, format!("Transfer(from: {OWNER}, to: {}, value: 5)", Address::ZERO));
+        let unique = [topics.as_slice(), &[B256::with_last_byte(9)]].concat();
+        assert!(known.log(&unique, &[]).unwrap().ends_with("value: 9)"), "a transfer of an ERC-721 token");
+        assert_eq!(known.log(&[B256::ZERO], &[]), None);
+    }
+
+    #[test]
+    fn an_abi_that_build_put_into_the_code_is_known() {
+        let item = r#"{"type":"function","name":"harvest","stateMutability":"view","inputs":[],"outputs":[{"name":"won","type":"uint256"}]}"#;
+        let known = Decoder::gather(&load(GOOD).unwrap(), &format!("const abi_json = [{item}];\n"));
+        assert_eq!(known.call(&data("harvest()", &[])).unwrap(), "harvest()");
+        assert_eq!(known.answer(&data("harvest()", &[]), &U256::from(7).abi_encode()).unwrap(), "won: 7");
+    }
+
+    #[test]
+    fn reverts_are_shown_in_words() {
+        let known = known();
+        assert_eq!(known.revert(&Revert::from("too late").abi_encode()), "\"too late\"");
+        let paused = Error::parse("error Paused(uint256 since)").unwrap();
+        let data = [paused.selector().as_slice(), &U256::from(9).abi_encode()].concat();
+        assert_eq!(known.revert(&data), "Paused(since: 9)");
+        assert_eq!(known.revert(&[1, 2]), "0x0102");
+        assert!(known.revert(&[1, 2, 3, 4]).starts_with("0x01020304, an error of the contract"));
+        assert_eq!(known.revert(&[]), "without saying why");
+    }
+
+    proptest! {
+        #[test]
+        fn arbitrary_code_and_data_never_panic(code: String, data: Vec<u8>) {
+            let known = Decoder::gather(&load(GOOD).unwrap(), &code);
+            let topic = [B256::ZERO];
+            let _shown = (known.call(&data), known.answer(&data, &data), known.revert(&data), known.log(&topic, &data));
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! Describes limits as text, and finds those that a run's calls exceed.
+
+use alloy::dyn_abi::DynSolType;
+use alloy::primitives::{Address, B256, I256, U256};
+use ditto_sandbox_api::Call;
+
+use crate::model::amount::Amount;
+use crate::model::decoder::bytes;
+use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimits, encoded};
+use crate::model::units::grouped;
+
+impl SessionLimits {
+    /// One line for each call with a limit, and one for gas; none if everything that the policy allows is possible.
+    #[must_use]
+    pub fn in_words(&self) -> Vec<String> {
+        let limited = self.entries.iter().filter(|entry| !entry.bounds.is_empty() || entry.budget.is_some());
+        let words = |entry: &Entry| {
+            let bounds = entry.bounds.iter().map(|bound| format!("`{}` {}", bound.argument.name, entry.allowed(bound)));
+            let parts: Vec<String> = bounds.chain(entry.budget.as_ref().map(|of| entry.spending(of))).collect();
+            format!("{}: {}", entry.called(), parts.join("; "))
+        };
+        let fees = self.fees.map(|most| format!("gas: in all {} a day, by the operations' gas limits", Amount(most)));
+        limited.map(words).chain(fees).collect()
+    }
+
+    /// Warns if a network gives an operation's validation too little gas for checking all these limits.
+    #[must_use]
+    pub(crate) fn doubt(&self, verification_gas: u64) -> Option<String> {
+        let needed = encoded::validation_gas(&self.encoded);
+        (needed > verification_gas).then(|| {
+            format!(
+                "the module takes up to about {} gas to check the limits, and the network's `verification_gas` is {}: runs may fail. Fewer \
+                 entries, listed values and `per_day` budgets take less; the network's second edition has 200,000 and more, once governance \
+                 announces its first slot (`#: network.edition_2_from = …`)",
+                grouped(needed),
+                grouped(verification_gas)
+            )
+        })
+    }
+
+    /// The reasons for which the module would refuse these calls in one operation. Earlier spending on the same day
+    /// is unknown here, and the policy refuses calls that no entry allows.
+    #[must_use]
+    pub(crate) fn breaches(&self, calls: &[Call]) -> Vec<String> {
+        let mut found = Vec::new();
+        let mut spent = vec![U256::ZERO; self.entries.len()];
+        for (index, call) in calls.iter().enumerate() {
+            let entries = self.entries.iter().zip(&mut spent).filter(|(entry, _)| entry.is_for(call));
+            let entry = entries.min_by_key(|(entry, _)| entry.bounds.iter().filter(|bound| !bound.fits(call)).count());
+            let Some((entry, spent)) = entry else { continue };
+            for Bound { argument, allowed: of } in entry.bounds.iter().filter(|bound| !bound.fits(call)) {
+                match argument.of(call) {
+                    Some(_) if matches!(of, Allowed::Call { .. }) => found.push(format!(
+                        "call {index}: by the session's limits `{}` {}, in the standard encoding, and this one is not",
+                        argument.name,
+                        entry.in_words(&argument.kind, of)
+                    )),
+                    Some(word) => found.push(format!(
+                        "call {index}: `{}` is {}, and by the session's limits it {}",
+                        argument.name,
+                        entry.shown(&argument.kind, word),
+                        entry.in_words(&argument.kind, of)
+                    )),
+                    None => found.push(format!("call {index}: its data ends before `{}`", argument.name)),
+                }
+            }
+            if let Some(budget) = &entry.budget {
+                let amount = match &budget.amount {
+                    Some(argument) => argument.of(call),
+                    None => Some(U256::from_be_bytes(call.value)),
+                };
+                match amount {
+                    Some(amount) => *spent = spent.saturating_add(amount),
+                    None => found.push(format!("call {index}: its data ends before the amount that it spends")),
+                }
+            }
+        }
+        for (entry, spent) in self.entries.iter().zip(spent) {
+            let Some(budget) = entry.budget.as_ref().filter(|budget| spent > budget.per_run) else { continue };
+            let (spent, most) = (entry.amount(budget, spent), entry.amount(budget, budget.per_run));
+            found.push(format!("{}: this run spends {spent}, and the budget of a run is {most}", entry.called()));
+        }
+        found
+    }
+}
+
+impl Entry {
+    fn called(&self) -> String {
+        match &self.name {
+            Some(name) => format!("{name} on {}", self.target),
+            None => format!("a transfer to {}", self.target),
+        }
+    }
+
+    fn is_for(&self, call: &Call) -> bool {
+        let selector = call.data.first_chunk::<4>().copied().unwrap_or_default();
+        Address::from(call.to) == self.target && selector == self.selector.0
+    }
+
+    pub(super) fn allowed(&self, bound: &Bound) -> String {
+        self.in_words(&bound.argument.kind, &bound.allowed)
+    }
+
+    fn in_words(&self, kind: &DynSolType, allowed: &Allowed) -> String {
+        match allowed {
+            Allowed::Range(least, most) if least.is_zero() => format!("is {} at most", self.shown(kind, *most)),
+            Allowed::Range(least, most) if *most == U256::MAX => format!("is {} at least", self.shown(kind, *least)),
+            Allowed::Range(least, most) => {
+                format!("is from {} to {}", self.shown(kind, *least), self.shown(kind, *most))
+            }
+            Allowed::OneOf(words) => {
+                let words: Vec<String> = words.iter().map(|word| self.shown(kind, *word)).collect();
+                format!("is {}", words.join(" or "))
+            }
+            Allowed::Call { signature, .. } => format!("is a call of {signature}"),
+        }
+    }
+
+    fn spending(&self, budget: &Budget) -> String {
+        let of = budget.amount.as_ref().map_or_else(String::new, |argument| format!(" of `{}`", argument.name));
+        let run = self.amount(budget, budget.per_run);
+        match budget.per_day {
+            Some(day) if day == budget.per_run => format!("in all {run}{of} a day"),
+            Some(day) => format!("in all {run}{of} a run and {} a day", self.amount(budget, day)),
+            None => format!("in all {run}{of} a run"),
+        }
+    }
+
+    /// Formats a spent amount, with its unit if known.
+    fn amount(&self, budget: &Budget, amount: U256) -> String {
+        match &budget.amount {
+            None => Amount(amount).to_string(),
+            Some(argument) => self.shown(&argument.kind, amount),
+        }
+    }
+
+    fn shown(&self, kind: &DynSolType, word: U256) -> String {
+        match (kind, &self.unit) {
+            // A word that is too large for an address is shown completely.
+            (DynSolType::Address, _) if word.bit_len() <= 160 => Address::from_word(word.into()).to_string(),
+            (DynSolType::Bool, _) if word <= U256::ONE => (word == U256::ONE).to_string(),
+            (DynSolType::Int(_), _) => I256::from_raw(word).to_string(),
+            (DynSolType::Uint(_), Some(unit)) => unit.in_words(word),
+            (DynSolType::Uint(_), None) => word.to_string(),
+            (DynSolType::FixedBytes(size), _) => bytes(B256::from(word).get(..*size).unwrap_or_default()),
+            _ => bytes(B256::from(word).as_slice()),
+        }
+    }
+}
+
+impl Bound {
+    fn fits(&self, call: &Call) -> bool {
+        match &self.allowed {
+            Allowed::Call { call: inner, .. } => inner
+                .rules()
+                .iter()
+                .all(|rule| word(call, rule.number).is_some_and(|word| (rule.least..=rule.most).contains(&word))),
+            allowed => self.argument.of(call).is_some_and(|word| allowed.fits(word)),
+        }
+    }
+}
+
+impl Argument {
+    fn of(&self, call: &Call) -> Option<U256> {
+        word(call, self.word)
+    }
+}
+
+/// The word with this index after the selector.
+fn word(call: &Call, number: u16) -> Option<U256> {
+    let at = 4 + 32 * usize::from(number);
+    call.data.get(at..at + 32).map(U256::from_be_slice)
+}

@@ -1,0 +1,190 @@
+//! The limits that `publish` gives a session: the author's own, and by default the policy's targets, functions, ether
+//! and fee. The defaults apply per operation, so checking them writes no storage.
+
+use alloy::primitives::U256;
+use alloy::sol_types::SolValue;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, Limits};
+use ditto_protocol::terms::DataPrice;
+
+use crate::model::limits::ETHER;
+use crate::model::limits::encoded::{MAX_BUDGETS, MAX_BYTES, MAX_RULES, WITHOUT, fee_rule, validation_gas};
+use crate::model::manifest::{Manifest, ManifestError};
+
+/// Gas that the fee limit allows besides the calls. A session outlives forks and changes of the network's terms, so
+/// this covers validation under Glamsterdam (464,000), the certificate's share and about 25 kB of call data.
+const OVERHEAD_GAS: u64 = 1_000_000;
+/// Wei that it allows for a rollup's data fee, which does not follow the gas price: 0.0005 ether.
+const DATA_FEE: u64 = 500_000_000_000_000;
+
+/// Whether the chain limits a session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Enforced {
+    Limited(Limits),
+    /// With the reason.
+    Unlimited(&'static str),
+}
+
+impl Enforced {
+    /// Decides a session's limits. `current`: those that it has, or `None` if the module supports none.
+    /// `verification_gas`: the gas that is available for checking them.
+    ///
+    /// The defaults give way where they would stop a workflow. The author's own limits never do, and a session loses its
+    /// limits only on request.
+    pub(crate) fn of(
+        manifest: &Manifest,
+        current: Option<&Limits>,
+        verification_gas: u64,
+    ) -> Result<Self, ManifestError> {
+        let requested = crate::model::limits::of(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
+        let Some(current) = current else {
+            let problem = "this network's validator module is of the first deployment, which cannot enforce limits: remove \
+                           `where`, `budget`, `max_fees_per_day` and `enforce_on_chain`";
+            return match requested {
+                true => Err(ManifestError::new("policy", problem)),
+                false => Ok(Self::Unlimited("This network's validator module cannot enforce any")),
+            };
+        };
+        if manifest.policy.enforce_on_chain == Some(false) {
+            return Ok(Self::Unlimited(match manifest.follow {
+                Some(_) => "A follower gets limits by listing the calls in [[policy.allow]]",
+                None => "`policy.enforce_on_chain` is false",
+            }));
+        }
+        let required = requested || !current.rules.is_empty();
+        match crate::model::limits::of_all(manifest).map(|limits| with_defaults(limits.encoded, manifest)) {
+            Ok(limits) if required || validation_gas(&limits) <= verification_gas => Ok(Self::Limited(limits)),
+            Ok(_) => Ok(Self::Unlimited("The network's `verification_gas` is too low to check this policy")),
+            Err(error) if required => Err(error),
+            Err(_) => Ok(Self::Unlimited("The policy has more entries than the validator module takes")),
+        }
+    }
+
+    /// Also requires the arguments of the manifest's `[[steps]]`.
+    pub(crate) fn with_steps(mut self, manifest: &Manifest, verification_gas: u64) -> Self {
+        if let Self::Limited(limits) = &mut self {
+            crate::model::limits::steps::fix_arguments(limits, manifest, verification_gas);
+        }
+        self
+    }
+
+    /// Warns about a session that the chain does not limit.
+    pub fn warning(&self) -> Option<String> {
+        let Self::Unlimited(advice) = self else { return None };
+        Some(format!(
+            "the session has no limits on the chain. Only operators check the policy: more than two thirds of their power \
+             together could take everything that the account has, until the session ends. {advice}"
+        ))
+    }
+
+    pub fn limits(&self) -> Option<&Limits> {
+        match self {
+            Self::Limited(limits) => Some(limits),
+            Self::Unlimited(_) => None,
+        }
+    }
+}
+
+/// Gas that a new session's limits add to each operation.
+pub(crate) fn gas(manifest: &Manifest, verification_gas: u64) -> u64 {
+    let limits = of_new_session(manifest, verification_gas);
+    if limits.rules.is_empty() { 0 } else { validation_gas(&limits).saturating_sub(WITHOUT) }
+}
+
+/// The limits of a new session; without rules if it gets none.
+pub(crate) fn of_new_session(manifest: &Manifest, verification_gas: u64) -> Limits {
+    let none = Limits { rules: Vec::new(), budgets: Vec::new() };
+    match Enforced::of(manifest, Some(&none), verification_gas).map(|of| of.with_steps(manifest, verification_gas)) {
+        Ok(Enforced::Limited(limits)) => limits,
+        _ => none,
+    }
+}
+
+/// Adds the limits on an operation's fee and ether, as far as the module has room for them.
+fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
+    let mut limits = own.clone();
+    if limits.budgets.len() < MAX_BUDGETS {
+        // At most 8.
+        let number = limits.budgets.len() as u8 + 1;
+        for rule in limits.rules.iter_mut().filter(|rule| rule.budget == 0 && !rule.maxValue.is_zero()) {
+            (rule.budget, rule.amountArgument) = (number, ETHER);
+        }
+        if limits != own {
+            limits.budgets.push(Budget { maxPerOperation: manifest.policy.max_value.0, maxPerDay: U256::ZERO });
+        }
+    }
+    if manifest.policy.max_fees_per_day.is_none() && limits.rules.len() < MAX_RULES {
+        limits.rules.push(fee_rule(fee_limit(manifest), 0));
+    }
+    if limits.abi_encode().len() > MAX_BYTES { own } else { limits }
+}
+
+/// Depends only on the manifest, so that publishing it again changes nothing.
+fn fee_limit(manifest: &Manifest) -> U256 {
+    let paymaster = manifest
+        .paymaster
+        .as_ref()
+        .map_or(U256::ZERO, |paymaster| U256::from(paymaster.verification_gas) + U256::from(paymaster.post_op_gas));
+    let gas = U256::from(manifest.policy.max_call_gas) + U256::from(OVERHEAD_GAS) + paymaster;
+    let data = DataPrice::of(manifest.target_chain).map_or(0, |_| DATA_FEE);
+    gas.saturating_mul(manifest.policy.max_fee_per_gas.0).saturating_add(U256::from(data))
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::{Address, B256};
+    use ditto_chain::StoragePrice;
+
+    use super::*;
+    use crate::chain::block::Block;
+    use crate::chain::cost;
+    use crate::model::limits::onchain::{refused, refused_fee};
+    use crate::model::manifest::tests::{GOOD, load};
+
+    const NONE: Limits = Limits { rules: Vec::new(), budgets: Vec::new() };
+
+    #[test]
+    fn targets_ether_and_fee_are_limited_by_default() {
+        let manifest = load(GOOD).unwrap();
+        let enforced = Enforced::of(&manifest, Some(&NONE), 200_000).unwrap();
+        let limits = enforced.limits().unwrap();
+        let pay = |to, times| {
+            refused(
+                limits,
+                &[],
+                std::iter::repeat_n(
+                    (Address::with_last_byte(to), manifest.policy.allow[0].max_value.0, &[][..]),
+                    times,
+                ),
+            )
+        };
+        assert_eq!(pay(1, 1), None);
+        assert!(pay(9, 1).is_some() && pay(1, 100).is_some());
+
+        let rules = crate::chain::block::Rules { storage: StoragePrice(110_020), ..Default::default() };
+        let block = Block { number: 1, hash: B256::ZERO, timestamp: 0, base_fee_per_gas: Some(1), rules };
+        let caps = (manifest.policy.max_call_gas, manifest.policy.max_fee_per_gas.0.to());
+        let highest = cost::most_of_run(&block, caps, None, None);
+        assert_eq!(refused_fee(limits, &[], highest), None);
+        assert!(refused_fee(limits, &[], highest * U256::from(2)).is_some());
+    }
+
+    #[test]
+    fn only_the_defaults_give_way() {
+        let mut manifest = load(GOOD).unwrap();
+        let is_limited = |manifest: &Manifest, current, gas| {
+            Enforced::of(manifest, current, gas).map(|enforced| enforced.limits().is_some()).ok()
+        };
+        let (none, some) = (NONE, crate::model::limits::of_all(&manifest).unwrap().encoded);
+        assert_eq!(is_limited(&manifest, None, 200_000), Some(false));
+        assert_eq!(is_limited(&manifest, Some(&none), 70_000), Some(false));
+        assert_eq!(is_limited(&manifest, Some(&some), 70_000), Some(true));
+        manifest.policy.enforce_on_chain = Some(true);
+        assert_eq!(is_limited(&manifest, None, 200_000), None);
+        manifest.policy.enforce_on_chain = Some(false);
+        assert_eq!(is_limited(&manifest, Some(&some), 200_000), Some(false));
+        manifest.policy.max_fees_per_day = "1 ether".parse().ok();
+        assert_eq!(is_limited(&manifest, Some(&some), 200_000), None);
+    }
+}

@@ -1,0 +1,600 @@
+//! `workflow.toml`: the settings with which a workflow is published, and its author's access to the chains.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use alloy::json_abi::Function;
+use alloy::primitives::{Address, FixedBytes, keccak256};
+use alloy::sol_types::SolCall;
+use chrono::DateTime;
+use ditto_chain::bindings::registry::WorkflowRegistry::saveStateCall;
+use ditto_chain::{ChainConfig, ContractsConfig};
+use ditto_core::config::{ConfigError, Layers, Loaded};
+use ditto_evaluator::internal::Diagnostic;
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::paymaster::Paymaster;
+use ditto_workflow::feeds::Source;
+use ditto_workflow::registry::triggers::PublishedTrigger;
+use ditto_workflow::state::Store;
+use serde::{Deserialize, Serialize};
+
+use crate::model::amount::Amount;
+use crate::model::document::schema;
+use crate::model::document::signature::{self, Structs};
+use crate::model::grant::{Grant, GrantTable};
+use crate::model::payments::PaymentsTable;
+use crate::system;
+
+/// Variables with this prefix override the file. RPC URLs with passwords belong there.
+const PREFIX: &str = "WORKFLOW_";
+
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Manifest {
+    /// The workflow's name, which is also part of the default session key.
+    pub name: String,
+    /// The TypeScript, relative to the file. Default: `workflow.ts`.
+    #[serde(default)]
+    pub code: Option<PathBuf>,
+    /// Instead of TypeScript: the calls to make whenever the workflow is due, each `{ target, abi, args, value }`
+    /// as in Ditto's workflow documents.
+    #[serde(default)]
+    #[schemars(schema_with = "schema::steps")]
+    pub steps: Vec<serde_json::Value>,
+    /// Instead of TypeScript: a CSV file with the payments to make whenever the workflow is due.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) payments: Option<PaymentsTable>,
+    /// Whether to publish the TypeScript as written, or the compiled code.
+    #[serde(default)]
+    pub publish: Form,
+    /// The smart account that the workflow acts for. Needed to publish.
+    #[serde(default)]
+    #[schemars(with = "Option<String>")]
+    pub account: Option<Address>,
+    /// Identifies the account's session. Default: derived from account and name.
+    #[serde(default)]
+    #[schemars(with = "Option<String>")]
+    pub session_key: Option<Address>,
+    /// The chain on which its calls are made.
+    pub target_chain: u64,
+    /// First time at which it may run: Unix seconds or `2026-01-31T12:00:00Z`. Default: immediately.
+    #[serde(default)]
+    pub valid_after: Option<Instant>,
+    /// Last time at which it may run. Default: unlimited.
+    #[serde(default)]
+    pub valid_until: Option<Instant>,
+    /// The triggers, which must all hold.
+    #[serde(default)]
+    pub triggers: Vec<TriggerTable>,
+    /// Maximum number of executions. Default: unlimited.
+    #[serde(default)]
+    pub count: Option<u64>,
+    /// Minimum seconds between two executions.
+    #[serde(default)]
+    pub interval: Option<u64>,
+    /// Whether several of its operations may be in flight at once, and every missed time is made up for. Default:
+    /// one after the other.
+    #[serde(default)]
+    pub overlap: bool,
+    /// Whether one of the event triggers is enough. Default: all triggers must be due.
+    #[serde(default)]
+    pub any_event: bool,
+    /// Its events and conditions count only in finalized blocks that are at least this many seconds old.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
+    pub finality_seconds: Option<std::num::NonZero<u16>>,
+    /// Its events and conditions count only in blocks that are at least this many seconds old, finalized or not.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "finality")]
+    pub confirmation_seconds: Option<std::num::NonZero<u16>>,
+    /// Whether runs can save a value that later runs read as `ctx.state`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub state: bool,
+    /// For how many hours a missed run is still made. Default: 24.
+    #[serde(default)]
+    pub late_hours: Option<u64>,
+    /// Whether an item or event whose calls fail is skipped, or makes the run wait. Default: `wait`.
+    #[serde(default, skip_serializing_if = "OnFailure::is_default")]
+    pub(crate) on_failure: OnFailure,
+    /// Successes in an earlier deployment of the contracts, which count for `count` and `interval`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub earlier: Option<EarlierTable>,
+    /// The value of `ctx.args`.
+    #[serde(default)]
+    pub args: serde_json::Map<String, serde_json::Value>,
+    /// Its sources of signed values from outside the chain, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub feeds: BTreeMap<String, Source>,
+    /// The workflow's permissions. Needed to publish; `run` reports the required rules.
+    #[serde(default)]
+    pub policy: PolicyTable,
+    /// The curator whose code and policy it follows, instead of code of its own.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub follow: Option<FollowTable>,
+    /// The contract that pays for the operations' gas. Default: the account pays.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paymaster: Option<Paymaster>,
+    /// A wallet's permission (ERC-7715), from which each run takes its funds. Default: the account has them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub grant: Option<GrantTable>,
+    /// The network's slots, which determine `ctx.slot` and the meaning of `--slot`.
+    #[serde(default)]
+    pub network: Option<SlotSchedule>,
+    /// The first block that can hold a publication, on the target chain.
+    #[serde(default)]
+    pub registry_first_block: u64,
+    /// The endpoints of the chains that it reads or acts on, by chain id. They are not published.
+    #[serde(default)]
+    pub chains: BTreeMap<u64, ChainConfig>,
+}
+
+/// Whether an item or event whose calls fail is skipped, or makes the run wait.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum OnFailure {
+    /// The run waits until the calls succeed.
+    #[default]
+    Wait,
+    /// The run continues without it.
+    Skip,
+}
+
+impl OnFailure {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// The `earlier` table: successes that the registry does not know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EarlierTable {
+    /// Number of successes.
+    pub count: u64,
+    /// Time of the last one.
+    pub last: Instant,
+}
+
+/// The `[follow]` table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct FollowTable {
+    /// The address that announces versions.
+    #[schemars(with = "String")]
+    pub curator: Address,
+    /// The name under which the versions are announced.
+    pub name: String,
+    /// Seconds between an announcement and the time from which the account runs the new version. The owner can leave
+    /// until then.
+    pub notice: u64,
+    /// The version that the account runs at once, without waiting. Default: the newest one when the account begins to
+    /// follow, and afterwards the one that it runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u64>,
+}
+
+/// The form in which code is published.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum Form {
+    /// The TypeScript: everybody can read what runs, and errors show the author's lines.
+    #[default]
+    Source,
+    /// The compiled JavaScript, without types and comments: smaller, and so cheaper to publish.
+    Compiled,
+}
+
+/// A `[[triggers]]` table: exactly one kind.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(default, deny_unknown_fields)]
+pub struct TriggerTable {
+    /// Cron schedule with five fields.
+    pub cron: Option<String>,
+    /// Only with `cron`: an IANA name such as `Europe/Berlin`, optionally with `=` and newer rules as a POSIX `TZ` string.
+    /// Default: UTC.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+    /// Slots between two runs.
+    pub every: Option<u64>,
+    /// Only with `every`: runs in the slots whose number has this remainder.
+    pub phase: Option<u64>,
+    /// The name of a feed that must have a new value.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub feed: Option<String>,
+    /// A log of a contract: `signature`, `contractAddress`, `chainId`, `filter`.
+    #[schemars(schema_with = "schema::event")]
+    pub event: Option<serde_json::Value>,
+    /// A condition on the result of a view function: `target`, `abi`, `args`, `chainId`, `result`,
+    /// `onchainCondition`.
+    #[schemars(schema_with = "schema::condition")]
+    pub onchain: Option<serde_json::Value>,
+    /// Only with `onchain`: after a success, the condition must become false before it fires again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub once_per_crossing: Option<bool>,
+    /// The value that the result must reach before it fires again. Implies `once_per_crossing`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rearm_at: Option<serde_json::Value>,
+    /// The triggers from the registry, which replace the ones above. Only manifests that are created from a published
+    /// workflow have them.
+    #[serde(skip)]
+    pub published: Option<PublishedTrigger>,
+}
+
+/// The `[policy]` table.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PolicyTable {
+    /// Maximum wei that one run may send in all.
+    #[serde(default)]
+    pub max_value: Amount,
+    /// Maximum gas of one operation's calls.
+    #[serde(default = "PolicyTable::default_call_gas")]
+    pub max_call_gas: u64,
+    /// Highest price of a unit of gas, such as `100 gwei`. Needed to publish.
+    #[serde(default)]
+    pub max_fee_per_gas: Amount,
+    /// Maximum ether that operations may offer for gas in a day (UTC). The chain itself enforces it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_fees_per_day: Option<Amount>,
+    /// Whether the chain enforces the policy, besides the operators. Default: wherever it can.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enforce_on_chain: Option<bool>,
+    /// The calls that are allowed.
+    #[serde(default)]
+    pub allow: Vec<AllowTable>,
+}
+
+/// A `[[policy.allow]]` table.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AllowTable {
+    /// The contract that may be called.
+    #[schemars(with = "String")]
+    pub target: Address,
+    /// The function: `transfer(address to, uint256 amount)`, its item of a JSON ABI, or a selector in hexadecimal.
+    /// Without it, only plain transfers are allowed.
+    #[serde(default, deserialize_with = "signature")]
+    #[schemars(extend("type" = ["string", "object", "array"]))]
+    pub call: Option<String>,
+    /// Maximum wei that one call may send.
+    #[serde(default)]
+    pub max_value: Amount,
+    /// Limits on its arguments, by name or index: a value, a list of values, or `{ min = …, max = … }`. The chain enforces
+    /// them.
+    #[serde(default, rename = "where", skip_serializing_if = "serde_json::Map::is_empty")]
+    pub bounds: serde_json::Map<String, serde_json::Value>,
+    /// Maximum amount that all such calls may spend. The chain enforces it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub budget: Option<BudgetTable>,
+}
+
+/// The `budget` of an allowed call, in the smallest unit of its token.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BudgetTable {
+    /// The argument with the amount, by name or index. A plain transfer needs none, because it spends the ether
+    /// that it sends.
+    #[serde(default, deserialize_with = "argument", skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("type" = ["string", "integer"]))]
+    pub amount: Option<String>,
+    /// Maximum amount that one run may spend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_run: Option<Amount>,
+    /// Maximum amount that the runs of one day (UTC) may spend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_day: Option<Amount>,
+}
+
+/// The name of an argument, or its index as a number.
+fn argument<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    use serde::de::Error;
+    match serde_json::Value::deserialize(deserializer)? {
+        serde_json::Value::Null => Ok(None),
+        serde_json::Value::String(name) => Ok(Some(name)),
+        serde_json::Value::Number(index) if index.is_u64() => Ok(Some(index.to_string())),
+        other => Err(D::Error::custom(format!("{other} names no argument: write its name, or its index from 0"))),
+    }
+}
+
+/// A signature as text, or a JSON ABI item as a table, which is stored as JSON.
+fn signature<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    use serde::de::Error;
+    Ok(match serde_json::Value::deserialize(deserializer)? {
+        serde_json::Value::Null => None,
+        serde_json::Value::String(text) => Some(text),
+        item @ (serde_json::Value::Object(_) | serde_json::Value::Array(_)) => Some(item.to_string()),
+        other => {
+            return Err(D::Error::custom(format!(
+                "{other} is not a function: write for example \"transfer(address to, uint256 amount)\""
+            )));
+        }
+    })
+}
+
+/// A point in time, in Unix seconds; written as a number or as RFC 3339.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, schemars::JsonSchema)]
+#[serde(transparent)]
+#[schemars(!transparent, with = "String", inline, extend("type" = ["string", "integer"]))]
+pub struct Instant(pub u64);
+
+impl<'de> Deserialize<'de> for Instant {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        use serde::de::Error;
+        #[derive(Deserialize)]
+        #[serde(untagged, expecting = "Unix seconds, or a time such as 2026-01-31T12:00:00Z")]
+        enum Written {
+            Seconds(u64),
+            Text(String),
+        }
+        let text = match Written::deserialize(deserializer)? {
+            Written::Seconds(seconds) => return Ok(Self(seconds)),
+            Written::Text(text) => text,
+        };
+        let wrong = || D::Error::custom(format!("{text:?} is not a time such as 2026-01-31T12:00:00Z"));
+        let parsed = DateTime::parse_from_rfc3339(&text).map_err(|_| wrong())?;
+        u64::try_from(parsed.timestamp()).map(Self).map_err(|_| wrong())
+    }
+}
+
+impl PolicyTable {
+    fn default_call_gas() -> u64 {
+        500_000
+    }
+}
+
+impl Default for PolicyTable {
+    fn default() -> Self {
+        let (max_value, max_fee_per_gas) = (Amount::default(), Amount::default());
+        let max_call_gas = Self::default_call_gas();
+        Self {
+            max_value,
+            max_call_gas,
+            max_fee_per_gas,
+            max_fees_per_day: None,
+            enforce_on_chain: None,
+            allow: Vec::new(),
+        }
+    }
+}
+
+impl TriggerTable {
+    /// Whether it fires once for each crossing.
+    pub(crate) fn is_crossing(&self) -> bool {
+        self.once_per_crossing == Some(true) || self.rearm_at.is_some()
+    }
+}
+
+impl Manifest {
+    /// Where its state is stored, if it has any and the contracts are known.
+    pub(crate) fn store(&self) -> Option<Store> {
+        let (registry, session_key) = (self.contracts()?.registry, self.session_key(self.account.unwrap_or_default()));
+        self.state.then_some(Store { registry, session_key })
+    }
+
+    /// The allowed calls: the author's, and the one that saves this workflow's state. A follower without calls of its
+    /// own leaves that one to its curator, too.
+    #[doc(hidden)]
+    pub fn allowed(&self) -> Vec<AllowTable> {
+        let mut allowed = self.policy.allow.clone();
+        if let Some(store) = self.store().filter(|_| self.follow.is_none() || !allowed.is_empty()) {
+            // A policy that was read from the chain has it already, by its selector.
+            let selector = Some(alloy::hex::encode_prefixed(saveStateCall::SELECTOR));
+            allowed.retain(|allow| allow.target != store.registry || allow.call != selector);
+            allowed.push(AllowTable {
+                target: store.registry,
+                call: Some("saveState(address sessionKey, bytes state)".into()),
+                max_value: Amount::default(),
+                bounds: [("sessionKey".to_owned(), store.session_key.to_string().into())].into_iter().collect(),
+                budget: None,
+            });
+        }
+        allowed
+    }
+
+    /// Its wallet's permission, if it has a valid one.
+    #[doc(hidden)]
+    pub fn granted(&self) -> Option<Grant> {
+        Grant::read(&self.grant.as_ref()?.context).ok()
+    }
+
+    /// Path of the TypeScript, relative to the file.
+    #[must_use]
+    pub fn code(&self) -> &Path {
+        self.code.as_deref().unwrap_or(Path::new("workflow.ts"))
+    }
+
+    /// Reads the file at `path`, overridden by variables `WORKFLOW_…`, overridden by `overrides` (dotted key and
+    /// value).
+    ///
+    /// # Errors
+    /// Names the key, its source and the fix.
+    pub fn load(path: &Path, overrides: &[(String, String)]) -> Result<Loaded<Self>, ConfigError> {
+        Self::layers(path, overrides)?.load()
+    }
+
+    #[doc(hidden)]
+    pub fn layers(path: &Path, overrides: &[(String, String)]) -> Result<Layers, ConfigError> {
+        let mut layers = system::layers(path)?;
+        layers.overrides(overrides)?;
+        layers.environment(PREFIX, system::variables())?;
+        Ok(layers)
+    }
+
+    /// Ditto's contracts on the target chain, if they are set.
+    #[must_use]
+    pub fn contracts(&self) -> Option<ContractsConfig> {
+        self.chains.get(&self.target_chain).and_then(|chain| chain.contracts)
+    }
+
+    /// The chains that a run may read. The target chain is always included.
+    #[must_use]
+    pub fn chain_ids(&self) -> BTreeSet<u64> {
+        self.chains.keys().copied().chain([self.target_chain]).collect()
+    }
+
+    /// The session's identifier: the configured one, or one derived from the account and the workflow's name, so
+    /// that publishing again finds the same session. No private key exists for it, and nothing is signed with it.
+    #[must_use]
+    pub fn session_key(&self, account: Address) -> Address {
+        self.session_key.unwrap_or_else(|| session_of(account, &self.name))
+    }
+
+    /// The arguments as JSON, for publishing.
+    #[must_use]
+    pub fn args_json(&self) -> String {
+        serde_json::Value::Object(self.args.clone()).to_string()
+    }
+}
+
+/// The identifier of an account's session for the workflow with this name, unless its manifest sets another one.
+#[must_use]
+pub fn session_of(account: Address, name: &str) -> Address {
+    let named = [b"ditto workflow session".as_slice(), account.as_slice(), name.as_bytes()].concat();
+    Address::from_slice(&keccak256(named)[12..])
+}
+
+impl Manifest {
+    /// The key that makes its triggers wait for older blocks, if it has one.
+    pub(crate) fn waiting_key(&self) -> Option<&'static str> {
+        self.finality_seconds.map(|_| "finality_seconds").or(self.confirmation_seconds.map(|_| "confirmation_seconds"))
+    }
+}
+
+fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u16>>, D::Error> {
+    Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 65535 seconds, or leave it out"))
+}
+
+/// `KEY=VALUE`.
+pub fn pair(text: &str) -> Result<(String, String), String> {
+    let (key, value) = text.split_once('=').ok_or("write KEY=VALUE")?;
+    Ok((key.to_owned(), value.to_owned()))
+}
+
+/// An error in a manifest with the right structure.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("`{key}`: {problem}")]
+pub struct ManifestError {
+    pub key: String,
+    /// The problem and its fix.
+    pub problem: String,
+}
+
+/// An error about a key's value, whose remedy depends on the view.
+#[derive(Debug, thiserror::Error)]
+#[error("`{key}`: {problem}")]
+pub(crate) struct KeyError {
+    pub key: &'static str,
+    pub problem: Diagnostic,
+}
+
+impl ManifestError {
+    pub(crate) fn new(key: impl Into<String>, problem: impl Into<String>) -> Self {
+        Self { key: key.into(), problem: problem.into() }
+    }
+}
+
+/// The selector of an allowed call; zero for a plain transfer.
+pub fn selector(allow: &AllowTable) -> Result<FixedBytes<4>, String> {
+    allow.call.as_deref().map_or(Ok(FixedBytes::ZERO), selector_of)
+}
+
+/// The selector of a function that is written as a signature, or as a selector in hexadecimal.
+pub(crate) fn selector_of(call: &str) -> Result<FixedBytes<4>, String> {
+    if let Some(digits) = call.strip_prefix("0x") {
+        let mut selector = [0; 4];
+        alloy::hex::decode_to_slice(digits, &mut selector)
+            .map_err(|_| format!("{call:?} is not a selector: write 0x and eight hexadecimal digits"))?;
+        return Ok(selector.into());
+    }
+    signature::function(call, &Structs::default()).map(|function| function.selector()).map_err(|cause| {
+        let shown: String = call.chars().take(160).collect();
+        format!("{shown:?} is not a function ({cause}): write for example \"transfer(address to, uint256 amount)\"")
+    })
+}
+
+/// Parses a function signature; `None` if it is not one.
+#[must_use]
+pub fn function(signature: &str) -> Option<Function> {
+    signature::function(signature, &Structs::default()).ok()
+}
+
+#[cfg(test)]
+pub(crate) mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+
+    pub(crate) const GOOD: &str = r#"
+        name = "top-up"
+        target_chain = 31337
+        account = "0x00000000000000000000000000000000000000aa"
+        valid_until = 2030-01-31T12:00:00Z
+        [[triggers]]
+        cron = "0 * * * *"
+        [args]
+        amount = "5"
+        [policy]
+        max_value = "0.1 ether"
+        max_fee_per_gas = "100 gwei"
+        [[policy.allow]]
+        target = "0x0000000000000000000000000000000000000001"
+        max_value = "0.1 ether"
+        [[policy.allow]]
+        target = "0x0000000000000000000000000000000000000002"
+        call = "transfer(address to, uint256 amount)"
+        [network]
+        genesis_seconds = 1700000000
+        slot_seconds = 2
+        [chains.31337]
+        rpc = ["http://127.0.0.1:1"]
+    "#;
+
+    pub(crate) fn load(text: &str) -> Result<Manifest, String> {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), text).unwrap();
+        Manifest::load(file.path(), &[]).map(|loaded| loaded.value).map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_manifest_is_read() {
+        let manifest = load(GOOD).unwrap();
+        assert_eq!(manifest.code(), Path::new("workflow.ts"));
+        assert_eq!(manifest.valid_until, Some(Instant(1_896_091_200)));
+        assert_eq!(manifest.args_json(), r#"{"amount":"5"}"#);
+        let account = manifest.account.unwrap();
+        let mut renamed = manifest.clone();
+        renamed.name = "other".into();
+        assert_eq!(manifest.session_key(account), manifest.session_key(account));
+        assert_ne!(
+            manifest.session_key(account),
+            renamed.session_key(account),
+            "each workflow has its own session key"
+        );
+        assert_ne!(manifest.session_key(account), manifest.session_key(Address::ZERO));
+    }
+
+    #[test]
+    fn failures_wait_unless_the_author_chooses_skipping() {
+        let written = |top: &str| serde_json::to_value(load(&format!("{top}\n{GOOD}")).unwrap()).unwrap();
+        assert_eq!(load(GOOD).unwrap().on_failure, OnFailure::Wait);
+        assert_eq!(written("on_failure = 'wait'").get("on_failure"), None);
+        assert_eq!(written("on_failure = 'skip'")["on_failure"], "skip");
+        assert!(load(&format!("on_failure = 'ignore'\n{GOOD}")).unwrap_err().contains("on_failure"));
+    }
+
+    #[test]
+    fn errors_name_their_key() {
+        for (from, to, named) in [
+            ("name =", "nmae =", "did you mean `name`"),
+            ("cron =", "corn =", "cron"),
+            ("\"0.1 ether\"\n        max_fee", "\"a lot\"\n        max_fee", "policy.max_value"),
+            ("2030-01-31T12:00:00Z", "\"tomorrow\"", "valid_until"),
+            ("target_chain = 31337", "", "target_chain"),
+            ("0x0000000000000000000000000000000000000002", "0x02", "target"),
+            ("max_fee_per_gas", "max_fee_per_gsa", "max_fee_per_gas"),
+        ] {
+            let changed = GOOD.replace(from, to);
+            assert_ne!(changed, GOOD, "{from}");
+            let error = load(&changed).unwrap_err();
+            assert!(error.contains(named), "{to}: {error}");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! Workflows as files and as published bytes: manifest, project, policy, limits and documents. Nothing here uses a network.
+
+pub mod amount;
+pub mod bundle;
+pub(crate) mod calendar;
+pub(crate) mod crossing;
+pub mod decoder;
+pub mod describe;
+pub mod document;
+pub mod due;
+pub mod due_dates;
+pub mod erc20;
+pub(crate) mod excerpt;
+pub(crate) mod foreign_packages;
+pub(crate) mod funding;
+pub mod grant;
+pub mod limits;
+pub mod manifest;
+pub mod outcome;
+pub mod payments;
+pub mod project;
+pub mod publication;
+pub mod restored;
+pub(crate) mod same_json;
+pub(crate) mod schedule;
+pub mod sentence;
+pub mod session;
+pub mod state;
+pub mod tokens;
+pub mod units;

@@ -1,0 +1,54 @@
+//! The result of a published workflow's dry run.
+
+use serde::Serialize;
+
+use ditto_evaluator::internal::Diagnostic;
+
+use crate::model::units::counted;
+
+/// A released report as JSON, with the diagnostics behind its strings.
+#[derive(Serialize)]
+pub struct WithDiagnostics<'a, R> {
+    #[serde(flatten)]
+    pub report: &'a R,
+    pub diagnostics: &'a [Diagnostic],
+}
+
+/// The result of a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Attempt {
+    /// The block of the target chain at which it read.
+    pub block: u64,
+    /// How the run ended, such as `calls` or `nothing_to_do`.
+    pub outcome: &'static str,
+    /// The calls that it returned, as text.
+    pub calls: Vec<String>,
+    /// Whether operators would accept it.
+    pub works: bool,
+    /// The reason, if they would not.
+    pub problems: Vec<String>,
+    /// Whether the next due run would have the same result. It would not if an event or condition makes the workflow
+    /// due and is absent now.
+    pub tells: bool,
+    /// Probable mistakes, as `workflow run` reports them.
+    pub warnings: Vec<String>,
+    /// How operators watch it while it is idle, and what it waits for.
+    pub watching: Vec<String>,
+    /// Whether a condition's call reverts or returns no value.
+    pub has_broken_condition: bool,
+}
+
+impl Attempt {
+    /// A one-line summary without the problems.
+    #[must_use]
+    pub fn in_words(&self) -> String {
+        let came_to = match self.outcome {
+            "calls" if self.works => format!("makes {}, which works", counted(self.calls.len(), "call")),
+            "calls" => format!("returns {}, which operators would refuse", counted(self.calls.len(), "call")),
+            "nothing_to_do" => "has nothing to do".to_owned(),
+            _ => "fails".to_owned(),
+        };
+        let when = if self.tells { "" } else { ", though it is not due" };
+        format!("at block {}{when}, it {came_to}", self.block)
+    }
+}

@@ -1,0 +1,163 @@
+//! Why a list of payments is refused.
+
+use std::fmt;
+use std::path::PathBuf;
+
+use alloy::primitives::Address;
+
+use crate::model::units::{bytes, grouped};
+
+/// The most items that a run may return.
+pub(super) const MAX_ROWS: usize = 10_000;
+/// Enough for that many rows with names and notes, and little enough in case the path is wrong.
+pub(super) const MAX_BYTES: u64 = 4 << 20;
+
+/// Characters of a cell that a message shows: enough for an address with a prefix.
+const SHOWN: usize = 60;
+/// Cells that a message shows, so that it fits a screen.
+const SHOWN_CELLS: usize = 20;
+
+/// A mistake in a file.
+#[derive(Debug, thiserror::Error)]
+#[error("{}{}: {}", file.display(), mistake.line.map(|line| format!(", line {line}")).unwrap_or_default(), mistake.cause)]
+pub struct ListError {
+    pub(super) file: PathBuf,
+    pub(super) mistake: Mistake,
+}
+
+#[derive(Debug)]
+pub(super) struct Mistake {
+    /// From 1; `None` for the file as a whole.
+    pub line: Option<u64>,
+    pub cause: Cause,
+}
+
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Cause {
+    #[error("cannot read it: {0}")]
+    Unreadable(std::io::Error),
+    #[error("it is not a file")]
+    NotAFile,
+    #[error("it is larger than {}, which is too much for a list of payments", bytes(MAX_BYTES))]
+    TooLarge,
+    #[error("it has more than {} rows: split it between several workflows", grouped(MAX_ROWS as u64))]
+    TooManyRows,
+    #[error("it is a spreadsheet's own file, such as .xlsx: save it as CSV")]
+    Spreadsheet,
+    #[error("it is not text: save it as CSV")]
+    NotText,
+    #[error("a quotation mark is not closed, so later rows are part of this one")]
+    OpenQuote,
+    #[error("it has no payments: each row needs an address and an amount above 0")]
+    Empty,
+    #[error("no column is named for the {0}: call one \"{0}\". The columns are {1}")]
+    MissingColumn(Column, Cells),
+    #[error("the {0} could be in several columns, {1}: keep that name for one, and rename or remove the others")]
+    AmbiguousColumn(Column, Cells),
+    #[error(
+        "there is no header, and not exactly one column could be the {0}: add a first line that names the columns, such \
+         as name,address,amount. Columns are separated by commas, semicolons or tabs"
+    )]
+    NoHeader(Column),
+    #[error("it has more cells than the header: put quotation marks around a cell that contains the separator")]
+    ExtraCells,
+    #[error(
+        "{0} may be one amount that its comma has split: put it in quotation marks, or add decimals to the first part"
+    )]
+    SplitAmount(Cell),
+    #[error("the row {0} has no address: add it, or remove the row if it is a total or a note")]
+    NoAddress(Cells),
+    #[error(
+        "{0} is not an address, which is 0x and 40 hexadecimal digits: correct it, or remove the row if it is a total"
+    )]
+    NotAnAddress(Cell),
+    #[error("{0} is mistyped: its capitals are a checksum (EIP-55), and do not match its digits. Copy it again")]
+    Checksum(Cell),
+    #[error("the recipient is the zero address, where tokens are lost")]
+    ZeroAddress,
+    #[error("the recipient is the token's own address, where tokens are lost")]
+    TokenAddress,
+    #[error("{address} is in line {first} too: add the amounts up in one row")]
+    Duplicate { address: Address, first: u64 },
+    #[error("the amount is missing: write 0 to pay nothing")]
+    NoAmount,
+    #[error("{0} is not an amount: write it like 4200.50")]
+    NotAnAmount(Cell),
+    #[error("the amount {0} is negative")]
+    Negative(Cell),
+    #[error("the amount {0} has an exponent, so the spreadsheet may have dropped digits: format the column as numbers")]
+    Exponent(Cell),
+    #[error(
+        "{0} could mean {1} or {2}, and no other amount shows which: write it without a thousands separator, and with \
+         two or four decimals"
+    )]
+    AmbiguousAmount(Cell, String, String),
+    #[error("{0} and the amount in line {1} use points and commas differently: write all amounts in one way")]
+    MixedMarks(Cell, u64),
+    #[error("its currency {0} differs from that in line {1}, but a list pays one token")]
+    MixedCurrencies(Cell, u64),
+    #[error("the amount {0} has more decimals than the token, which has {1}: round it")]
+    TooManyDecimals(Cell, u8),
+    #[error("the amount {0} is too large")]
+    AmountTooLarge(Cell),
+}
+
+impl Cause {
+    pub(super) fn at(self, line: u64) -> Mistake {
+        Mistake { line: Some(line), cause: self }
+    }
+}
+
+impl From<Cause> for Mistake {
+    fn from(cause: Cause) -> Self {
+        Self { line: None, cause }
+    }
+}
+
+/// The columns that a list needs.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Column {
+    Address,
+    Amount,
+}
+
+impl fmt::Display for Column {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Address => "address",
+            Self::Amount => "amount",
+        })
+    }
+}
+
+/// Text from the file, which is shown short and without control characters.
+#[derive(Debug)]
+pub(super) struct Cell(String);
+
+impl From<&str> for Cell {
+    fn from(text: &str) -> Self {
+        Self(text.chars().take(SHOWN).collect())
+    }
+}
+
+impl fmt::Display for Cell {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:?}", self.0)
+    }
+}
+
+/// The cells that are not empty.
+#[derive(Debug)]
+pub(super) struct Cells(Vec<Cell>);
+
+impl<'a> FromIterator<&'a str> for Cells {
+    fn from_iter<I: IntoIterator<Item = &'a str>>(cells: I) -> Self {
+        Self(cells.into_iter().filter(|cell| !cell.is_empty()).take(SHOWN_CELLS).map(Cell::from).collect())
+    }
+}
+
+impl fmt::Display for Cells {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Vec::from_iter(self.0.iter().map(Cell::to_string)).join(", "))
+    }
+}

@@ -1,0 +1,52 @@
+//! `[payments]`: a workflow without a script, which pays the recipients in a CSV file.
+
+mod amounts;
+mod columns;
+mod error;
+pub mod expansion;
+pub mod list;
+mod records;
+pub mod script;
+#[cfg(test)]
+mod tests;
+
+use std::path::PathBuf;
+
+use alloy::primitives::{Address, U256};
+use serde::{Deserialize, Serialize};
+
+/// The `[payments]` table.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct PaymentsTable {
+    /// The CSV file with addresses and amounts in whole tokens, relative to the manifest. Other columns are not published.
+    pub file: PathBuf,
+    /// The ERC-20 token that is paid. Required: the chain cannot limit a list of payments in ether.
+    #[serde(default)]
+    #[schemars(with = "Option<String>")]
+    pub token: Option<Address>,
+    /// The token's decimals. Required.
+    #[serde(default)]
+    pub decimals: Option<u8>,
+    /// Known once the file has been read.
+    #[serde(skip)]
+    pub summary: Option<Summary>,
+}
+
+/// What a run pays.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Summary {
+    pub token: Address,
+    pub decimals: u8,
+    pub recipients: usize,
+    /// In the token's smallest unit.
+    pub total: U256,
+}
+
+impl std::fmt::Display for Summary {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let recipients = crate::model::units::counted(self.recipients, "recipient");
+        let total = crate::model::tokens::decimal(self.total, self.decimals);
+        write!(f, "each run pays {recipients} a total of {total} of token {}", self.token)
+    }
+}

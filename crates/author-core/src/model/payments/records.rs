@@ -1,0 +1,154 @@
+//! Splits a CSV file into rows and cells, whatever its encoding, line ends and separator.
+
+use std::path::Path;
+
+use crate::model::payments::amounts::is_number;
+use crate::model::payments::error::{Cause, MAX_BYTES, MAX_ROWS, Mistake};
+use crate::system;
+
+/// Rows that may precede the payments: titles, and the header.
+const MAX_LEADING_ROWS: usize = 20;
+const SEPARATORS: [u8; 3] = *b",;\t";
+/// How the files of spreadsheets begin: ZIP (.xlsx, .ods, .numbers), and Excel's older .xls.
+const SPREADSHEETS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
+/// Invisible characters that come with pasted text, and the end-of-file mark of DOS.
+const INVISIBLE: [char; 6] = ['\u{200b}', '\u{200e}', '\u{200f}', '\u{2060}', '\u{feff}', '\u{1a}'];
+
+/// A row that is not empty.
+pub(super) struct Record {
+    /// The line in which it begins, from 1.
+    pub line: u64,
+    /// Without the spaces around them.
+    pub cells: Vec<String>,
+}
+
+impl Record {
+    /// A short row's missing cells are empty.
+    pub(super) fn cell(&self, column: usize) -> &str {
+        self.cells.get(column).map_or("", String::as_str)
+    }
+
+    pub(super) fn filled(&self) -> impl Iterator<Item = &str> {
+        self.cells.iter().map(String::as_str).filter(|cell| !cell.is_empty())
+    }
+
+    pub(super) fn has_address(&self) -> bool {
+        self.filled().any(resembles_address)
+    }
+}
+
+pub(super) struct Sheet {
+    pub separator: u8,
+    pub records: Vec<Record>,
+}
+
+/// Whether a cell is meant as an address, even if a digit is wrong or missing.
+pub(super) fn resembles_address(cell: &str) -> bool {
+    let digits = cell.strip_prefix("0x").or_else(|| cell.strip_prefix("0X"));
+    digits.is_some_and(|digits| (30..=50).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_alphanumeric()))
+}
+
+pub(super) fn read(path: &Path) -> Result<Vec<u8>, Cause> {
+    match system::entry(path).map_err(Cause::Unreadable)?.bytes {
+        None => Err(Cause::NotAFile),
+        Some(bytes) if bytes > MAX_BYTES => Err(Cause::TooLarge),
+        Some(_) => system::read(path).map_err(Cause::Unreadable),
+    }
+}
+
+pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {
+    if SPREADSHEETS.iter().any(|start| bytes.starts_with(start)) {
+        return Err(Cause::Spreadsheet.into());
+    }
+    if bytes.len() as u64 > MAX_BYTES {
+        return Err(Cause::TooLarge.into());
+    }
+    let text = decode(bytes)?.replace("\r\n", "\n").replace('\r', "\n");
+    let (separator, text) = match declared_separator(&text) {
+        Some(declared) => declared,
+        None => (likely_separator(&text), text.as_str()),
+    };
+    // People type a space after the separator, but a quotation mark counts only at the start of a cell.
+    let mark = char::from(separator);
+    let text = text.replace(&format!("{mark} \""), &format!("{mark}\""));
+    let records: Vec<Record> = records(&text, separator).take(MAX_LEADING_ROWS + MAX_ROWS + 1).collect();
+    if records.len() > MAX_LEADING_ROWS + MAX_ROWS {
+        return Err(Cause::TooManyRows.into());
+    }
+    match records.iter().find(|record| record.filled().any(hides_rows)) {
+        Some(record) => Err(Cause::OpenQuote.at(record.line)),
+        None => Ok(Sheet { separator, records }),
+    }
+}
+
+fn decode(bytes: &[u8]) -> Result<String, Cause> {
+    let text = match bytes {
+        [0xff, 0xfe, ..] | [0xfe, 0xff, ..] => ditto_core::text::of(bytes),
+        // UTF-16 without its byte order mark.
+        [1..=255, 0, ..] => ditto_core::text::of(&[&[0xff, 0xfe], bytes].concat()),
+        [0, 1..=255, ..] => ditto_core::text::of(&[&[0xfe, 0xff], bytes].concat()),
+        _ => ditto_core::text::of(bytes).or_else(|_| {
+            let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
+            Ok(bytes.iter().copied().map(windows_1252).collect())
+        }),
+    };
+    text.ok().filter(|text| !text.contains('\0')).ok_or(Cause::NotText)
+}
+
+/// It differs from Latin-1 in more characters, but only these occur in amounts.
+fn windows_1252(byte: u8) -> char {
+    match byte {
+        0x80 => '€',
+        0x92 => '’',
+        0x96 => '–',
+        _ => char::from(byte),
+    }
+}
+
+/// Reads Excel's first line `sep=;`. The rest keeps that line's end, so that lines keep their numbers.
+fn declared_separator(text: &str) -> Option<(u8, &str)> {
+    let (first, rest) = text.split_at(text.find('\n')?);
+    match first.trim_start_matches('"').to_ascii_lowercase().strip_prefix("sep=")?.as_bytes() {
+        [separator, ..] if separator.is_ascii() => Some((*separator, rest)),
+        _ => None,
+    }
+}
+
+/// The separator that gives the most addresses and amounts cells of their own. Counting separators alone would not do,
+/// because names and amounts contain commas.
+fn likely_separator(text: &str) -> u8 {
+    let score = |separator: &u8| {
+        let sample: Vec<Record> = records(text, *separator).take(2 * MAX_LEADING_ROWS).collect();
+        let addresses = sample.iter().filter(|record| record.has_address());
+        let payments = addresses.clone().filter(|record| record.filled().any(is_number));
+        (payments.count(), addresses.count(), sample.iter().filter(|record| record.cells.len() > 1).count())
+    };
+    SEPARATORS.into_iter().max_by_key(score).unwrap_or(b',')
+}
+
+fn records(text: &str, separator: u8) -> impl Iterator<Item = Record> {
+    let mut builder = csv::ReaderBuilder::new();
+    let reader = builder.delimiter(separator).has_headers(false).flexible(true).from_reader(text.as_bytes());
+    // A flexible reader of bytes in memory has no errors.
+    let records = reader.into_byte_records().map_while(Result::ok).map(move |record| {
+        let start = record.position().cloned().unwrap_or_else(csv::Position::new);
+        // The reader's position is before the blank lines that it has skipped.
+        let rest = text.as_bytes().get(start.byte() as usize..).unwrap_or_default();
+        let blank = rest.iter().take_while(|byte| **byte == b'\n').count();
+        let cells = record.iter().map(|cell| trimmed(&String::from_utf8_lossy(cell)).to_owned());
+        Record { line: start.line() + blank as u64, cells: cells.collect() }
+    });
+    records.filter(|record| record.filled().next().is_some())
+}
+
+/// Spreadsheets mark a cell as text with a leading apostrophe.
+fn trimmed(cell: &str) -> &str {
+    let cell = cell.trim_matches(|c: char| c.is_whitespace() || INVISIBLE.contains(&c));
+    cell.strip_prefix('\'').unwrap_or(cell)
+}
+
+/// Whether a cell has an address after a line break. Then its recipient would silently go unpaid.
+fn hides_rows(cell: &str) -> bool {
+    let later = cell.split_once('\n').map_or("", |(_, later)| later);
+    later.split(|c: char| !c.is_ascii_alphanumeric()).any(resembles_address)
+}

@@ -1,0 +1,345 @@
+//! A workflow's directory: the manifest, and the code or the steps that it names.
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+
+use alloy::primitives::{B256, keccak256};
+use anyhow::{Context, bail, ensure};
+use ditto_core::text;
+use ditto_sandbox_api::{Call, Edition};
+
+use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
+use crate::model::excerpt::excerpt;
+use crate::model::manifest::{Manifest, ManifestError};
+use crate::model::payments::expansion;
+use crate::model::{document, funding, schedule};
+use crate::system;
+
+/// File name of the manifest in a workflow's directory.
+pub const MANIFEST: &str = "workflow.toml";
+/// Maximum number of bytes that are read: more than any code that can be published, but little enough in case the path
+/// is wrong.
+const MAX_READ: u64 = 4 << 20;
+
+/// A workflow on its author's disk.
+#[derive(Clone, Debug)]
+pub struct Project {
+    pub dir: PathBuf,
+    /// Path of the manifest.
+    pub manifest_path: PathBuf,
+    pub manifest: Manifest,
+    /// Path of the code.
+    pub code_path: PathBuf,
+    /// The TypeScript, joined with all local files that it imports; empty for declared steps.
+    pub code: String,
+    /// The unchanged content of the file, if it differs from what is published: because of Windows line ends or a
+    /// byte order mark.
+    pub as_written: Option<String>,
+    /// The files in the code, if there are several.
+    pub pieces: Vec<Piece>,
+    /// Why the imported files cannot be joined. Then the code is only the first file.
+    pub unjoined: Option<String>,
+    /// The calls that the manifest declares instead of TypeScript.
+    pub declared: Option<Declared>,
+}
+
+/// Calls without a script: operators execute them unchanged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Declared {
+    /// The calls, in order.
+    pub calls: Vec<Call>,
+    /// The code to publish.
+    pub code: Vec<u8>,
+}
+
+impl Project {
+    /// Opens the workflow in a directory, or the one with this manifest or script.
+    ///
+    /// # Errors
+    /// Describes the problem and its fix.
+    pub fn open(path: &Path, overrides: &[(String, String)]) -> anyhow::Result<Self> {
+        let script = path.extension().filter(|ending| *ending == "ts" || *ending == "js").and(path.file_name());
+        let manifest_path = match script {
+            Some(_) => path.with_file_name(MANIFEST),
+            None if system::is_dir(path) => path.join(MANIFEST),
+            None => path.to_owned(),
+        };
+        if !system::is_file(&manifest_path) {
+            bail!(
+                "there is no {}: go to a workflow's directory, name one, or make one with `ditto-operator workflow new`",
+                manifest_path.display()
+            );
+        }
+        let mut manifest = match Manifest::load(&manifest_path, overrides) {
+            Ok(loaded) => loaded.value,
+            Err(error) => bail!("{}", advised(&error.to_string())),
+        };
+        if let Some(script) = script {
+            manifest.code = Some(script.into());
+        }
+        let dir = manifest_path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
+        let generated = expansion::expand(&mut manifest, dir, MAX_UPLOAD)?;
+        let declared = complete(&mut manifest).with_context(|| manifest_path.display().to_string())?;
+        let dir = dir.to_owned();
+        if manifest.follow.is_some() && (declared.is_some() || manifest.code.is_some()) {
+            bail!("`follow`: the code is the curator's, so remove `code` and [[steps]], or this table");
+        }
+        if generated.is_some() || declared.is_some() || manifest.follow.is_some() {
+            let code_path = if generated.is_some() { dir.join(expansion::SCRIPT) } else { manifest_path.clone() };
+            let code = generated.unwrap_or_default();
+            let pieces = Vec::new();
+            return Ok(Self {
+                dir,
+                manifest_path,
+                manifest,
+                code_path,
+                code,
+                as_written: None,
+                pieces,
+                unjoined: None,
+                declared,
+            });
+        }
+        let code_path = dir.join(manifest.code());
+        let written = read(&code_path)?;
+        let (Bundle { code, pieces }, unjoined) = match joined(&code_path, &written) {
+            Ok(bundle) => (bundle, None),
+            Err(error) => (Bundle { code: plain(&written), pieces: Vec::new() }, Some(format!("{error:#}"))),
+        };
+        let as_written = (pieces.is_empty() && code != written).then_some(written);
+        Ok(Self { dir, manifest_path, manifest, code_path, code, as_written, pieces, unjoined, declared })
+    }
+
+    /// Rejects a workflow that follows a curator. For offline commands.
+    ///
+    /// # Errors
+    /// Explains where its code is.
+    pub fn has_own_code(&self) -> anyhow::Result<()> {
+        let Some(follow) = &self.manifest.follow else { return Ok(()) };
+        bail!(
+            "its code is the curator's, on the chain: `ditto-operator workflow curated {}/{}` shows it, and `workflow run` tries it",
+            follow.curator,
+            follow.name
+        )
+    }
+
+    /// Whether a line of the code is from an npm library.
+    pub(crate) fn is_library(&self, line: u32) -> bool {
+        let piece = self.pieces.iter().rfind(|piece| piece.first_line <= line);
+        piece.is_some_and(|piece| piece.path == Path::new(libraries::PIECE))
+    }
+
+    /// File and line of a line of the code, such as `workflow.ts:12`.
+    #[must_use]
+    pub fn place(&self, line: u32) -> String {
+        match self.pieces.iter().rfind(|piece| piece.first_line <= line) {
+            Some(piece) => {
+                let name = piece.path.file_name().unwrap_or_default().to_string_lossy();
+                format!("{name}:{}", line - piece.first_line + 1)
+            }
+            None => format!("{}:{line}", self.code_name()),
+        }
+    }
+
+    /// A line of the code as its author wrote it, in whichever file.
+    #[must_use]
+    pub fn excerpt(&self, line: u32, columns: Option<Range<usize>>) -> String {
+        let Some(at) = self.pieces.iter().rposition(|piece| piece.first_line <= line) else {
+            return excerpt(&self.code_name(), &self.code, line, columns);
+        };
+        let piece = &self.pieces[at];
+        // The next file begins with a line that names it.
+        let end = self.pieces.get(at + 1).map_or(u32::MAX, |next| next.first_line - 1);
+        let lines = (1_u32..).zip(self.code.lines()).filter(|(line, _)| (piece.first_line..end).contains(line));
+        let text: Vec<&str> = lines.map(|(_, text)| text).collect();
+        let name = piece.path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        excerpt(&name, &text.join("\n"), line - piece.first_line + 1, columns)
+    }
+
+    /// The TypeScript as written, or the declared calls in their published form.
+    #[must_use]
+    pub fn code_bytes(&self) -> &[u8] {
+        self.declared.as_ref().map_or(self.code.as_bytes(), |declared| &declared.code)
+    }
+
+    /// keccak256 of [`Self::code_bytes`].
+    #[must_use]
+    pub fn code_hash(&self) -> B256 {
+        keccak256(self.code_bytes())
+    }
+
+    /// The code's path as its author would write it.
+    #[must_use]
+    pub fn code_name(&self) -> String {
+        let path = self.code_path.strip_prefix("./").unwrap_or(&self.code_path);
+        path.display().to_string()
+    }
+}
+
+/// Expands a manifest's schedules and its grant, and returns its declared calls.
+pub(crate) fn complete(manifest: &mut Manifest) -> Result<Option<Declared>, ManifestError> {
+    manifest.triggers = schedule::as_crontab(std::mem::take(&mut manifest.triggers));
+    let written = declared(manifest)?;
+    funding::add_grant(manifest, written.as_ref().map(|written| &written.calls[..]))?;
+    if manifest.grant.is_some() { declared(manifest) } else { Ok(written) }
+}
+
+/// A script with the files and libraries that it imports.
+fn joined(path: &Path, written: &str) -> anyhow::Result<Bundle> {
+    bundle(path, plain(written), &|path: &Path| read(path).map(|text| plain(&text)))
+}
+
+/// The source that a workflow with this script publishes.
+pub fn source_of(path: &Path) -> anyhow::Result<Bundle> {
+    ensure!(system::is_file(path), "there is no file {}", path.display());
+    let bundle = joined(path, &read(path)?)?;
+    check_nesting(path, &bundle.code)?;
+    Ok(bundle)
+}
+
+/// Removes Windows line endings and a byte order mark, which change a script's hash but not its meaning.
+pub(crate) fn plain(text: &str) -> String {
+    text.strip_prefix('\u{feff}').unwrap_or(text).replace("\r\n", "\n")
+}
+
+/// Adds advice to an error in the manifest, for the most common mistakes.
+fn advised(error: &str) -> String {
+    /// Top-level keys, which must precede the first table in TOML.
+    const TOP: [&str; 15] = [
+        "state",
+        "count",
+        "interval",
+        "valid_after",
+        "valid_until",
+        "overlap",
+        "any_event",
+        "finality_seconds",
+        "confirmation_seconds",
+        "late_hours",
+        "on_failure",
+        "earlier",
+        "account",
+        "publish",
+        "code",
+    ];
+    let unknown = |key: &&&str| error.contains(&format!(".{key}`"));
+    if let Some(key) = TOP.iter().find(unknown) {
+        return format!(
+            "{error}\n`{key}` belongs at the top of the file, before the first [table]: in TOML what follows a table's name \
+             belongs to it"
+        );
+    }
+    if ["key `time_zone`", "key `timezone`"].iter().any(|key| error.contains(key)) {
+        return format!("{error}\nWrite `time_zone` in the [[triggers]] table, next to `cron`");
+    }
+    for list in ["triggers", "policy.allow", "steps"] {
+        if error.contains(&format!("`{list}`")) && (error.contains("sequence") || error.contains("list")) {
+            return format!("{error}\nWrite [[{list}]], with two brackets: there may be several");
+        }
+    }
+    error.to_owned()
+}
+
+fn read(path: &Path) -> anyhow::Result<String> {
+    let size = system::entry(path)
+        .with_context(|| format!("cannot read {} (`code` in {MANIFEST} names it)", path.display()))?
+        .bytes
+        .unwrap_or_default();
+    if size > MAX_READ {
+        bail!("{} has {size} bytes; the registry takes {MAX_CODE}", path.display());
+    }
+    let bytes = system::read(path).with_context(|| format!("cannot read {}", path.display()))?;
+    // UTF-8 stays as it is, with its byte order mark. Some Windows editors write UTF-16.
+    let text = String::from_utf8(bytes).or_else(|error| text::of(error.as_bytes()));
+    text.with_context(|| format!("cannot read {}", path.display()))
+}
+
+/// Limits of the registry, in bytes: its own constants.
+pub const MAX_CODE: usize = 128 * 1024;
+/// The code that one transaction can store within its gas cap (EIP-7825).
+pub const MAX_UPLOAD: usize = 70 * 1024;
+
+/// The calls that the manifest declares instead of TypeScript; `None` without steps.
+///
+/// # Errors
+/// Names the step's field, or a key that contradicts steps.
+pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> {
+    if manifest.steps.is_empty() {
+        return Ok(None);
+    }
+    if manifest.code.is_some() {
+        return Err(ManifestError::new("code", "there are [[steps]] as well: keep the script or the steps"));
+    }
+    if manifest.state {
+        return Err(ManifestError::new("state", "only a script can use it, and there are [[steps]]: remove the key"));
+    }
+    if !manifest.args.is_empty() {
+        let problem = "the [[steps]] are made as they are written, nothing reads arguments: remove the table";
+        return Err(ManifestError::new("args", problem));
+    }
+    let steps = serde_json::Value::Array(manifest.steps.clone());
+    let (calls, code) = document::declared_steps(&steps, "steps")
+        .map_err(|error| ManifestError { key: error.path, problem: error.problem })?;
+    Ok(Some(Declared { calls, code }))
+}
+
+/// The SDK edition that authors target: the newest. `run` and `publish` report the features that are missing on a
+/// network with an earlier edition.
+pub const EDITION: Edition = Edition::Three;
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+    use crate::model::manifest::tests::GOOD;
+
+    #[test]
+    fn a_file_from_windows_has_the_same_hash() {
+        let directory = tempfile::tempdir().unwrap();
+        let (manifest, script) = (directory.path().join(MANIFEST), directory.path().join("workflow.ts"));
+        std::fs::write(manifest, GOOD).unwrap();
+        let text = "export default {\n  run() {},\n};\n";
+        std::fs::write(&script, text).unwrap();
+        let plain = Project::open(directory.path(), &[]).unwrap();
+        assert_eq!((plain.code.as_str(), &plain.as_written), (text, &None));
+        let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        std::fs::write(&script, &windows).unwrap();
+        let opened = Project::open(&script, &[]).unwrap();
+        assert_eq!((opened.code_hash(), opened.as_written), (plain.code_hash(), Some(windows.clone())));
+        let wide: Vec<u8> = windows.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        std::fs::write(&script, wide).unwrap();
+        assert_eq!(Project::open(&script, &[]).unwrap().code_hash(), plain.code_hash());
+        std::fs::write(&script, b"// Z\xfcrich").unwrap();
+        let refused = format!("{:#}", Project::open(&script, &[]).unwrap_err());
+        assert!(refused.contains("workflow.ts") && refused.contains("save it as"), "{refused}");
+    }
+
+    #[test]
+    fn a_line_is_shown_in_its_own_file() {
+        let directory = tempfile::tempdir().unwrap();
+        let write = |name: &str, text: &str| std::fs::write(directory.path().join(name), text).unwrap();
+        write(MANIFEST, GOOD);
+        write("workflow.ts", "import { a } from './lib';\n\nexport default { run: () => a };\n");
+        write("lib.ts", "// One.\nexport const a = 1;\n");
+        let project = Project::open(directory.path(), &[]).unwrap();
+        let at = |text: &str| 1 + project.code.lines().position(|line| line.contains(text)).unwrap() as u32;
+        assert!(project.excerpt(at("const a"), None).contains("lib.ts:2"), "{}", project.excerpt(at("const a"), None));
+        let shown = project.excerpt(at("export default"), None);
+        assert!(shown.contains("workflow.ts:3") && !shown.contains("const a"), "{shown}");
+    }
+
+    #[test]
+    fn misplaced_keys_get_advice() {
+        let directory = tempfile::tempdir().unwrap();
+        let result_of = |from: &str, to: &str| {
+            assert!(GOOD.contains(from));
+            std::fs::write(directory.path().join(MANIFEST), GOOD.replace(from, to)).unwrap();
+            Project::open(directory.path(), &[]).unwrap_err().to_string()
+        };
+        let interval = result_of("cron = \"0 * * * *\"", "cron = \"0 * * * *\"\ninterval = 60");
+        assert!(interval.contains("`interval` belongs at the top"), "{interval}");
+        let brackets = result_of("[[triggers]]", "[triggers]");
+        assert!(brackets.contains("[[triggers]], with two brackets"), "{brackets}");
+    }
+}

@@ -1,0 +1,119 @@
+//! A network as `workflow network` describes it to dapps. It has no endpoints, because dapps publish it.
+
+use std::sync::Arc;
+
+use alloy::primitives::Address;
+use anyhow::{Context, ensure};
+use ditto_chain::ContractsConfig;
+use ditto_chain::internal::{Host, hosted};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::internal::Chain;
+use ditto_protocol::network::Edition;
+use ditto_protocol::terms::Terms;
+use serde::{Deserialize, Serialize};
+
+use crate::chain::block::{Block, Rules};
+use crate::chain::factory::announced_factory;
+use crate::chain::locate::announced_for;
+use crate::chain::network::Network;
+use crate::model::manifest::ManifestError;
+
+/// Earlier releases wrote none of the optional keys.
+#[derive(Deserialize, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Description {
+    chain_id: u64,
+    /// The released package refuses a number above 3.
+    edition: usize,
+    /// The package of 0.4 refuses a number above 4.
+    protocol_edition: Option<usize>,
+    newest_edition: Option<usize>,
+    pub account_factory: Option<Address>,
+    registry: Address,
+    validator_module: Address,
+    entry_point: Address,
+    hook: Address,
+    first_block: u64,
+    genesis_seconds: u64,
+    slot_seconds: std::num::NonZero<u64>,
+    pin_lag_seconds: u64,
+    in_flight_seconds: u64,
+    verification_gas: u64,
+    pre_verification_gas: Option<u64>,
+    priority_fee_wei: Option<u64>,
+    #[serde(default)]
+    pub chains: Vec<u64>,
+}
+
+impl Description {
+    pub async fn read(network: &Network) -> anyhow::Result<Self> {
+        let announced = announced_for(&network.rpc, &network.contracts, &network.block).await.unwrap_or_default();
+        Self::of(network, announced_factory(network).await.ok(), announced.chains)
+    }
+
+    pub(crate) fn of(network: &Network, account_factory: Option<Address>, chains: Vec<u64>) -> anyhow::Result<Self> {
+        ensure!(network.is_in_second_edition(), "the npm package does not support networks of the first edition");
+        let (schedule, in_flight_seconds) = (network.schedule.zip(network.under_way_seconds()))
+            .context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
+        let (contracts, Rules { edition, terms, pin_lag, .. }) = (network.contracts, network.block.rules);
+        Ok(Self {
+            chain_id: network.rpc.chain(),
+            edition: edition.min(Edition::Three) as usize + 1,
+            protocol_edition: Some(edition.min(Edition::Four) as usize + 1),
+            newest_edition: Some(edition as usize + 1),
+            account_factory,
+            registry: contracts.registry,
+            validator_module: contracts.validator_module,
+            entry_point: contracts.entry_point,
+            hook: contracts.hook,
+            first_block: network.first_block,
+            genesis_seconds: schedule.genesis_seconds,
+            slot_seconds: schedule.slot_seconds.try_into()?,
+            pin_lag_seconds: pin_lag,
+            in_flight_seconds,
+            verification_gas: terms.verification_gas,
+            pre_verification_gas: Some(terms.pre_verification_gas),
+            priority_fee_wei: Some(terms.priority_fee_wei),
+            chains,
+        })
+    }
+
+    /// The network at this block. Only a caller that computes costs needs `prices`.
+    pub(super) async fn open(&self, block: Block, prices: bool, host: Arc<dyn Host>) -> anyhow::Result<Network> {
+        let number = self.newest_edition.or(self.protocol_edition).unwrap_or(self.edition);
+        let edition = Edition::ALL.into_iter().skip(1).find(|edition| *edition as usize + 1 == number);
+        let edition =
+            edition.ok_or_else(|| ManifestError::new("network.edition", "this package does not support it"))?;
+        let (rpc, usual) = (Arc::new(hosted(self.chain_id, host)?), Chain::for_terms(self.chain_id, edition));
+        let rules = Rules {
+            edition,
+            starts: [Some((edition, 0)), None, None, None],
+            terms: Terms {
+                verification_gas: self.verification_gas,
+                pre_verification_gas: self.pre_verification_gas.unwrap_or(usual.pre_verification_gas),
+                priority_fee_wei: self.priority_fee_wei.unwrap_or(usual.priority_fee_wei),
+                data_wei: 0,
+            },
+            attempt_every: self.in_flight_seconds.saturating_sub(self.pin_lag_seconds) / self.slot_seconds,
+            pin_lag: self.pin_lag_seconds,
+            ..Rules::without_terms(self.chain_id)
+        };
+        let Self { registry, validator_module, entry_point, hook, .. } = *self;
+        // Nothing that the package does reads these two.
+        let (attestation_center, obls) = (Address::ZERO, Address::ZERO);
+        Ok(Network {
+            block: Block { rules: if prices { rules.with_prices(&rpc, block.hash).await } else { rules }, ..block },
+            rpc,
+            contracts: ContractsConfig { attestation_center, obls, hook, validator_module, registry, entry_point },
+            schedule: Some(SlotSchedule {
+                genesis_seconds: self.genesis_seconds,
+                slot_seconds: self.slot_seconds.get(),
+            }),
+            first_block: self.first_block,
+            operator: None,
+            chains: Default::default(),
+            account: None,
+            flags: String::new(),
+        })
+    }
+}

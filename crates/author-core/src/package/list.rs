@@ -1,0 +1,131 @@
+//! An account's workflows, as `listWorkflows` returns them.
+
+use alloy::primitives::Address;
+use ditto_evaluator::internal::{Code, Diagnostic, Severity};
+use ditto_sandbox_api::Call;
+use ditto_workflow::registry::options::for_script;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::wording::{for_dapp, sentence};
+use crate::chain::executions::Ended;
+use crate::chain::grant::GrantStatus;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::network::Network;
+use crate::chain::{index, inspect, moved, published};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::sentence::{self, Transfer};
+use crate::model::tokens::Units;
+use crate::trial::health;
+use crate::trial::open_run::open_run;
+use crate::trial::summary::Summary;
+
+/// The number of runs in a workflow's history: a year of monthly payments.
+const HISTORY: usize = 12;
+
+#[derive(Deserialize)]
+pub(super) struct Listing {
+    account: Address,
+    /// Includes cancelled and replaced workflows.
+    #[serde(default)]
+    all: bool,
+}
+
+pub(super) async fn workflows(network: &Network, Listing { account, all }: Listing) -> anyhow::Result<Vec<Value>> {
+    let (Network { rpc, contracts, block, first_block, .. }, known) = (network, Decoder::standard());
+    let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
+    published.retain(|publication| all || !publication.cancelled);
+    let mut listed = Vec::new();
+    for mut status in inspect::all(network, account, published, HISTORY, &known).await? {
+        let mut summary = match health::check(network, &mut status, &known).await {
+            Some(health) => health.summary,
+            None => Summary::of(network, &status, &known).await,
+        };
+        health::add_overdue(network, &mut status, &summary).await;
+        let history = history(network, &status, &mut summary).await;
+        let diagnostics = for_dapp(status.diagnostics.clone());
+        let is_hindrance =
+            |found: &&Diagnostic| found.severity != Severity::Warning && found.code != Code::ScriptNotRun;
+        let hindrances: Vec<String> = diagnostics.iter().filter(is_hindrance).map(sentence).collect();
+        let (found, state) = (&status.found, status.state);
+        let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
+        listed.push(json!({
+            "id": found.id,
+            "name": Some(found.options().name).filter(|name| !name.is_empty()),
+            "state": state,
+            "successes": inspect::successes(network, &status).await?,
+            "args": args.ok().filter(Value::is_object).unwrap_or_else(|| json!({})),
+            "codeHash": found.workflow.codeHash,
+            "sessionKey": found.workflow.sessionKey,
+            "validAfter": found.window().0,
+            "validUntil": found.window().1,
+            "description": summary.sentence,
+            "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.known.units),
+            "next": next(network, &status).await,
+            "history": history,
+            "runsLeft": status.runs_left().map(|runs| runs.saturating_to::<u32>()),
+            "failing": status.is_failing(),
+            "hindrances": hindrances,
+            "diagnostics": diagnostics,
+            "grant": status.grant.as_ref().map(grant),
+        }));
+    }
+    Ok(listed)
+}
+
+async fn next(network: &Network, status: &WorkflowStatus) -> Option<u64> {
+    let scheduled = status.found.due_dates().seconds(status.next(network, 1).first()?.at);
+    Some(awaited_renewal(network, status).await.unwrap_or(scheduled))
+}
+
+/// When the grant renews for a run that is due already.
+async fn awaited_renewal(network: &Network, status: &WorkflowStatus) -> Option<u64> {
+    let now = network.block.timestamp;
+    let renewal = status.grant.as_ref()?.awaited_renewal(now, now)?;
+    let published = published::publication_time(network, &status.found).await?;
+    let due = open_run(network, status, published, None).await?;
+    (renewal < due.saturating_add(status.found.options().late_hours * 3_600)).then_some(renewal)
+}
+
+/// The latest runs of all versions, newest first. Adds the units of their tokens and the steps' to the summary.
+async fn history(network: &Network, status: &WorkflowStatus, summary: &mut Summary) -> Vec<Value> {
+    let session = (status.found.workflow.account, status.found.workflow.sessionKey);
+    let runs = Vec::from_iter(status.executions.iter().chain(&status.earlier).take(HISTORY));
+    let steps = summary.is_certain.then_some(&summary.calls);
+    // A curator can change the steps of one version.
+    let steps = steps.filter(|_| !summary.is_curated);
+    let reads = runs.iter().map(async |run| match (&run.ended, steps) {
+        (Ended::Succeeded, Some(steps)) if run.workflow == status.found.id => steps.clone(),
+        _ => moved::of_run(network, session, run, &status.continued).await.unwrap_or_default().calls,
+    });
+    let calls = futures::future::join_all(reads).await;
+    let tokens =
+        Vec::from_iter(calls.iter().flatten().chain(&summary.calls).filter_map(|call| Transfer::of(call)?.token));
+    let units = &mut summary.known.units;
+    units.learn(&network.rpc, network.block.hash, tokens).await;
+    let described = runs.iter().zip(&calls).map(|(run, calls)| {
+        json!({
+            "at": run.at.unwrap_or(run.due),
+            "outcome": run.ended,
+            "transaction": run.transaction,
+            "payments": payments(calls, units),
+        })
+    });
+    described.collect()
+}
+
+fn payments(calls: &[Call], units: &Units) -> Vec<Value> {
+    let transfers = calls.iter().filter_map(Transfer::of);
+    let described = transfers.map(|Transfer { token, to, amount }| {
+        json!({ "token": token, "to": to, "amount": Amount(amount), "text": sentence::amount(token, amount, units) })
+    });
+    described.collect()
+}
+
+fn grant(GrantStatus { state, wallet, token, left, grant, in_words, .. }: &GrantStatus) -> Value {
+    json!({
+        "state": state, "wallet": wallet, "token": token, "left": Amount(*left), "allowance": Amount(grant.allowance),
+        "periodSeconds": grant.period_seconds, "text": in_words,
+    })
+}

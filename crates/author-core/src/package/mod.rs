@@ -1,0 +1,135 @@
+//! The engine of the npm package `@ditto/workflow`: it bundles scripts, plans transactions and lists workflows with the
+//! command line's code. The package's JavaScript only converts values, and talks to the wallet.
+//!
+//! A session is one request and its result, as lines of JSON ([`channel`]). It runs in WebAssembly, or else in
+//! `ditto-operator workflow engine`.
+
+pub mod channel;
+pub mod description;
+mod funds;
+mod list;
+mod manifest;
+mod owner;
+mod planned;
+mod prefetch;
+mod publish;
+mod wording;
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use alloy::primitives::Bytes;
+use anyhow::Context;
+use ditto_chain::RpcError;
+use ditto_evaluator::internal::Diagnostic;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+
+use self::channel::Channel;
+use self::description::Description;
+use crate::chain::block::Block;
+use crate::model::amount::Amount;
+use crate::model::grant::{Grant, MANAGER};
+use crate::model::manifest::{KeyError, ManifestError};
+use crate::model::project::source_of;
+
+#[derive(Deserialize)]
+struct Request {
+    action: String,
+    parameters: Value,
+    /// For the actions that read the chain.
+    network: Option<Value>,
+    block: Option<Block>,
+}
+
+/// Answers a request, and returns the last line of the session.
+pub async fn answer(request: &str, channel: Arc<Channel>) -> String {
+    let error = match act(request, channel).await {
+        Ok(result) => return json!({ "result": result }).to_string(),
+        Err(error) => error,
+    };
+    json!({ "error": described(&error) }).to_string()
+}
+
+/// An error as the package throws it.
+fn described(error: &anyhow::Error) -> Value {
+    let message = |problem: &Diagnostic| wording::in_package_terms(&problem.clone().for_dapp().to_string());
+    if let Some(error) = error.downcast_ref::<ManifestError>() {
+        return json!({ "field": manifest::released_key(error), "message": wording::in_package_terms(&error.problem) });
+    }
+    if let Some(KeyError { key, problem }) = error.downcast_ref() {
+        return json!({ "field": key, "message": message(problem) });
+    }
+    let other = || wording::in_package_terms(&ditto_core::terminal::with_causes(error));
+    json!({
+        "message": error.downcast_ref().map_or_else(other, message),
+        "isEndpoint": matches!(error.downcast_ref(), Some(RpcError::Node { .. })),
+    })
+}
+
+async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
+    let Request { action, parameters, network, block } = serde_json::from_str(request)?;
+    match action.as_str() {
+        "bundle" => return bundle(&read::<PathBuf>("script", &parameters)?),
+        "amount" => return Ok(json!(read::<Amount>("amount", &parameters)?)),
+        "grant" => return grant(&read::<Bytes>("grant.context", &parameters)?),
+        _ => {}
+    }
+    let description: Description = read("network", &network.unwrap_or_default())?;
+    let prices = action == "list";
+    let network = description.open(block.context("the request has no block")?, prices, channel).await?;
+    Ok(match action.as_str() {
+        "publish" => json!(publish::plan(&network, &description, read("", &parameters)?).await?),
+        "account" => json!(owner::account(&network, &description, read("", &parameters)?).await?),
+        "deposit" => json!(owner::deposit(&network, read("", &parameters)?).await?),
+        "withdraw" => json!(owner::withdraw(&network, read("", &parameters)?).await?),
+        "send" => json!(funds::send(&network, read("", &parameters)?).await?),
+        "close" => json!(funds::close(&network, read("", &parameters)?).await?),
+        "endGrants" => json!(funds::end_grants(&network, read("", &parameters)?).await?),
+        "revoke" => json!(owner::revoke(&network, read("", &parameters)?).await?),
+        "pause" => json!(owner::pause(&network, read("", &parameters)?).await?),
+        "resume" => json!(owner::resume(&network, read("", &parameters)?).await?),
+        "cancel" => json!(owner::cancel(&network, read("", &parameters)?).await?),
+        "list" => json!(list::workflows(&network, read("", &parameters)?).await?),
+        other => anyhow::bail!("this release has no action {other:?}"),
+    })
+}
+
+/// The plan for a workflow's directory. `parameters` are those of the action "publish".
+pub async fn publication(
+    network: &crate::chain::network::Network,
+    description: &Description,
+    project: crate::model::project::Project,
+    parameters: &Value,
+) -> anyhow::Result<Value> {
+    let mut asked: publish::Publication = read("", parameters)?;
+    asked.opened = Some(project);
+    Ok(json!(publish::plan(network, description, asked).await?))
+}
+
+/// Reads a value. An error names its key, below `prefix`.
+fn read<T: DeserializeOwned>(prefix: &str, value: &Value) -> Result<T, ManifestError> {
+    serde_path_to_error::deserialize(value).map_err(|error| {
+        let (path, problem) = (error.path().to_string(), error.inner().to_string());
+        let missing = problem.strip_prefix("missing field `").and_then(|rest| rest.strip_suffix('`'));
+        let parts = [prefix, &path, missing.unwrap_or_default()].into_iter().filter(|part| !["", "."].contains(part));
+        ManifestError::new(Vec::from_iter(parts).join("."), &problem)
+    })
+}
+
+/// A script as it is published, and the first line of each file in it.
+fn bundle(script: &std::path::Path) -> anyhow::Result<Value> {
+    let bundle = source_of(script)?;
+    let files = bundle.pieces.iter().map(|piece| json!({ "path": piece.path, "firstLine": piece.first_line }));
+    Ok(json!({ "code": bundle.code, "files": Vec::from_iter(files) }))
+}
+
+/// Checks a wallet's answer to a request for a permission.
+fn grant(context: &[u8]) -> anyhow::Result<Value> {
+    let grant = Grant::read(context).map_err(|why| ManifestError::new("grant.context", why.to_string()))?;
+    Ok(json!({
+        "manager": MANAGER, "expiry": grant.expiry(), "start": grant.start(), "token": grant.token, "amount": Amount(grant.allowance),
+        "periodSeconds": grant.period_seconds, "account": grant.delegation.delegate, "wallet": grant.delegation.delegator,
+    }))
+}

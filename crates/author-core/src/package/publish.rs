@@ -1,0 +1,228 @@
+//! The package's plan for a publication.
+
+use alloy::primitives::{Address, U256};
+use anyhow::{bail, ensure};
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_workflow::policy;
+use ditto_workflow::registry::Workflow;
+use futures::future::join_all;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::description::Description;
+use super::planned::{Planned, Transaction};
+use super::prefetch;
+use crate::chain::holding::{self, Holding};
+use crate::chain::nearby::Nearby;
+use crate::chain::network::Network;
+use crate::chain::open_grants::{self, OpenGrant};
+use crate::chain::wallet::Wallet;
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::limits::permitted;
+use crate::model::manifest::ManifestError;
+use crate::model::project::Project;
+use crate::model::tokens::Units;
+use crate::model::{bundle, publication, sentence};
+use crate::send::checks::{self, Existing};
+use crate::send::onchain::Wanted;
+use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
+use crate::trial::call_check::{self, RunContext};
+use crate::trial::evaluation::{self, Declared, Subject};
+use crate::trial::hazards;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Publication {
+    manifest: Value,
+    /// The project of that manifest, if it is from a directory.
+    #[serde(skip)]
+    pub opened: Option<Project>,
+    code: Option<String>,
+    #[serde(default)]
+    reset_state: bool,
+    #[serde(default)]
+    keep_state: bool,
+    #[serde(default)]
+    end_grants: bool,
+    /// The plan that creates the account.
+    after: Option<Planned>,
+    /// The deposit that the account is to have.
+    deposit: Option<Amount>,
+}
+
+pub(super) async fn plan(network: &Network, description: &Description, asked: Publication) -> anyhow::Result<Planned> {
+    let Publication { manifest: written, opened, code, reset_state, keep_state, end_grants, after, deposit } = asked;
+    let (Network { rpc, contracts, block, .. }, project) =
+        (network, opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?);
+    let (manifest, account) = (&project.manifest, project.manifest.account.unwrap_or_default());
+    ensure!(!(reset_state && keep_state), ManifestError::new("keepState", "it excludes `resetState`"));
+    ensure!(!reset_state || manifest.state, ManifestError::new("resetState", "the manifest has no `state: true`"));
+    if after.as_ref().is_some_and(|after| after.account != account || !after.calls.is_empty()) {
+        bail!(ManifestError::new("after", "pass the plan of `prepareAccount` for the manifest's account"));
+    }
+    ensure!(
+        hazards::written::over(manifest, block.timestamp + 1).is_none(),
+        ManifestError::new("valid_until", "it is in the past")
+    );
+    publication::check_edition(manifest, block.rules.edition)?;
+    let is_new = after.as_ref().is_some_and(|after| !after.transactions.is_empty());
+    let (network, known, mistakes) = read_ahead(network, description, (&project, &written), is_new).await;
+    let network = &network;
+    let wallet = Wallet::of(rpc, account, block.hash).await?;
+    wallet.check(contracts.entry_point, block.rules.edition)?;
+    // A plan may be passed again after it was sent.
+    let creation = after.filter(|_| !wallet.has_code);
+    let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, wallet)?;
+
+    // A dapp's users could do nothing about an earlier deployment that their wallet's endpoint does not search.
+    let Existing { found, mut warnings, .. } =
+        checks::existing(network, manifest, &wanted, creation.is_some(), &known).await?;
+    let options = Choices { reset_state, keep_state, keep_earlier: false };
+    let inputs = Inputs { network, manifest, options, found: &found, known: &known, would_act: None };
+    let plan = Plan::make(inputs, wanted).await?;
+    warnings.extend(plan.warnings.iter().cloned().chain(checks::compare(inputs, &plan, &Nearby::nothing()).await.0));
+
+    let first_run = FirstRun::of(inputs, &plan).await;
+    let (grants, unread) =
+        if creation.is_some() { Default::default() } else { open_grants::or_warning(network, account).await };
+
+    let mut planned = match creation {
+        Some(creation) => after_creation(creation, &plan),
+        None => {
+            Planned { permits: Vec::new(), ..Planned::of_calls(network, account, &plan.calls, String::new()).await? }
+        }
+    };
+    let missing = deposit.unwrap_or_default().0.saturating_sub(found.deposit);
+    if !missing.is_zero() {
+        planned.deposit(network, missing);
+    }
+    plan.uploads.iter().for_each(|intent| planned.upload(intent.clone().into()));
+    if !plan.is_empty() {
+        planned.permits.extend(plan.replaced.iter().map(|old| format!("This replaces workflow {}.", old.id)));
+        let (workflow, steps) = (Workflow::new(0, plan.wanted.workflow.clone(), 0), project.declared.as_ref());
+        let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
+        planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits())?);
+        planned.permits.push(format!("The first run {}.", first_run.text));
+        warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
+        warnings.extend(checks::lacks_gas(inputs, missing));
+        warnings.extend(mistakes?);
+    }
+    if let Some(own) = manifest.granted() {
+        let text = sentence::grant(&own, &known.units);
+        planned.grants.push(OpenGrant { grant: own, workflows: Vec::from_iter(plan.published), text }.to_json());
+    }
+    warnings.extend(checks::shared_grant(manifest, &plan, &grants));
+    warnings.extend(planned.add_grants(&checks::other_grants(manifest, &plan, grants), end_grants));
+    warnings.extend(unread);
+    Ok(Planned { id: plan.published, details: json!({ "firstRun": first_run.at }), ..planned }.with_warnings(warnings))
+}
+
+/// Reads prices and units, and looks for mistakes, while the plan's own reads are [under way](prefetch).
+async fn read_ahead(
+    network: &Network,
+    description: &Description,
+    (project, written): (&Project, &Value),
+    is_new: bool,
+) -> (Network, Decoder, anyhow::Result<Vec<Diagnostic>>) {
+    let Network { rpc, block, .. } = network;
+    let manifest = &project.manifest;
+    let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, Wallet::default());
+    let reads = wanted.map(|wanted| prefetch::publication(network, manifest, Wanted { is_new, ..wanted.look_for() }));
+    let mut reads = reads.unwrap_or_default();
+    reads.extend(manifest.granted().map(|grant| prefetch::read(OpenGrant::read(network, grant, Vec::new()))));
+    let checks = async {
+        let mut known = Decoder::gather(manifest, &project.code);
+        known.units = Units::on(rpc.chain());
+        let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
+        let tokens: Vec<Address> = manifest.granted().and_then(|grant| grant.token).into_iter().chain(called).collect();
+        let (rules, ()) =
+            futures::join!(block.rules.with_prices(rpc, block.hash), known.units.learn(rpc, block.hash, tokens));
+        let mut priced = network.clone();
+        priced.block.rules = rules;
+        let mistakes = Box::pin(mistakes(&priced, description, project, written, known.clone())).await;
+        (priced, known, mistakes)
+    };
+    futures::join!(checks, join_all(reads)).0
+}
+
+/// The plan for an account that does not exist yet. It is a DittoAccount, whose owner can call it.
+fn after_creation(creation: Planned, plan: &Plan) -> Planned {
+    let Planned { account, from, uploads, mut transactions, permits, .. } = creation;
+    transactions.push(Transaction {
+        to: account,
+        value: Amount(U256::ZERO),
+        data: policy::account::execute(&plan.calls),
+    });
+    Planned { from, uploads, transactions, permits, ..Planned::unsent(account, &plan.calls) }
+}
+
+/// All of them are warnings, because the released package refused none.
+async fn mistakes(
+    network: &Network,
+    description: &Description,
+    project: &Project,
+    written: &Value,
+    mut known: Decoder,
+) -> anyhow::Result<Vec<Diagnostic>> {
+    let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
+    let broken = bundle::check_built(&project.code_path, &project.code).err();
+    let mut warnings =
+        Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
+    warnings.extend(hazards::of_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
+    let mut for_triggers = known.clone();
+    let (doubts, of_network, of_triggers, tried) = futures::join!(
+        checks::doubts(network, manifest),
+        hazards::chain::of_network((manifest, written), rpc, block, Some(&description.chains)),
+        try_triggers(network, project, &mut for_triggers),
+        dry_run(network, project, &mut known)
+    );
+    Ok([warnings, doubts?, of_network, of_triggers, tried?].concat())
+}
+
+/// Tries the triggers on the target chain.
+async fn try_triggers(network: &Network, project: &Project, known: &mut Decoder) -> Vec<Diagnostic> {
+    let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
+    let (chains, blocks) = ([(rpc.chain(), rpc.clone())].into(), [(rpc.chain(), *block)].into());
+    let mut warnings = Code::InvalidTrigger.warnings(hazards::events::of(manifest, &chains, &blocks).await);
+    let triggers = holding::triggers(manifest, &chains, &blocks, 0, known).await;
+    warnings.extend(triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
+    warnings
+}
+
+/// Tries the declared calls. Only the command line has a sandbox for scripts.
+async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> anyhow::Result<Vec<Diagnostic>> {
+    let Network { rpc, block, .. } = network;
+    let manifest = &project.manifest;
+    let mut warnings = Vec::new();
+    let Some(declared) = &project.declared else { return Ok(warnings) };
+    let context = RunContext { rpc, block, seconds: block.timestamp.saturating_add(block.rules.pin_lag) };
+    let policy = publication::policy(manifest)?;
+    let evaluated = match Subject::unpublished(manifest, 1, block) {
+        Some(subject) => {
+            let run = (&Declared(&declared.calls), Outcome::Calls(declared.calls.clone()));
+            let evaluation =
+                evaluation::evaluate((manifest.contracts(), manifest.network), &subject, &policy, &context, run, true);
+            futures::join!(
+                evaluation,
+                prefetch::read(call_check::of(manifest, &declared.calls, &policy, known, &context))
+            )
+            .0
+        }
+        None => None,
+    };
+    let checked =
+        evaluation::check_calls(manifest, &declared.calls, evaluated.as_ref(), &policy, known, &context).await;
+    let own = hazards::echo::own(manifest, &declared.calls, &checked.events, known);
+    warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, known)));
+    warnings.extend(call_check::refusal(
+        manifest,
+        checked.refusal,
+        None,
+        Some((&checked.policy, &checked.trial)),
+        false,
+    ));
+    Ok([warnings, checked.warnings].concat())
+}

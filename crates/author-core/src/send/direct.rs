@@ -1,0 +1,47 @@
+//! Makes an account's calls without an operation.
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use ditto_chain::internal::Intent;
+use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_sandbox_api::Call;
+use ditto_workflow::policy::account;
+use serde_json::json;
+
+use crate::chain::network::Network;
+use crate::chain::owners;
+use crate::chain::wallet::Wallet;
+
+/// `eth_call` with a sender.
+pub async fn call_from(rpc: &Rpc, from: Address, to: Address, data: &Bytes, block: B256) -> Result<Bytes, RpcError> {
+    rpc.ask_for(Request::new("eth_call", &json!([{ "from": from, "to": to, "data": data }, at(block)]))).await
+}
+
+/// The sender and the transactions that make an account's calls without an operation: one of the owner of a
+/// DittoAccount or Kernel, or else the calls themselves, for the account's own wallet.
+pub async fn account_calls(
+    network: &Network,
+    account: Address,
+    what: &str,
+    calls: &[Call],
+) -> anyhow::Result<(Address, Vec<Intent>)> {
+    let (rpc, block) = (&network.rpc, network.block.hash);
+    if Wallet::of(rpc, account, block).await?.obeys_owner()
+        && let Some(owner) = owners::direct(rpc, block, &[account]).await?.concat().first()
+    {
+        let execute =
+            || Intent { what: what.to_owned(), to: account, value: U256::ZERO, data: account::execute(calls) };
+        return Ok((owner.address, (!calls.is_empty()).then(execute).into_iter().collect()));
+    }
+    Ok((account, plain_intents(what, calls)))
+}
+
+/// The calls as transactions of the account itself.
+pub fn plain_intents(what: &str, calls: &[Call]) -> Vec<Intent> {
+    let intents = calls.iter().zip(1..).map(|(call, number)| Intent {
+        what: format!("{what} ({number} of {})", calls.len()),
+        to: call.to.into(),
+        value: U256::from_be_bytes(call.value),
+        data: call.data.clone().into(),
+    });
+    intents.collect()
+}

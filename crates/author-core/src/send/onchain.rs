@@ -1,0 +1,177 @@
+//! Reads the existing on-chain state: code, policy, session, earlier publications.
+
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::sol_types::SolCall;
+use anyhow::{bail, ensure};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{ContractsConfig, Rpc, RpcError};
+use ditto_evaluator::internal::{Code, Join};
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::options::Successes;
+use futures::future::try_join_all;
+use futures::{FutureExt, TryFutureExt};
+
+use crate::chain::block::Block;
+use crate::chain::index::{Publication, published};
+use crate::chain::network::Network;
+use crate::chain::{cost, wallet};
+use crate::model::manifest::KeyError;
+
+/// A publication of the account that is not cancelled.
+#[derive(Clone, Debug)]
+pub struct Earlier {
+    pub id: u64,
+    pub workflow: WorkflowRegistry::Workflow,
+}
+
+/// The existing on-chain state.
+#[derive(Debug)]
+pub struct OnChain {
+    /// The Unix time of the block at which this was read.
+    pub now: u64,
+    /// Whether the registry has the code.
+    pub code: bool,
+    /// Whether the registry has the policy.
+    pub policy: bool,
+    /// The account's session with its policy and validity, if it exists.
+    pub session: Option<DittoValidatorModule::Session>,
+    /// The session's limits, without rules if it has none; `None` for a module of the first deployment, which does
+    /// not support limits.
+    pub limits: Option<DittoValidatorModule::Limits>,
+    /// The account's deposit at the EntryPoint, in wei.
+    pub deposit: U256,
+    /// The account's own balance, in wei.
+    pub balance: U256,
+    /// The account's publications with this session that are not cancelled, the oldest first.
+    pub earlier: Vec<Earlier>,
+    /// Its active publications under other sessions.
+    pub others: Vec<Publication>,
+    /// The last cancelled one with this session.
+    pub cancelled: Option<Earlier>,
+    /// Its successes in an earlier deployment of the contracts.
+    pub before: Successes,
+    /// The publications that equal the wanted one and are suspended because their operations reverted.
+    pub resting: Vec<WorkflowId>,
+    /// Those that equal the wanted one and are published again to get the current SDK.
+    pub outdated: Vec<WorkflowId>,
+}
+
+/// The items to look up.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Wanted {
+    /// keccak256 of the code.
+    pub code: B256,
+    /// keccak256 of the policy.
+    pub policy: B256,
+    /// The account.
+    pub account: Address,
+    /// Its session.
+    pub session_key: Address,
+    /// Whether an earlier transaction of the same plan creates the account.
+    pub is_new: bool,
+}
+
+/// Reads the chain.
+///
+/// # Errors
+/// When the endpoint does not respond, or the contracts or the account are not as expected.
+pub(crate) async fn look(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let Wanted { account, session_key, .. } = *wanted;
+    let has_code = async |(what, address)| {
+        let code = wallet::code(rpc, address, block.hash).await?;
+        ensure!(!code.is_empty(), "`{what}`: there is no contract at {address} on chain {}", rpc.chain());
+        Ok(())
+    };
+    let ContractsConfig { registry, validator_module: module, entry_point, .. } = *contracts;
+    try_join_all([("registry", registry), ("validator_module", module), ("entry_point", entry_point)].map(has_code))
+        .await?;
+    if !wanted.is_new {
+        check_account(network, account).await?;
+    }
+    let (code, policy) = (
+        WorkflowRegistry::codeOfCall { codeHash: wanted.code },
+        WorkflowRegistry::policyOfCall { policyHash: wanted.policy },
+    );
+    let session = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
+    let limits = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
+    let (code, policy, session, limits, (deposit, balance), earlier) = futures::try_join!(
+        content(rpc, contracts, block, &code, wanted.code),
+        content(rpc, contracts, block, &policy, wanted.policy),
+        rpc.call(module, &session, block.hash).map(unless_reverted),
+        rpc.call(module, &limits, block.hash).map(unless_reverted),
+        cost::funds(rpc, entry_point, block.hash, account).err_into(),
+        async {
+            if wanted.is_new { Ok(Vec::new()) } else { published(rpc, registry, block, *first_block, account).await }
+        }
+    )?;
+    let (of_session, mut others): (Vec<_>, Vec<_>) =
+        earlier.into_iter().partition(|publication| publication.workflow.sessionKey == session_key);
+    others.retain(|publication| !publication.cancelled);
+    let (ended, earlier): (Vec<_>, Vec<_>) = of_session.into_iter().partition(|publication| publication.cancelled);
+    let named = |publication: Publication| Earlier { id: publication.id, workflow: publication.workflow };
+    let cancelled = ended.into_iter().next_back().map(named);
+    let earlier = earlier.into_iter().map(named).collect();
+    let now = block.timestamp;
+    Ok(OnChain {
+        now,
+        code,
+        policy,
+        session,
+        limits,
+        deposit,
+        balance,
+        earlier,
+        others,
+        cancelled,
+        before: Successes::default(),
+        resting: Vec::new(),
+        outdated: Vec::new(),
+    })
+}
+
+fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> {
+    match answer {
+        Err(RpcError::Reverted(_)) => Ok(None),
+        answer => Ok(Some(answer?)),
+    }
+}
+
+/// Refuses an account that cannot execute this network's operations.
+pub async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
+    let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
+    let problem = if wallet::code(rpc, account, block).await?.is_empty() {
+        Code::AccountUnusable
+            .error(format!(
+                "there is no contract at {account} on chain {}, and it must be a smart account",
+                rpc.chain()
+            ))
+            .command(Join::Sentence, "`ditto-operator workflow account prepare` prepares a plain wallet")
+    } else if !rpc.call(module, &DittoValidatorModule::isInitializedCall { account }, block).await? {
+        Code::AccountUnusable
+            .error(format!("{account} has not installed the DittoValidatorModule {module}"))
+            .command(Join::Semicolon, "`ditto-operator workflow account prepare` installs it")
+    } else if wallet::is_detached(rpc, module, account, block).await? {
+        wallet::detached().prefixed(&format!("{account}: "))
+    } else {
+        return Ok(());
+    };
+    bail!(KeyError { key: "account", problem })
+}
+
+/// Whether the registry has this content. Content that does not match its hash means a broken registry.
+async fn content<C: SolCall<Return = Bytes>>(
+    rpc: &Rpc,
+    contracts: &ContractsConfig,
+    block: &Block,
+    call: &C,
+    hash: B256,
+) -> anyhow::Result<bool> {
+    match rpc.call(contracts.registry, call, block.hash).await {
+        Ok(bytes) if keccak256(&bytes) == hash => Ok(true),
+        Ok(_) => bail!("the registry {} gives other content for {hash}; is it the right address?", contracts.registry),
+        Err(RpcError::Reverted(_)) => Ok(false),
+        Err(error) => Err(error.into()),
+    }
+}

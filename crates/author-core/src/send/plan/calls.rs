@@ -1,0 +1,309 @@
+//! Plans the account's own calls: the session, the end of earlier versions, and the publication.
+
+use std::num::NonZero;
+
+use alloy::primitives::Address;
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{removeLimitsCall, revokeSessionCall};
+use ditto_evaluator::internal::{Code, Join};
+use ditto_protocol::task::WorkflowId;
+use ditto_sandbox_api::Call;
+use ditto_workflow::internal::RunOptions;
+use ditto_workflow::registry::options::{MAX_REPLACES, Options, Successes, for_script};
+
+use crate::chain::network::Network;
+use crate::chain::{numbering, revision, saved_state};
+use crate::model::limits::enforced::Enforced;
+use crate::model::manifest::ManifestError;
+use crate::model::publication::{self, Beside};
+use crate::send::onchain::Earlier;
+use crate::send::plan::{Inputs, Plan};
+use crate::send::{opening, room, succession};
+
+impl Plan {
+    /// Whether it follows a cancellation, and so begins without state and with an armed crossing.
+    fn starts_fresh(&self, Inputs { network, options, .. }: Inputs<'_>) -> bool {
+        self.resumed.is_some() && network.block.rules.edition.rules().fresh_starts && !options.keep_state
+    }
+
+    /// The call that clears the saved state. Otherwise warns about the state that a new version inherits.
+    async fn state(&mut self, inputs: Inputs<'_>) -> anyhow::Result<Option<Call>> {
+        let Inputs { network, manifest, options, found, .. } = inputs;
+        let Some(store) = manifest.store() else {
+            anyhow::ensure!(!options.reset_state, "--reset-state: workflow.toml has no `state = true`");
+            return Ok(None);
+        };
+        anyhow::ensure!(
+            !options.keep_earlier || found.earlier.is_empty(),
+            "--keep-earlier: the versions would overwrite each other's state; give the new one another `name`"
+        );
+        let saved = saved_state::read(&network.rpc, network.block.hash, self.wanted.account, store).await?;
+        let Some(saved) = saved_state::text(&saved) else { return Ok(None) };
+        self.resets_state = options.reset_state || self.starts_fresh(inputs);
+        if !options.reset_state && self.publishes.is_some() {
+            self.warnings.push(match self.resets_state {
+                true => Code::SavedState
+                    .warning(format!("the cancelled version's state {saved} is cleared"))
+                    .command(Join::Semicolon, "`--keep-state` keeps it"),
+                false => Code::SavedState
+                    .warning(format!("it continues with the saved state {saved}"))
+                    .command(Join::Semicolon, "`--reset-state` clears it"),
+            });
+        }
+        Ok(self.resets_state.then(|| store.save(Default::default())))
+    }
+
+    /// The calls that open or change the session, and their purposes.
+    async fn session(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
+        let Inputs { network, found, known, .. } = inputs;
+        let (wanted, module, keep_earlier) =
+            (&self.wanted, network.contracts.validator_module, inputs.options.keep_earlier);
+        let (mut calls, mut parts) = (Vec::new(), Vec::new());
+        if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
+            let inexact = numbering::keep(network, (wanted.account, wanted.session_key), current, limits).await?;
+            self.warnings.extend(Code::SessionLimits.warnings(inexact));
+        }
+        let revoke = |key| call_to(module, revokeSessionCall { sessionKey: key }.abi_encode());
+        if found.session.is_none()
+            && let Some(key) = room::session_to_remove(network, wanted.account, known).await?
+        {
+            calls.push(revoke(key));
+            parts.push(format!("remove the unused session {key}"));
+        }
+        if opening::loses_limits(self.enforced.limits(), found) {
+            let has_revisions = revision::of(network, wanted.account, wanted.session_key).await?.is_some();
+            let remove = revision::call(module, &removeLimitsCall { sessionKey: wanted.session_key });
+            // An earlier module forgets limits with their session.
+            calls.push(if has_revisions { remove } else { revoke(wanted.session_key) });
+        }
+        // Earlier versions that stay need the session, too.
+        let stay = found.earlier.iter().filter(|_| keep_earlier).map(|earlier| &earlier.workflow);
+        let all = stay.chain([&wanted.workflow]).map(|workflow| workflow.validUntil.to::<u64>());
+        self.session_until = opening::end(all);
+        match opening::opening(self.enforced.limits(), found, wanted, self.session_until) {
+            None => self.already.push("the session".into()),
+            Some((call, what)) => {
+                calls.push(call_to(module, call));
+                parts.push(what.to_owned());
+            }
+        }
+        Ok((calls, parts))
+    }
+
+    pub(crate) async fn operation(&mut self, inputs: Inputs<'_>) -> anyhow::Result<()> {
+        let Inputs { network: Network { contracts, .. }, found, .. } = inputs;
+        if let Some(key) = inputs.manifest.waiting_key()
+            && !succession::logs_cursors(inputs.network).await
+        {
+            let problem = "this network's module is from an earlier release, and cannot record which events still wait";
+            anyhow::bail!(ManifestError::new(key, problem));
+        }
+        let (mut calls, mut parts) = self.session(inputs).await?;
+        let (wanted, keep_earlier) = (&self.wanted, inputs.options.keep_earlier);
+        // Only a new version ends a suspension, or changes the SDK.
+        let is_stale = |old: &Earlier| found.resting.contains(&old.id) || found.outdated.contains(&old.id);
+        let mut running = found.earlier.iter().rev().filter(|earlier| !is_stale(earlier));
+        let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
+        self.published = same.map(|same| same.id);
+        let published = self.published;
+        let replaced = found.earlier.iter().filter(|old| (!keep_earlier || is_stale(old)) && Some(old.id) != published);
+        for old in replaced.clone() {
+            calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
+            let state = match old.id {
+                id if found.resting.contains(&id) => "which is suspended, and which",
+                id if found.outdated.contains(&id) => "which has an earlier edition's SDK, and which",
+                _ => "which",
+            };
+            parts.push(format!("cancel workflow {}, {state} this replaces", old.id));
+        }
+        self.replaced = replaced.clone().cloned().collect();
+        match self.published {
+            Some(id) => self.already.push(format!("the workflow: it is number {id}")),
+            None => {
+                // People also edit a workflow by cancelling it and publishing a new one. The old one may still have
+                // an operation in flight.
+                let cancelled = found.cancelled.as_ref().filter(|_| !keep_earlier && found.earlier.is_empty());
+                if let Some(cancelled) = cancelled {
+                    parts.push(format!(
+                        "continue counting where workflow {}, which was cancelled, stopped",
+                        cancelled.id
+                    ));
+                }
+                self.resumed = cancelled.cloned();
+                let replaced: Vec<&Earlier> = replaced.chain(cancelled).collect();
+                // Successes in an earlier deployment of the contracts are unknown to this registry, so they are
+                // passed on.
+                let counted = replaced.last().map_or(found.before, |old| options(&old.workflow.args).earlier);
+                if counted != Successes::default() && replaced.is_empty() {
+                    parts
+                        .push(format!("continue the count after {} successes in an earlier deployment", counted.count));
+                }
+                let workflow = self.publication(inputs, continued(replaced.into_iter()), counted).await?;
+                self.publishes = Some(workflow.clone());
+                let publish = WorkflowRegistry::publishCall { workflow };
+                calls.push(call_to(contracts.registry, publish.abi_encode()));
+                parts.push("publish the workflow".into());
+            }
+        }
+        if let Some(clear) = self.state(inputs).await? {
+            calls.push(clear);
+            parts.push("clear the saved state".into());
+        }
+        if calls.is_empty() {
+            return Ok(());
+        }
+        self.calls =
+            [revision::guard(inputs.network, self.wanted.account, self.wanted.session_key).await?, calls].concat();
+        self.what = format!("have the account {}", parts.join(", "));
+        Ok(())
+    }
+
+    /// The workflow with everything that it inherits from the versions in `replaces`.
+    async fn publication(
+        &mut self,
+        inputs: Inputs<'_>,
+        replaces: Vec<WorkflowId>,
+        counted: Successes,
+    ) -> anyhow::Result<WorkflowRegistry::Workflow> {
+        let Inputs { network, manifest, known, .. } = inputs;
+        let unlisted = replaces.get(MAX_REPLACES).copied();
+        let args =
+            publication::published_args(manifest, Beside { replaces, counted, named: network.is_in_second_edition() })?;
+        let mut options = options(args.as_bytes());
+        let mut of_runs = RunOptions::read(&args);
+        if let Some(id) = unlisted {
+            let Successes { count, last } = succession::successes_until(network, id, known).await?;
+            options.earlier = Successes {
+                count: count.max(options.earlier.count),
+                last: last.max(options.earlier.last).max(counted.last),
+            };
+        }
+        if let Some(old) = self.replaced.last().or(self.resumed.as_ref()).filter(|_| options.crossing.is_some()) {
+            let slot =
+                network.schedule.and_then(|slots| slots.slot_at_ms(network.block.timestamp.saturating_mul(1_000)));
+            let fresh = slot.filter(|_| self.starts_fresh(inputs)).and_then(|slot| NonZero::new(slot + 1));
+            let old = self::options(&old.workflow.args);
+            // A success that is only counted from now on may be later than that slot.
+            options.armed_from = fresh.or(old.armed_from.filter(|_| old.earlier == options.earlier));
+            let waits = Code::SavedState
+                .warning("if an earlier version has fired, this one acts only after the value has returned");
+            let to_arm = |remedy: &str| format!("to start armed, {remedy}");
+            self.warnings.push(match (fresh, network.block.rules.edition.rules().fresh_starts, &self.resumed) {
+                (Some(_), ..) => Code::SavedState
+                    .warning("it starts armed, even if the cancelled version has fired")
+                    .command(Join::Semicolon, "`--keep-state` prevents that"),
+                (None, true, Some(_)) => waits.command(Join::Semicolon, to_arm("leave out `--keep-state`")),
+                (None, true, None) => waits.remedy(Join::Semicolon, to_arm("cancel that version first")),
+                (None, false, _) => waits.remedy(Join::Semicolon, to_arm("cancel that version and use another `name`")),
+            });
+        }
+        if let Some(old) = self.replaced.last() {
+            let (takeover, warning) =
+                succession::takeover(network, old, &self.wanted.workflow, known, inputs.would_act).await?;
+            options.takes_over = takeover.map(Box::new);
+            self.warnings.extend(warning);
+            if takeover.is_some_and(|takeover| takeover.events_since.is_some()) {
+                of_runs.unexpired_since = succession::unexpired_since(network, old).await?;
+            }
+        }
+        let args = options.write(&for_script(&args)).and_then(|args| of_runs.write(&args));
+        let args = args.filter(|args| args.len() <= publication::MAX_ARGS);
+        let args = args.ok_or_else(|| {
+            ManifestError::new("args", "they leave no room for the references to earlier versions: shorten them")
+        })?;
+        Ok(WorkflowRegistry::Workflow { args: args.into_bytes().into(), ..self.wanted.workflow.clone() })
+    }
+}
+
+/// The earlier versions that a publication continues: those that it replaces, and those that they replaced, the
+/// newest first. So `count` and `interval` continue.
+fn continued<'a>(replaced: impl DoubleEndedIterator<Item = &'a Earlier> + Clone) -> Vec<WorkflowId> {
+    let before = replaced.clone().rev().flat_map(|old| options(&old.workflow.args).replaces);
+    let mut ids: Vec<WorkflowId> = replaced.rev().map(|old| old.id).collect();
+    for id in before {
+        if !ids.contains(&id) {
+            ids.push(id);
+        }
+    }
+    ids
+}
+
+/// The operators' options in published arguments. Invalid ones have nothing that could be continued.
+fn options(args: &[u8]) -> Options {
+    std::str::from_utf8(args).ok().and_then(|args| Options::read(args).ok()).unwrap_or_default()
+}
+
+/// Whether the same workflow is already published, whatever it continued. Successes in an earlier deployment are
+/// passed on, unless the manifest contains them.
+pub fn is_same(published: &WorkflowRegistry::Workflow, wanted: &WorkflowRegistry::Workflow) -> bool {
+    let args = std::str::from_utf8(&published.args).unwrap_or_default();
+    let there = options(&published.args);
+    let stated = options(&wanted.args).earlier;
+    // With a full list of versions, `earlier` also has the successes of those that no longer fit.
+    let is_inherited =
+        stated == Successes::default() || (there.replaces.len() == MAX_REPLACES && there.earlier.count >= stated.count);
+    let earlier = if is_inherited { stated } else { there.earlier };
+    let alone =
+        Options { replaces: Vec::new(), earlier, name: String::new(), takes_over: None, armed_from: None, ..there };
+    let of_runs = RunOptions { unexpired_since: None, ..RunOptions::read(args) };
+    let args = alone.write(&for_script(args)).and_then(|args| of_runs.write(&args)).unwrap_or_else(|| args.to_owned());
+    let published = WorkflowRegistry::Workflow { args: wanted.args.clone(), ..published.clone() };
+    published == *wanted && crate::model::same_json::same(&args, &String::from_utf8_lossy(&wanted.args))
+}
+
+fn call_to(to: Address, data: Vec<u8>) -> Call {
+    Call { to: to.into(), value: [0; 32], data }
+}
+
+#[cfg(test)]
+mod tests {
+    use alloy::primitives::{B256, Uint};
+
+    use super::*;
+
+    fn earlier(id: u64, args: &str) -> Earlier {
+        let workflow = WorkflowRegistry::Workflow {
+            account: Address::ZERO,
+            codeHash: B256::ZERO,
+            sessionKey: Address::ZERO,
+            triggers: Vec::new(),
+            args: args.as_bytes().to_vec().into(),
+            validAfter: Uint::ZERO,
+            validUntil: Uint::ZERO,
+        };
+        Earlier { id, workflow }
+    }
+
+    #[test]
+    fn an_edit_continues_the_replaced_versions() {
+        let old = [earlier(4, r#"{"$ditto":{"replaces":[2,1]}}"#), earlier(7, r#"{"$ditto":{"replaces":[4,3]}}"#)];
+        assert_eq!(continued(old.iter()), [7, 4, 3, 2, 1]);
+        assert!(continued([].iter()).is_empty());
+    }
+
+    #[test]
+    fn an_identical_workflow_is_published_once_regardless_of_its_history() {
+        let wanted = |args| earlier(0, args).workflow;
+        let of = |args| earlier(9, args).workflow;
+        assert!(is_same(&of(r#"{"a":1}"#), &wanted(r#"{"a":1}"#)));
+        assert!(is_same(&of(r#"{"$ditto":{"late_hours":24,"replaces":[4]},"a":1}"#), &wanted(r#"{"a":1}"#)));
+        assert!(
+            is_same(&of(r#"{"$ditto":{"earlier":{"count":3,"last":9}}}"#), &wanted("{}")),
+            "the counts of an earlier deployment do not matter"
+        );
+        let text = r#"{"$ditto":{"earlier":{"count":3,"last":9},"late_hours":24}}"#;
+        assert!(
+            is_same(&of(text), &wanted(text)) && !is_same(&of("{}"), &wanted(text)),
+            "a count in the manifest matters"
+        );
+        assert!(!is_same(&of(r#"{"$ditto":{"late_hours":24,"overlap":true}}"#), &wanted("{}")));
+        let skipping = r#"{"$ditto":{"skip_failures":true}}"#;
+        assert!(is_same(
+            &of(r#"{"$ditto":{"replaces":[4],"skip_failures":true,"unexpired_since":9}}"#),
+            &wanted(skipping)
+        ));
+        assert!(!is_same(&of(skipping), &wanted("{}")) && !is_same(&of("{}"), &wanted(skipping)));
+        assert!(!is_same(&of(r#"{"a":2}"#), &wanted(r#"{"a":1}"#)));
+    }
+}

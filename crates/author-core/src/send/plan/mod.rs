@@ -1,0 +1,159 @@
+//! Plans the transactions by comparing the wanted state with the chain.
+
+mod calls;
+mod target;
+
+use alloy::primitives::U256;
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::internal::Intent;
+use ditto_evaluator::internal::Diagnostic;
+use ditto_sandbox_api::Call;
+
+pub use self::calls::is_same;
+pub use self::target::{Target, wanted};
+use crate::chain::network::Network;
+use crate::chain::wallet::Maker;
+use crate::model::decoder::Decoder;
+use crate::model::limits::enforced::Enforced;
+use crate::model::manifest::Manifest;
+use crate::model::units::bytes;
+use crate::send::onchain::{Earlier, OnChain};
+use crate::trial::open_run::WouldAct;
+
+/// Validation gas that the default limits leave for an account that pays from its balance.
+const PREFUND_GAS: u64 = 35_000;
+/// The same for a Safe or a Nexus, which take more than a DittoAccount.
+const WALLET_VALIDATION_GAS: u64 = 60_000;
+/// A Kernel also writes a new storage slot for each operation.
+const KERNEL_VALIDATION_GAS: u64 = 80_000;
+/// With `overlap`, an operation opens a nonce lane even when it also writes two words of spent occurrences.
+const OVERLAP_GAS: u64 = 5_500;
+
+/// What happens to the earlier versions and their state.
+#[derive(Clone, Copy, Default)]
+pub struct Choices {
+    pub reset_state: bool,
+    pub keep_state: bool,
+    pub keep_earlier: bool,
+}
+
+#[derive(Debug)]
+pub struct FirstRun {
+    /// In Unix seconds, if the clock alone decides it.
+    pub at: Option<u64>,
+    /// It follows the words "the first run".
+    pub text: String,
+}
+
+/// The inputs of planning.
+#[derive(Clone, Copy)]
+pub struct Inputs<'a> {
+    pub network: &'a Network,
+    pub manifest: &'a Manifest,
+    pub options: Choices,
+    pub found: &'a OnChain,
+    pub known: &'a Decoder,
+    /// `None` where scripts cannot run.
+    pub would_act: Option<WouldAct>,
+}
+
+/// What a publication changes.
+#[derive(Debug)]
+pub struct Plan {
+    /// The wanted state on the chain.
+    pub wanted: Target,
+    /// Descriptions of the items that already exist.
+    pub already: Vec<String>,
+    /// The transactions that store code and policy. Anybody can send them.
+    pub uploads: Vec<Intent>,
+    /// The account's own calls, which follow as one batch.
+    pub calls: Vec<Call>,
+    /// Their purpose, for messages.
+    pub what: String,
+    /// The workflow's id, if exactly this one is already published.
+    pub published: Option<u64>,
+    /// Otherwise, the publication, with the ones that it continues.
+    pub publishes: Option<WorkflowRegistry::Workflow>,
+    /// The earlier versions that it cancels.
+    pub replaced: Vec<Earlier>,
+    /// The version that was cancelled before, and that it continues.
+    pub resumed: Option<Earlier>,
+    /// Whether it clears the saved state.
+    pub resets_state: bool,
+    /// When the session will end, in Unix seconds; zero if it does not end by itself.
+    pub session_until: u64,
+    /// The session's limits.
+    pub enforced: Enforced,
+    /// When it runs first, once that is read.
+    pub first_run: Option<FirstRun>,
+    /// Consequences that the author may not expect.
+    pub warnings: Vec<Diagnostic>,
+}
+
+impl Plan {
+    /// Compares the wanted state with the chain.
+    ///
+    /// # Errors
+    /// When something is impossible.
+    pub async fn make(inputs: Inputs<'_>, wanted: Target) -> anyhow::Result<Self> {
+        let Inputs { network, manifest, options, found, .. } = inputs;
+        let reserve = match wanted.wallet.maker {
+            Maker::Other => PREFUND_GAS,
+            Maker::Safe | Maker::Nexus => WALLET_VALIDATION_GAS,
+            Maker::Kernel => KERNEL_VALIDATION_GAS,
+        };
+        let reserve = reserve + if manifest.overlap { OVERLAP_GAS } else { 0 };
+        let verification_gas = network.block.rules.validation_room().saturating_sub(reserve);
+        let enforced = Enforced::of(manifest, found.limits.as_ref(), verification_gas)?;
+        let mut plan = Self {
+            // Versions that stay share the session, and have other steps.
+            enforced: if options.keep_earlier { enforced } else { enforced.with_steps(manifest, verification_gas) },
+            warnings: Vec::new(),
+            already: Vec::new(),
+            uploads: Vec::new(),
+            calls: Vec::new(),
+            what: String::new(),
+            published: None,
+            publishes: None,
+            replaced: Vec::new(),
+            resumed: None,
+            resets_state: false,
+            session_until: 0,
+            first_run: None,
+            wanted,
+        };
+        plan.content(inputs);
+        plan.operation(inputs).await?;
+        Ok(plan)
+    }
+
+    /// Whether there is nothing to send.
+    pub fn is_empty(&self) -> bool {
+        self.uploads.is_empty() && self.calls.is_empty()
+    }
+
+    fn content(&mut self, Inputs { network, found, .. }: Inputs<'_>) {
+        let code = WorkflowRegistry::publishCodeCall { code: self.wanted.code.clone() }.abi_encode();
+        let policy = WorkflowRegistry::publishPolicyCall { policy: self.wanted.policy.clone() }.abi_encode();
+        let sizes = (bytes(self.wanted.code.len() as u64), bytes(self.wanted.policy.len() as u64));
+        let contents = match &self.wanted.follows {
+            Some(_) => vec![(found.code, "the terms for following the curator".to_owned(), code)],
+            None => vec![
+                (found.code, format!("the code, {}", sizes.0), code),
+                (found.policy, format!("the policy, {}", sizes.1), policy),
+            ],
+        };
+        for (there, what, data) in contents {
+            match there {
+                true => self.already.push(what),
+                false => self.uploads.push(Intent {
+                    what: format!("publish {what}"),
+                    to: network.contracts.registry,
+                    value: U256::ZERO,
+                    data: data.into(),
+                }),
+            }
+        }
+    }
+}

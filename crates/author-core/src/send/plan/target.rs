@@ -1,0 +1,112 @@
+//! The state on the chain that a project describes.
+
+use alloy::primitives::{Address, B256, Bytes, Uint, keccak256};
+use alloy::sol_types::SolValue;
+use anyhow::Context;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_workflow::curated::Follow;
+
+use crate::chain::following::Following;
+use crate::chain::wallet::Wallet;
+use crate::model::limits;
+use crate::model::manifest::Manifest;
+use crate::model::publication::{self, Beside};
+use crate::send::onchain::Wanted;
+
+/// The wanted state on the chain.
+#[derive(Debug)]
+pub struct Target {
+    pub account: Address,
+    pub code: Bytes,
+    /// keccak256 of the code.
+    pub code_hash: B256,
+    /// abi.encode(Policy).
+    pub policy: Bytes,
+    /// keccak256 of the policy.
+    pub policy_hash: B256,
+    /// Identifies the session.
+    pub session_key: Address,
+    /// The limits that the chain enforces for the session, as text.
+    pub limits: Vec<String>,
+    /// The workflow to publish.
+    pub workflow: WorkflowRegistry::Workflow,
+    /// The curator whose code and policy it follows.
+    pub follows: Option<Following>,
+    /// The kind of account.
+    pub wallet: Wallet,
+}
+
+impl Target {
+    #[cfg(test)]
+    pub(crate) fn of_session(session_key: Address, policy_hash: B256, workflow: WorkflowRegistry::Workflow) -> Self {
+        let (code, policy) = (Bytes::new(), Bytes::new());
+        let (account, code_hash, limits) = (Address::ZERO, B256::ZERO, Vec::new());
+        let (follows, wallet) = (None, Wallet::default());
+        Self { account, code, code_hash, policy, policy_hash, session_key, limits, workflow, follows, wallet }
+    }
+
+    /// The items to look up on the chain.
+    #[must_use]
+    pub(crate) fn look_for(&self) -> Wanted {
+        Wanted {
+            code: self.code_hash,
+            policy: self.policy_hash,
+            account: self.account,
+            session_key: self.session_key,
+            is_new: false,
+        }
+    }
+}
+
+/// The state that a manifest and its code describe. A follower has the curator's code, and its owner signs the terms of
+/// following instead.
+///
+/// # Errors
+/// When it cannot be published.
+pub fn wanted(
+    manifest: &Manifest,
+    code: Vec<u8>,
+    followed: Option<(Follow, Following)>,
+    wallet: Wallet,
+) -> anyhow::Result<Target> {
+    let account =
+        manifest.account.context("`account` is not set in workflow.toml: which smart account does it act for?")?;
+    let policy = Bytes::from(publication::policy(manifest)?.abi_encode());
+    let signed = followed.as_ref().map(|(follow, _)| follow.encode());
+    let (code, code_hash, policy_hash) = match signed {
+        Some(signed) => {
+            let hash = keccak256(&signed);
+            (signed, hash, hash)
+        }
+        None => {
+            let hash = keccak256(&code);
+            (code, hash, keccak256(&policy))
+        }
+    };
+    let (after, until) = publication::window(manifest)?;
+    let session_key = manifest.session_key(account);
+    let triggers = publication::triggers(manifest)?.into_iter();
+    let triggers =
+        triggers.map(|trigger| WorkflowRegistry::Trigger { kind: trigger.kind, data: trigger.data.into() }).collect();
+    let workflow = WorkflowRegistry::Workflow {
+        account,
+        codeHash: code_hash,
+        sessionKey: session_key,
+        triggers,
+        args: publication::published_args(manifest, Beside::default())?.into_bytes().into(),
+        validAfter: Uint::from(after),
+        validUntil: Uint::from(until),
+    };
+    Ok(Target {
+        account,
+        code_hash,
+        code: code.into(),
+        policy_hash,
+        policy,
+        session_key,
+        limits: limits::of(manifest)?.map(|limits| limits.in_words()).unwrap_or_default(),
+        workflow,
+        follows: followed.map(|(_, following)| following),
+        wallet,
+    })
+}

@@ -1,0 +1,134 @@
+//! The calls with which an owner pauses, resumes, cancels, revokes and withdraws. An error that a value causes names it.
+
+use alloy::primitives::{Address, U256};
+use alloy::sol;
+use anyhow::{Context, bail};
+use ditto_chain::bindings::registry::WorkflowRegistry::cancelCall;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    Session, revokeAllSessionsCall, revokeSessionCall, sessionKeysOfCall,
+};
+use ditto_sandbox_api::Call;
+
+use crate::chain::network::Network;
+use crate::chain::owners::optional;
+use crate::chain::published::Found;
+use crate::chain::residence::Residence;
+use crate::chain::revision;
+use crate::model::amount::Amount;
+use crate::model::manifest::ManifestError;
+use crate::model::session::NEVER;
+use crate::model::units::date;
+use crate::send::closing::Closing;
+use crate::send::direct::call_from;
+
+sol! {
+    function withdrawTo(address payable withdrawAddress, uint256 withdrawAmount) external;
+}
+
+pub struct Pause {
+    /// They are needed even if it is paused already, because they void what was prepared to resume it.
+    pub calls: Vec<Call>,
+    /// When the workflow resumes by itself.
+    pub until: Option<u64>,
+    pub is_unchanged: bool,
+}
+
+pub async fn pause(network: &Network, found: &Found, until: Option<u64>) -> anyhow::Result<Pause> {
+    let (account, session) = (found.workflow.account, session(network, found).await?);
+    let wrong = |problem: String| ManifestError::new("until", problem);
+    let begin = match until {
+        Some(until) if until <= network.block.timestamp => bail!(wrong(format!("{} is in the past", date(until)))),
+        // The value is in milliseconds, or not a time.
+        Some(until) if until >= NEVER / 1_000 => {
+            bail!(wrong("this looks like milliseconds; write Unix seconds".into()))
+        }
+        until => until.unwrap_or(NEVER),
+    };
+    // A pause up to the session's end has no time of its own.
+    let end = session.validUntil.to::<u64>();
+    let [current, begin] =
+        [session.validAfter.to(), begin].map(|time| if (1..=time).contains(&end) { NEVER } else { time });
+    let calls = match begin < current {
+        true => revision::start_at(network, (account, session), begin).await?,
+        false => revision::restrict(network, (account, session), (begin, 0)).await?,
+    };
+    Ok(Pause { calls, until: (begin != NEVER).then_some(begin), is_unchanged: begin == current })
+}
+
+/// No calls if it is not paused.
+pub async fn resume(network: &Network, found: &Found) -> anyhow::Result<Vec<Call>> {
+    let session = session(network, found).await?;
+    if session.validAfter.to::<u64>() <= network.block.timestamp {
+        return Ok(Vec::new());
+    }
+    Ok(revision::start_at(network, (found.workflow.account, session), 0).await?)
+}
+
+async fn session<'a>(network: &Network, found: &'a Found) -> anyhow::Result<&'a Session> {
+    let problem = match &found.session {
+        _ if found.cancelled => format!("workflow {} is cancelled", found.id),
+        Some(session) => return Ok(session),
+        None => match Residence::of(network, found.workflow.account).await?.warning() {
+            Some(warning) => warning.to_owned(),
+            None => format!("the account has no session for workflow {}, so nothing executes for it", found.id),
+        },
+    };
+    bail!(ManifestError::new("id", problem))
+}
+
+/// No calls if it is cancelled, and its session needs no closing.
+pub async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyhow::Result<Vec<Call>> {
+    let cancels = (!found.cancelled).then(|| revision::call(network.contracts.registry, &cancelCall { id: found.id }));
+    let closes = match closing {
+        Closing::Ends(call, _) => Some(call.clone()),
+        _ if found.cancelled => return Ok(Vec::new()),
+        _ => None,
+    };
+    let (account, key) = (found.workflow.account, found.workflow.sessionKey);
+    // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
+    let needs_guard = closes.is_none() || revision::of(network, account, key).await?.is_none();
+    let guard = if needs_guard { revision::guard(network, account, key).await? } else { Vec::new() };
+    Ok(guard.into_iter().chain(cancels).chain(closes).collect())
+}
+
+/// The end of all of an account's sessions.
+pub struct Revocation {
+    pub calls: Vec<Call>,
+    pub sessions: usize,
+    /// Whether the calls also end the sessions of a later time. The first release's module cannot.
+    pub ends_all: bool,
+    pub residence: Residence,
+}
+
+pub async fn revoke(network: &Network, account: Address) -> anyhow::Result<Revocation> {
+    let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
+    let keys = rpc.call(module, &sessionKeysOfCall { account }, block).await;
+    let keys = keys.context("cannot read the account's sessions from the validator module")?;
+    let all = revision::call(module, &revokeAllSessionsCall {});
+    let ends_all = optional(call_from(rpc, account, module, &all.data.clone().into(), block).await)?.is_some();
+    let revoked = |key: &Address| revision::call(module, &revokeSessionCall { sessionKey: *key });
+    let mut calls = if ends_all { vec![all] } else { keys.iter().map(revoked).collect() };
+    let residence = Residence::of(network, account).await?;
+    if let Residence::Predecessor(old) = residence {
+        calls.push(revision::call(old, &revokeAllSessionsCall {}));
+    }
+    if residence != Residence::Here || revision::of(network, account, Address::ZERO).await?.is_none() {
+        calls.push(revision::supersede(network, Address::ZERO));
+    }
+    Ok(Revocation { calls, sessions: keys.len(), ends_all, residence })
+}
+
+/// The call that takes an amount out of this deposit.
+pub fn withdraw(network: &Network, deposit: U256, to: Address, amount: U256) -> anyhow::Result<Call> {
+    let entry_point = network.contracts.entry_point;
+    let (key, problem) = if to == entry_point {
+        ("to", format!("{to} is the EntryPoint, where the deposit is now, and nobody could take it out again"))
+    } else if amount.is_zero() {
+        ("amount", "name more than 0, or leave it out for the whole deposit".to_owned())
+    } else if amount > deposit {
+        ("amount", format!("the account's deposit is {}, which is less than {}", Amount(deposit), Amount(amount)))
+    } else {
+        return Ok(revision::call(entry_point, &withdrawToCall { withdrawAddress: to, withdrawAmount: amount }));
+    };
+    bail!(ManifestError::new(key, problem))
+}

@@ -1,0 +1,159 @@
+//! What a new version inherits from those that it replaces: their successes, the open run and the waiting events.
+
+use anyhow::Context;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
+use ditto_evaluator::internal::{Code, Diagnostic, Join, waits_long};
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::options::{Successes, Takeover};
+
+use crate::chain::history::Chains;
+use crate::chain::network::Network;
+use crate::chain::{inspect, published};
+use crate::model::decoder::Decoder;
+use crate::model::state::State;
+use crate::model::units::date;
+use crate::send::onchain::Earlier;
+use crate::trial::open_run::{WouldAct, open_run};
+
+/// The new version's option `takes_over`, and a warning about the run that the old version still owes.
+pub(crate) async fn takeover(
+    network: &Network,
+    old: &Earlier,
+    new: &WorkflowRegistry::Workflow,
+    known: &Decoder,
+    would_act: Option<WouldAct>,
+) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
+    let id = old.id;
+    let Some(pace) = network.pace() else {
+        let message = format!("without [network] in workflow.toml, any run that workflow {id} still owes is dropped");
+        return Ok((None, Some(drops(id, message))));
+    };
+    let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
+    let status = inspect::at(network, found, 1, known).await?;
+    let is_done = status.state == State::Done;
+    let (now, rules) = (network.block.timestamp, network.block.rules.edition.rules());
+    let mut old = Workflow::new(id, old.workflow.clone(), 0);
+    let has_events = old.events().next().is_some() && old.is_serial(network.block.rules.edition);
+    let dropped = |why: &str| {
+        has_events.then(|| drops(id, format!("this drops any events that still wait for workflow {id}, because {why}")))
+    };
+    match status.state {
+        State::Expired => return Ok((None, dropped("it has expired"))),
+        State::Revoked => return Ok((None, dropped("its session was revoked"))),
+        State::Cancelled | State::Waiting => return Ok((None, None)),
+        _ => {}
+    }
+    // Operators reach back no further than the oldest version, which may have been cancelled.
+    let unknown = if old.replaces().is_empty() { 0 } else { now };
+    let published = crate::chain::published::publication_time(network, &status.found).await;
+    old.published_at = published.unwrap_or(unknown);
+    let new = Workflow::new(0, new.clone(), now);
+    let takeover = match rules.parts {
+        true => takeover_with_parts(&new, &old, &pace, now),
+        false => new.takeover_from(&old, &pace, now).filter(|_| rules.takeovers),
+    };
+    if let Some(unfinished) = status.unfinished.filter(|_| !has_events) {
+        return continuing(id, pace.schedule.start_seconds(unfinished.due), takeover);
+    }
+    let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
+    if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
+        let message = format!(
+            "the endpoint has no log of workflow {id}'s publication, so this edit drops any run or event that it still owes"
+        );
+        let remedy = "To keep them, publish with an `--rpc` that has older logs";
+        return Ok((takeover, Some(drops(id, message).command(Join::Sentence, remedy))));
+    }
+    if has_events && new.valid_after > now {
+        return Ok((takeover, dropped("the new version's `valid_after` is later")));
+    }
+    let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
+    if takeover.is_some_and(|takeover| takeover.events_since.is_some()) && (is_done || has_other_events) {
+        let mut warning = format!(
+            "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
+             the last handled one, within `late_hours`"
+        );
+        if has_other_events && !(rules.cursors && logs_cursors(network).await) {
+            warning.push_str(
+                ". This network records no cursors, so during a backlog, other triggers repeat or skip events: wait until it has ended",
+            );
+        }
+        return Ok((takeover, Some(takes_over(id, warning))));
+    }
+    let open = if is_done { None } else { open_run(network, &status, old.published_at, would_act).await };
+    let warning = open.map(|due| {
+        let owed = match old.events().next() {
+            Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
+            None => format!("the open run of workflow {id} (due at {})", date(due)),
+        };
+        let reason = match rules.takeovers {
+            true => "its triggers differ, or it has `overlap`",
+            false => "the network is not in its third edition",
+        };
+        match takeover {
+            Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
+            None => drops(id, format!("this edit drops {owed}, because {reason}")).command(
+                Join::Sentence,
+                "Make up for it with `workflow account send`, or with a workflow that has `count = 1`",
+            ),
+        }
+    });
+    let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
+    Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
+}
+
+fn drops(id: WorkflowId, message: String) -> Diagnostic {
+    Code::EditDropsWork.warning(message).with("workflow", id)
+}
+
+fn takes_over(id: WorkflowId, message: String) -> Diagnostic {
+    let remedy = format!("To prevent that, `workflow cancel {id}` first");
+    Code::EditTakesOver.warning(message).with("workflow", id).command(Join::Sentence, remedy)
+}
+
+/// The takeover of a list that is in progress. A version that began it again would pay its first items twice.
+fn continuing(
+    id: WorkflowId,
+    due: u64,
+    takeover: Option<Takeover>,
+) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
+    let run = format!("workflow {id} has not finished the run that was due at {}", date(due));
+    if takeover.and_then(|takeover| takeover.due_since).is_none_or(|since| since > due) {
+        let remedy = "Publish this when the run has ended";
+        let commands =
+            format!("end it with `workflow cancel {id}`; `workflow status {id} --csv FILE` lists what it has paid");
+        let refused = Code::EditDropsWork
+            .error(format!("{run}, and a version with these triggers cannot continue it"))
+            .command(Join::Sentence, format!("{remedy}, or {commands}"))
+            .without_commands(Join::Sentence, remedy);
+        return Err(refused.into());
+    }
+    let message = format!("{run}. The new version continues it, and leaves out the keys that are handled");
+    Ok((takeover, Some(Code::EditTakesOver.warning(message).with("workflow", id))))
+}
+
+/// The time up to which the old version's events have expired, if they wait for more than the network.
+pub(crate) async fn unexpired_since(network: &Network, old: &Earlier) -> anyhow::Result<Option<u64>> {
+    if !network.block.rules.edition.rules().long_waits || !waits_long(&Workflow::new(old.id, old.workflow.clone(), 0)) {
+        return Ok(None);
+    }
+    let found = published::surrounded(network, old.id, old.workflow.clone(), false, None).await?;
+    let Some(chains) = Chains::open(network, &found).await? else { return Ok(None) };
+    let past = chains.past().await.with_context(|| format!("cannot read which events wait for workflow {}", old.id))?;
+    Ok(Some(chains.now().expired(&chains.workflow, &past, network.rpc.chain())))
+}
+
+pub(crate) async fn logs_cursors(network: &Network) -> bool {
+    network.rpc.call(network.contracts.validator_module, &recordsCursorsCall {}, network.block.hash).await.is_ok()
+}
+
+/// The successes of a version and of all before it. They are carried as a sum once the list of versions is full.
+pub(crate) async fn successes_until(network: &Network, id: WorkflowId, known: &Decoder) -> anyhow::Result<Successes> {
+    let status = inspect::one(network, id, 0, known)
+        .await
+        .with_context(|| format!("cannot count the executions of workflow {id}"))?;
+    let last = network.schedule.zip(status.last_success()).map_or(0, |(schedule, slot)| schedule.start_seconds(slot));
+    Ok(Successes { count: status.counted(), last })
+}

@@ -1,0 +1,71 @@
+//! A dry run's report, with its diagnostics.
+
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
+
+use crate::trial::report::RunReport;
+
+pub struct DryRun {
+    pub report: RunReport,
+    /// The report's warnings and mistakes.
+    pub warnings: Vec<Diagnostic>,
+    /// Why operators would refuse the run, unless the report is good.
+    pub refusal: Code,
+    /// The keys of the open items, if the script returned a list.
+    pub keys: Vec<String>,
+}
+
+impl DryRun {
+    pub(super) fn add_warning(&mut self, warning: Diagnostic) {
+        self.report.warnings.push(warning.to_string());
+        self.warnings.push(warning);
+    }
+
+    /// Whether a limit on the run's total stops its list before the end.
+    pub(crate) fn reaches_limit(&self) -> bool {
+        self.warnings.iter().any(|warning| warning.code == Code::RunLimit)
+    }
+
+    /// The reasons for which operators would not execute the run.
+    pub fn problems(&self) -> Vec<Diagnostic> {
+        let mut problems = Vec::new();
+        if let Some(problem) = &self.report.problem {
+            let failed = Code::ScriptFails.error(plain(&problem.message));
+            problems.push(match problem.line {
+                Some(line) => failed.prefixed(&format!("a run fails in line {line}: ")).with("line", line),
+                None => failed.prefixed("a run fails: "),
+            });
+        }
+        let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());
+        if let Some(breach) = breach {
+            let refused = self.refusal.error(format!("the policy refuses a run's calls: {}", plain(breach)));
+            problems.push(refused.remedy(Join::Line, "Correct [policy] in workflow.toml, and publish"));
+        }
+        if let Some(trial) = self.report.trial.as_ref().filter(|trial| trial.works == Some(false)) {
+            let code = if breach.is_some() { Code::Reverts } else { self.refusal };
+            problems.push(code.error(plain(&trial.explanation)));
+        }
+        problems
+    }
+
+    /// The problems and the warnings, for JSON.
+    pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
+        let broken =
+            self.report.triggers.iter().filter(|trigger| trigger.is_broken).map(|trigger| trigger.as_warning());
+        self.problems().into_iter().chain(self.warnings.iter().cloned()).chain(broken).collect()
+    }
+}
+
+/// Removes control characters except line breaks: the workflow is untrusted, and its errors are printed to a terminal.
+pub fn plain(text: &str) -> String {
+    text.chars().map(|c| if c.is_control() && c != '\n' { '\u{fffd}' } else { c }).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_error_s_text_does_not_control_the_terminal() {
+        assert_eq!(plain("no \u{1b}[2Jprice\nso"), "no \u{fffd}[2Jprice\nso");
+    }
+}

@@ -1,0 +1,250 @@
+//! Has the evaluator build a run's first operation as operators would.
+
+mod estimate;
+mod later_items;
+mod report;
+mod run_limit;
+
+use std::sync::Arc;
+
+use alloy::primitives::B256;
+use ditto_chain::ContractsConfig;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_evaluator::internal::{
+    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Spent,
+};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Call, Event};
+use ditto_workflow::internal::RunOptions;
+use ditto_workflow::policy::Policy;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::triggers::PublishedTrigger;
+
+use self::estimate::Estimate;
+use self::later_items::Failing;
+pub(crate) use self::report::{check_calls, in_words};
+use crate::chain::block::Block;
+use crate::chain::cost;
+use crate::chain::simulator::{self, Assumed};
+use crate::model::limits::enforced;
+use crate::model::manifest::Manifest;
+use crate::model::publication::{self, Beside};
+use crate::trial::call_check::RunContext;
+
+/// Stands in for a network's slots if the manifest has none. They only number the operation and end its validity.
+const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 12 };
+
+/// A workflow as operators would have it, and what its run has to do.
+#[derive(Clone, Debug)]
+pub struct Subject {
+    pub workflow: Arc<Workflow>,
+    /// Those of its session.
+    pub limits: Limits,
+    pub owed: Owed,
+}
+
+impl Subject {
+    /// The first run after a manifest's publication; `None` if the manifest is incomplete.
+    pub(crate) fn unpublished(manifest: &Manifest, id: WorkflowId, block: &Block) -> Option<Self> {
+        let account = manifest.account?;
+        let trigger = |one: PublishedTrigger| WorkflowRegistry::Trigger { kind: one.kind, data: one.data.into() };
+        let published = WorkflowRegistry::Workflow {
+            account,
+            codeHash: B256::ZERO,
+            sessionKey: manifest.session_key(account),
+            triggers: publication::triggers(manifest).unwrap_or_default().into_iter().map(trigger).collect(),
+            args: publication::published_args(manifest, Beside::default()).ok()?.into_bytes().into(),
+            validAfter: Default::default(),
+            validUntil: Default::default(),
+        };
+        let limits = enforced::of_new_session(manifest, block.rules.validation_room());
+        Some(Self { workflow: Arc::new(Workflow::new(id, published, block.timestamp)), limits, owed: Owed::default() })
+    }
+
+    /// Whether an operation of the run has executed.
+    pub fn has_begun(&self) -> bool {
+        self.owed.progress.as_ref().is_some_and(|progress| progress.first.is_some())
+    }
+
+    /// Makes the run the first one for these events, which end at the pins.
+    pub(crate) fn with_events(mut self, (events, more): (Vec<Event>, bool), pins: &[Pin], block: &Block) -> Self {
+        let edition = block.rules.edition;
+        let is_serial = self.workflow.is_serial(edition);
+        let has_cursor = is_serial && edition.rules().cursors;
+        let cursor = if has_cursor { Cursor::after(&self.workflow, pins) } else { Cursor::default() };
+        let progress = (is_serial && edition.rules().parts).then(|| Arc::new(Progress::default()));
+        self.owed = Owed { logs: events.into(), more, end: cursor.clone(), cursor, progress, ..Owed::default() };
+        self
+    }
+}
+
+/// The script of a workflow whose code declares its calls.
+pub(crate) struct Declared<'a>(pub &'a [Call]);
+
+impl Script for Declared<'_> {
+    async fn run(&self, _: &[Event], _: bool) -> Ran {
+        ran(self.0.to_vec())
+    }
+}
+
+fn ran(calls: Vec<Call>) -> Ran {
+    Ran { outcome: Outcome::Calls(calls), reads: B256::ZERO }
+}
+
+/// The evaluator's answer about a run.
+pub(crate) struct Evaluated {
+    evaluation: Evaluation,
+    /// Whether its calls may be spread over several operations.
+    is_divisible: bool,
+    /// The number of its events.
+    events: usize,
+    /// How many of its calls would fit one operation, if they are atomic and too many.
+    fitting: Option<usize>,
+    /// Whether they would be too many with any `max_call_gas`.
+    never_fits: bool,
+    /// For a list that needs several operations.
+    estimate: Option<Estimate>,
+    is_validated: bool,
+    /// The items that its later operations will find failing.
+    later: Vec<Failing>,
+    skips_failures: bool,
+    has_begun: bool,
+    /// Those of its session.
+    limits: Limits,
+    /// What its earlier operations have spent.
+    spent: Spent,
+}
+
+/// Tells a run in progress from a prediction.
+fn run_name(has_begun: bool) -> &'static str {
+    if has_begun { "the run" } else { "the next run" }
+}
+
+/// Builds the operation for a script's outcome. `None` without the network's contracts, or if the endpoint cannot try it.
+pub(crate) async fn evaluate(
+    (contracts, schedule): (Option<ContractsConfig>, Option<SlotSchedule>),
+    subject: &Subject,
+    policy: &Policy,
+    context: &RunContext<'_>,
+    (script, outcome): (&impl Script, Outcome),
+    is_declared: bool,
+) -> Option<Evaluated> {
+    let RunContext { rpc, block, .. } = *context;
+    let Subject { workflow, limits, owed } = subject;
+    let contracts = contracts?;
+    let network = block.rules.network(schedule.unwrap_or(USUAL_SLOTS))?;
+    let keys = (workflow.account, workflow.session_key);
+    let session = simulator::open_session(rpc, block.hash, contracts.validator_module, keys, limits).await.ok()?;
+    let chain = Assumed { rpc, block, contracts, policy: Arc::new(policy.clone()), limits: limits.clone(), session };
+    let slot = network.pin_times(rpc.chain(), block.rules.pin_lag.max(1)).first_showing(block.timestamp);
+    let pricing = Pricing {
+        slot,
+        edition: block.rules.edition,
+        terms: block.rules.terms,
+        timestamp: block.timestamp,
+        base_fee: block.base_fee_per_gas.unwrap_or_default(),
+        members: cost::OPERATORS,
+    };
+    let run = Run { workflow, occurrence: Occurrence { workflow: workflow.id, slot }, is_declared, owed };
+    let evaluator = Evaluator { chain: &chain, script, network: &network, contracts, pricing, run };
+    let calls = match &outcome {
+        Outcome::Calls(calls) => calls.clone(),
+        _ => Vec::new(),
+    };
+    let is_divisible = List::is_list(&calls) || (owed.progress.is_some() && !owed.logs.is_empty() && !is_declared);
+    let evaluation = Box::pin(evaluator.evaluate(Ran { outcome, reads: B256::ZERO })).await.ok()?;
+    let fitting = match &evaluation {
+        Evaluation::Refused(refusal) if !is_divisible && calls.len() > 1 && refusal.may_be_of_size() => {
+            Some(Box::pin(evaluator.fitting(&calls)).await.ok()?).filter(|fitting| *fitting > 0)
+        }
+        _ => None,
+    };
+    let mut never_fits = false;
+    if fitting.is_some() {
+        let policy = Arc::new(Policy { maxCallGas: u128::MAX, ..policy.clone() });
+        let unlimited = Assumed { policy, limits: limits.clone(), session: chain.session.clone(), ..chain };
+        let tried = Box::pin(Evaluator { chain: &unlimited, ..evaluator }.evaluate(ran(calls.clone()))).await;
+        never_fits = matches!(tried, Ok(Evaluation::Refused(refusal)) if refusal.may_be_of_size());
+    }
+    let mut estimate = None;
+    if let Evaluation::Operation(first) = &evaluation
+        && let Some(part) = first.trailer.part.as_ref().filter(|part| part.left > 0)
+        && let Some(mut list) = List::read(&calls)
+    {
+        let opening = usize::from(list.items.first().is_some_and(|first| first.key.is_opening()));
+        list.items[opening..].reverse();
+        estimate = match Box::pin(evaluator.evaluate(ran(list.calls()))).await {
+            Ok(Evaluation::Operation(last)) => Estimate::of(part.open_before(), &[first, &last]),
+            _ => Estimate::of(part.open_before(), &[first]),
+        };
+    }
+    let mut later = Vec::new();
+    if let Evaluation::Operation(built) = &evaluation
+        && let Some(part) = built.trailer.part.as_ref().filter(|_| built.task.terms.share.leaves_events())
+    {
+        let of_call =
+            |(index, call): (usize, &Call)| Item { key: Key::new(&format!("call {index}")), calls: vec![call.clone()] };
+        let items =
+            List::read(&calls).map_or_else(|| calls.iter().enumerate().map(of_call).collect(), |list| list.items);
+        later = later_items::failing(&chain, workflow.account, &items).await.unwrap_or_default();
+        // A plain call has no key, so one that the first operation skips would be reported twice.
+        let is_reported = |failing: &Failing| {
+            part.skipped.iter().any(|skipped| !List::is_list(&calls) || skipped.key.to_string() == failing.key)
+        };
+        later.retain(|failing| !is_reported(failing));
+    }
+    Some(Evaluated {
+        evaluation,
+        is_divisible,
+        events: owed.logs.len(),
+        fitting,
+        never_fits,
+        estimate,
+        is_validated: chain.session.is_some(),
+        later,
+        skips_failures: RunOptions::of(workflow).skip_failures,
+        has_begun: subject.has_begun(),
+        limits: limits.clone(),
+        spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),
+    })
+}
+
+impl Evaluated {
+    pub(crate) fn refusal(&self) -> Option<&Refusal> {
+        match &self.evaluation {
+            Evaluation::Refused(refusal) => Some(refusal),
+            _ => None,
+        }
+    }
+}
+
+impl Evaluated {
+    /// Whether the first operation skips an item or event.
+    pub(crate) fn skips(&self) -> bool {
+        matches!(&self.evaluation, Evaluation::Operation(built) if built.trailer.part.iter().any(|part| !part.skipped.is_empty()))
+    }
+
+    /// Whether any operation is expected to skip this item.
+    fn skips_item(&self, key: &Key) -> bool {
+        let Evaluation::Operation(built) = &self.evaluation else { return false };
+        let name = key.to_string();
+        built.trailer.part.iter().flat_map(|part| &part.skipped).any(|skipped| skipped.key == *key)
+            || (self.skips_failures && self.later.iter().any(|failing| failing.key == name))
+    }
+
+    /// The calls of the first operation, if it may handle only some of the run's events.
+    pub(crate) fn calls_for_events(&self) -> Option<&[Call]> {
+        let Evaluation::Operation(built) = &self.evaluation else { return None };
+        (self.is_divisible && self.events > 0 && built.trailer.part.is_some()).then_some(&built.calls)
+    }
+}
+
+/// A script's calls without the markers of a list.
+pub(crate) fn plain_calls(returned: &[Call]) -> Vec<Call> {
+    let of_items = |list: List| list.items.into_iter().flat_map(|item| item.calls).collect();
+    List::read(returned).map_or_else(|| returned.to_vec(), of_items)
+}

@@ -1,0 +1,88 @@
+//! Makes a dry run before publishing, to find the calls' probable mistakes and their cost.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, U256};
+use ditto_core::terminal::with_causes;
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_workflow::policy::account;
+
+use crate::chain::block::Block;
+use crate::chain::cost;
+use crate::chain::feeds::FeedFlags;
+use crate::chain::holding::Holding;
+use crate::chain::rehearsal::Change;
+use crate::chain::sponsor::Sponsor;
+use crate::model::project::Project;
+use crate::model::tokens::Unit;
+use crate::trial::dry_run::DryRun;
+use crate::trial::notes::Notes;
+use crate::trial::runner::Runner;
+use crate::trial::simulation::{RunOptions, simulate};
+use crate::trial::{call_check, hazards};
+
+/// The expected result of a run.
+pub struct Expected {
+    /// Its typical cost for the account, in wei.
+    pub run_wei: U256,
+    /// The maximum that it can cost under the policy, in wei.
+    pub most_wei: U256,
+    /// The paymaster that pays for it instead of the account, if its deposit could be read.
+    pub sponsor: Option<Sponsor>,
+    /// The account's balance changes from a run now.
+    pub changes: Vec<Change>,
+    /// The units of tokens whose spending is limited, if they were fetched.
+    pub units: BTreeMap<Address, Unit>,
+    /// Its probable mistakes.
+    pub warnings: Vec<Diagnostic>,
+    /// Whether the script ended with an error.
+    pub threw: bool,
+    /// How operators watch it while it is idle.
+    pub watching: Vec<String>,
+}
+
+/// Runs the workflow as of now.
+pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
+    let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
+    let units = BTreeMap::new();
+    let (mut threw, mut watching) = (false, Vec::new());
+    let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
+        Ok(DryRun { report, mut warnings, refusal, keys }) => {
+            threw = matches!(report.outcome, "threw" | "forbidden_import");
+            watching = report.watching;
+            warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
+            let (problem, checked) =
+                (report.problem.map(|problem| problem.message), report.policy.as_ref().zip(report.trial.as_ref()));
+            warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked, !keys.is_empty()));
+            (report.cost, report.changes, warnings)
+        }
+        Err(error) => {
+            let mut warnings = vec![Code::NotTried.warning(format!(
+                "the result of a run is unknown, because no dry run was possible: {}",
+                with_causes(&error)
+            ))];
+            let declared = project.declared.as_ref().map(|declared| hazards::approvals::unlimited(&declared.calls));
+            warnings.extend(Code::ApprovalRemains.warnings(declared.unwrap_or_default()));
+            (None, Vec::new(), warnings)
+        }
+    };
+    if let Some(cost) = cost {
+        let (run_wei, most_wei, sponsor) = (cost.run_wei, cost.most_wei, cost.paymaster);
+        return Expected { run_wei, most_wei, sponsor, changes, units, warnings, threw, watching };
+    }
+    // The cost of a small call.
+    let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
+    let data = data.as_ref().map(|data| &data[..]);
+    let (policy, paymaster) = (&project.manifest.policy, project.manifest.paymaster.as_ref());
+    let limits = (policy.max_call_gas, policy.max_fee_per_gas.0.saturating_to());
+    Expected {
+        run_wei: cost::of_run(block, cost::LEAST_CALL_GAS, data.unwrap_or_default(), paymaster),
+        most_wei: cost::most_of_run(block, limits, data, paymaster),
+        sponsor: None,
+        changes,
+        units,
+        warnings,
+        threw,
+        watching,
+    }
+}

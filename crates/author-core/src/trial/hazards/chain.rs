@@ -1,0 +1,223 @@
+//! Finds mistakes that only the chain shows: addresses without a contract, an ordinary wallet as the account, and
+//! chains that the network's operators do not read.
+
+use alloy::primitives::utils::format_units;
+use alloy::primitives::{Address, Bytes, U256};
+use ditto_chain::{Request, Rpc, at};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_workflow::registry::triggers::Trigger;
+use serde_json::{Value, json};
+
+use crate::chain::block::Block;
+use crate::chain::{cost, rehearsal, wallet};
+use crate::model::amount::Amount;
+use crate::model::manifest::{Manifest, PolicyTable};
+use crate::model::project::Project;
+use crate::model::{due, limits, publication};
+use crate::trial::hazards::{interval, payments, written};
+
+/// A fee cap above this multiple of the current fee is a mistake.
+const TOO_HIGH: u128 = 100;
+/// One gwei. Below that, fees vary a thousandfold, and cost little.
+const LEAST_FEE: u128 = 1_000_000_000;
+
+/// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
+const PRECOMPILED: u32 = 0x1_0000;
+
+/// [`of_network`] for a workflow's directory.
+pub async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diagnostic> {
+    let announced = match project.manifest.contracts() {
+        Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
+        None => None,
+    };
+    let (written, chains) = (written::file(&project.manifest_path), announced.map(|announced| announced.chains));
+    of_network((&project.manifest, &written), rpc, block, chains.as_deref()).await
+}
+
+/// Finds features that the workflow uses but its network lacks: options of later editions, and chains other than the
+/// `announced` ones.
+pub(crate) async fn of_network(
+    (manifest, written): (&Manifest, &Value),
+    rpc: &Rpc,
+    block: &Block,
+    announced: Option<&[u64]>,
+) -> Vec<Diagnostic> {
+    let mut messages = Code::FeeLimit.warnings(fee_cap(&manifest.policy, block));
+    messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
+    messages.extend(Code::Schedule.warnings(interval::warning(manifest, Some(block.rules.edition), block.timestamp)));
+    messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
+    messages.extend(Code::ManifestMistake.warnings(payments::wrong_decimals(manifest, rpc, block).await));
+    if manifest.contracts().is_none() {
+        return messages;
+    }
+    let limits = limits::of(manifest).ok().flatten();
+    messages
+        .extend(Code::SessionLimits.warnings(limits.and_then(|limits| limits.doubt(block.rules.validation_room()))));
+    let Some(announced) = announced else { return messages };
+    if manifest.any_event && !block.rules.edition.rules().one_in_flight {
+        messages.push(Code::NeedsEdition.warning(
+            "`any_event` needs the protocol's second edition, which the network does not follow yet. Until then, all \
+             events must occur in one slot",
+        ));
+    }
+    if announced.is_empty() {
+        return messages;
+    }
+    let mut wanted: Vec<u64> = manifest.chain_ids().into_iter().collect();
+    let triggers = publication::triggers(manifest).unwrap_or_default();
+    wanted.extend(triggers.iter().filter_map(|trigger| match Trigger::parse(trigger.kind, &trigger.data).ok()? {
+        Trigger::Event(event) => Some(event.chain_id),
+        Trigger::Condition(condition) => Some(condition.chain_id),
+        _ => None,
+    }));
+    wanted.retain(|chain| !announced.contains(chain));
+    wanted.sort_unstable();
+    wanted.dedup();
+    let known = announced.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
+    messages.extend(wanted.into_iter().map(|chain| {
+        let message = format!(
+            "chain {chain} is not one that the network follows: its announcement names {known}. A run that reads it ends with \
+             `unsupported_chain`, and a trigger there never fires"
+        );
+        Code::WrongNetwork.warning(message).with("chain", chain)
+    }));
+    messages
+}
+
+/// Reports a daily limit on fees that even the smallest operation exceeds, or that is too low for a day's scheduled
+/// steps. A script may have nothing to do in most of its runs.
+fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
+    let limit = manifest.policy.max_fees_per_day?;
+    let cap = manifest.policy.max_fee_per_gas.0;
+    let offered = cost::offered(block, cost::LEAST_CALL_GAS, manifest.paymaster.as_ref(), cap);
+    let covered: u64 = limit.0.checked_div(offered)?.saturating_to();
+    let consequence = if covered == 0 {
+        "none can execute".to_owned()
+    } else if manifest.steps.is_empty() {
+        return None;
+    } else {
+        // Only the clock must decide.
+        due::next(manifest, &publication::triggers(manifest).ok()?, block.timestamp, 0)?;
+        let runs = due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > covered)?;
+        format!("at most {covered} of a day's {runs} runs can execute")
+    };
+    let offered = Amount(offered).rounded();
+    Some(format!(
+        "`policy.max_fees_per_day` is {limit}, and one operation offers at least {offered} now, so {consequence}"
+    ))
+}
+
+/// Reports a fee cap that is too high to be effective.
+fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
+    let cap = policy.max_fee_per_gas.0.saturating_to::<u128>();
+    let current_fee = cost::least_fee(block);
+    let most = cost::most_of_run(block, (policy.max_call_gas, cap), None, None);
+    let gwei = |fee: u128| {
+        // The fee changes with each block, and the warning should not.
+        let rounded = Amount(U256::from(fee)).rounded().0;
+        let text = format_units(rounded, "gwei").unwrap_or_else(|_| fee.to_string());
+        format!("{} gwei", text.trim_end_matches('0').trim_end_matches('.'))
+    };
+    (cap > current_fee.max(LEAST_FEE).saturating_mul(TOO_HIGH)).then(|| {
+        format!(
+            "`policy.max_fee_per_gas` is {}, and the chain asks {} for a unit of gas now. At the cap, one run may cost the account {}: \
+             write the most that you are ready to pay, such as \"{}\"",
+            gwei(cap),
+            gwei(current_fee),
+            Amount(most).rounded(),
+            gwei(current_fee.max(LEAST_FEE).saturating_mul(10).div_ceil(LEAST_FEE).saturating_mul(LEAST_FEE))
+        )
+    })
+}
+
+/// Finds targets without code: a call to them succeeds and does nothing.
+pub(crate) async fn of_targets(
+    rpc: &Rpc,
+    block: &Block,
+    targets: impl IntoIterator<Item = Address>,
+) -> Vec<Diagnostic> {
+    let mut targets: Vec<Address> = targets.into_iter().filter(|target| !is_precompiled(*target)).collect();
+    targets.sort_unstable();
+    targets.dedup();
+    let requests = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
+    let answers = rpc.ask_all(requests).await;
+    let empty = targets.iter().zip(answers).filter(|(_, answer)| {
+        let code = answer.as_ref().ok().and_then(|answer| serde_json::from_str::<Bytes>(answer.get()).ok());
+        code.is_some_and(|code| code.is_empty())
+    });
+    let chain = rpc.chain();
+    let messages = empty.map(|(target, _)| {
+        let message = format!(
+            "there is no contract at {target} on chain {chain}: calling it costs gas and does nothing, and it emits no events"
+        );
+        Code::NoContract.warning(message).with("target", target.to_string()).remedy(Join::Sentence, "Is a digit wrong?")
+    });
+    messages.collect()
+}
+
+/// Finds out whether the account is a smart account: only a contract can act for its owner.
+pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Option<Diagnostic> {
+    let wallet = wallet::Wallet::of(rpc, account, block.hash).await.ok()?;
+    let problem = match wallet.delegate {
+        _ if !wallet.has_code => format!("there is no smart account at {account} on chain {}", rpc.chain()),
+        _ if wallet.is_modular => return None,
+        Some(_) => format!("{account} is a wallet that delegates (EIP-7702) to code that is no ERC-7579 account"),
+        None if wallet.maker == wallet::Maker::Safe => format!("{account} is a Safe without the ERC-7579 adapter"),
+        None => return None,
+    };
+    let message = format!("`account`: {problem}, so operators could do nothing for it, and `publish` refuses it");
+    let remedy = "`ditto-operator workflow account prepare` prepares an ordinary wallet or a Safe, and `workflow account new` \
+                  creates a smart account";
+    Some(Code::AccountUnusable.warning(message).command(Join::Sentence, remedy))
+}
+
+fn is_precompiled(address: Address) -> bool {
+    address < Address::from_word(alloy::primitives::B256::from(alloy::primitives::U256::from(PRECOMPILED)))
+}
+
+/// Finds budgets that are written in `ether` for a token that does not have 18 decimals.
+async fn budget_units(manifest: &Manifest, written: &Value, rpc: &Rpc, block: &Block) -> Vec<String> {
+    let tokens = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let mut warnings = Vec::new();
+    for (key, token, amount) in
+        written::budgets_in_ether(written).into_iter().filter(|(_, token, _)| tokens.contains(token))
+    {
+        let unit = rehearsal::units(rpc, block.hash, &[token]).await.remove(&token);
+        warnings.extend(unit.filter(|unit| unit.decimals != 18).map(|unit| format!(
+"`{key}`: \"{amount}\" allows {}, because the token has {} decimals. Write it in the token's smallest unit", unit.in_words(amount.0), unit.decimals)));
+    }
+    warnings
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::B256;
+
+    use super::*;
+
+    #[test]
+    fn an_excessive_fee_cap_is_reported_with_its_maximum_cost() {
+        let block = |base_fee: u128| {
+            let rules = crate::chain::block::Rules::default();
+            Block { number: 1, hash: B256::ZERO, timestamp: 1, base_fee_per_gas: Some(base_fee), rules }
+        };
+        let result_of = |cap: &str, base_fee| {
+            let policy = PolicyTable { max_fee_per_gas: cap.parse().unwrap(), ..PolicyTable::default() };
+            fee_cap(&policy, &block(base_fee))
+        };
+        assert_eq!(
+            [result_of("100 gwei", 5), result_of("100 gwei", 20 * LEAST_FEE), result_of("3000 gwei", 30 * LEAST_FEE)],
+            [None, None, None]
+        );
+        let high = result_of("100000 gwei", 20 * LEAST_FEE).unwrap();
+        assert!(high.contains("100000 gwei") && high.contains("102 ether") && high.contains("\"201 gwei\""), "{high}");
+    }
+
+    #[test]
+    fn precompiled_contracts_need_no_code() {
+        assert!(is_precompiled(Address::with_last_byte(1)) && is_precompiled(Address::left_padding_from(&[1, 0])));
+        assert!(!is_precompiled(Address::left_padding_from(&[1, 0, 0])) && !is_precompiled(Address::repeat_byte(1)));
+    }
+}

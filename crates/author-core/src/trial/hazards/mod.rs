@@ -1,0 +1,107 @@
+//! Finds probable mistakes that operators would execute as written: a mistyped address, a number that loses digits, a
+//! swap at any price.
+//!
+//! [`written`] and [`code`] check only the files, [`chain`] queries the chain and the network's contracts, and
+//! [`swaps`], [`approvals`] and [`echo`] check a run's calls and their events. A definite mistake is
+//! [`Severity::Error`] and blocks publishing; the rest are warnings.
+
+pub(crate) mod approvals;
+pub mod chain;
+pub(crate) mod code;
+pub(crate) mod echo;
+pub(crate) mod events;
+mod first_event;
+mod grants;
+pub(crate) mod interval;
+mod payments;
+mod repeats;
+pub(crate) mod swaps;
+mod unawaited;
+pub mod written;
+
+use std::ops::Range;
+
+pub use ditto_evaluator::internal::Severity;
+use ditto_evaluator::internal::{Code, Diagnostic};
+
+use crate::model::bundle::check_nesting;
+use crate::model::manifest::AllowTable;
+use crate::model::project::Project;
+
+/// One probable mistake.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Hazard {
+    pub severity: Severity,
+    pub code: Code,
+    /// The problem and its fix.
+    pub problem: String,
+    /// Line in the code, from 1.
+    pub line: Option<u32>,
+    /// Columns of the line, in characters from 0.
+    pub columns: Option<Range<usize>>,
+}
+
+impl Hazard {
+    fn new(severity: Severity, code: Code, problem: impl Into<String>) -> Self {
+        Self { severity, code, problem: problem.into(), line: None, columns: None }
+    }
+
+    /// The problem with its location, for output that does not show the code.
+    #[must_use]
+    pub fn diagnostic(&self, project: &Project) -> Diagnostic {
+        let found = Diagnostic::new(self.severity, self.code, &self.problem);
+        match self.line {
+            Some(line) => found.prefixed(&format!("{}: ", project.place(line))).with("line", line),
+            None => found,
+        }
+    }
+}
+
+/// Finds the hazards that can be detected offline.
+#[must_use]
+pub fn of(project: &Project) -> Vec<Hazard> {
+    of_written(project, &written::file(&project.manifest_path))
+}
+
+/// The same for a manifest that was written with these values.
+pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
+    let mut found = written::of(&project.manifest, written);
+    found.extend(repeats::of(&project.manifest));
+    found.extend(payments::publicity(&project.manifest));
+    if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
+        let problem =
+            "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
+    }
+    if !project.manifest.state && project.code.contains("ctx.state") {
+        let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
+    }
+    let is_redemption = |allow: &AllowTable| allow.call.as_ref().is_some_and(|call| call.contains("redeemDelegations"));
+    if project.manifest.grant.is_none() && project.manifest.policy.allow.iter().any(is_redemption) {
+        let problem = "no limit can look into `redeemDelegations`, so a quorum of operators may be able to send the wallet's \
+                       funds anywhere: use [grant], which checks the permission";
+        found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
+    }
+    found.extend(written::compared_by_case(&project.manifest, &project.code));
+    match &project.declared {
+        Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
+        // The compiler reports that.
+        None if check_nesting(&project.code_path, &project.code).is_err() => {}
+        None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),
+    }
+    found
+}
+
+/// Reports an address with an invalid EIP-55 checksum.
+pub fn mistyped(text: &str) -> Option<String> {
+    let digits = text.strip_prefix("0x").filter(|digits| digits.len() == 40)?;
+    let mixed = digits.contains(|c: char| c.is_ascii_lowercase()) && digits.contains(|c: char| c.is_ascii_uppercase());
+    let address: alloy::primitives::Address = text.parse().ok()?;
+    (mixed && address.to_checksum(None) != text).then(|| {
+        format!(
+            "{text} is mistyped: its capitals are a checksum (EIP-55), and do not match its digits. Copy it again, or write it \
+             in lower case if you are sure"
+        )
+    })
+}

@@ -1,0 +1,29 @@
+//! Dry runs of workflows, and the checks that rest on them.
+
+pub(crate) mod call_check;
+pub mod compile;
+pub mod dry_run;
+pub mod evaluation;
+pub mod expected;
+pub(crate) mod explain;
+pub(crate) mod failure;
+pub mod hazards;
+pub mod health;
+mod in_progress;
+pub(crate) mod location;
+pub mod next_run;
+pub(crate) mod no_address;
+pub mod notes;
+pub mod open_run;
+pub(crate) mod operation;
+pub mod overdue;
+pub(crate) mod policy_check;
+pub mod recorder;
+pub mod report;
+pub(crate) mod returned;
+pub mod runner;
+pub(crate) mod sample;
+pub mod simulation;
+pub mod summary;
+pub(crate) mod typecheck;
+pub(crate) mod unread;

@@ -1,0 +1,291 @@
+//! Dry-runs a run's calls on the chain: as one batch, as the account will execute them, and at the latest permitted
+//! time.
+
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, Bytes, U64, U256};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::call_meter::CallMeter;
+use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_evaluator::internal::{Code, may_return_false};
+use ditto_sandbox_api::Call;
+use ditto_workflow::policy::account;
+use serde_json::json;
+
+use crate::chain::rehearsal::{self, Change, Log, SentCall};
+use crate::model::amount::Amount;
+use crate::model::decoder::Decoder;
+use crate::model::erc20::{allowanceCall, approveCall};
+use crate::model::grant::Grant;
+use crate::model::units::grouped;
+use crate::system;
+use crate::trial::failure::{cause, way};
+use crate::trial::report::Trial;
+
+/// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
+const GAS: u64 = 16_000_000;
+
+/// The context of a dry run.
+pub(crate) struct TrialContext<'a> {
+    pub rpc: &'a Arc<Rpc>,
+    /// The block whose state is used.
+    pub block: B256,
+    /// Time of that block, in Unix seconds.
+    pub time: u64,
+    /// The gas limit of the call that measures them.
+    pub gas: u64,
+    /// The last second at which the operation may execute.
+    pub latest: u64,
+    /// Ditto's contracts, if they are known.
+    pub contracts: Option<ContractsConfig>,
+    /// The account that executes the calls.
+    pub account: Address,
+}
+
+/// Result of the dry run.
+pub(crate) struct Tried {
+    /// Whether the calls succeed.
+    pub trial: Trial,
+    /// The cause, if they fail.
+    pub code: Code,
+    /// Logs that the calls emitted.
+    pub logs: Vec<Log>,
+    /// The account's balance changes.
+    pub changes: Vec<Change>,
+}
+
+impl Tried {
+    fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
+        let trial = Trial { works, gas, explanation: explanation.into(), failure: Vec::new() };
+        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new() }
+    }
+}
+
+pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+    let TrialContext { rpc, block, account, .. } = context;
+    let tried = execute(context, calls, known).await;
+    let sum = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
+    // A grant of ether arrives before the other calls.
+    let granted = calls.iter().filter_map(Grant::redeemed_by).filter(|(grant, _)| grant.token.is_none());
+    let sum = granted.fold(sum, |sum, (_, amount)| sum.saturating_sub(amount));
+    if tried.trial.works == Some(true) || sum.is_zero() {
+        return tried;
+    }
+    match rpc.ask_for::<U256>(Request::new("eth_getBalance", &json!([account, at(*block)]))).await {
+        Ok(has) if has < sum => {
+            let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
+            Tried { code: Code::LacksFunds, ..Tried::without_effects(Some(false), None, explanation) }
+        }
+        _ => tried,
+    }
+}
+
+async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
+    let TrialContext { rpc, block, account, .. } = context;
+    let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
+    let is_account = code.as_ref().is_ok_and(|code| !code.is_empty());
+    let metered = match context.contracts.filter(|_| is_account) {
+        Some(contracts) => Some(meter(context, contracts, calls, known).await),
+        None => None,
+    };
+    if let (Some(refused), Some(contracts)) = (&metered, context.contracts)
+        && refused.works == Some(false)
+    {
+        let mut tried = Tried::without_effects(refused.works, refused.gas, refused.explanation.clone());
+        if system::IS_NATIVE {
+            locate_failure(context, contracts, calls, known, &mut tried.trial).await;
+        }
+        tried.trial.explanation += &approval_hint(context, calls).await.unwrap_or_default();
+        return tried;
+    }
+    together(context, calls, known, metered).await
+}
+
+fn reverts(reason: &str) -> String {
+    format!("the account's calls revert: {reason}")
+}
+
+/// Adds the call path to the contract that makes the calls fail.
+async fn locate_failure(
+    context: &TrialContext<'_>,
+    contracts: ContractsConfig,
+    calls: &[Call],
+    known: &Decoder,
+    trial: &mut Trial,
+) {
+    let data = account::execute(calls);
+    let call = json!({ "from": contracts.entry_point, "to": context.account, "data": data, "gas": U64::from(GAS) });
+    let traced = Request::new("eth_call", &json!([call, at(context.block)])).anchored(Anchor::Hash(context.block));
+    trial.failure = way(&system::trace(context.rpc, &traced).await, known);
+    if trial.failure.len() > 1 {
+        // The account's own function, which makes the calls.
+        trial.failure.remove(0);
+    }
+    if let Some(cause) = cause(&trial.failure) {
+        trial.explanation = reverts(cause);
+    }
+}
+
+/// Tries the calls as operators do: a meter takes the EntryPoint's place, and has the account execute them.
+async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
+    let TrialContext { rpc, block, account, gas, .. } = *context;
+    let execution = CallMeter::Execution { account, callData: account::execute(calls), gasCap: U256::from(GAS) };
+    let (to, data) =
+        (contracts.entry_point, Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode()));
+    let call = json!({ "from": Address::ZERO, "to": to, "data": data, "gas": U64::from(gas) });
+    let params = json!([call, at(block), { to.to_string(): { "code": CallMeter::DEPLOYED_BYTECODE } }]);
+    let answer = rpc.ask_for::<Bytes>(Request::new("eth_call", &params).anchored(Anchor::Hash(block))).await;
+    let metered = answer.and_then(|answer| {
+        let tried = CallMeter::meterCall::abi_decode_returns(&answer).ok().and_then(|mut tried| tried.pop());
+        tried.ok_or_else(|| RpcError::shape(rpc.chain(), "the meter gave no result"))
+    });
+    let (works, gas, explanation) = match metered {
+        Ok(tried) if tried.ok => {
+            let gas = tried.gasUsed.saturating_to();
+            (Some(true), Some(gas), format!("the account makes the calls, with {} gas", grouped(gas)))
+        }
+        Ok(tried) => (Some(false), None, reverts(&known.revert(&tried.reason))),
+        Err(error) => (None, None, format!("the endpoint does not support calls with state overrides: {error}")),
+    };
+    Trial { works, gas, explanation, failure: Vec::new() }
+}
+
+/// Tries the calls in order, each on the state that the previous one left.
+async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, metered: Option<Trial>) -> Tried {
+    let made: Vec<SentCall> = calls.iter().map(|call| SentCall { from: context.account, call: call.clone() }).collect();
+    let latest = context.latest.max(context.time + 1);
+    let late = match rehearsal::simulate(context.rpc, context.block, latest, &made).await {
+        Ok(results) => results,
+        Err(error) => return without_simulation(context, calls, known, metered, &error).await,
+    };
+    if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
+        let reason = known.revert(&failed.reason());
+        let early = rehearsal::simulate(context.rpc, context.block, context.time + 1, &made).await;
+        let works_early = early.is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
+        let explanation = if works_early {
+            format!(
+                "call {index} reverts when its block comes {} s after the one that the run saw, as it may: {reason}. Does it have \
+                 a deadline? Leave it some minutes",
+                latest - context.time
+            )
+        } else {
+            let hint = approval_hint(context, calls).await.unwrap_or_default();
+            format!("call {index} reverts from {}: {reason}{hint}", context.account)
+        };
+        return Tried::without_effects(Some(false), None, explanation);
+    }
+    if let Some(index) = calls.iter().zip(&late).position(|(call, result)| returns_false(call, &result.return_data)) {
+        return returned_false(index, &calls[index]);
+    }
+    let logs: Vec<Log> = late.iter().flat_map(|result| result.logs.clone()).collect();
+    let at = (context.block, latest);
+    let changes = rehearsal::changes(context.rpc, at, context.account, &made, &logs).await.unwrap_or_default();
+    let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
+        let gas = late.iter().map(rehearsal::Simulated::gas).sum();
+        let explanation =
+            format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
+        Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
+    });
+    Tried { trial, code: Code::Reverts, logs, changes }
+}
+
+/// Whether a token reports a failure by returning `false`, which ERC-20 allows in place of a revert.
+fn returns_false(call: &Call, returned: &[u8]) -> bool {
+    returned == [0; 32] && may_return_false(call)
+}
+
+fn returned_false(index: usize, call: &Call) -> Tried {
+    let explanation = format!(
+        "call {index} returns false, so token {} does nothing. Operators would still execute the run: it would cost gas, and count as \
+             a success. Check the account's balance and allowance",
+        Address::from(call.to)
+    );
+    Tried { code: Code::ReturnsFalse, ..Tried::without_effects(Some(false), None, explanation) }
+}
+
+/// For endpoints that cannot simulate several calls: a later call is tried without the effects of the earlier ones.
+async fn without_simulation(
+    context: &TrialContext<'_>,
+    calls: &[Call],
+    known: &Decoder,
+    metered: Option<Trial>,
+    why: &RpcError,
+) -> Tried {
+    if let Some(first) = calls.first()
+        && call_alone(context, first).await.is_ok_and(|returned| returns_false(first, &returned))
+    {
+        return returned_false(0, first);
+    }
+    if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
+        return Tried { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new() };
+    }
+    for (index, call) in calls.iter().enumerate() {
+        match call_alone(context, call).await {
+            Ok(_) => {}
+            Err(RpcError::Reverted(data)) if index == 0 => {
+                let explanation = format!("call 0 reverts from {}: {}", context.account, known.revert(&data));
+                return Tried::without_effects(Some(false), None, explanation);
+            }
+            Err(RpcError::Reverted(data)) => {
+                let explanation = format!(
+                    "call {index} reverts by itself ({}), and may need the effects of the calls before it: this endpoint does not try them \
+                     together ({why}). Try another endpoint, or set [chains.….contracts]",
+                    known.revert(&data)
+                );
+                return Tried::without_effects(None, None, explanation);
+            }
+            Err(error) => {
+                return Tried::without_effects(None, None, format!("call {index} from {}: {error}", context.account));
+            }
+        }
+    }
+    Tried::without_effects(Some(true), None, "each call works by itself, sent from the account")
+}
+
+/// Makes one call from the account, without the effects of the others.
+async fn call_alone(context: &TrialContext<'_>, call: &Call) -> Result<Bytes, RpcError> {
+    let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+    let request =
+        json!({ "from": context.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
+    context.rpc.ask_for(Request::new("eth_call", &json!([request, at(context.block)]))).await
+}
+
+/// Explains an `approve` that reverts because an allowance exists. Such tokens give no reason.
+async fn approval_hint(context: &TrialContext<'_>, calls: &[Call]) -> Option<String> {
+    let mut reset = Vec::new();
+    for (index, call) in calls.iter().enumerate() {
+        let Ok(approveCall { spender, amount }) = approveCall::abi_decode(&call.data) else { continue };
+        if amount.is_zero() {
+            reset.push((call.to, spender));
+        }
+        if reset.contains(&(call.to, spender)) {
+            continue;
+        }
+        let allowance =
+            context.rpc.call(call.to.into(), &allowanceCall { owner: context.account, spender }, context.block).await;
+        if allowance.is_ok_and(|allowance| !allowance.is_zero())
+            && matches!(call_alone(context, call).await, Err(RpcError::Reverted(_)))
+        {
+            return Some(format!(
+                ". Call {index} changes an existing allowance, which tokens like USDT refuse: approve 0 first"
+            ));
+        }
+    }
+    None
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::erc20::transferCall;
+
+    #[test]
+    fn only_false_from_a_token_s_function_is_a_failure() {
+        let call = |selector: [u8; 4]| Call { to: [1; 20], value: [0; 32], data: selector.to_vec() };
+        let (transfer, yes) = (call(transferCall::SELECTOR), B256::with_last_byte(1));
+        assert!(returns_false(&transfer, &[0; 32]) && returns_false(&call(approveCall::SELECTOR), &[0; 32]));
+        assert!(!returns_false(&transfer, yes.as_slice()));
+        assert!(!returns_false(&transfer, &[]), "some tokens return nothing");
+        assert!(!returns_false(&call([1, 2, 3, 4]), &[0; 32]), "other functions may return zero");
+    }
+}

@@ -1,0 +1,353 @@
+//! The result of a run, as `run --json` prints it and [`super::show`] displays it.
+
+use std::ops::Range;
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Event, ReadAnswer};
+use serde::Serialize;
+use serde_json::Value;
+
+use crate::chain::block::Block;
+use crate::chain::holding::Holding;
+use crate::chain::rehearsal::{Change, Log};
+pub use crate::chain::saved_state::StateChange;
+use crate::chain::sponsor::Sponsor;
+use crate::model::amount::Amount;
+use crate::model::decoder::{Decoder, bytes as hex};
+use crate::model::units::digits;
+use crate::trial::recorder::RecordedRead;
+
+/// The result of a run.
+#[derive(Debug, Serialize)]
+pub struct RunReport {
+    pub workflow: String,
+    /// keccak256 of the code that ran, or of the declared calls in their published form.
+    pub code_hash: B256,
+    /// Whether the calls are declared, so that no script ran.
+    pub declared: bool,
+    /// The engine that ran it. Operators with another engine produce other proofs.
+    pub engine_id: B256,
+    /// The blocks at which the chains were read.
+    pub blocks: Vec<ChainBlock>,
+    /// `ctx.slot`; 0 when the manifest has no `[network]`.
+    pub slot: u64,
+    /// `ctx.timestamp`.
+    pub timestamp_ms: u64,
+    /// Name of the outcome, such as `calls`, `nothing_to_do`, `timed_out`.
+    pub outcome: &'static str,
+    /// Whether a run with nothing to do discards its events.
+    pub discards: bool,
+    /// The state before and after the run, if the workflow keeps one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub state: Option<StateChange>,
+    /// The problem and its fix, if the run failed.
+    pub problem: Option<Problem>,
+    /// The calls that the run returned.
+    pub calls: Vec<CallReport>,
+    /// The reads, in the order of the requests.
+    pub reads: Vec<ReadReport>,
+    /// The lines that the run logged.
+    pub logs: Vec<String>,
+    /// Resources that the run used.
+    pub used: Used,
+    /// Limits on these resources.
+    pub limits: Limits,
+    /// The limits that the chain enforces for the workflow's session, as text.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub session_limits: Vec<String>,
+    /// Whether the policy and the session's limits allow the calls.
+    pub policy: Option<Verdict>,
+    /// Whether the calls succeed on the chain.
+    pub trial: Option<Trial>,
+    /// Logs that the calls emitted in the dry run.
+    pub events: Vec<EventReport>,
+    /// The account's balance changes.
+    pub changes: Vec<Change>,
+    /// The cost of a run, and its payer.
+    pub cost: Option<Cost>,
+    /// Whether each trigger holds now.
+    pub triggers: Vec<Holding>,
+    /// How operators watch it while it is idle, as text.
+    pub watching: Vec<String>,
+    /// Warnings: behaviour that operators would execute but that is probably unintended.
+    pub warnings: Vec<String>,
+    /// The subset that are definite mistakes: `publish` rejects the workflow.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub mistakes: Vec<String>,
+}
+
+/// A chain and the block at which it was read.
+#[derive(Debug, Serialize)]
+pub struct ChainBlock {
+    /// EIP-155 id.
+    pub chain: u64,
+    #[serde(flatten)]
+    pub block: Block,
+}
+
+/// Why the run failed.
+#[derive(Debug, Serialize)]
+pub struct Problem {
+    pub message: String,
+    /// Line in the author's file, from 1.
+    pub line: Option<u32>,
+    /// Columns of the line, in characters from 0: the first one, and the one after the last.
+    pub columns: Option<Range<usize>>,
+    pub advice: String,
+}
+
+#[derive(Debug, Serialize)]
+pub struct CallReport {
+    /// The called contract.
+    pub to: Address,
+    pub value: U256,
+    pub data: Bytes,
+    /// The call as text, if the function is known.
+    pub decoded: Option<String>,
+}
+
+/// A read of a chain.
+#[derive(Debug, Serialize)]
+pub struct ReadReport {
+    /// EIP-155 id.
+    pub chain: u64,
+    /// JSON-RPC method.
+    pub method: String,
+    /// Its parameters.
+    pub params: Value,
+    /// The call as text, if the function is known.
+    pub decoded: Option<String>,
+    /// `ok`, `reverted`, `failed`, or `unanswered` when the run ended before the answer.
+    pub status: &'static str,
+    /// The result, or revert data.
+    pub answer: Value,
+    /// The answer as text.
+    pub answer_decoded: Option<String>,
+    pub milliseconds: f64,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct EventReport {
+    /// The contract that emitted it.
+    pub address: Address,
+    pub topics: Vec<B256>,
+    /// The parameters that are not indexed.
+    pub data: Bytes,
+    /// The log as text, if the event is known.
+    pub decoded: Option<String>,
+}
+
+impl EventReport {
+    /// The event as the next run would receive it, with this index in the block after `block`.
+    #[must_use]
+    pub fn as_event(&self, chain_id: u64, block: &Block, log_index: u64) -> Event {
+        Event {
+            chain_id,
+            address: self.address,
+            topics: self.topics.clone(),
+            data: self.data.clone(),
+            block_number: block.number.saturating_add(1),
+            block_hash: block.hash,
+            log_index,
+            transaction_hash: B256::ZERO,
+        }
+    }
+}
+
+/// Run costs at the current fee.
+#[derive(Debug, Serialize)]
+pub struct Cost {
+    /// Typical gas cost of one run, in wei.
+    #[serde(serialize_with = "digits")]
+    pub run_wei: U256,
+    /// The maximum that one run can cost under the policy; 0 while the policy has no `max_fee_per_gas`.
+    #[serde(serialize_with = "digits")]
+    pub most_wei: U256,
+    /// The account's deposit at the EntryPoint, in wei.
+    #[serde(serialize_with = "digits")]
+    pub deposit_wei: U256,
+    /// The account's own balance, in wei.
+    #[serde(serialize_with = "digits")]
+    pub balance_wei: U256,
+    /// The paymaster that pays instead of the account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub paymaster: Option<Sponsor>,
+    /// Number of runs that they can pay for.
+    #[serde(serialize_with = "digits")]
+    pub runs: U256,
+}
+
+/// Resources that a run used.
+#[derive(Debug, Default, Serialize)]
+pub struct Used {
+    /// Time from start to end, including reads.
+    pub wall_ms: f64,
+    /// Processor time.
+    pub cpu_ms: f64,
+    /// Largest resident memory of the run's process, most of it shared with its template.
+    pub peak_memory_bytes: u64,
+    /// Number of reads.
+    pub reads: usize,
+    /// Size of the returned calls: 52 bytes each, and their data.
+    pub output_bytes: usize,
+    /// Size of the code.
+    pub code_bytes: usize,
+    /// Number of logged lines.
+    pub log_lines: usize,
+}
+
+/// Whether the policy allows the calls.
+#[derive(Debug, Serialize)]
+pub struct Verdict {
+    /// Whether operators would accept the calls.
+    pub allowed: bool,
+    /// Why not.
+    pub breach: Option<String>,
+    /// Lines for workflow.toml that would allow them.
+    pub fix: Option<String>,
+}
+
+/// Result of trying the calls on the chain.
+#[derive(Debug, Serialize)]
+pub struct Trial {
+    /// Whether the calls succeed; `None` when they could not be tried.
+    pub works: Option<bool>,
+    /// Gas that they use.
+    pub gas: Option<u64>,
+    /// How they were tried, and why they fail or could not be tried.
+    pub explanation: String,
+    /// The call path to the reverting contract, if known.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub failure: Vec<Failed>,
+}
+
+/// A call on the path to the failure.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Failed {
+    /// The called contract.
+    pub to: Address,
+    pub value: U256,
+    /// The call as text if the function is known, else its data.
+    pub call: String,
+    /// Why it failed.
+    pub reason: String,
+    /// Whether the reason originates in this call, instead of being bubbled up from the next one.
+    #[serde(skip)]
+    pub is_own: bool,
+}
+
+impl RunReport {
+    /// Whether operators would continue with this result.
+    #[must_use]
+    pub fn good(&self) -> bool {
+        self.problem.is_none()
+            && self.policy.as_ref().is_none_or(|verdict| verdict.allowed)
+            && self.trial.as_ref().is_none_or(|trial| trial.works != Some(false))
+    }
+}
+
+/// The calls of an outcome.
+#[must_use]
+pub fn calls(outcome: &Outcome, known: &Decoder) -> Vec<CallReport> {
+    let Outcome::Calls(calls) = outcome else { return Vec::new() };
+    of_calls(calls, known)
+}
+
+/// Describes calls, as text if the functions are known.
+#[must_use]
+pub fn of_calls(calls: &[ditto_sandbox_api::Call], known: &Decoder) -> Vec<CallReport> {
+    let report = |call: &ditto_sandbox_api::Call| CallReport {
+        to: call.to.into(),
+        value: U256::from_be_bytes(call.value),
+        data: call.data.clone().into(),
+        decoded: known.call_in(&call.data, known.units.here(call.to.into())),
+    };
+    calls.iter().map(report).collect()
+}
+
+/// Describes logs, as text if the events are known.
+#[must_use]
+pub fn events(logs: &[Log], known: &Decoder) -> Vec<EventReport> {
+    let report = |log: &Log| EventReport {
+        address: log.address,
+        topics: log.topics.clone(),
+        data: log.data.clone(),
+        decoded: known.log_in(&log.topics, &log.data, known.units.here(log.address)),
+    };
+    logs.iter().map(report).collect()
+}
+
+/// The contract that a read calls.
+#[must_use]
+pub fn target(noted: &RecordedRead) -> Option<Address> {
+    let params: Value = serde_json::from_str(&noted.request.params).ok()?;
+    params.get(0)?.get("to")?.as_str()?.parse().ok()
+}
+
+/// Describes a read, as text if the function is known.
+#[must_use]
+pub fn read(noted: &RecordedRead, known: &Decoder) -> ReadReport {
+    let params: Value = serde_json::from_str(&noted.request.params).unwrap_or(Value::Null);
+    let called = params.get(0).and_then(|call| call.get("data")).and_then(Value::as_str);
+    let called: Option<Bytes> = called.and_then(|data| data.parse().ok());
+    let unit = target(noted).and_then(|to| known.units.of(noted.request.chain_id, to));
+    let decoded = called.as_ref().and_then(|data| known.call_in(data, unit));
+    let (status, answer, answer_decoded) = match &noted.answer {
+        Some(ReadAnswer::Ok(json)) => {
+            let answer: Value = serde_json::from_str(json).unwrap_or(Value::Null);
+            let returned: Option<Bytes> = answer.as_str().and_then(|text| text.parse().ok());
+            let words =
+                called.as_ref().zip(returned).and_then(|(call, returned)| known.answer_in(call, &returned, unit));
+            let words = words.or_else(|| logs_in_words(noted.request.chain_id, &answer, known));
+            ("ok", answer, words)
+        }
+        Some(ReadAnswer::Reverted(data)) => {
+            ("reverted", Value::String(alloy::hex::encode_prefixed(data)), Some(known.revert(data)))
+        }
+        Some(ReadAnswer::Failed) => ("failed", Value::Null, None),
+        None => ("unanswered", Value::Null, None),
+    };
+    let (chain, method) = (noted.request.chain_id, noted.request.method.clone());
+    let milliseconds = noted.took.as_secs_f64() * 1_000.0;
+    ReadReport { chain, method, params, decoded, status, answer, answer_decoded, milliseconds }
+}
+
+/// Describes the logs of an answer; `None` when it holds no logs, or an unknown one.
+fn logs_in_words(chain: u64, answer: &Value, known: &Decoder) -> Option<String> {
+    /// Of many logs, a workflow usually looks for the last ones.
+    const SHOWN: usize = 5;
+    let logs = answer.as_array().filter(|logs| !logs.is_empty())?;
+    let words = |log: &Value| {
+        let log: Log = serde_json::from_value(log.clone()).ok()?;
+        known.log_in(&log.topics, &log.data, known.units.of(chain, log.address))
+    };
+    let mut messages: Vec<String> = logs.iter().rev().take(SHOWN).map(words).collect::<Option<_>>()?;
+    messages.reverse();
+    let more = logs.len().saturating_sub(SHOWN);
+    if more > 0 {
+        messages.insert(0, format!("… {more} earlier ones"));
+    }
+    Some(messages.join("\n"))
+}
+
+/// Describes a call in one line.
+#[must_use]
+pub fn in_words(call: &CallReport) -> String {
+    let value = Amount(call.value);
+    match (&call.decoded, call.data.is_empty()) {
+        (Some(words), _) if call.value.is_zero() => format!("{} {words}", call.to),
+        (Some(words), _) => format!("{} {words}, with {value}", call.to),
+        (None, true) => format!("{} receives {value}", call.to),
+        (None, false) => format!(
+            "{} is called with {}{}",
+            call.to,
+            hex(&call.data),
+            match call.value.is_zero() {
+                true => String::new(),
+                false => format!(", with {value}"),
+            }
+        ),
+    }
+}

@@ -1,0 +1,576 @@
+//! One run of a workflow's script, with real chains.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256};
+use anyhow::bail;
+use clap::Args;
+use ditto_chain::Rpc;
+use ditto_evaluator::internal::{
+    Code, Diagnostic, LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, rendered, waits_long,
+};
+use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::network::Edition;
+use ditto_protocol::proposal::{Pin, hash_pins};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_sandbox_api::job::{Input, Job};
+use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Edition as Sdk, Event};
+use ditto_workflow::registry::triggers::Trigger;
+use ditto_workflow::slot;
+
+use crate::chain::block::Block;
+use crate::chain::feeds::FeedFlags;
+use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
+use crate::chain::saved_state::{self, StateChange};
+use crate::chain::{holding, sdk};
+use crate::model::decoder::Decoder;
+use crate::model::manifest::Manifest;
+use crate::model::project::{EDITION, Project};
+use crate::model::tokens::Units;
+use crate::model::{limits, publication};
+use crate::system::compile_module_of;
+use crate::trial::call_check::RunContext;
+use crate::trial::dry_run::DryRun;
+use crate::trial::evaluation::{self, Subject};
+use crate::trial::explain::{Facts, explain};
+use crate::trial::notes::Notes;
+use crate::trial::recorder::RecordedRun;
+use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
+use crate::trial::runner::Runner;
+use crate::trial::{hazards, in_progress};
+
+#[derive(Args, Default)]
+pub struct RunOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// Endpoint: URL for the target chain, CHAIN=URL for another one. Overrides the manifest
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Block to read at: `latest`, a number or a hash; CHAIN=… for another chain than the target
+    #[arg(long, value_name = "[CHAIN=]BLOCK", conflicts_with = "slot")]
+    pub block: Vec<BlockFlag>,
+    /// Run as in this slot, past or future, at the blocks that operators use for it. Needs `[network]`
+    #[arg(long)]
+    pub slot: Option<u64>,
+    /// Run for this account instead of the manifest's
+    #[arg(long)]
+    pub account: Option<Address>,
+    /// Use this JSON object for `ctx.args` instead of the manifest's
+    #[arg(long, value_name = "JSON")]
+    pub args: Option<String>,
+    /// Use this JSON for `ctx.state` instead of the saved state: a bigint is written "5n", and `null` is no state
+    #[arg(long, value_name = "JSON", allow_hyphen_values = true)]
+    pub state: Option<String>,
+    /// The workflow's id in the registry, for `ctx.workflow`, `ctx.occurrence` and the seed of `Math.random`
+    #[arg(long, default_value_t = 1)]
+    pub id: WorkflowId,
+    #[command(flatten)]
+    pub feeds: FeedFlags,
+    /// Print everything as JSON
+    #[arg(long)]
+    pub json: bool,
+    /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    pub overrides: Vec<(String, String)>,
+}
+
+/// Runs the workflow, and tries its calls. A list continues the published version's run, if that is unfinished.
+///
+/// # Errors
+/// When there was no run.
+pub(crate) async fn simulate<R: Runner>(
+    project: &Project,
+    options: &RunOptions,
+    notes: &Notes,
+) -> anyhow::Result<DryRun> {
+    let manifest = &project.manifest;
+    let mut fresh = Box::pin(simulate_with::<R>(project, options, notes, None)).await?;
+    let may_continue = !fresh.keys.is_empty() && options.slot.is_none() && options.block.is_empty();
+    let block = fresh.report.blocks.iter().find(|of| of.chain == manifest.target_chain).map(|of| of.block);
+    let Some(block) = block.filter(|_| may_continue) else { return Ok(fresh) };
+    match Box::pin(in_progress::subject(manifest, block)).await {
+        Ok(Some((id, subject))) => {
+            let published = Published { sdk: None, subject, is_owed: true, time: Some(block.timestamp) };
+            let mut rest = Box::pin(simulate_with::<R>(project, options, notes, Some(published))).await?;
+            let message = format!("the dry run covers only the open items of workflow {id}'s run in progress");
+            rest.add_warning(Code::EditTakesOver.note(message).with("workflow", id));
+            return Ok(rest);
+        }
+        Ok(None) => {}
+        Err(error) => {
+            let message = format!("the dry run covers the whole list, although a run may be in progress: {error}");
+            fresh.add_warning(Code::EndpointIncomplete.warning(message));
+        }
+    }
+    Ok(fresh)
+}
+
+/// What a published workflow has in place of a new publication's defaults.
+pub struct Published {
+    pub sdk: Option<Sdk>,
+    pub subject: Subject,
+    /// Whether the subject has the events and items of a due run. Otherwise the last events serve as an example.
+    pub is_owed: bool,
+    /// The time of the block to read at, in place of the latest one.
+    pub time: Option<u64>,
+}
+
+/// As [`simulate`], also for a published workflow.
+pub async fn simulate_with<R: Runner>(
+    project: &Project,
+    options: &RunOptions,
+    notes: &Notes,
+    published: Option<Published>,
+) -> anyhow::Result<DryRun> {
+    let manifest = &project.manifest;
+    let mut known = Decoder::gather(manifest, &project.code);
+    let policy = publication::policy_so_far(manifest)?;
+    let limits = Limits::default();
+
+    // Code that does not compile is reported without an endpoint.
+    if project.declared.is_none()
+        && project.code.len() <= limits.code_bytes as usize
+        && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
+    {
+        let report =
+            described::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits);
+        return Ok(DryRun { report, warnings: Vec::new(), refusal: Code::ScriptFails, keys: Vec::new() });
+    }
+    let chains = nodes::connect(manifest).await?;
+    let target = target(manifest, options.slot, published.as_ref())?;
+    let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
+    if let Some(block) = blocks.get_mut(&manifest.target_chain) {
+        let (rpc, chain) = (&chains[&manifest.target_chain], &manifest.chains[&manifest.target_chain]);
+        block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await;
+    }
+    let pins: Vec<Pin> =
+        blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
+    let edition = blocks[&manifest.target_chain].rules.edition;
+    publication::check_edition(manifest, edition)?;
+    let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
+    let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
+    let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::of(edition));
+    let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
+
+    let runner = R::new(manifest, &chains, &pins, notes);
+    let (subject, events) = subject_of(project, published, options.id, &chains, &blocks, &pins).await;
+    let handled = subject.as_ref().and_then(|subject| subject.owed.progress.as_ref()?.handled_keys());
+    let script = Sandboxed { project, options, pinned: &pinned, pins: &pins, runner: &runner, handled };
+    let mut made = match &project.declared {
+        Some(declared) => RecordedRun::without_run(Outcome::Calls(declared.calls.clone())),
+        None => script.with_whole_list(events).await?,
+    };
+    let context = RunContext { rpc, block, seconds: pinned.seconds };
+    let evaluated = match &subject {
+        Some(subject) if made.report.outcome != Outcome::NothingToDo => {
+            let run = (&script, made.report.outcome.clone());
+            let network = (manifest.contracts(), manifest.network);
+            evaluation::evaluate(network, subject, &policy, &context, run, project.declared.is_some()).await
+        }
+        _ => None,
+    };
+    let returned = show_plain_calls(&mut made.report.outcome, evaluated.as_ref());
+    let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
+    // The sandbox reports `return "discard"` as a run without calls.
+    let discards = returned.is_none() && matches!(&made.report.outcome, Outcome::Calls(calls) if calls.is_empty());
+    if discards {
+        made.report.outcome = Outcome::NothingToDo;
+    }
+    if !options.json {
+        known.units = Units::on(manifest.target_chain);
+        learn_units(manifest, &mut known.units, &made, &chains, &blocks).await;
+    }
+    let mut described = described::<R>(project, &made, &pinned, &known, notes, &limits);
+    described.triggers = holding::triggers(manifest, &chains, &blocks, pinned.slot, &known).await;
+    described.watching = runner.watching(manifest, &made, &blocks).await;
+    described.watching.extend(subject.as_ref().and_then(|subject| longest_wait(subject, edition)));
+    described.discards = discards;
+    described.state = state;
+    let mut refusal = Code::ScriptFails;
+    let mut warnings = Vec::from_iter(refuse_discards(project, edition, &mut described));
+    warnings.extend(static_warnings::<R>(project, sdk, &chains, &blocks).await);
+    if let Outcome::Calls(calls) = &made.report.outcome {
+        let returned = returned.as_ref().unwrap_or(calls);
+        let checked =
+            evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
+        let own = hazards::echo::own(manifest, calls, &checked.events, &known);
+        let goes_on = match &project.declared {
+            _ if own.is_empty() => false,
+            Some(_) => true,
+            // The code may filter out its own events.
+            None => {
+                let events =
+                    own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
+                let events = ditto_sandbox_api::event::first_events(events);
+                let next = script.record(events).await?;
+                matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
+            }
+        };
+        warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on)));
+        if project.declared.is_none() {
+            warnings.extend(Code::SwapWithoutMinimum.warnings(hazards::swaps::of_calls(calls, &made.reads, &known)));
+        }
+        warnings.extend(checked.warnings);
+        refusal = checked.refusal;
+        described.policy = Some(checked.policy);
+        described.trial = Some(checked.trial);
+        described.cost = checked.cost;
+        described.events = checked.events;
+        described.changes = checked.changes;
+    }
+    described.warnings = rendered(&warnings);
+    described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
+    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()) })
+}
+
+fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
+    let items = returned.and_then(List::read).unwrap_or_default().items;
+    items.iter().filter(|item| !item.key.is_opening()).map(|item| item.key.to_string()).collect()
+}
+
+/// The warnings that do not depend on what a run returns.
+async fn static_warnings<R: Runner>(
+    project: &Project,
+    sdk: Sdk,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+) -> Vec<Diagnostic> {
+    let manifest = &project.manifest;
+    let rpc = &chains[&manifest.target_chain];
+    let block = &blocks[&manifest.target_chain];
+    let mut warnings = written_mistakes(project);
+    warnings.extend(Code::NotTried.warnings(R::unchecked().filter(|_| project.declared.is_none())));
+    warnings.extend(hazards::chain::of_project(project, rpc, block).await);
+    warnings.extend(Code::NeedsEdition.warnings(sdk::warning(&project.code, sdk, block.rules.edition)));
+    warnings.extend(Code::InvalidTrigger.warnings(hazards::events::of(manifest, chains, blocks).await));
+    if let Some(account) = manifest.account {
+        warnings.extend(hazards::chain::of_account(rpc, block, account).await);
+    }
+    warnings
+}
+
+/// The workflow that the evaluator judges, and the events that its script receives.
+async fn subject_of(
+    project: &Project,
+    published: Option<Published>,
+    id: WorkflowId,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+    pins: &[Pin],
+) -> (Option<Subject>, (Vec<Event>, bool)) {
+    let manifest = &project.manifest;
+    let block = &blocks[&manifest.target_chain];
+    match published {
+        Some(Published { subject, is_owed: true, .. }) => {
+            let events = (subject.owed.logs.to_vec(), subject.owed.more);
+            (Some(subject), events)
+        }
+        other => {
+            let events = match project.declared {
+                Some(_) => Default::default(),
+                None => holding::events(manifest, chains, blocks).await,
+            };
+            let subject = other.map(|published| published.subject);
+            let subject = subject.or_else(|| Subject::unpublished(manifest, id, block));
+            (subject.map(|subject| subject.with_events(events.clone(), pins, block)), events)
+        }
+    }
+}
+
+/// Replaces an outcome by the calls to show: all of a list's, or those for the first operation's events. Returns the
+/// calls to judge, if they differ from those or are none.
+fn show_plain_calls(
+    outcome: &mut Outcome,
+    evaluated: Option<&evaluation::Evaluated>,
+) -> Option<Vec<ditto_sandbox_api::Call>> {
+    let is_list = matches!(&*outcome, Outcome::Calls(calls) if List::is_list(calls));
+    if let Some(calls) = evaluated.and_then(evaluation::Evaluated::calls_for_events).filter(|_| !is_list) {
+        *outcome = Outcome::Calls(calls.to_vec());
+    }
+    let mut returned = None;
+    if let Outcome::Calls(calls) = outcome {
+        let only_skips = evaluated.is_some_and(evaluation::Evaluated::skips);
+        returned = (is_list || (calls.is_empty() && only_skips)).then(|| calls.clone());
+        *calls = evaluation::plain_calls(calls);
+    }
+    returned
+}
+
+fn longest_wait(subject: &Subject, edition: Edition) -> Option<String> {
+    let workflow = &subject.workflow;
+    let has_events = workflow.events().next().is_some() && workflow.is_serial(edition);
+    let waits = has_events && edition.rules().long_waits && waits_long(workflow);
+    waits.then(|| {
+        format!("its events wait for its other triggers and its `interval`, for at most {LONGEST_WAIT_DAYS} days")
+    })
+}
+
+/// Reports `return "discard"` on a network that does not know it.
+fn refuse_discards(project: &Project, edition: Edition, described: &mut RunReport) -> Option<Diagnostic> {
+    if edition.rules().discards || !(described.discards || sdk::may_discard(&project.code)) {
+        return None;
+    }
+    let problem = "`return \"discard\"` needs the third edition: this network refuses such a run, and keeps its events";
+    if described.discards {
+        let advice = "Return [] instead, and skip old events by their `blockNumber`.".into();
+        described.problem = Some(Problem { message: problem.into(), line: None, columns: None, advice });
+        described.outcome = "bad_output";
+        described.discards = false;
+    }
+    Some(Code::NeedsEdition.warning(problem))
+}
+
+/// The problems that the manifest and the code show without a run.
+fn written_mistakes(project: &Project) -> Vec<Diagnostic> {
+    let manifest = &project.manifest;
+    // Without a trigger that can be read, the report has no line about any.
+    let triggers = publication::triggers(manifest).and_then(|_| publication::crossing_option(manifest));
+    let mut found = Code::InvalidTrigger.warnings(triggers.err().map(|error| error.to_string()));
+    found.extend(hazards::of(project).iter().map(|hazard| hazard.diagnostic(project)));
+    found
+}
+
+/// Fetches the units of the tokens that are called, read, compared or limited.
+async fn learn_units(
+    manifest: &Manifest,
+    units: &mut Units,
+    made: &RecordedRun,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &BTreeMap<u64, Block>,
+) {
+    let limited = limits::of(manifest).ok().flatten().map(|limits| limits.tokens()).unwrap_or_default();
+    let called: Vec<Address> = match &made.report.outcome {
+        Outcome::Calls(calls) => calls.iter().map(|call| call.to.into()).collect(),
+        _ => Vec::new(),
+    };
+    let triggers = publication::triggers(manifest).unwrap_or_default();
+    let compared: Vec<(u64, Address)> = triggers
+        .iter()
+        .filter_map(|one| match Trigger::parse(one.kind, &one.data) {
+            Ok(Trigger::Condition(condition)) => Some((condition.chain_id, condition.target)),
+            _ => None,
+        })
+        .collect();
+    for (chain, rpc) in chains {
+        let compared = compared.iter().filter(|(of, _)| of == chain).map(|(_, target)| *target);
+        let read = made.reads.iter().filter(|noted| noted.request.chain_id == *chain).filter_map(report::target);
+        let here = limited.iter().chain(&called).copied().filter(|_| *chain == manifest.target_chain);
+        units.learn(rpc, blocks[chain].hash, read.chain(here).chain(compared)).await;
+    }
+}
+
+/// A project's script, with the input of one run.
+struct Sandboxed<'a, R> {
+    project: &'a Project,
+    options: &'a RunOptions,
+    pinned: &'a Pinned,
+    pins: &'a [Pin],
+    runner: &'a R,
+    /// The addition that names the items of a list that are handled.
+    handled: Option<(String, Vec<String>)>,
+}
+
+impl<R: Runner> Script for Sandboxed<'_, R> {
+    async fn run(&self, events: &[Event], more: bool) -> Ran {
+        let made = self.record((events.to_vec(), more)).await;
+        Ran { outcome: made.map_or(Outcome::Crashed, |made| made.report.outcome), reads: B256::ZERO }
+    }
+}
+
+impl<R: Runner> Sandboxed<'_, R> {
+    /// Runs the script. The SDK returns only a list's first open items, so it runs again for the others, as operators do.
+    async fn with_whole_list(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
+        let mut made = self.record(events.clone()).await?;
+        let store = self.project.manifest.store();
+        let split = |outcome: &Outcome| {
+            let Outcome::Calls(calls) = outcome else { return None };
+            let own = store.map_or(&calls[..], |store| store.split(calls).0);
+            Some((List::read(own)?, calls[own.len()..].to_vec()))
+        };
+        let Some((mut whole, mut saves)) = split(&made.report.outcome) else { return Ok(made) };
+        while whole.further > 0 && whole.items.len() < MAX_ITEMS {
+            let mut progress = Progress::default();
+            progress.handled.extend(whole.items.iter().map(|item| item.key.clone()));
+            let mut handled = progress.handled_keys();
+            handled
+                .iter_mut()
+                .for_each(|(_, keys)| keys.extend(self.handled.iter().flat_map(|(_, keys)| keys.clone())));
+            let rest = Self { handled, ..*self };
+            let next = split(&rest.record(events.clone()).await?.report.outcome);
+            let Some((next, state)) = next.filter(|(next, _)| next.further < whole.further) else { break };
+            whole.items.extend(next.items.into_iter().filter(|item| !progress.handled.contains(&item.key)));
+            whole.further = next.further;
+            saves = state;
+        }
+        made.report.outcome = Outcome::Calls([whole.calls(), saves].concat());
+        Ok(made)
+    }
+
+    /// Runs the script once.
+    async fn record(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
+        let Self { project, options, pinned, pins, .. } = *self;
+        let manifest = &project.manifest;
+        let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
+        let (sdk, rules) = (
+            pinned.sdk.unwrap_or(EDITION),
+            target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules),
+        );
+        // The first edition passes the published arguments unchanged, and no events.
+        let (args_json, events) = match rules.edition.rules().second_sdk {
+            true => (publication::args(manifest)?, events),
+            false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
+        };
+        let mut job = Job {
+            code: project.code.as_bytes().into(),
+            input: Input {
+                workflow: options.id.to_string(),
+                occurrence: Occurrence { workflow: options.id, slot: pinned.slot }.number().to_string(),
+                account: manifest.account.unwrap_or_default().to_string(),
+                slot: pinned.slot,
+                timestamp_ms: pinned.seconds.saturating_mul(1_000),
+                seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
+                args_json,
+                chains: pins.iter().map(|pin| pin.chain_id).collect(),
+                edition: sdk,
+                events: events.0,
+                more_events: events.1,
+                priority_fee_wei: rules.terms.priority_fee_wei,
+                additions: saved_state::additions(
+                    manifest,
+                    options.state.as_deref().map(saved_state::parse).transpose()?,
+                ),
+            },
+            limits: Limits::default(),
+            until: None,
+        };
+        job.input.additions.extend(options.feeds.for_script::<R>(manifest, pinned.seconds).await?);
+        job.input.additions.extend(self.handled.clone().map(|(name, keys)| (name, keys.into())));
+        self.runner.run(job).await
+    }
+}
+
+/// The target chain's block if no flag names one.
+fn target(manifest: &Manifest, slot: Option<u64>, published: Option<&Published>) -> anyhow::Result<At> {
+    let time = published.and_then(|published| published.time);
+    let Some(slot) = slot else { return Ok(time.map_or(At::Latest, At::Time)) };
+    let Some(schedule) = manifest.network else {
+        bail!("--slot: workflow.toml has no [network] with genesis_seconds and slot_seconds, so no slot has a time");
+    };
+    let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+    Ok(At::Time(schedule.start_seconds(slot).saturating_sub(lag)))
+}
+
+/// Slot and time as a run sees them.
+#[derive(Debug, Default)]
+struct Pinned {
+    slot: u64,
+    seconds: u64,
+    blocks: Vec<ChainBlock>,
+    /// `None` before the network's edition is known.
+    sdk: Option<Sdk>,
+}
+
+impl Pinned {
+    fn new(manifest: &Manifest, blocks: &BTreeMap<u64, Block>, slot: Option<u64>) -> Self {
+        let shown = blocks.iter().map(|(chain, block)| ChainBlock { chain: *chain, block: *block }).collect();
+        let target = blocks.get(&manifest.target_chain);
+        let at = target.map_or(0, |block| block.timestamp);
+        let lag = manifest.chains.get(&manifest.target_chain).map_or(0, |chain| chain.pin_lag_seconds);
+        let (slot, seconds) = match manifest.network {
+            Some(schedule) => {
+                let slot = slot.unwrap_or_else(|| first_slot_at(schedule, at.saturating_add(lag)));
+                (slot, schedule.start_seconds(slot))
+            }
+            None => (0, at.saturating_add(lag)),
+        };
+        Self { slot, seconds, blocks: shown, sdk: None }
+    }
+}
+
+/// The first slot that starts at or after this second. The block is the pin of such a slot.
+pub(crate) fn first_slot_at(schedule: SlotSchedule, seconds: u64) -> u64 {
+    seconds.saturating_sub(schedule.genesis_seconds).div_ceil(schedule.slot_seconds.max(1))
+}
+
+fn described<R: Runner>(
+    project: &Project,
+    made: &RecordedRun,
+    pinned: &Pinned,
+    known: &Decoder,
+    notes: &Notes,
+    limits: &Limits,
+) -> RunReport {
+    let RecordedRun { report, reads, .. } = made;
+    let notes = notes.take();
+    let facts =
+        Facts { code: &project.code, args: &project.manifest.args, limits, wall: report.wall, reads, notes: &notes };
+    let calls = report::calls(&report.outcome, known);
+    let problem = explain(&report.outcome, &facts).map(|explanation| Problem {
+        message: explanation.headline,
+        line: explanation.line,
+        columns: explanation.columns,
+        advice: explanation.advice,
+    });
+    RunReport {
+        workflow: project.manifest.name.clone(),
+        code_hash: project.code_hash(),
+        declared: project.declared.is_some(),
+        engine_id: R::engine_id(pinned.sdk.unwrap_or(EDITION), limits),
+        blocks: pinned.blocks.iter().map(|of| ChainBlock { chain: of.chain, block: of.block }).collect(),
+        slot: pinned.slot,
+        timestamp_ms: pinned.seconds.saturating_mul(1_000),
+        outcome: report.outcome.kind(),
+        discards: false,
+        state: None,
+        problem,
+        used: Used {
+            wall_ms: report.wall.as_secs_f64() * 1_000.0,
+            cpu_ms: report.cpu.as_secs_f64() * 1_000.0,
+            peak_memory_bytes: report.peak_memory_bytes,
+            reads: reads.len(),
+            output_bytes: calls.iter().map(|call| 52 + call.data.len()).sum(),
+            code_bytes: project.code_bytes().len(),
+            log_lines: report.logs.len(),
+        },
+        reads: reads.iter().map(|noted| report::read(noted, known)).collect(),
+        logs: report.logs.clone(),
+        calls,
+        limits: limits.clone(),
+        session_limits: session_limits(&project.manifest, known),
+        policy: None,
+        trial: None,
+        events: Vec::new(),
+        changes: Vec::new(),
+        cost: None,
+        triggers: Vec::new(),
+        watching: Vec::new(),
+        warnings: Vec::new(),
+        mistakes: Vec::new(),
+    }
+}
+
+/// The limits that the chain enforces, as text.
+fn session_limits(manifest: &Manifest, known: &Decoder) -> Vec<String> {
+    let held = limits::of(manifest).ok().flatten();
+    held.map(|held| held.in_units(&known.units.all_here()).in_words()).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_block_is_the_pin_of_the_first_slot_after_it() {
+        let schedule = SlotSchedule { genesis_seconds: 100, slot_seconds: 12 };
+        assert_eq!(first_slot_at(schedule, 100), 0);
+        assert_eq!(first_slot_at(schedule, 101), 1);
+        assert_eq!(first_slot_at(schedule, 112), 1);
+        assert_eq!(first_slot_at(schedule, 113), 2);
+        assert_eq!(first_slot_at(schedule, 5), 0, "the block is older than the genesis");
+    }
+}

@@ -1,0 +1,193 @@
+//! What a published workflow does, and whether its account can afford the next payment. It runs no script, so visitors
+//! of the web page can ask for it.
+
+use std::collections::BTreeMap;
+
+use alloy::primitives::{Address, B256, U256, keccak256};
+use alloy::sol_types::SolCall;
+use ditto_chain::{Request, Rpc, at};
+use ditto_sandbox_api::Call;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::state::Store;
+use serde_json::json;
+
+use crate::chain::executions::Ended;
+use crate::chain::grant::{GrantState, GrantStatus};
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::moved;
+use crate::chain::network::Network;
+use crate::chain::published;
+use crate::model::decoder::Decoder;
+use crate::model::erc20::{balanceOfCall, transferFromCall};
+use crate::model::restored::text_or_calls;
+use crate::model::sentence::{self, Payments};
+use crate::model::session::Opening;
+use crate::model::state::State;
+use crate::model::tokens::{self, Units};
+use crate::trial::next_run;
+
+/// A script that paid the same this many times in a row is expected to pay it again.
+pub const REPEATED: usize = 2;
+
+alloy::sol! {
+    function description() returns (string);
+}
+
+#[derive(Clone, Debug, Default)]
+pub struct Summary {
+    /// What it does, and when.
+    pub sentence: String,
+    /// What its wallet has granted, and what is left of that.
+    pub grant: Option<String>,
+    /// What its last success moved.
+    pub last: Option<String>,
+    /// The next scheduled time.
+    pub next: Option<String>,
+    /// Whether its crossing has fired.
+    pub is_disarmed: bool,
+    /// The account lacks the funds for the next scheduled payment.
+    pub shortfall: Option<String>,
+    /// Whether its calls are known in advance. A script may pay less, or wait for funds.
+    pub is_certain: bool,
+    /// Whether its code is a curator's.
+    pub is_curated: bool,
+    /// The end of its pause, in Unix seconds.
+    pub resumes: Option<u64>,
+    /// Its declared calls, or else those of its last success.
+    pub calls: Vec<Call>,
+    /// The workflow's functions and tokens.
+    pub known: Decoder,
+}
+
+impl Summary {
+    /// Leaves out what the endpoint does not return.
+    pub async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
+        Self::with_steps(network, status, known, next_run::is_expected(network, status).await).await.0
+    }
+
+    /// Also returns the declared calls, and a decoder that knows the workflow's functions and tokens.
+    pub(super) async fn with_steps(
+        network: &Network,
+        status: &WorkflowStatus,
+        known: &Decoder,
+        is_expected: bool,
+    ) -> (Self, Vec<Call>, Decoder) {
+        let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
+        let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
+        let code = published::code(network, found).await;
+        let is_curated = code.as_ref().is_ok_and(|code| keccak256(code) != found.workflow.codeHash);
+        let (script, declared) = code.and_then(|code| text_or_calls(&code)).unwrap_or_default();
+        let steps = declared.as_ref().map(|declared| &declared.calls[..]);
+        let mut runs = Vec::new();
+        let successes = status.executions.iter().filter(|execution| execution.ended == Ended::Succeeded);
+        for execution in successes.take(if steps.is_some() { 1 } else { REPEATED }) {
+            runs.extend(moved::of_run(network, session, execution, &status.continued).await);
+        }
+        let store = Store { registry: contracts.registry, session_key: session.1 };
+        let paid = |calls: &[Call]| Payments::of(store.split(calls).0);
+        let expected = match (steps, &runs[..]) {
+            (Some(steps), _) => paid(steps),
+            (None, [last, before]) => paid(&last.calls).filter(|last| Some(last) == paid(&before.calls).as_ref()),
+            (None, _) => None,
+        };
+
+        let mut known = known.clone();
+        known.learn_code(&script);
+        known.units = Units::on(rpc.chain());
+        let moved = runs.iter().take(1).flat_map(|last| last.changes.0.keys());
+        let tokens = expected.iter().flat_map(|payments| payments.sums.keys()).chain(moved).flatten().copied();
+        let read = workflow.conditions().filter(|(_, of)| of.chain_id == rpc.chain()).map(|(_, of)| of.target);
+        let calls = steps.into_iter().flatten().chain(runs.iter().take(1).flat_map(|last| &last.calls));
+        let taken = calls.filter(|call| call.data.starts_with(&transferFromCall::SELECTOR)).map(|call| call.to.into());
+        let granted = status.grant.as_ref().and_then(|grant| grant.token);
+        known.units.learn(rpc, block.hash, tokens.chain(taken).chain(read).chain(granted).collect::<Vec<_>>()).await;
+
+        let last = runs.first().and_then(|last| match sentence::paid(store.split(&last.calls).0, &known.units) {
+            Some(payments) => Some(format!("paid {payments}")),
+            None => {
+                let changes = last.changes.in_words(&known.units).into_iter().map(|(amount, _)| amount);
+                changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
+            }
+        });
+        let shortfall = match expected.filter(|_| is_expected && (steps.is_some() || next_run::is_scheduled(status))) {
+            Some(payments) => {
+                let for_gas =
+                    if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
+                shortfall((rpc, block.hash), (session.0, for_gas), status.grant.as_ref(), &payments, &known.units).await
+            }
+            None => None,
+        };
+        let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
+        let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        let prices = price_names(network, &workflow).await;
+        let summary = Self {
+            sentence: sentence::plain(&workflow, steps, slot_seconds, &known, &prices),
+            calls: steps.or(runs.first().map(|last| &last.calls[..])).unwrap_or_default().to_vec(),
+            known: known.clone(),
+            grant: status.grant.as_ref().map(|grant| of_grant(grant, &known.units)),
+            last,
+            next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
+            is_disarmed: status.is_armed() == Some(false),
+            shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
+            is_certain: steps.is_some(),
+            is_curated,
+            resumes: match found.opening(block.timestamp) {
+                Some(Opening::Paused(end)) if status.state == State::Paused => end,
+                _ => None,
+            },
+        };
+        (summary, declared.map(|declared| declared.calls).unwrap_or_default(), known)
+    }
+}
+
+/// A period's allowance is usually used up, and problems have their own diagnostics.
+fn of_grant(status: &GrantStatus, units: &Units) -> String {
+    if status.state == GrantState::Active { status.in_words.clone() } else { sentence::grant(&status.grant, units) }
+}
+
+/// The names of the price feeds that its conditions read on the target chain, such as `ETH/USD`.
+async fn price_names(Network { rpc, block, .. }: &Network, workflow: &Workflow) -> BTreeMap<Address, String> {
+    let mut names = BTreeMap::new();
+    for (_, condition) in workflow.conditions() {
+        if condition.chain_id == rpc.chain() && sentence::reads_price(condition) {
+            let name = rpc.call(condition.target, &descriptionCall {}, block.hash).await.unwrap_or_default();
+            // Some feeds describe their maker instead of their pair.
+            let pair = tokens::plain(&name).filter(|pair| pair.contains('/'));
+            names.extend(pair.map(|name| (condition.target, name)));
+        }
+    }
+    names
+}
+
+/// The first payment that the account cannot make, and what it has. `for_gas` is the ether that an operation takes from
+/// its balance before the calls.
+pub(crate) async fn shortfall(
+    (rpc, block): (&Rpc, B256),
+    (account, for_gas): (Address, U256),
+    grant: Option<&GrantStatus>,
+    payments: &Payments,
+    units: &Units,
+) -> Option<String> {
+    for (token, needed) in &payments.sums {
+        let has: Option<U256> = match token {
+            Some(token) => rpc.call(*token, &balanceOfCall { account }, block).await.ok(),
+            None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.ok(),
+        };
+        // Without an amount per run, the script chooses how much to take.
+        let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
+        let granted = grant.filter(|grant| grant.token == *token).map(available);
+        let for_gas = if token.is_none() { for_gas } else { U256::ZERO };
+        let after = if for_gas.is_zero() || has == Some(U256::ZERO) { "" } else { " after paying for gas" };
+        let has = has.map(|has| has.saturating_sub(for_gas));
+        let holder = if granted.is_some() {
+            "with what a run takes from the wallet, the account has"
+        } else {
+            "the account has"
+        };
+        if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed) {
+            let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
+            return Some(format!("{needed}, and {holder} only {has}{after}"));
+        }
+    }
+    None
+}

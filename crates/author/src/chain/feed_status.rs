@@ -1,0 +1,55 @@
+//! Whether an operator has values for a workflow's feeds.
+
+use anyhow::Context;
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_workflow::feeds::{Missing, Source};
+use ditto_workflow::registry::Workflow;
+use serde::Serialize;
+
+use crate::chain::feed_client::Operator;
+use crate::chain::feeds::describe;
+use crate::model::units::date;
+
+/// A feed in the report of `workflow status`.
+#[derive(Debug, Serialize)]
+pub struct FeedStatus {
+    pub name: String,
+    pub source: Source,
+    /// `current`, `missing`, `conflict`, or `unknown` without an operator's answer.
+    pub state: &'static str,
+    /// The state in words.
+    pub detail: String,
+}
+
+impl FeedStatus {
+    /// The states of a workflow's feeds at an operator.
+    pub(crate) async fn of(workflow: &Workflow, chain_id: u64, operator: Option<&str>) -> Vec<Self> {
+        let mut all = Vec::new();
+        for feed in workflow.feeds() {
+            let current = async {
+                let url = operator
+                    .context("runs are deferred while it has no value; `--operator URL` shows whether it has one")?;
+                Operator::new(url, feed)?.current(feed, chain_id).await
+            };
+            let (state, detail) = match current.await {
+                Ok(Ok(value)) => ("current", format!("it has a value until {}", date(value.until))),
+                Ok(Err(why @ Missing::None)) => {
+                    ("missing", format!("{why}, so runs are deferred; `workflow feed {}` delivers values", feed.name))
+                }
+                Ok(Err(why @ Missing::Conflict)) => ("conflict", format!("{why}, so runs are deferred")),
+                Err(error) => ("unknown", format!("{error:#}")),
+            };
+            all.push(Self { name: feed.name.to_owned(), source: feed.source.clone(), state, detail });
+        }
+        all
+    }
+
+    pub(crate) fn in_words(&self) -> String {
+        format!("{}: {}", describe(&self.name, &self.source), self.detail)
+    }
+
+    /// A missing value is a problem only when a run is due, which the operator's report shows.
+    pub(crate) fn problem(&self) -> Option<Diagnostic> {
+        (self.state == "conflict").then(|| Code::FeedConflict.error(format!("feed `{}`: {}", self.name, self.detail)))
+    }
+}

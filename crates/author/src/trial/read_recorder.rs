@@ -1,0 +1,49 @@
+//! Records the reads of a run in the sandbox together with their answers.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use ditto_sandbox_api::{ReadReply, ReadRequest, Reads};
+use parking_lot::Mutex;
+
+use crate::trial::recorder::RecordedRead;
+
+/// Passes reads on to `inner`, and records them.
+pub(crate) struct Recorder {
+    inner: Arc<dyn Reads>,
+    noted: Arc<Mutex<Vec<RecordedRead>>>,
+}
+
+impl Recorder {
+    /// Records the answers of `inner`.
+    #[must_use]
+    pub(crate) fn new(inner: Arc<dyn Reads>) -> Self {
+        Self { inner, noted: Arc::default() }
+    }
+
+    /// The reads in the order of the requests; the sandbox limits their number.
+    #[must_use]
+    pub(crate) fn noted(&self) -> Vec<RecordedRead> {
+        self.noted.lock().clone()
+    }
+}
+
+impl Reads for Recorder {
+    fn read(&self, request: ReadRequest, reply: ReadReply) {
+        let began = Instant::now();
+        let index = {
+            let mut noted = self.noted.lock();
+            noted.push(RecordedRead { request: request.clone(), answer: None, took: Duration::ZERO });
+            noted.len() - 1
+        };
+        let shared = self.noted.clone();
+        let watched = ReadReply::new(move |answer| {
+            if let Some(read) = shared.lock().get_mut(index) {
+                read.took = began.elapsed();
+                read.answer = Some(answer.clone());
+            }
+            reply.answer(answer);
+        });
+        self.inner.read(request, watched);
+    }
+}

@@ -1,0 +1,94 @@
+//! Runs scripts in the operators' sandbox.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use alloy::primitives::B256;
+use anyhow::{Context, anyhow};
+use ditto_chain::{Batcher, Rpc};
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox::{
+    Edition, Job, Limits, Observed, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
+};
+use ditto_workflow::feeds::{Feed, Value};
+use ditto_workflow::reads::{Reader, SlotReads};
+use ditto_workflow::slot::Chains;
+use tokio::runtime::Handle;
+use tracing::Span;
+
+use crate::chain::block::Block;
+use crate::chain::feed_client::Operator;
+use crate::chain::feeds::FeedReader;
+use crate::model::manifest::Manifest;
+use crate::trial::notes::Notes;
+use crate::trial::read_recorder::Recorder;
+use crate::trial::recorder::RecordedRun;
+use crate::trial::runner::Runner;
+
+pub(crate) struct SandboxRunner {
+    batchers: Arc<Chains>,
+    reads: Arc<SlotReads>,
+}
+
+impl FeedReader for SandboxRunner {
+    async fn current_value(url: &str, feed: Feed<'_>, chain_id: u64) -> anyhow::Result<Value> {
+        let current = Operator::new(url, feed)?.current(feed, chain_id).await?;
+        current.with_context(|| format!("feed `{}`", feed.name))
+    }
+}
+
+impl Runner for SandboxRunner {
+    const PLACE: &str = "the sandbox";
+
+    fn unchecked() -> Option<String> {
+        None
+    }
+
+    fn engine_id(sdk: Edition, limits: &Limits) -> B256 {
+        ditto_sandbox::engine_id_of(sdk, limits).into()
+    }
+
+    fn without_chain(job: Job) -> anyhow::Result<Report> {
+        let sandbox = start(&job)?;
+        let report = sandbox.run_blocking(job, Arc::new(NoChain));
+        sandbox.shutdown();
+        Ok(report)
+    }
+
+    /// Failed reads reach the notes through the log.
+    fn new(manifest: &Manifest, chains: &BTreeMap<u64, Arc<Rpc>>, pins: &[Pin], _: &Notes) -> Self {
+        let batchers = chains.iter().map(|(id, rpc)| (*id, Batcher::start(rpc.clone(), manifest.chains[id].batch)));
+        let batchers: Arc<Chains> = Arc::new(batchers.collect());
+        Self { reads: Arc::new(SlotReads::new(batchers.clone(), pins)), batchers }
+    }
+
+    async fn run(&self, job: Job) -> anyhow::Result<RecordedRun> {
+        let reader = Reader { reads: self.reads.clone(), runtime: Handle::current(), span: Span::none() };
+        let recorder = Arc::new(Recorder::new(Arc::new(reader)));
+        let running = tokio::task::spawn_blocking(move || {
+            let sandbox = start(&job)?;
+            let (report, observed) = sandbox.run_observed(job, recorder.clone());
+            sandbox.shutdown();
+            Ok(RecordedRun { report, depends_only_on_reads: observed == Observed::ReadsOnly, reads: recorder.noted() })
+        });
+        running.await.context("the sandbox was interrupted")?
+    }
+
+    async fn watching(&self, manifest: &Manifest, run: &RecordedRun, blocks: &BTreeMap<u64, Block>) -> Vec<String> {
+        crate::trial::sleep::in_words(manifest, run, &self.batchers, blocks).await
+    }
+}
+
+fn start(job: &Job) -> anyhow::Result<Sandbox> {
+    Sandbox::start_with(job.input.edition, SandboxConfig { workers: 1, ..SandboxConfig::default() })
+        .map_err(|error| anyhow!("the sandbox does not start here ({error}); see `ditto-operator doctor`"))
+}
+
+/// Answers every read with a failure, to see how far a run gets without a chain.
+struct NoChain;
+
+impl Reads for NoChain {
+    fn read(&self, _request: ReadRequest, reply: ReadReply) {
+        reply.answer(ReadAnswer::Failed);
+    }
+}
