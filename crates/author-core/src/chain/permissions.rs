@@ -3,7 +3,9 @@
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    ArgumentRule, BudgetExceeded, CallRule, Limits, limitsOfCall,
+};
 
 use crate::chain::block::Block;
 use crate::chain::cost;
@@ -86,17 +88,12 @@ impl Permissions {
         self.value(rule, rule.amountArgument, amount)
     }
 
-    /// Adds the unit to the amounts in an operator's report of an exceeded budget.
-    pub fn with_units(&self, text: &str) -> String {
-        let rewritten = self.limits.rules.iter().find_map(|rule| {
-            let (_, rest) = text.split_once(&format!("budget {} of the session allows, ", rule.budget))?;
-            let (limit, rest) = rest.split_once(" (counted: ")?;
-            let (counted, rest) = rest.split_once(')')?;
-            let (limit, counted) =
-                (self.spending(rule, limit.parse().ok()?), self.spending(rule, counted.parse().ok()?));
-            Some(format!("BudgetExceeded: it would bring the spending to {counted}, and the budget is {limit}{rest}"))
-        });
-        rewritten.unwrap_or_else(|| text.to_owned())
+    /// An exceeded budget with the unit of its amounts, if the session has that budget.
+    pub fn exceeded_in_words(&self, exceeded: &BudgetExceeded) -> Option<String> {
+        let rule = self.limits.rules.iter().find(|rule| U256::from(rule.budget) == exceeded.budget)?;
+        let counted = self.spending(rule, exceeded.amount);
+        let limit = self.spending(rule, exceeded.limit);
+        Some(format!("BudgetExceeded: it would bring the spending to {counted}, and the budget is {limit}"))
     }
 
     fn call(&self, rule: &CallRule) -> String {

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{B256, keccak256};
 use anyhow::{Context, bail, ensure};
+use ditto_core::config::ConfigError;
 use ditto_core::text;
 use ditto_sandbox_api::{Call, Edition};
 
@@ -72,7 +73,7 @@ impl Project {
         }
         let mut manifest = match Manifest::load(&manifest_path, overrides) {
             Ok(loaded) => loaded.value,
-            Err(error) => bail!("{}", advised(&error.to_string())),
+            Err(error) => bail!("{}", advised(&error)),
         };
         if let Some(script) = script {
             manifest.code = Some(script.into());
@@ -203,7 +204,7 @@ pub(crate) fn plain(text: &str) -> String {
 }
 
 /// Adds advice to an error in the manifest, for the most common mistakes.
-fn advised(error: &str) -> String {
+fn advised(error: &ConfigError) -> String {
     /// Top-level keys, which must precede the first table in TOML.
     const TOP: [&str; 15] = [
         "state",
@@ -222,22 +223,23 @@ fn advised(error: &str) -> String {
         "publish",
         "code",
     ];
-    let unknown = |key: &&&str| error.contains(&format!(".{key}`"));
-    if let Some(key) = TOP.iter().find(unknown) {
-        return format!(
-            "{error}\n`{key}` belongs at the top of the file, before the first [table]: in TOML what follows a table's name \
-             belongs to it"
-        );
-    }
-    if ["key `time_zone`", "key `timezone`"].iter().any(|key| error.contains(key)) {
-        return format!("{error}\nWrite `time_zone` in the [[triggers]] table, next to `cron`");
-    }
-    for list in ["triggers", "policy.allow", "steps"] {
-        if error.contains(&format!("`{list}`")) && (error.contains("sequence") || error.contains("list")) {
-            return format!("{error}\nWrite [[{list}]], with two brackets: there may be several");
+    const LISTS: [&str; 3] = ["triggers", "policy.allow", "steps"];
+    match error {
+        ConfigError::UnknownKey { key, .. } => match key.rsplit_once('.') {
+            Some((_, name)) if TOP.contains(&name) => format!(
+                "{error}\n`{name}` belongs at the top of the file, before the first [table]: in TOML what follows a table's name \
+                 belongs to it"
+            ),
+            None if key == "time_zone" || key == "timezone" => {
+                format!("{error}\nWrite `time_zone` in the [[triggers]] table, next to `cron`")
+            }
+            _ => error.to_string(),
+        },
+        ConfigError::Wrong { key, .. } if LISTS.contains(&key.as_str()) => {
+            format!("{error}\nWrite [[{key}]], with two brackets: there may be several")
         }
+        _ => error.to_string(),
     }
-    error.to_owned()
 }
 
 fn read(path: &Path) -> anyhow::Result<String> {
@@ -341,5 +343,7 @@ mod tests {
         assert!(interval.contains("`interval` belongs at the top"), "{interval}");
         let brackets = result_of("[[triggers]]", "[triggers]");
         assert!(brackets.contains("[[triggers]], with two brackets"), "{brackets}");
+        let zone = result_of("target_chain", "time_zone = \"UTC\"\ntarget_chain");
+        assert!(zone.ends_with("next to `cron`"), "{zone}");
     }
 }

@@ -98,7 +98,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     if !missing.is_zero() {
         planned.deposit(network, missing);
     }
-    plan.uploads.iter().for_each(|intent| planned.upload(intent.clone().into()));
+    plan.uploads.iter().for_each(|upload| planned.upload(upload.intent.clone().into()));
     if !plan.is_empty() {
         planned.permits.extend(plan.replaced.iter().map(|old| format!("This replaces workflow {}.", old.id)));
         let (workflow, steps) = (Workflow::new(0, plan.wanted.workflow.clone(), 0), project.declared.as_ref());

@@ -23,9 +23,9 @@ pub(super) fn for_dapp(diagnostics: impl IntoIterator<Item = Diagnostic>) -> Vec
 /// The diagnostic as a sentence.
 pub(super) fn sentence(diagnostic: &Diagnostic) -> String {
     let mut text = in_package_terms(&diagnostic.to_string()).replace('\n', ". ");
-    // A file's name keeps its case.
-    let is_word = text.split(' ').next().is_some_and(|word| !word.contains('.'));
-    if let Some(first) = text.get_mut(..1).filter(|_| is_word) {
+    // A finding in a line begins with the file's name, which keeps its case.
+    let is_located = diagnostic.values.contains_key("line");
+    if let Some(first) = text.get_mut(..1).filter(|_| !is_located) {
         first.make_ascii_uppercase();
     }
     if !text.ends_with(['.', '?']) {
@@ -47,7 +47,7 @@ mod tests {
             .warning("both will act")
             .command(Join::Sentence, "Run `workflow cancel 5`")
             .without_commands(Join::Sentence, "Cancel it");
-        let located = Code::CodeMistake.warning("workflow.ts:2: is it in workflow.toml?");
+        let located = Code::CodeMistake.warning("workflow.ts:2: is it in workflow.toml?").with("line", 2);
         let shown = for_dapp([paused.clone(), paused, twin, located]);
         assert_eq!(
             shown.iter().map(sentence).collect::<Vec<_>>(),

@@ -59,12 +59,8 @@ pub(crate) fn load(flag: &str, file: Option<&PathBuf>, signing: &SigningFlags) -
         ),
     };
     let source = SecretSource { password_file: signing.password_file.clone(), ..source };
-    let secret = source.load_key(flag, KeyKind::Ecdsa).map_err(|error| {
-        // The error proposes a setting that allows open file permissions. For a key that owns an account, fixing
-        // the permissions is better.
-        let text = error.to_string();
-        anyhow::anyhow!("{}", text.split(", or set `").next().unwrap_or(&text))
-    })?;
+    // The message already includes its cause.
+    let secret = source.load_key(flag, KeyKind::Ecdsa).map_err(|error| anyhow::anyhow!("{error}"))?;
     PrivateKeySigner::from_bytes(&B256::from(*secret.expose()))
         .ok()
         .context("the owner's key is not a secp256k1 key: it is zero, or not below the curve's order")

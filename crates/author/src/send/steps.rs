@@ -13,7 +13,7 @@ use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::units::grouped;
 use crate::send::options::PublishOptions;
-use crate::send::plan::{Inputs, Plan};
+use crate::send::plan::{Inputs, Plan, Upload};
 use crate::send::{gas, operation};
 
 /// One transaction.
@@ -84,10 +84,10 @@ impl Steps {
         let Inputs { network, found, known, .. } = inputs;
         let (account, storage) = (plan.wanted.account, network.block.rules.storage);
         let mut all = Vec::new();
-        for intent in &plan.uploads {
+        for upload in &plan.uploads {
             all.push(Step::Transaction {
-                intent: intent.clone(),
-                gas: upload_gas(intent, storage, payer, known).await?,
+                intent: upload.intent.clone(),
+                gas: upload_gas(upload, storage, payer, known).await?,
             });
         }
         if !plan.calls.is_empty() {
@@ -202,10 +202,11 @@ impl Steps {
     }
 }
 
-async fn upload_gas(intent: &Intent, storage: StoragePrice, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
+async fn upload_gas(upload: &Upload, storage: StoragePrice, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
     const REMEDY: &str =
         "`publish = \"compiled\"` leaves types and comments out, and a list of payments can be split between workflows";
-    let (what, estimate) = (intent.what.trim_start_matches("publish "), gas::content(storage, intent.data.len()));
+    let Upload { content: what, intent } = upload;
+    let estimate = gas::content(storage, intent.data.len());
     // Under Glamsterdam, gas for state does not count towards the cap.
     if estimate > TRANSACTION_GAS && !storage.is_dear() {
         bail!(

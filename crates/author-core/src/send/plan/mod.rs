@@ -58,6 +58,14 @@ pub struct Inputs<'a> {
     pub would_act: Option<WouldAct>,
 }
 
+/// A transaction that stores content in the registry.
+#[derive(Debug)]
+pub struct Upload {
+    /// The content in words, such as "the code, 2 kB".
+    pub content: String,
+    pub intent: Intent,
+}
+
 /// What a publication changes.
 #[derive(Debug)]
 pub struct Plan {
@@ -66,7 +74,7 @@ pub struct Plan {
     /// Descriptions of the items that already exist.
     pub already: Vec<String>,
     /// The transactions that store code and policy. Anybody can send them.
-    pub uploads: Vec<Intent>,
+    pub uploads: Vec<Upload>,
     /// The account's own calls, which follow as one batch.
     pub calls: Vec<Call>,
     /// Their purpose, for messages.
@@ -147,12 +155,15 @@ impl Plan {
         for (there, what, data) in contents {
             match there {
                 true => self.already.push(what),
-                false => self.uploads.push(Intent {
-                    what: format!("publish {what}"),
-                    to: network.contracts.registry,
-                    value: U256::ZERO,
-                    data: data.into(),
-                }),
+                false => {
+                    let intent = Intent {
+                        what: format!("publish {what}"),
+                        to: network.contracts.registry,
+                        value: U256::ZERO,
+                        data: data.into(),
+                    };
+                    self.uploads.push(Upload { content: what, intent });
+                }
             }
         }
     }

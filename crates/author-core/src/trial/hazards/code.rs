@@ -7,7 +7,7 @@ use oxc::allocator::Allocator;
 use oxc::ast::AstKind;
 use oxc::ast::ast::{Argument, Expression, UnaryOperator};
 use oxc::parser::Parser;
-use oxc::semantic::{Reference, SemanticBuilder};
+use oxc::semantic::{Reference, Semantic, SemanticBuilder};
 use oxc::span::{GetSpan, SourceType, Span};
 
 use ditto_evaluator::internal::Code;
@@ -52,19 +52,16 @@ static GLOBALS: LazyLock<BTreeSet<&'static str>> = LazyLock::new(|| {
 });
 
 /// Checks a source that compiles.
+#[cfg(test)]
 pub(crate) fn of(code: &str) -> Vec<Hazard> {
     with_libraries(code, &|_| false)
 }
 
-/// As [`of`]. The lines of libraries only get warnings about missing globals, because most of them never run.
+/// The hazards in the code. The lines of libraries only get warnings about missing globals, because most of them never run.
 pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Vec<Hazard> {
     let mut missing_in_libraries = BTreeSet::new();
     let allocator = Allocator::default();
-    let parsed = Parser::new(&allocator, code, SourceType::ts()).parse();
-    if !parsed.diagnostics.is_empty() {
-        return Vec::new();
-    }
-    let semantic = SemanticBuilder::new().with_build_nodes(true).build(&parsed.program).semantic;
+    let Some(semantic) = analyse(&allocator, code) else { return Vec::new() };
     let (scoping, nodes) = (semantic.scoping(), semantic.nodes());
     let mut found = Vec::new();
     for (name, references) in scoping.root_unresolved_references() {
@@ -160,6 +157,15 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
     found
 }
 
+/// The code's syntax tree and scopes, unless it has a syntax error.
+fn analyse<'a>(allocator: &'a Allocator, code: &'a str) -> Option<Semantic<'a>> {
+    let parsed = Parser::new(allocator, code, SourceType::ts()).parse();
+    if !parsed.diagnostics.is_empty() {
+        return None;
+    }
+    Some(SemanticBuilder::new().with_build_nodes(true).build(allocator.alloc(parsed.program)).semantic)
+}
+
 /// Whether this is `toLocaleString` or one of its variants, which a run replaces by ones without options.
 fn formats_by_locale(callee: &Expression<'_>) -> bool {
     let name = callee.as_member_expression().and_then(|member| member.static_property_name());
@@ -169,8 +175,10 @@ fn formats_by_locale(callee: &Expression<'_>) -> bool {
 /// The missing `await` in this line, which may be why it threw.
 #[must_use]
 pub(crate) fn unawaited_in(code: &str, line: u32) -> Option<String> {
-    let mut here = of(code).into_iter().filter(|hazard| hazard.line == Some(line));
-    here.find(|hazard| hazard.problem.contains(unawaited::MARK)).map(|hazard| hazard.problem)
+    let allocator = Allocator::default();
+    let semantic = analyse(&allocator, code)?;
+    let here = unawaited::of(&semantic).into_iter().filter(|(span, ..)| location::of_span(code, *span).0 == Some(line));
+    here.map(|(.., problem)| problem).min()
 }
 
 /// Finds lines that use the run's time, which is in milliseconds, as a contract's time: `BigInt(ctx.timestamp) +

@@ -10,8 +10,6 @@ use oxc::span::{GetSpan, Span};
 
 use crate::trial::hazards::Severity;
 
-/// Part of every problem that is reported here.
-pub(crate) const MARK: &str = "is used without `await`";
 /// The functions of a chain. All return promises.
 const READS: [&str; 12] = [
     "readContract",
@@ -44,8 +42,8 @@ pub(crate) fn of(semantic: &Semantic<'_>) -> Vec<(Span, Severity, String)> {
         uses.follow(node.id());
         found.extend(uses.first.map(|(span, severity)| {
             let problem = format!(
-                "{what} {MARK}, so this is a promise and not the value. `<` and `>` are always false with it, and a condition is \
-                 always true. Write `await` before the call that returns it"
+                "{what} is used without `await`, so this is a promise and not the value. `<` and `>` are always false with it, \
+                 and a condition is always true. Write `await` before the call that returns it"
             );
             (span, severity, problem)
         }));
@@ -184,14 +182,14 @@ impl<'a> Uses<'_, 'a> {
 #[cfg(test)]
 mod tests {
     use crate::trial::hazards::code::of;
-    use crate::trial::hazards::unawaited::{MARK, Severity};
+    use crate::trial::hazards::unawaited::Severity;
 
     fn marked(body: &str) -> Option<(String, Severity)> {
         let code = format!(
             "import {{ minimumFromPool }} from '@ditto/workflow';\nasync function rate(chain: Chain) {{ return 5n; }}\nexport default {{ async \
              run(ctx) {{\nconst chain = ctx.chain(1);\n{body}\n}} }};"
         );
-        let found = of(&code).into_iter().find(|hazard| hazard.problem.contains(MARK))?;
+        let found = of(&code).into_iter().find(|hazard| hazard.problem.contains("is used without `await`"))?;
         let line = code.lines().nth(found.line? as usize - 1)?;
         let columns = found.columns?;
         Some((line.chars().skip(columns.start).take(columns.len()).collect(), found.severity))
