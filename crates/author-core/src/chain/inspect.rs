@@ -211,7 +211,7 @@ pub async fn all(
     last: usize,
     known: &Decoder,
 ) -> anyhow::Result<Vec<WorkflowStatus>> {
-    let look = |publication: Publication| async move {
+    let inspect = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
         let published_at = recent::block(network, block).await;
         let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
@@ -219,7 +219,7 @@ pub async fn all(
         anyhow::Ok((found, acted))
     };
     let looked: Vec<(Found, ExecutionHistory)> =
-        stream::iter(published).map(look).buffered(CONCURRENCY).try_collect().await?;
+        stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
     let both = looked.iter().map(|(found, acted)| (found, acted));
     let operations = operations(network, account, both, last).await?;
     let status =

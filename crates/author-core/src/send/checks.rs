@@ -39,7 +39,7 @@ pub async fn existing(
 ) -> anyhow::Result<Existing> {
     let Network { rpc, contracts, block, .. } = network;
     let sought = Wanted { is_new, ..wanted.look_for() };
-    let (mut found, mut unsearched) = (onchain::look(network, &sought).await?, None);
+    let (mut found, mut unsearched) = (onchain::read(network, &sought).await?, None);
     // A limit continues the count of an earlier deployment of the contracts.
     let is_first = !is_new && found.earlier.is_empty() && found.cancelled.is_none() && manifest.earlier.is_none();
     if is_first && (manifest.count.is_some() || manifest.interval.is_some()) {

@@ -76,7 +76,7 @@ pub(crate) struct Wanted {
 ///
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
-pub(crate) async fn look(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
+pub(crate) async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let Wanted { account, session_key, .. } = *wanted;
     let has_code = async |(what, address)| {

@@ -40,15 +40,16 @@ pub struct OverdueCheck<'a> {
 
 /// The last time at which it was due, long enough ago, without an execution since. `holds_since` remembers from when
 /// its conditions have held.
-pub async fn due_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, holds_since: &mut Option<u64>) -> Option<u64> {
-    let (network, found) = (look.network, &status.found);
+pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_since: &mut Option<u64>) -> Option<u64> {
+    let (network, found) = (check.network, &status.found);
     let (schedule, now) = (network.schedule?, network.block.timestamp);
     let triggers = found.triggers().ok()?;
     if let Some(unfinished) = status.unfinished {
-        let last = schedule.start_seconds(unfinished.last).max(look.published);
-        let chains = Chains::open(network, found).await.ok()??.with_sources(look.nodes).await?;
+        let last = schedule.start_seconds(unfinished.last).max(check.published);
+        let chains = Chains::open(network, found).await.ok()??.with_sources(check.nodes).await?;
         // A run waits while its conditions do not hold.
-        return (last.saturating_add(look.patience) <= now && !matches!(chains.owed().await, Ok(None))).then_some(last);
+        return (last.saturating_add(check.patience) <= now && !matches!(chains.owed().await, Ok(None)))
+            .then_some(last);
     }
     if status.is_armed() == Some(false) {
         *holds_since = None;
@@ -59,15 +60,15 @@ pub async fn due_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sinc
     let (workflow, interval) = (found.for_operators(), found.limit().interval_seconds);
     let takeover = workflow.takeover().unwrap_or_default();
     // `due_since` may itself be a due time.
-    let due_since = takeover.due_since.map_or(look.published, |since| since.saturating_sub(1));
+    let due_since = takeover.due_since.map_or(check.published, |since| since.saturating_sub(1));
     let rested = if acted == 0 { 0 } else { acted.saturating_add(interval) };
     // An operation without calls covers them too, but starts no interval.
     let served = status.uncounted.last.map_or(0, |slot| schedule.start_seconds(slot));
     let (acted, rested) = (acted.max(served), rested.max(served));
-    let since = takeover.events_since.unwrap_or(look.published).max(found.window().0).max(rested);
-    let latest = now.checked_sub(look.patience)?;
+    let since = takeover.events_since.unwrap_or(check.published).max(found.window().0).max(rested);
+    let latest = now.checked_sub(check.patience)?;
     // A version that takes a run over needs time for it, too.
-    if look.published > latest {
+    if check.published > latest {
         return None;
     }
     let mut dates = Vec::new();
@@ -79,7 +80,7 @@ pub async fn due_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sinc
         }
         dates.push(time.timestamp().unsigned_abs());
     }
-    let waiting = last_waiting(look, status, latest).await;
+    let waiting = last_waiting(check, status, latest).await;
     if let Some(waiting) = waiting {
         dates.push(waiting?.max(rested));
     }
@@ -87,7 +88,7 @@ pub async fn due_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sinc
     for trigger in &triggers {
         match trigger {
             Trigger::Event(_) if waiting.is_some() => {}
-            Trigger::Event(event) => dates.push(emitted(look, event, latest).await.filter(|at| *at > since)?),
+            Trigger::Event(event) => dates.push(emitted(check, event, latest).await.filter(|at| *at > since)?),
             // Only the target chain's endpoint is always known. Events of other chains are found by the
             // workflow's own runs.
             Trigger::Condition(condition) if condition.chain_id == network.rpc.chain() => {
@@ -106,7 +107,7 @@ pub async fn due_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sinc
     let renewal = status.grant.as_ref().and_then(|grant| grant.awaited_renewal(due, now));
     let expires = due.saturating_add(found.options().late_hours * 3_600);
     let waits = renewal.is_some_and(|renewal| latest < renewal && renewal < expires);
-    (look.patience == 0 || !waits).then_some(due)
+    (check.patience == 0 || !waits).then_some(due)
 }
 
 /// Reports a run that is owed since this time. The message lacks its subject, because views name the workflow differently.
@@ -134,9 +135,9 @@ pub async fn is_due(network: &Network, status: &WorkflowStatus, published: u64) 
 
 /// The time of the last event up to `latest` that waits, by the evaluator's rules. The outer `None` means that they do not
 /// apply, or that an endpoint failed.
-async fn last_waiting(look: &OverdueCheck<'_>, status: &WorkflowStatus, latest: u64) -> Option<Option<u64>> {
+async fn last_waiting(check: &OverdueCheck<'_>, status: &WorkflowStatus, latest: u64) -> Option<Option<u64>> {
     status.found.for_operators().events().next()?;
-    let chains = Chains::open(look.network, &status.found).await.ok()??.with_sources(look.nodes).await?;
+    let chains = Chains::open(check.network, &status.found).await.ok()??.with_sources(check.nodes).await?;
     let waiting = chains.waiting().await.ok()?;
     let delay = finality(&chains.workflow);
     let mut last = None;
@@ -159,8 +160,8 @@ async fn last_waiting(look: &OverdueCheck<'_>, status: &WorkflowStatus, latest: 
 }
 
 /// The time of the last matching event up to `latest`, in Unix seconds. Newer events must not hide an overdue one.
-async fn emitted(look: &OverdueCheck<'_>, event: &EventFilter, latest: u64) -> Option<u64> {
-    let network = look.network;
+async fn emitted(check: &OverdueCheck<'_>, event: &EventFilter, latest: u64) -> Option<u64> {
+    let network = check.network;
     let rpc: &Arc<Rpc> = Some(&network.rpc).filter(|rpc| rpc.chain() == event.chain_id)?;
     let block = nodes::block(rpc, At::Time(latest)).await.ok()?;
     let logs = holding::last(rpc, &block, event).await.ok()?;

@@ -37,7 +37,7 @@ pub(crate) fn locate(code: &str, message: &str) -> Option<Span> {
                 }
                 _ => return None,
             };
-            is_of_run(&semantic, node.id()).then(|| judge(value, whole, message)).flatten()
+            is_of_run(&semantic, node.id()).then(|| suspect(value, whole, message)).flatten()
         })
         .collect();
     let most = suspects.iter().map(|(likelihood, _)| *likelihood).max()?;
@@ -67,7 +67,7 @@ fn is_of_run(semantic: &Semantic<'_>, id: NodeId) -> bool {
 }
 
 /// Whether the message can be about this value, and the part of it that is wrong.
-fn judge(value: &Expression<'_>, whole: Span, message: &str) -> Option<(Likelihood, Span)> {
+fn suspect(value: &Expression<'_>, whole: Span, message: &str) -> Option<(Likelihood, Span)> {
     let value = value.get_inner_expression();
     let Some((index, field)) = call(message) else {
         // Not a list at all.

@@ -313,7 +313,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
         entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
     }
     if status.hindrances.is_empty() {
-        let (style, verdict) = match tried {
+        let (style, summary) = match tried {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
             _ if status.feeds.iter().any(|feed| feed.state != "current") => {
                 (WARNING, "it runs only with signed values: see `feed` above")
@@ -330,7 +330,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
             }
             None => (GOOD, "according to the chain, nothing prevents it from running"),
         };
-        entry("stands", &format!("{style}{verdict}{style:#}"));
+        entry("stands", &format!("{style}{summary}{style:#}"));
     }
     for blocker in &status.hindrances {
         let style = if status.state == State::Done { DIM } else { BAD };

@@ -449,7 +449,7 @@ impl<'a> Watcher<'a> {
         }
         // A paused or ended workflow is not expected to run.
         if matches!(status.state, State::Active | State::Resting) {
-            let look = OverdueCheck {
+            let check = OverdueCheck {
                 network,
                 nodes: &self.options.rpc,
                 patience: self.options.patience.unwrap_or_else(|| patience(network)),
@@ -459,7 +459,7 @@ impl<'a> Watcher<'a> {
             let missed = match status.diagnostics.iter().find(is_certain) {
                 Some(problem) => Some(format!("cannot run: {problem}")),
                 None => {
-                    let overdue = self.memory.overdue(&look, status).await;
+                    let overdue = self.memory.overdue(&check, status).await;
                     status.diagnostics.extend(overdue.clone());
                     overdue.map(|overdue| overdue.to_string())
                 }

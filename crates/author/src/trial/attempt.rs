@@ -111,8 +111,8 @@ pub(super) async fn of_owed(
         if trigger.reads_a_chain() && (held.holds.is_none() || held.is_broken) {
             warnings.push(held.as_warning());
         } else if let Trigger::Condition(condition) = trigger {
-            let verdict = if held.holds == Some(true) { "holds" } else { "does not hold" };
-            report.watching.push(format!("its condition on {} {verdict}: {}", condition.target, held.detail));
+            let holds = if held.holds == Some(true) { "holds" } else { "does not hold" };
+            report.watching.push(format!("its condition on {} {holds}: {}", condition.target, held.detail));
         }
     }
     let refused = of_session(network, found, &project.code, &report).await.unwrap_or_default();

@@ -30,17 +30,17 @@ struct Seen {
 
 impl Memory {
     /// The missed run, if there is one.
-    pub async fn missed(&mut self, look: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<String> {
-        self.overdue(look, status).await.map(|missed| missed.to_string())
+    pub async fn missed(&mut self, check: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<String> {
+        self.overdue(check, status).await.map(|missed| missed.to_string())
     }
 
-    pub(crate) async fn overdue(&mut self, look: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<Diagnostic> {
+    pub(crate) async fn overdue(&mut self, check: &OverdueCheck<'_>, status: &WorkflowStatus) -> Option<Diagnostic> {
         let seen = self.0.entry(status.found.id).or_default();
-        let date = due_at(look, status, &mut seen.since).await?;
+        let date = due_at(check, status, &mut seen.since).await?;
         if let Some((_, text)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
             return text.clone();
         }
-        let text = missed_at(look, status, date).await;
+        let text = missed_at(check, status, date).await;
         seen.tried = Some((date, text.clone()));
         text
     }
@@ -48,17 +48,17 @@ impl Memory {
 
 /// Whether the run that was due at that time makes calls.
 pub(crate) fn would_act<'a>(
-    look: &'a OverdueCheck<'a>,
+    check: &'a OverdueCheck<'a>,
     status: &'a WorkflowStatus,
     second: u64,
 ) -> BoxFuture<'a, bool> {
-    Box::pin(async move { missed_at(look, status, second).await.is_some() })
+    Box::pin(async move { missed_at(check, status, second).await.is_some() })
 }
 
 /// The calls of a run at that time, if it returns any.
-async fn missed_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
+async fn missed_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
     let has_begun = status.unfinished.is_some();
-    match attempt_at(look, status, second).await {
+    match attempt_at(check, status, second).await {
         Some(tried) => describe_missed(&tried, &status.hindrances, second, has_begun),
         // A run that has begun is owed, whatever its script would do.
         None => has_begun.then(|| overdue::diagnostic(second, true, &status.hindrances)),
@@ -66,8 +66,8 @@ async fn missed_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64
 }
 
 /// A dry run of the run that was due at that time, if one is possible.
-async fn attempt_at(look: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Attempt> {
-    let OverdueCheck { network, nodes, .. } = look;
+async fn attempt_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Attempt> {
+    let OverdueCheck { network, nodes, .. } = check;
     let found = &status.found;
     let code = published::code(network, found).await.ok()?;
     // Past values are not kept. Only declared calls are known to act whatever the value is.

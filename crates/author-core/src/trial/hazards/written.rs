@@ -148,15 +148,15 @@ fn miscounted(text: &str) -> Option<String> {
 }
 
 /// Visits every value that is not a table or list, with its dotted key.
-pub(crate) fn walk(key: &str, value: &Value, look: &mut impl FnMut(&str, &Value)) {
+pub(crate) fn walk(key: &str, value: &Value, visit: &mut impl FnMut(&str, &Value)) {
     match value {
         Value::Object(table) => table.iter().for_each(|(name, value)| {
-            walk(&if key.is_empty() { name.clone() } else { format!("{key}.{name}") }, value, look);
+            walk(&if key.is_empty() { name.clone() } else { format!("{key}.{name}") }, value, visit);
         }),
         Value::Array(items) => {
-            items.iter().enumerate().for_each(|(index, item)| walk(&format!("{key}[{index}]"), item, look));
+            items.iter().enumerate().for_each(|(index, item)| walk(&format!("{key}[{index}]"), item, visit));
         }
-        value => look(key, value),
+        value => visit(key, value),
     }
 }
 
