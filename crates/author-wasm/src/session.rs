@@ -39,7 +39,8 @@ fn advance(session: &mut Option<(LocalPool, Arc<Channel>)>, answer: Answer) -> a
         }
         None => {
             std::panic::set_hook(Box::new(|panic| fail(panic)));
-            let (pool, channel) = (LocalPool::new(), Arc::new(Channel::new(write)));
+            let pool = LocalPool::new();
+            let channel = Arc::new(Channel::new(write));
             let asking = channel.clone();
             pool.spawner().spawn_local(async move { write(&answer(line, asking).await) })?;
             session.insert((pool, channel))

@@ -78,7 +78,8 @@ impl Rules {
 async fn slots(rpc: &Rpc, center: Address, block: B256) -> Option<Value> {
     let start =
         async |slot| rpc.call(center, &AttestationCenter::slotStartCall { slot }, block).await.ok().map(U256::from);
-    let (first, second): (u64, u64) = (start(0).await?.saturating_to(), start(1).await?.saturating_to());
+    let first: u64 = start(0).await?.saturating_to();
+    let second: u64 = start(1).await?.saturating_to();
     (second > first).then(|| json!({ "genesis_seconds": first, "slot_seconds": second - first }))
 }
 

@@ -75,7 +75,8 @@ impl Rules {
     /// The rules of a network in a slot. If slot times are unknown, an announced edition is assumed to be in force.
     #[must_use]
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
-        let (edition, later) = (network.edition(slot.unwrap_or(Slot::MAX)), network.later());
+        let edition = network.edition(slot.unwrap_or(Slot::MAX));
+        let later = network.later();
         let start = |from| if slot.is_none() || from == 0 { 0 } else { network.schedule().start_seconds(from) };
         let announced = [
             (Edition::Two, later.edition_2_from),

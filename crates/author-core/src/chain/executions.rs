@@ -187,7 +187,8 @@ impl Operations {
         };
         if let Some((log, outcome)) = found {
             execution.ended = if outcome.failure.is_none() { Ended::Succeeded } else { Ended::Reverted };
-            (execution.transaction, execution.at) = (log.transaction_hash, log.block_timestamp);
+            execution.transaction = log.transaction_hash;
+            execution.at = log.block_timestamp;
             execution.cost_wei = Some(outcome.gas_cost);
             execution.reason = outcome.failure.as_ref().map(|failure| reason(failure, known));
         }

@@ -174,7 +174,8 @@ pub async fn fill(
     let registry = contracts.registry;
     let versions = versions(rpc, registry, (terms.curator, terms.name), block).await?;
     if versions.is_empty() {
-        let (curator, name) = (terms.curator, text(terms.name));
+        let curator = terms.curator;
+        let name = text(terms.name);
         bail!("`follow`: {curator} has announced nothing under the name {name:?} on this network");
     }
     let wanted = project.manifest.follow.as_ref().and_then(|follow| follow.version);

@@ -236,7 +236,8 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
     else {
         return Ok(status.counted());
     };
-    let (workflow, since) = (&status.found.workflow, schedule.start_seconds(first.slot));
+    let workflow = &status.found.workflow;
+    let since = schedule.start_seconds(first.slot);
     let times = Vec::from_iter(occurrences.iter().map(|one| schedule.start_seconds(one.slot)));
     let failed =
         Operations::selected(network, workflow.account, (since, &times), |outcome| outcome.failure.is_some()).await?;
@@ -248,7 +249,8 @@ pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> any
 /// Adds what only the account and its wallet show to its workflows that could still run.
 async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowStatus]) -> anyhow::Result<()> {
     let has_ended = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done | State::Expired);
-    let (module, block) = (network.contracts.validator_module, network.block.hash);
+    let module = network.contracts.validator_module;
+    let block = network.block.hash;
     if !all.iter().all(has_ended) && wallet::is_detached(&network.rpc, module, account, block).await? {
         for status in all.iter_mut().filter(|status| !has_ended(status)) {
             status.hindrances.insert(0, wallet::detached().to_string());
@@ -292,7 +294,8 @@ impl ExecutionHistory {
     async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
         let Some(schedule) = network.schedule else { return Ok(Self::default()) };
         let slot_at = |seconds: u64| schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default();
-        let (account, now) = (found.workflow.account, slot_at(network.block.timestamp));
+        let account = found.workflow.account;
+        let now = slot_at(network.block.timestamp);
         let options = found.options();
         // In the first edition, versions do not continue each other.
         let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
@@ -444,7 +447,10 @@ mod tests {
     use super::*;
 
     fn execution(workflow: WorkflowId, slot: Slot, ended: Ended) -> Execution {
-        let (reason, transaction, at, cost_wei) = (None, None, None, None);
+        let reason = None;
+        let transaction = None;
+        let at = None;
+        let cost_wei = None;
         Execution { workflow, slot, due: 0, ended, reason, transaction, at, cost_wei }
     }
 

@@ -45,7 +45,9 @@ mod tests {
 
     #[test]
     fn single_values_lists_and_wildcards_are_parsed() {
-        let (address, one, two) = (Address::repeat_byte(1), B256::repeat_byte(2), B256::repeat_byte(3));
+        let address = Address::repeat_byte(1);
+        let one = B256::repeat_byte(2);
+        let two = B256::repeat_byte(3);
         let parsed = parse(&json!({ "address": address, "topics": [[one], null, two] }), 4, 5).unwrap();
         let topics = vec![vec![one], vec![], vec![two]];
         assert_eq!(parsed, LogFilter { address: vec![address], topics, from: 4, to: 5 });

@@ -44,7 +44,8 @@ impl Changes {
     /// Each change, such as `-1.5 USDC`, with its token.
     pub fn in_words(&self, units: &Units) -> Vec<(String, Option<Address>)> {
         let describe = |(token, change): (&Option<Address>, &I256)| {
-            let (sign, size) = (if change.is_negative() { '-' } else { '+' }, change.unsigned_abs());
+            let sign = if change.is_negative() { '-' } else { '+' };
+            let size = change.unsigned_abs();
             let amount = match token.map(|token| units.here(token)) {
                 None => Amount(size).to_string(),
                 Some(Some(unit)) => unit.in_words(size),
@@ -143,7 +144,8 @@ fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
     }
     // Other contracts have events of these names, too, so only direct wrapping counts.
     for call in calls {
-        let (token, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+        let token = Address::from(call.to);
+        let value = U256::from_be_bytes(call.value);
         let emits = |data| logs.iter().any(|log| log.address() == token && log.inner.data == data);
         let mints = transfers.iter().any(|one| one.address == token && (one.from.is_zero() || one.to.is_zero()));
         let withdrawn = call.data.get(4..).and_then(U256::try_from_be_slice).unwrap_or_default();

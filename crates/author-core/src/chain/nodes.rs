@@ -227,7 +227,8 @@ async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Block> {
 /// The number of the first block after `seconds`, given a block that is. It searches backwards in growing steps, because
 /// nodes with history expiry do not have the oldest blocks.
 pub(crate) async fn first_after(rpc: &Rpc, seconds: u64, mut after: u64) -> anyhow::Result<u64> {
-    let (mut lowest, mut step) = (0, 16_u64);
+    let mut lowest = 0;
+    let mut step = 16_u64;
     while lowest < after {
         let probe = after.saturating_sub(step).max(lowest.midpoint(after));
         if Box::pin(block(rpc, At::Number(probe))).await?.timestamp > seconds {

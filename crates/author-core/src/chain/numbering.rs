@@ -172,7 +172,9 @@ mod tests {
     proptest! {
         #[test]
         fn spending_stays_with_its_token(before in tokens(), after in tokens()) {
-            let (old, mut new, mut again) = (limits(&before), limits(&after), limits(&after));
+            let old = limits(&before);
+            let mut new = limits(&after);
+            let mut again = limits(&after);
             assert!(renumber(&mut new, &all_spent(&old)));
             for (rule, token) in new.rules.iter().zip(&after).filter(|(_, token)| **token != 0) {
                 let index = usize::from(rule.budget) - 1;

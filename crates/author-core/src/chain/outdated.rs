@@ -100,7 +100,8 @@ mod tests {
             std::fs::write(database.path().join("tzdata.zi"), format!("# version {release}\n")).unwrap();
             zone(&Trigger::parse(KIND_CRON, format!("0 9 * * *@{name}").as_bytes()).unwrap(), database.path(), now)
         };
-        let (january, july) = (1_798_761_600, 1_814_400_000);
+        let january = 1_798_761_600;
+        let july = 1_814_400_000;
         assert!(
             warning("2026f", "America/Havana", january).unwrap().ends_with("`time_zone = \"America/Havana=CDT4\"`")
         );

@@ -40,7 +40,8 @@ pub struct Refusal {
 
 impl Permissions {
     pub async fn read(network: &Network, session: (Address, Address), mut known: Decoder) -> Result<Self, RpcError> {
-        let (Network { rpc, block, .. }, module) = (network, network.contracts.validator_module);
+        let Network { rpc, block, .. } = network;
+        let module = network.contracts.validator_module;
         let limits = match rpc.call(module, &limitsOfCall::new(session), block.hash).await {
             // The module of the first deployment has no limits.
             Err(RpcError::Reverted(_)) => Limits { rules: Vec::new(), budgets: Vec::new() },
@@ -113,8 +114,9 @@ impl Permissions {
         }
         let (inner, arguments) = InnerCall::split(&rule.arguments);
         for ArgumentRule { number, least, most } in arguments {
-            let (name, from, to) =
-                (self.name(rule, number), self.value(rule, number, least), self.value(rule, number, most));
+            let name = self.name(rule, number);
+            let from = self.value(rule, number, least);
+            let to = self.value(rule, number, most);
             all.push(match (least.is_zero(), most == U256::MAX) {
                 _ if least == most => format!("{name} is {to}"),
                 (true, _) => format!("{name} is at most {to}"),
@@ -139,7 +141,8 @@ impl Permissions {
                 all.push(format!("at most {} a run", self.spending(rule, budget.maxPerOperation)));
             }
             if !budget.maxPerDay.is_zero() {
-                let (most, used) = (self.spending(rule, budget.maxPerDay), self.spending(rule, *today));
+                let most = self.spending(rule, budget.maxPerDay);
+                let used = self.spending(rule, *today);
                 all.push(format!("at most {most} a day; {used} used since 00:00 UTC"));
             }
         }

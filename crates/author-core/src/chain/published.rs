@@ -108,7 +108,8 @@ pub async fn surrounded(
     published_at: Option<u64>,
 ) -> anyhow::Result<Found> {
     let Network { rpc, contracts, block, .. } = network;
-    let (account, session_key) = (workflow.account, workflow.sessionKey);
+    let account = workflow.account;
+    let session_key = workflow.sessionKey;
     let request = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
     let session = match rpc.call(contracts.validator_module, &request, block.hash).await {
         Ok(session) => Some(session),
@@ -421,7 +422,8 @@ pub(crate) mod tests {
         let trigger = |kind, data: Vec<u8>| WorkflowRegistry::Trigger { kind, data: data.into() };
         let triggers =
             vec![trigger(KIND_INTERVAL, (1_u64, 0_u64).abi_encode()), trigger(KIND_LIMIT, (2_u64, 0_u64).abi_encode())];
-        let (account, key) = (Address::ZERO, Address::repeat_byte(7));
+        let account = Address::ZERO;
+        let key = Address::repeat_byte(7);
         let workflow = WorkflowRegistry::Workflow {
             account,
             codeHash: B256::ZERO,
@@ -437,7 +439,8 @@ pub(crate) mod tests {
             validUntil: Uint::ZERO,
             policyHash: B256::ZERO,
         };
-        let (deposit, balance) = (U256::ZERO, U256::ZERO);
+        let deposit = U256::ZERO;
+        let balance = U256::ZERO;
         Found {
             id: 5,
             workflow,

@@ -71,7 +71,8 @@ pub struct Change {
 /// The units of those contracts that have decimals.
 pub async fn units(rpc: &Rpc, block: B256, tokens: &[Address]) -> BTreeMap<Address, Unit> {
     let unit = |token: Address| async move {
-        let (decimals, symbol) = (decimalsCall {}, symbolCall {});
+        let decimals = decimalsCall {};
+        let symbol = symbolCall {};
         let (decimals, symbol) = futures::join!(rpc.call(token, &decimals, block), rpc.call(token, &symbol, block));
         Some((token, Unit { decimals: decimals.ok()?, symbol: symbol.ok().and_then(|text| plain(&text)) }))
     };
@@ -125,7 +126,8 @@ pub async fn simulate(rpc: &Rpc, block: B256, seconds: u64, calls: &[SentCall]) 
         calls: Vec<Simulated>,
     }
     let call = |made: &SentCall| {
-        let (to, value) = (Address::from(made.call.to), U256::from_be_bytes(made.call.value));
+        let to = Address::from(made.call.to);
+        let value = U256::from_be_bytes(made.call.value);
         json!({ "from": made.from, "to": to, "value": value, "input": alloy::hex::encode_prefixed(&made.call.data) })
     };
     let calls: Vec<Value> = calls.iter().map(call).collect();
@@ -248,7 +250,8 @@ mod tests {
 
     #[test]
     fn a_transfer_counts_for_sender_and_recipient() {
-        let (mine, other) = (Address::with_last_byte(1), Address::with_last_byte(2));
+        let mine = Address::with_last_byte(1);
+        let other = Address::with_last_byte(2);
         let log = |from: Address, to: Address| Log {
             address: ETHER,
             topics: vec![TRANSFER, from.into_word(), to.into_word()],

@@ -91,7 +91,8 @@ pub async fn earlier_operation(network: &Network, account: Address, call_data: &
 /// The blocks to search, up to the current head, which may be newer than the command's block.
 async fn window(network: &Network) -> anyhow::Result<(u64, u64)> {
     let head = nodes::block(&network.rpc, At::Latest).await?;
-    let (last, since) = (head.number.max(network.block.number), head.timestamp.saturating_sub(WINDOW_SECONDS));
+    let last = head.number.max(network.block.number);
+    let since = head.timestamp.saturating_sub(WINDOW_SECONDS);
     let first = nodes::first_after(&network.rpc, since, head.number).await?;
     ensure!(is_pruned(network, first, last).await != Some(true), "the endpoint has pruned the logs of the last hours");
     Ok((first, last))

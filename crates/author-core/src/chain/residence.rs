@@ -19,7 +19,9 @@ pub enum Residence {
 
 impl Residence {
     pub async fn of(network: &Network, account: Address) -> Result<Self, RpcError> {
-        let (rpc, block, module) = (&network.rpc, network.block.hash, network.contracts.validator_module);
+        let rpc = &network.rpc;
+        let block = network.block.hash;
+        let module = network.contracts.validator_module;
         let uses = async |module| rpc.call(module, &isInitializedCall { account }, block).await;
         let old = optional(rpc.call(module, &predecessorCall {}, block).await)?.unwrap_or_default();
         if !old.is_zero() && uses(old).await? {

@@ -86,7 +86,8 @@ pub async fn restrict(
     (account, session): (Address, &Session),
     (not_before, not_after): (u64, u64),
 ) -> Result<Vec<Call>, RpcError> {
-    let (key, [before, after]) = (session.sessionKey, [not_before, not_after].map(U48::from));
+    let key = session.sessionKey;
+    let [before, after] = [not_before, not_after].map(U48::from);
     if of(network, account, key).await?.is_some() {
         let restrict = restrictSessionCall { sessionKey: key, notBefore: before, notAfter: after };
         return Ok(vec![call(network.contracts.validator_module, &restrict)]);
@@ -106,7 +107,8 @@ pub async fn start_at(
     (account, session): (Address, &Session),
     time: u64,
 ) -> Result<Vec<Call>, RpcError> {
-    let (key, time) = (session.sessionKey, U48::from(time));
+    let key = session.sessionKey;
+    let time = U48::from(time);
     let Some(revision) = of(network, account, key).await? else {
         return replace(network, account, Session { validAfter: time, ..session.clone() }).await;
     };

@@ -26,11 +26,13 @@ pub struct StateChange {
 impl StateChange {
     /// Finds the change in a run's outcome.
     pub(crate) fn of(manifest: &Manifest, before: &Bytes, outcome: &mut Outcome) -> Self {
-        let (mut after, mut only_saves) = (text(before), false);
+        let mut after = text(before);
+        let mut only_saves = false;
         if let Outcome::Calls(calls) = outcome
             && let (own, Some(saved)) = manifest.store().unwrap_or(NO_STORE).split(calls)
         {
-            (after, only_saves) = (text(&saved), own.is_empty());
+            after = text(&saved);
+            only_saves = own.is_empty();
             if manifest.store().is_none() {
                 *outcome = if only_saves { Outcome::NothingToDo } else { Outcome::Calls(own.to_vec()) };
             }

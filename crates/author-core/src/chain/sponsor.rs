@@ -108,7 +108,8 @@ fn transaction_gas(data: &[u8], gas: u64) -> u64 {
 /// aggregator into 6, 6 and 20 bytes; a paymaster's aggregator must be zero.
 fn invalidity(data: U256, now: u64) -> Option<String> {
     let time = |shift: usize| (data >> shift).wrapping_to::<U48>().to::<u64>();
-    let (after, until) = (time(208), time(160));
+    let after = time(208);
+    let until = time(160);
     if !Address::from_word(data.into()).is_zero() {
         Some("it does not accept the signature in `paymaster.data`".into())
     } else if until != 0 && now > until {

@@ -69,7 +69,8 @@ impl Wallet {
             rpc.call(account, &getThresholdCall {}, block),
         );
         let id: String = optional(id)?.unwrap_or_default().chars().filter(|c| !c.is_control()).take(64).collect();
-        let (code, is_safe) = (code?, id.is_empty() && optional(threshold)?.is_some());
+        let code = code?;
+        let is_safe = id.is_empty() && optional(threshold)?.is_some();
         Ok(Self {
             maker: if is_safe { Maker::Safe } else { maker(&id) },
             id,

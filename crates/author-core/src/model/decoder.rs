@@ -101,7 +101,8 @@ impl Decoder {
 
     /// The signatures in published code without a known manifest.
     pub fn learn_code(&mut self, code: &str) {
-        let (mut structs, texts) = (Structs::default(), strings(code));
+        let mut structs = Structs::default();
+        let texts = strings(code);
         // An unknown type name makes the signature invalid. The compiler reports it to the author.
         texts.iter().filter(|text| text.starts_with("struct ")).for_each(|text| drop(structs.declare(text)));
         texts.iter().for_each(|text| self.learn(text, &structs));
@@ -112,7 +113,8 @@ impl Decoder {
     pub fn learn_triggers(&mut self, manifest: &Manifest) {
         let structs = Structs::default();
         for table in &manifest.triggers {
-            let (event, onchain) = (table.event.as_ref(), table.onchain.as_ref());
+            let event = table.event.as_ref();
+            let onchain = table.onchain.as_ref();
             let signature = event.and_then(|event| event.get("signature")?.as_str());
             let function = onchain.and_then(|onchain| onchain.get("abi")?.as_str());
             signature.into_iter().for_each(|text| self.learn_one("event", text, &structs));
@@ -271,7 +273,8 @@ impl Decoder {
             event.inputs.iter_mut().enumerate().for_each(|(at, input)| input.indexed = at + 1 < topics.len());
         }
         let decoded = event.decode_log_parts(topics.iter().copied(), data).ok()?;
-        let (mut indexed, mut body) = (decoded.indexed.iter(), decoded.body.iter());
+        let mut indexed = decoded.indexed.iter();
+        let mut body = decoded.body.iter();
         let shown = event.inputs.iter().map(|input| {
             let value = if input.indexed { indexed.next() } else { body.next() }?;
             let value = show(value, &input.components, unit);
@@ -442,7 +445,8 @@ mod tests {
 
     #[test]
     fn a_token_s_amounts_have_its_unit_and_other_numbers_do_not() {
-        let (known, unit) = (known(), Unit::new(6, "USDC"));
+        let known = known();
+        let unit = Unit::new(6, "USDC");
         let call = data("transfer(address,uint256)", &(OWNER, U256::from(1_500_000)).abi_encode_params());
         assert_eq!(known.call_in(&call, Some(&unit)).unwrap(), format!("transfer(to: {OWNER}, amount: 1.5 USDC)"));
         let request = data("balanceOf(address)", &OWNER.abi_encode());

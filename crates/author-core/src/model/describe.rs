@@ -120,7 +120,8 @@ pub(crate) fn published(kind: u8, data: &[u8], known: &Decoder) -> String {
         }
         Ok(Trigger::Condition(condition)) => {
             let call = known.call(&condition.data).unwrap_or_else(|| format!("call {}", bytes(&condition.data)));
-            let (target, chain) = (condition.target, condition.chain_id);
+            let target = condition.target;
+            let chain = condition.chain_id;
             let word = if condition.position == 0 { String::new() } else { format!("word {} of ", condition.position) };
             format!("while {word}{call} of {target} on chain {chain} {}", threshold(&condition, known))
         }
@@ -189,7 +190,8 @@ fn event(params: &Value) -> String {
 }
 
 fn called(params: &Value) -> String {
-    let (target, chain) = (text(params.get("target")), text(params.get("chainId")));
+    let target = text(params.get("target"));
+    let chain = text(params.get("chainId"));
     let result = params.get("result").filter(|result| !result.is_null());
     let result = result.map(|result| format!("result {} of ", text(Some(result)))).unwrap_or_default();
     format!("{result}{}({}) of {target} on chain {chain}", name(params, "abi"), list(params.get("args")))

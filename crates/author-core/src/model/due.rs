@@ -40,7 +40,8 @@ pub fn next(manifest: &Manifest, triggers: &[PublishedTrigger], now: u64, count:
     if manifest.triggers.iter().any(|table| table.feed.is_some()) {
         return None;
     }
-    let (after, until) = (manifest.valid_after, manifest.valid_until);
+    let after = manifest.valid_after;
+    let until = manifest.valid_until;
     let window = (after.map_or(0, |instant| instant.0), until.map_or(0, |instant| instant.0));
     named(triggers, window, manifest.network, now, count)
 }
@@ -152,7 +153,8 @@ pub(crate) fn interval_end(workflow: &Workflow, last: Option<u64>) -> u64 {
 #[must_use]
 pub fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     let mut clocks = publication::triggers(manifest).ok()?;
-    let (after, until) = (manifest.valid_after, manifest.valid_until);
+    let after = manifest.valid_after;
+    let until = manifest.valid_until;
     let last = now.saturating_add(DAY - 1);
     let until = until.map_or(last, |instant| instant.0.min(last));
     clocks.retain(|trigger| !matches!(trigger.kind, KIND_EVENT | KIND_CONDITION));

@@ -13,12 +13,15 @@ const WIDTH: usize = 110;
 pub(crate) fn excerpt(file: &str, source: &str, line: u32, columns: Option<Range<usize>>) -> String {
     let lines: Vec<&str> = source.lines().collect();
     let Some(at) = (line as usize).checked_sub(1).filter(|at| *at < lines.len()) else { return String::new() };
-    let (first, last) = (at.saturating_sub(1), (at + 1).min(lines.len() - 1));
-    let (text, shown) = (lines[at], lines[first..=last].join("\n"));
+    let first = at.saturating_sub(1);
+    let last = (at + 1).min(lines.len() - 1);
+    let text = lines[at];
+    let shown = lines[first..=last].join("\n");
     let byte = |column| text.char_indices().nth(column).map_or(text.len(), |(index, _)| index);
     let whole = text.trim_end().len() - text.trim().len()..text.trim_end().len();
     let mark = columns.map(|columns| byte(columns.start)..byte(columns.end)).filter(|mark| mark.start < text.len());
-    let (mark, before) = (mark.unwrap_or(whole), if first < at { lines[first].len() + 1 } else { 0 });
+    let mark = mark.unwrap_or(whole);
+    let before = if first < at { lines[first].len() + 1 } else { 0 };
     let mark = AnnotationKind::Primary.span(before + mark.start..before + mark.end);
     let snippet = Snippet::source(&shown).path(file).line_start(first + 1).fold(false).annotation(mark);
     Renderer::plain().term_width(WIDTH).render(&[Group::with_level(Level::ERROR).element(snippet)]) + "\n"

@@ -81,7 +81,8 @@ impl Grant {
     pub(crate) fn read(context: &[u8]) -> Result<Self, Refusal> {
         let chain = Vec::<Delegation>::abi_decode(context).map_err(|_| Refusal::Malformed)?;
         let [delegation] = <[Delegation; 1]>::try_from(chain).map_err(|_| Refusal::Malformed)?;
-        let (account, caveats) = (delegation.delegate, &delegation.caveats);
+        let account = delegation.delegate;
+        let caveats = &delegation.caveats;
         let has = |enforcer, terms: &[u8]| caveats.iter().any(|one| one.enforcer == enforcer && one.terms == *terms);
         let counter = caveats.iter().find(|one| [TOKEN_PERIOD, ETHER_PERIOD].contains(&one.enforcer));
         let counter = counter.ok_or(Refusal::Kind)?.clone();
@@ -100,7 +101,8 @@ impl Grant {
             (_, false) => return Err(Refusal::Loose),
             _ => {}
         }
-        let (allowance, period) = (U256::from_be_slice(&numbers[..32]), U256::from_be_slice(&numbers[32..64]));
+        let allowance = U256::from_be_slice(&numbers[..32]);
+        let period = U256::from_be_slice(&numbers[32..64]);
         Ok(Self { token, allowance, period_seconds: period.try_into().ok(), counter, delegation })
     }
 
@@ -182,8 +184,10 @@ pub(crate) mod tests {
             terms: terms.clone().into(),
             args: Bytes::new(),
         };
-        let (delegator, caveats) = (Address::repeat_byte(2), caveats.iter().map(caveat).collect());
-        let (authority, signature) = (B256::repeat_byte(0xff), Bytes::from([7; 65]));
+        let delegator = Address::repeat_byte(2);
+        let caveats = caveats.iter().map(caveat).collect();
+        let authority = B256::repeat_byte(0xff);
+        let signature = Bytes::from([7; 65]);
         vec![Delegation { delegate: ACCOUNT, delegator, authority, caveats, salt: U256::ZERO, signature }].abi_encode()
     }
 

@@ -342,7 +342,8 @@ impl PolicyTable {
 
 impl Default for PolicyTable {
     fn default() -> Self {
-        let (max_value, max_fee_per_gas) = (Amount::default(), Amount::default());
+        let max_value = Amount::default();
+        let max_fee_per_gas = Amount::default();
         let max_call_gas = Self::default_call_gas();
         Self {
             max_value,
@@ -365,7 +366,8 @@ impl TriggerTable {
 impl Manifest {
     /// Where its state is stored, if it has any and the contracts are known.
     pub(crate) fn store(&self) -> Option<Store> {
-        let (registry, session_key) = (self.contracts()?.registry, self.session_key(self.account.unwrap_or_default()));
+        let registry = self.contracts()?.registry;
+        let session_key = self.session_key(self.account.unwrap_or_default());
         self.state.then_some(Store { registry, session_key })
     }
 

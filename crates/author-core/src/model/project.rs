@@ -299,7 +299,8 @@ mod tests {
     #[test]
     fn a_file_from_windows_has_the_same_hash() {
         let directory = tempfile::tempdir().unwrap();
-        let (manifest, script) = (directory.path().join(MANIFEST), directory.path().join("workflow.ts"));
+        let manifest = directory.path().join(MANIFEST);
+        let script = directory.path().join("workflow.ts");
         std::fs::write(manifest, GOOD).unwrap();
         let text = "export default {\n  run() {},\n};\n";
         std::fs::write(&script, text).unwrap();

@@ -42,7 +42,8 @@ pub fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, ManifestEr
         known_chain(index, &trigger, manifest)?;
         published.push(trigger);
     }
-    let (count, interval) = (manifest.count.unwrap_or(0), manifest.interval.unwrap_or(0));
+    let count = manifest.count.unwrap_or(0);
+    let interval = manifest.interval.unwrap_or(0);
     if count | interval != 0 {
         published.push(PublishedTrigger { kind: KIND_LIMIT, data: (count, interval).abi_encode() });
     }
@@ -321,7 +322,8 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         let problem = "`overlap` requires all events in one slot, so it excludes `any_event`: leave one of them out";
         return Err(ManifestError::new("any_event", problem));
     }
-    let (overlap, any_event) = (manifest.overlap, manifest.any_event);
+    let overlap = manifest.overlap;
+    let any_event = manifest.any_event;
     let paymaster = manifest.paymaster.clone();
     let options_wanted =
         options::Options { replaces, earlier, overlap, any_event, paymaster, ..options::Options::default() };
@@ -334,9 +336,11 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
         Some(late_hours) => options::Options { late_hours, ..options_wanted },
         None => options_wanted,
     };
-    let (feeds, feed_triggers) = (manifest.feeds.clone(), feed_triggers(manifest)?);
+    let feeds = manifest.feeds.clone();
+    let feed_triggers = feed_triggers(manifest)?;
     let options_wanted = options::Options { feeds, feed_triggers, ..options_wanted };
-    let (state, crossing) = (manifest.state, crossing_option(manifest)?);
+    let state = manifest.state;
+    let crossing = crossing_option(manifest)?;
     if overlap && (state || crossing.is_some()) {
         let problem = "with `state` or `once_per_crossing`, each run must see the result of the last one: remove it";
         return Err(ManifestError::new("overlap", problem));

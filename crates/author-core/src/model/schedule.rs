@@ -56,7 +56,8 @@ fn split(table: &TriggerTable) -> Option<Vec<TriggerTable>> {
 /// Why published triggers never hold at once, and what to write instead; `None` if they may.
 #[must_use]
 pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u8])>) -> Option<String> {
-    let (mut by_zone, mut intervals) = (BTreeMap::<&str, Vec<&str>>::new(), Vec::new());
+    let mut by_zone = BTreeMap::<&str, Vec<&str>>::new();
+    let mut intervals = Vec::new();
     for (kind, data) in published {
         match Trigger::parse(kind, data) {
             Ok(trigger) if trigger.is_cron() => {
@@ -92,7 +93,8 @@ pub(crate) fn never_together<'a>(published: impl IntoIterator<Item = (u8, &'a [u
 
 /// Whether two intervals have a common slot.
 fn meet((every, phase): (u64, u64), (other, other_phase): (u64, u64)) -> bool {
-    let (mut divisor, mut rest) = (every, other);
+    let mut divisor = every;
+    let mut rest = other;
     while rest != 0 {
         (divisor, rest) = (rest, divisor % rest);
     }

@@ -88,7 +88,8 @@ pub fn paid(calls: &[Call], units: &Units) -> Option<String> {
     if let Some(payments) = Payments::of(calls) {
         return Some(payments.in_words(units));
     }
-    let (mut payments, mut payer) = (Payments::default(), None);
+    let mut payments = Payments::default();
+    let mut payer = None;
     for call in calls {
         let transferFromCall { from, to, amount } = transferFromCall::abi_decode(&call.data).ok()?;
         // An NFT has the same function, and no decimals.
@@ -169,7 +170,8 @@ fn with_conditions(
     let mut when: Vec<String> = feeds.map(|name| format!("on each new value of {name}")).collect();
     let mut times = Vec::new();
     let mut calendars = Vec::new();
-    let (crossing, mut limits) = (workflow.crossing().map(|crossing| crossing.trigger), String::new());
+    let crossing = workflow.crossing().map(|crossing| crossing.trigger);
+    let mut limits = String::new();
     for (index, trigger) in (0..=u8::MAX).zip(workflow.triggers.as_deref().unwrap_or_default()) {
         match trigger {
             Trigger::Interval { every: 1, .. } => {}
@@ -201,7 +203,8 @@ fn with_conditions(
     }
     times.splice(..0, schedules(&calendars));
     let has_any = workflow.options.as_ref().is_ok_and(|options| options.any_event);
-    let (times, when) = (times.join(", if also "), when.join(if has_any { ", or " } else { " and " }));
+    let times = times.join(", if also ");
+    let when = when.join(if has_any { ", or " } else { " and " });
     match (times.is_empty(), when.is_empty()) {
         (true, true) if limits.is_empty() => format!("{what} {}.", every(slot_seconds)),
         (true, true) => format!("{what} as soon as possible{limits}."),
@@ -296,7 +299,8 @@ fn schedule(fields: &str, zone: &str) -> String {
     let [minutes, hours, days, months, weekdays] = Vec::from_iter(fields.split_whitespace())[..] else {
         return "on a schedule".to_owned();
     };
-    let (minutes, hours) = (values(0, minutes, (0, 60), 60), values(1, hours, (0, 3_600), 24));
+    let minutes = values(0, minutes, (0, 60), 60);
+    let hours = values(1, hours, (0, 3_600), 24);
     let times: Vec<usize> =
         hours.iter().flat_map(|hour| minutes.iter().map(move |minute| 60 * hour + minute)).collect();
     let clock = |time: &usize| format!("{:02}:{:02}", time / 60, time % 60);
@@ -321,7 +325,8 @@ fn schedule(fields: &str, zone: &str) -> String {
 /// `None` for every day.
 fn days(days: &str, months: &str, weekdays: &str) -> Option<String> {
     // The middle of each month of 1970. Its fifth of January was a Monday.
-    let (in_months, in_weeks) = ((14 * DAY, 365 * DAY / 12), (4 * DAY, DAY));
+    let in_months = (14 * DAY, 365 * DAY / 12);
+    let in_weeks = (4 * DAY, DAY);
     let month = |index: &usize| DateTime::from_timestamp(in_months.0 + *index as i64 * in_months.1, 0);
     let months = values(3, months, in_months, 12);
     let names = months.iter().filter_map(month).map(|date| date.format("%B").to_string());
@@ -416,7 +421,8 @@ mod tests {
 
     #[test]
     fn payments_are_summed_by_token() {
-        let (token, to) = (Address::repeat_byte(1), Address::repeat_byte(0x33));
+        let token = Address::repeat_byte(1);
+        let to = Address::repeat_byte(0x33);
         let data = transferCall { to, amount: U256::from(1_900_250_000) }.abi_encode();
         let call = Call { to: token.into(), value: [0; 32], data };
         let mut units = Units::on(1);

@@ -27,7 +27,8 @@ impl Opening {
     /// The session's state at this time.
     #[must_use]
     pub fn of(session: &Session, now: u64) -> Self {
-        let (begin, end) = (session.validAfter.to::<u64>(), session.validUntil.to::<u64>());
+        let begin = session.validAfter.to::<u64>();
+        let end = session.validUntil.to::<u64>();
         if end != 0 && now >= end {
             return Self::Ended(end);
         }
@@ -84,7 +85,8 @@ mod tests {
     #[test]
     fn indefinite_and_timed_pauses_are_distinguished() {
         let at = |begin: u64, end: u64| {
-            let (after, until) = (Uint::from(begin), Uint::from(end));
+            let after = Uint::from(begin);
+            let until = Uint::from(end);
             let key = Address::ZERO;
             let session = Session { sessionKey: key, validAfter: after, validUntil: until, policyHash: B256::ZERO };
             Opening::of(&session, 100)
@@ -99,7 +101,8 @@ mod tests {
     #[test]
     fn the_suggested_command_closes_the_session() {
         let result_of = |state, end| in_words(state, end, 1_000, (5, " --network x"));
-        let (soon, late) = (Some(1_700), Some(1_001 + ENDS_SOON));
+        let soon = Some(1_700);
+        let late = Some(1_001 + ENDS_SOON);
         assert!(result_of(State::Cancelled, soon).contains("`ditto-operator workflow revoke --network x`"));
         for (state, end) in
             [(State::Cancelled, late), (State::Done, soon), (State::Active, soon), (State::Expired, None)]

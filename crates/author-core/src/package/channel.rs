@@ -44,7 +44,8 @@ impl Channel {
 
     /// Both arguments are JSON.
     pub fn ask(&self, urls: &str, body: &str) -> BoxFuture<'_, Result<Vec<u8>, String>> {
-        let (id, (sender, responses)) = (self.ids.fetch_add(1, Ordering::Relaxed), oneshot::channel());
+        let id = self.ids.fetch_add(1, Ordering::Relaxed);
+        let (sender, responses) = oneshot::channel();
         self.waiting.lock().insert(id, sender);
         (self.write)(&format!(r#"{{"id":{id},"urls":{urls},"batch":{body}}}"#));
         Box::pin(async { responses.await.map_err(|error| error.to_string()) })

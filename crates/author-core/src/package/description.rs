@@ -55,7 +55,8 @@ impl Description {
         ensure!(network.is_in_second_edition(), "the npm package does not support networks of the first edition");
         let (schedule, in_flight_seconds) = (network.schedule.zip(network.under_way_seconds()))
             .context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
-        let (contracts, Rules { edition, terms, pin_lag, .. }) = (network.contracts, network.block.rules);
+        let contracts = network.contracts;
+        let Rules { edition, terms, pin_lag, .. } = network.block.rules;
         Ok(Self {
             chain_id: network.rpc.chain(),
             edition: edition.min(Edition::Three) as usize + 1,
@@ -84,7 +85,8 @@ impl Description {
         let edition = Edition::ALL.into_iter().skip(1).find(|edition| *edition as usize + 1 == number);
         let edition =
             edition.ok_or_else(|| ManifestError::new("network.edition", "this package does not support it"))?;
-        let (rpc, usual) = (Arc::new(hosted(self.chain_id, host)?), Chain::for_terms(self.chain_id, edition));
+        let rpc = Arc::new(hosted(self.chain_id, host)?);
+        let usual = Chain::for_terms(self.chain_id, edition);
         let rules = Rules {
             edition,
             starts: [Some((edition, 0)), None, None, None],
@@ -100,7 +102,8 @@ impl Description {
         };
         let Self { registry, validator_module, entry_point, hook, .. } = *self;
         // Nothing that the package does reads these two.
-        let (attestation_center, obls) = (Address::ZERO, Address::ZERO);
+        let attestation_center = Address::ZERO;
+        let obls = Address::ZERO;
         Ok(Network {
             block: Block { rules: if prices { rules.with_prices(&rpc, block.hash).await } else { rules }, ..block },
             rpc,

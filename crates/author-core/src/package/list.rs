@@ -33,7 +33,8 @@ pub(super) struct Listing {
 }
 
 pub(super) async fn workflows(network: &Network, Listing { account, all }: Listing) -> anyhow::Result<Vec<Value>> {
-    let (Network { rpc, contracts, block, first_block, .. }, known) = (network, Decoder::standard());
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let known = Decoder::standard();
     let mut published = index::published(rpc, contracts.registry, block, *first_block, account).await?;
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
@@ -48,7 +49,8 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
         let is_hindrance =
             |found: &&Diagnostic| found.severity != Severity::Warning && found.code != Code::ScriptNotRun;
         let hindrances: Vec<String> = diagnostics.iter().filter(is_hindrance).map(sentence).collect();
-        let (found, state) = (&status.found, status.state);
+        let found = &status.found;
+        let state = status.state;
         let args = serde_json::from_str(&for_script(&String::from_utf8_lossy(&found.workflow.args)));
         listed.push(json!({
             "id": found.id,

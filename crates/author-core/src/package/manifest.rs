@@ -62,13 +62,16 @@ pub(super) fn project(network: &Network, written: &Value, code: Option<String>) 
             format!("it has {} bytes, and the registry takes {MAX_CODE}", code.len()),
         ));
     }
-    let (dir, manifest_path, code_path) = (PathBuf::new(), PathBuf::new(), manifest.code().to_owned());
+    let dir = PathBuf::new();
+    let manifest_path = PathBuf::new();
+    let code_path = manifest.code().to_owned();
     let pieces = libraries::pieces(&code, &code_path);
     Ok(Project { dir, manifest_path, manifest, code_path, code, as_written: None, pieces, unjoined: None, declared })
 }
 
 fn manifest(network: &Network, mut written: Value) -> Result<Manifest, ManifestError> {
-    let (chain, keys) = (network.rpc.chain(), written.as_object_mut());
+    let chain = network.rpc.chain();
+    let keys = written.as_object_mut();
     let keys = keys.ok_or_else(|| ManifestError::new("manifest", "expected an object"))?;
     keys.retain(|key, _| !LOCAL_KEYS.contains(&key.as_str()));
     keys.entry("target_chain").or_insert(chain.into());

@@ -111,7 +111,8 @@ pub async fn publication(
 /// Reads a value. An error names its key, below `prefix`.
 fn read<T: DeserializeOwned>(prefix: &str, value: &Value) -> Result<T, ManifestError> {
     serde_path_to_error::deserialize(value).map_err(|error| {
-        let (path, problem) = (error.path().to_string(), error.inner().to_string());
+        let path = error.path().to_string();
+        let problem = error.inner().to_string();
         let missing = problem.strip_prefix("missing field `").and_then(|rest| rest.strip_suffix('`'));
         let parts = [prefix, &path, missing.unwrap_or_default()].into_iter().filter(|part| !["", "."].contains(part));
         ManifestError::new(Vec::from_iter(parts).join("."), &problem)

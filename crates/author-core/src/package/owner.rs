@@ -37,7 +37,8 @@ pub(super) async fn account(
     let Some(factory) = description.account_factory else {
         bail!(ManifestError::new("network.accountFactory", "it is missing: write the network's file again"));
     };
-    let (module, salt) = (network.contracts.validator_module, U256::from(salt).into());
+    let module = network.contracts.validator_module;
+    let salt = U256::from(salt).into();
     let new = NewAccount { factory, owner: non_zero("owner", owner)?, module, sessions: Vec::new(), salt };
     let (account, exists) = new.find(&network.rpc, network.block.hash).await?;
     let mut plan = Planned { account, from: owner, ..Planned::default() };
@@ -76,8 +77,10 @@ pub(super) async fn withdraw(
     network: &Network,
     OfAccount { account, amount, to, .. }: OfAccount,
 ) -> anyhow::Result<Planned> {
-    let (deposit, to) = (network::deposit(network, account).await?, non_zero("to", to.unwrap_or(account))?);
-    let (value, mut calls) = (amount.unwrap_or(Amount(deposit)), Vec::new());
+    let deposit = network::deposit(network, account).await?;
+    let to = non_zero("to", to.unwrap_or(account))?;
+    let value = amount.unwrap_or(Amount(deposit));
+    let mut calls = Vec::new();
     if amount.is_some() || !deposit.is_zero() {
         let payment = vec![stopping::withdraw(network, deposit, to, value.0)?];
         calls = [revision::once(network, account, &policy::account::execute(&payment)).await?, payment].concat();

@@ -54,9 +54,10 @@ pub(super) struct Publication {
 
 pub(super) async fn plan(network: &Network, description: &Description, asked: Publication) -> anyhow::Result<Planned> {
     let Publication { manifest: written, opened, code, reset_state, keep_state, end_grants, after, deposit } = asked;
-    let (Network { rpc, contracts, block, .. }, project) =
-        (network, opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?);
-    let (manifest, account) = (&project.manifest, project.manifest.account.unwrap_or_default());
+    let Network { rpc, contracts, block, .. } = network;
+    let project = opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?;
+    let manifest = &project.manifest;
+    let account = project.manifest.account.unwrap_or_default();
     ensure!(!(reset_state && keep_state), ManifestError::new("keepState", "it excludes `resetState`"));
     ensure!(!reset_state || manifest.state, ManifestError::new("resetState", "the manifest has no `state: true`"));
     if after.as_ref().is_some_and(|after| after.account != account || !after.calls.is_empty()) {
@@ -101,7 +102,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     plan.uploads.iter().for_each(|upload| planned.upload(upload.intent.clone().into()));
     if !plan.is_empty() {
         planned.permits.extend(plan.replaced.iter().map(|old| format!("This replaces workflow {}.", old.id)));
-        let (workflow, steps) = (Workflow::new(0, plan.wanted.workflow.clone(), 0), project.declared.as_ref());
+        let workflow = Workflow::new(0, plan.wanted.workflow.clone(), 0);
+        let steps = project.declared.as_ref();
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
         planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits())?);
@@ -167,7 +169,8 @@ async fn mistakes(
     written: &Value,
     mut known: Decoder,
 ) -> anyhow::Result<Vec<Diagnostic>> {
-    let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
+    let Network { rpc, block, .. } = network;
+    let manifest = &project.manifest;
     let broken = bundle::check_built(&project.code_path, &project.code).err();
     let mut warnings =
         Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
@@ -184,8 +187,10 @@ async fn mistakes(
 
 /// Tries the triggers on the target chain.
 async fn try_triggers(network: &Network, project: &Project, known: &mut Decoder) -> Vec<Diagnostic> {
-    let (Network { rpc, block, .. }, manifest) = (network, &project.manifest);
-    let (chains, blocks) = ([(rpc.chain(), rpc.clone())].into(), [(rpc.chain(), *block)].into());
+    let Network { rpc, block, .. } = network;
+    let manifest = &project.manifest;
+    let chains = [(rpc.chain(), rpc.clone())].into();
+    let blocks = [(rpc.chain(), *block)].into();
     let mut warnings = Code::InvalidTrigger.warnings(hazards::events::of(manifest, &chains, &blocks).await);
     let triggers = holding::triggers(manifest, &chains, &blocks, 0, known).await;
     warnings.extend(triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));

@@ -39,7 +39,8 @@ pub async fn existing(
 ) -> anyhow::Result<Existing> {
     let Network { rpc, contracts, block, .. } = network;
     let sought = Wanted { is_new, ..wanted.look_for() };
-    let (mut found, mut unsearched) = (onchain::read(network, &sought).await?, None);
+    let mut found = onchain::read(network, &sought).await?;
+    let mut unsearched = None;
     // A limit continues the count of an earlier deployment of the contracts.
     let is_first = !is_new && found.earlier.is_empty() && found.cancelled.is_none() && manifest.earlier.is_none();
     if is_first && (manifest.count.is_some() || manifest.interval.is_some()) {
@@ -74,7 +75,8 @@ pub async fn existing(
 
 /// Possible mistakes in the schedule, the targets and the fee.
 pub async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Vec<Diagnostic>> {
-    let (Network { rpc, block, .. }, now) = (network, due::now());
+    let Network { rpc, block, .. } = network;
+    let now = due::now();
     let mut messages = Code::Schedule.warnings(schedule::doubts(manifest));
     if hazards::written::over(manifest, now).is_none() {
         let never = due::not_within_a_year(manifest, &publication::triggers(manifest)?, now);
@@ -83,7 +85,8 @@ pub async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Ve
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
     let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
     messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
-    let (cap, request) = (manifest.policy.max_fee_per_gas, Amount(U256::from(cost::least_fee(block))));
+    let cap = manifest.policy.max_fee_per_gas;
+    let request = Amount(U256::from(cost::least_fee(block)));
     if cap < request {
         let message = format!(
             "`policy.max_fee_per_gas` is {cap}, and the chain asks {request} for a unit of gas now: nothing runs until that falls"
@@ -151,7 +154,8 @@ pub fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U
     let steps = project::declared(manifest).ok().flatten().filter(|_| manifest.grant.is_none());
     let sent = steps.and_then(|steps| Payments::of(&steps.calls)?.sums.get(&None).copied());
     let sent = sent.filter(|sent| *sent <= found.balance).unwrap_or_default();
-    let (has, besides) = (has - sent, if sent.is_zero() { "" } else { " besides the ether that a run sends" });
+    let has = has - sent;
+    let besides = if sent.is_zero() { "" } else { " besides the ether that a run sends" };
     (manifest.paymaster.is_none() && has < needed).then(|| {
         let message = format!(
             "the account cannot pay for gas: it has {}{besides}, and a run needs {} at least",

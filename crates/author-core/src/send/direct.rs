@@ -24,7 +24,8 @@ pub async fn account_calls(
     what: &str,
     calls: &[Call],
 ) -> anyhow::Result<(Address, Vec<Intent>)> {
-    let (rpc, block) = (&network.rpc, network.block.hash);
+    let rpc = &network.rpc;
+    let block = network.block.hash;
     if Wallet::of(rpc, account, block).await?.obeys_owner()
         && let Some(owner) = owners::direct(rpc, block, &[account]).await?.concat().first()
     {

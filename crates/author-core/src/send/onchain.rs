@@ -90,10 +90,8 @@ pub(crate) async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<O
     if !wanted.is_new {
         check_account(network, account).await?;
     }
-    let (code, policy) = (
-        WorkflowRegistry::codeOfCall { codeHash: wanted.code },
-        WorkflowRegistry::policyOfCall { policyHash: wanted.policy },
-    );
+    let code = WorkflowRegistry::codeOfCall { codeHash: wanted.code };
+    let policy = WorkflowRegistry::policyOfCall { policyHash: wanted.policy };
     let session = DittoValidatorModule::sessionOfCall { account, sessionKey: session_key };
     let limits = DittoValidatorModule::limitsOfCall { account, sessionKey: session_key };
     let (code, policy, session, limits, (deposit, balance), earlier) = futures::try_join!(
@@ -140,7 +138,9 @@ fn unless_reverted<T>(answer: Result<T, RpcError>) -> anyhow::Result<Option<T>> 
 
 /// Refuses an account that cannot execute this network's operations.
 pub async fn check_account(network: &Network, account: Address) -> anyhow::Result<()> {
-    let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
+    let rpc = &network.rpc;
+    let module = network.contracts.validator_module;
+    let block = network.block.hash;
     let problem = if wallet::code(rpc, account, block).await?.is_empty() {
         Code::AccountUnusable
             .error(format!(

@@ -106,8 +106,12 @@ mod tests {
             validUntil: Uint::ZERO,
             policyHash: policy,
         });
-        let (deposit, balance, now) = (U256::ZERO, U256::ZERO, 1_000);
-        let (earlier, others, cancelled) = (Vec::new(), Vec::new(), None);
+        let deposit = U256::ZERO;
+        let balance = U256::ZERO;
+        let now = 1_000;
+        let earlier = Vec::new();
+        let others = Vec::new();
+        let cancelled = None;
         OnChain {
             now,
             code: true,
@@ -145,7 +149,8 @@ mod tests {
         let with = |policy, (after, until): (u64, u64), wanted| {
             let mut found = chain(Some(policy), None);
             let session = found.session.as_mut().unwrap();
-            (session.validAfter, session.validUntil) = (Uint::from(after), Uint::from(until));
+            session.validAfter = Uint::from(after);
+            session.validUntil = Uint::from(until);
             opening(None, &found, &target(), wanted).map(|(data, what)| {
                 let sent = enableSessionCall::abi_decode(&data).unwrap().session;
                 (sent.validAfter.to::<u64>(), sent.validUntil.to::<u64>(), what)
@@ -171,8 +176,8 @@ mod tests {
     #[test]
     fn limits_are_set_once_and_replaced_when_they_change() {
         let encode = |text: &str| crate::model::limits::of_all(&load(text).unwrap()).unwrap().encoded;
-        let (bounded, plain) =
-            (encode(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]")), encode(GOOD));
+        let bounded = encode(&GOOD.replace("[network]", "where.amount = { max = 5 }\n[network]"));
+        let plain = encode(GOOD);
 
         let (data, what) = opening(Some(&bounded), &chain(None, Some(none())), &target(), 0).unwrap();
         assert_eq!(what, "open the session, with its limits");

@@ -83,7 +83,8 @@ fn arguments(before: &[u8], now: &[u8]) -> Vec<String> {
         flatten("args", &value, &mut all);
         all
     };
-    let (before, now) = (read(before), read(now));
+    let before = read(before);
+    let now = read(now);
     let changed = before.iter().filter(|(key, value)| now.get(*key) != Some(*value));
     let words = changed.map(|(key, value)| match now.get(key) {
         Some(now) => format!("`{key}` was {value} and is {now}"),
@@ -100,7 +101,8 @@ fn steps(before: &[u8], now: &[u8], known: &Decoder) -> Vec<String> {
         calls.retain(|call| Grant::redeemed_by(call).is_none());
         report::of_calls(&calls, known).iter().map(crate::trial::report::in_words).collect()
     };
-    let (before, now) = (read(before), read(now));
+    let before = read(before);
+    let now = read(now);
     // Without steps on both sides, the scripts' addresses and arguments are compared.
     let changed = before.iter().enumerate().filter(|(_, call)| !now.is_empty() && !now.contains(call));
     changed.map(|(at, call)| format!("`steps[{at}]` was {call}")).take(LISTED).collect()

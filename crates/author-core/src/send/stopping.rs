@@ -34,7 +34,8 @@ pub struct Pause {
 }
 
 pub async fn pause(network: &Network, found: &Found, until: Option<u64>) -> anyhow::Result<Pause> {
-    let (account, session) = (found.workflow.account, session(network, found).await?);
+    let account = found.workflow.account;
+    let session = session(network, found).await?;
     let wrong = |problem: String| ManifestError::new("until", problem);
     let begin = match until {
         Some(until) if until <= network.block.timestamp => bail!(wrong(format!("{} is in the past", date(until)))),
@@ -84,7 +85,8 @@ pub async fn cancel(network: &Network, found: &Found, closing: &Closing) -> anyh
         _ if found.cancelled => return Ok(Vec::new()),
         _ => None,
     };
-    let (account, key) = (found.workflow.account, found.workflow.sessionKey);
+    let account = found.workflow.account;
+    let key = found.workflow.sessionKey;
     // Otherwise an older file could still open the session. On an earlier module, closing writes the whole session.
     let needs_guard = closes.is_none() || revision::of(network, account, key).await?.is_none();
     let guard = if needs_guard { revision::guard(network, account, key).await? } else { Vec::new() };
@@ -101,7 +103,9 @@ pub struct Revocation {
 }
 
 pub async fn revoke(network: &Network, account: Address) -> anyhow::Result<Revocation> {
-    let (rpc, module, block) = (&network.rpc, network.contracts.validator_module, network.block.hash);
+    let rpc = &network.rpc;
+    let module = network.contracts.validator_module;
+    let block = network.block.hash;
     let keys = rpc.call(module, &sessionKeysOfCall { account }, block).await;
     let keys = keys.context("cannot read the account's sessions from the validator module")?;
     let all = revision::call(module, &revokeAllSessionsCall {});

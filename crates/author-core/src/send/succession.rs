@@ -34,7 +34,8 @@ pub(crate) async fn takeover(
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;
     let status = inspect::at(network, found, 1, known).await?;
     let is_done = status.state == State::Done;
-    let (now, rules) = (network.block.timestamp, network.block.rules.edition.rules());
+    let now = network.block.timestamp;
+    let rules = network.block.rules.edition.rules();
     let mut old = Workflow::new(id, old.workflow.clone(), 0);
     let has_events = old.events().next().is_some() && old.is_serial(network.block.rules.edition);
     let dropped = |why: &str| {

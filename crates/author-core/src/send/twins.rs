@@ -61,7 +61,8 @@ fn alike(one: &[u8], other: &[u8]) -> Option<Alike> {
         let text = for_script(std::str::from_utf8(args).unwrap_or_default());
         serde_json::from_str(&text).unwrap_or_default()
     };
-    let (one, other) = (read(one), read(other));
+    let one = read(one);
+    let other = read(other);
     match one == other {
         true => Some(Alike::Wholly),
         false => (parties(&one) == parties(&other)).then_some(Alike::InParties),
@@ -92,7 +93,8 @@ fn parties_of_calls(code: &[u8]) -> Option<Vec<(Address, Vec<u8>)>> {
 }
 
 fn words(network: &Network, nearby: &Nearby, found: &Found, how: Alike) -> Diagnostic {
-    let (id, flags) = (found.id, &network.flags);
+    let id = found.id;
+    let flags = &network.flags;
     let name = nearby.name(found).map_or_else(String::new, |name| format!(" ({name})"));
     let same = match how {
         Alike::Wholly => "does the same",

@@ -151,7 +151,8 @@ fn latest(manifest: &Manifest, start: u64) -> u64 {
 /// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together. Returns
 /// the cause, if they show it.
 async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call]) -> Option<Code> {
-    let (rpc, block) = (context.rpc, context.block.hash);
+    let rpc = context.rpc;
+    let block = context.block.hash;
     let grant = match calls.iter().find_map(Grant::redeemed_by) {
         Some(redeemed) => match GrantStatus::read(rpc, block, redeemed).await {
             Ok(grant) => Some(grant),
@@ -188,7 +189,8 @@ async fn lack(
     calls: &[Call],
     grant: Option<&GrantStatus>,
 ) -> Option<String> {
-    let (rpc, block) = (context.rpc, context.block.hash);
+    let rpc = context.rpc;
+    let block = context.block.hash;
     let payments = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))?;
     // People read this sentence, also where the calls are reported in raw units.
     let mut units = Units::on(rpc.chain());
@@ -211,7 +213,8 @@ async fn costs(
     let policy = &manifest.policy;
     let fee = policy.max_fee_per_gas.0.saturating_to();
     let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
-    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    let entry_point = entry_point(manifest);
+    let block = context.block.hash;
     // Without an EntryPoint at its usual address, the cost is unknown.
     let (deposit_wei, balance_wei) = cost::funds(context.rpc, entry_point, block, account).await.ok()?;
     let paymaster = match named {
@@ -236,7 +239,8 @@ async fn unpaid(
     let data = ditto_workflow::policy::account::execute(calls);
     let built = cost::operation(context.block, with_margin(gas), &data, Some(paymaster));
     let operation = UserOperation { sender: account, ..built };
-    let (entry_point, block) = (entry_point(manifest), context.block.hash);
+    let entry_point = entry_point(manifest);
+    let block = context.block.hash;
     let refusal = sponsor::refusal(context.rpc, entry_point, block, &operation, known).await?;
     Some(format!("paymaster {} would not pay: {refusal}", paymaster.address))
 }

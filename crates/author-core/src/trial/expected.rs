@@ -45,14 +45,15 @@ pub struct Expected {
 pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
-    let (mut threw, mut watching) = (false, Vec::new());
+    let mut threw = false;
+    let mut watching = Vec::new();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
         Ok(DryRun { report, mut warnings, refusal, keys }) => {
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
-            let (problem, checked) =
-                (report.problem.map(|problem| problem.message), report.policy.as_ref().zip(report.trial.as_ref()));
+            let problem = report.problem.map(|problem| problem.message);
+            let checked = report.policy.as_ref().zip(report.trial.as_ref());
             warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked, !keys.is_empty()));
             (report.cost, report.changes, warnings)
         }
@@ -67,13 +68,16 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
         }
     };
     if let Some(cost) = cost {
-        let (run_wei, most_wei, sponsor) = (cost.run_wei, cost.most_wei, cost.paymaster);
+        let run_wei = cost.run_wei;
+        let most_wei = cost.most_wei;
+        let sponsor = cost.paymaster;
         return Expected { run_wei, most_wei, sponsor, changes, units, warnings, threw, watching };
     }
     // The cost of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
     let data = data.as_ref().map(|data| &data[..]);
-    let (policy, paymaster) = (&project.manifest.policy, project.manifest.paymaster.as_ref());
+    let policy = &project.manifest.policy;
+    let paymaster = project.manifest.paymaster.as_ref();
     let limits = (policy.max_call_gas, policy.max_fee_per_gas.0.saturating_to());
     Expected {
         run_wei: cost::of_run(block, cost::LEAST_CALL_GAS, data.unwrap_or_default(), paymaster),

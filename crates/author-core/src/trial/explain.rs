@@ -261,7 +261,8 @@ fn of_time(facts: &Facts<'_>) -> String {
 }
 
 fn of_size(facts: &Facts<'_>) -> (String, Option<u32>, String) {
-    let (size, limit) = (facts.code.len() as u64, u64::from(facts.limits.code_bytes));
+    let size = facts.code.len() as u64;
+    let limit = u64::from(facts.limits.code_bytes);
     if size > limit {
         let headline = format!("The code has {}, {} are allowed.", bytes(size), bytes(limit));
         return (headline, None, "Take out what is not needed; tables of data are better read from a contract.".into());
@@ -311,7 +312,8 @@ mod tests {
     const CODE: &str = "import { a } from \"./a.ts\";\nexport default {};\n";
 
     fn explanation_of(outcome: &Outcome, reads: &[RecordedRead], notes: &[String]) -> Explanation {
-        let (limits, wall) = (Limits::default(), Duration::from_millis(100));
+        let limits = Limits::default();
+        let wall = Duration::from_millis(100);
         let args = serde_json::Map::new();
         explain(outcome, &Facts { code: CODE, args: &args, limits: &limits, wall, reads, notes }).unwrap()
     }
@@ -350,7 +352,8 @@ mod tests {
     #[test]
     fn a_runtime_parse_error_is_not_reported_as_a_syntax_error() {
         let advice = |message: &str, code: &str| {
-            let (limits, wall) = (Limits::default(), Duration::ZERO);
+            let limits = Limits::default();
+            let wall = Duration::ZERO;
             let outcome = Outcome::Threw { message: message.into(), line: Some(1) };
             let args = serde_json::Map::from_iter([("floor".to_owned(), "much".into())]);
             explain(&outcome, &Facts { code, args: &args, limits: &limits, wall, reads: &[], notes: &[] })

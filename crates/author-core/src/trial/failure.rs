@@ -24,7 +24,8 @@ pub(crate) fn way(steps: &[TracedCall], known: &Decoder) -> Vec<Failed> {
             way.push(Failed { to: step.to, value: step.value, call, reason, is_own });
         } else if let Some(proxy) = way.last_mut().filter(|proxy| !proxy.is_own && !is_silent(step)) {
             // But a proxy cannot bubble up that its implementation halted.
-            (proxy.reason, proxy.is_own) = (reason, true);
+            proxy.reason = reason;
+            proxy.is_own = true;
         }
         // Only the last call counts: a contract that survives a failed call makes others, or fails for another reason.
         let own = inner.iter().take_while(|next| next.depth > step.depth).count();
@@ -51,7 +52,8 @@ mod tests {
     use super::*;
 
     fn step(depth: usize, to: u8, code: u8, end: End) -> TracedCall {
-        let (to, code) = (Address::repeat_byte(to), Some(Address::repeat_byte(code)));
+        let to = Address::repeat_byte(to);
+        let code = Some(Address::repeat_byte(code));
         TracedCall { depth, to, code, value: U256::ZERO, data: vec![to[0]].into(), end }
     }
 
@@ -76,7 +78,8 @@ mod tests {
     #[test]
     fn a_reason_belongs_to_the_call_that_gave_it() {
         let reverted_with = |reason| End::Reverted(Revert::from(reason).abi_encode().into());
-        let (silent, halted) = (|| End::Reverted(Vec::new().into()), || End::Halted("out of gas"));
+        let silent = || End::Reverted(Vec::new().into());
+        let halted = || End::Halted("out of gas");
         for (steps, own, outermost) in [
             (
                 [(1, 1, reverted_with("a")), (2, 2, reverted_with("a")), (3, 3, reverted_with("b"))],

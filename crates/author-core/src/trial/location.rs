@@ -9,7 +9,8 @@ use oxc::span::Span;
 /// The line of a piece of code, from 1, and its columns in that line.
 #[must_use]
 pub(crate) fn of_span(code: &str, span: Span) -> (Option<u32>, Range<usize>) {
-    let (start, end) = (span.start as usize, span.end as usize);
+    let start = span.start as usize;
+    let end = span.end as usize;
     let before = code.get(..start).unwrap_or_default();
     let line = before.matches('\n').count() + 1;
     let column = before.rsplit('\n').next().unwrap_or_default().chars().count();

@@ -22,7 +22,8 @@ pub(super) async fn is_expected(network: &Network, status: &WorkflowStatus) -> b
     if is_scheduled(status) {
         return !is_past_last_run(network, status).await;
     }
-    let (Network { rpc, block, .. }, workflow) = (network, status.found.for_operators());
+    let Network { rpc, block, .. } = network;
+    let workflow = status.found.for_operators();
     if status.state != State::Active || status.is_armed() == Some(false) || has_feed_trigger(status) {
         return false;
     }

@@ -130,8 +130,8 @@ async fn locate_failure(
 async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
     let TrialContext { rpc, block, account, gas, .. } = *context;
     let execution = CallMeter::Execution { account, callData: account::execute(calls), gasCap: U256::from(GAS) };
-    let (to, data) =
-        (contracts.entry_point, Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode()));
+    let to = contracts.entry_point;
+    let data = Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode());
     let call = json!({ "from": Address::ZERO, "to": to, "data": data, "gas": U64::from(gas) });
     let params = json!([call, at(block), { to.to_string(): { "code": CallMeter::DEPLOYED_BYTECODE } }]);
     let answer = rpc.ask_for::<Bytes>(Request::new("eth_call", &params).anchored(Anchor::Hash(block))).await;
@@ -244,7 +244,8 @@ async fn without_simulation(
 
 /// Makes one call from the account, without the effects of the others.
 async fn call_alone(context: &TrialContext<'_>, call: &Call) -> Result<Bytes, RpcError> {
-    let (to, value) = (Address::from(call.to), U256::from_be_bytes(call.value));
+    let to = Address::from(call.to);
+    let value = U256::from_be_bytes(call.value);
     let request =
         json!({ "from": context.account, "to": to, "value": value, "data": alloy::hex::encode_prefixed(&call.data) });
     context.rpc.ask_for(Request::new("eth_call", &json!([request, at(context.block)]))).await
@@ -282,7 +283,8 @@ mod tests {
     #[test]
     fn only_false_from_a_token_s_function_is_a_failure() {
         let call = |selector: [u8; 4]| Call { to: [1; 20], value: [0; 32], data: selector.to_vec() };
-        let (transfer, yes) = (call(transferCall::SELECTOR), B256::with_last_byte(1));
+        let transfer = call(transferCall::SELECTOR);
+        let yes = B256::with_last_byte(1);
         assert!(returns_false(&transfer, &[0; 32]) && returns_false(&call(approveCall::SELECTOR), &[0; 32]));
         assert!(!returns_false(&transfer, yes.as_slice()));
         assert!(!returns_false(&transfer, &[]), "some tokens return nothing");

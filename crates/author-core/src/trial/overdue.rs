@@ -41,8 +41,10 @@ pub struct OverdueCheck<'a> {
 /// The last time at which it was due, long enough ago, without an execution since. `holds_since` remembers from when
 /// its conditions have held.
 pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_since: &mut Option<u64>) -> Option<u64> {
-    let (network, found) = (check.network, &status.found);
-    let (schedule, now) = (network.schedule?, network.block.timestamp);
+    let network = check.network;
+    let found = &status.found;
+    let schedule = network.schedule?;
+    let now = network.block.timestamp;
     let triggers = found.triggers().ok()?;
     if let Some(unfinished) = status.unfinished {
         let last = schedule.start_seconds(unfinished.last).max(check.published);
@@ -57,14 +59,16 @@ pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sin
     }
     // One execution covers all earlier due times.
     let acted = status.latest().map_or(0, |last| last.due.max(last.at.unwrap_or_default()));
-    let (workflow, interval) = (found.for_operators(), found.limit().interval_seconds);
+    let workflow = found.for_operators();
+    let interval = found.limit().interval_seconds;
     let takeover = workflow.takeover().unwrap_or_default();
     // `due_since` may itself be a due time.
     let due_since = takeover.due_since.map_or(check.published, |since| since.saturating_sub(1));
     let rested = if acted == 0 { 0 } else { acted.saturating_add(interval) };
     // An operation without calls covers them too, but starts no interval.
     let served = status.uncounted.last.map_or(0, |slot| schedule.start_seconds(slot));
-    let (acted, rested) = (acted.max(served), rested.max(served));
+    let acted = acted.max(served);
+    let rested = rested.max(served);
     let since = takeover.events_since.unwrap_or(check.published).max(found.window().0).max(rested);
     let latest = now.checked_sub(check.patience)?;
     // A version that takes a run over needs time for it, too.

@@ -19,7 +19,9 @@ const GWEI: u128 = 1_000_000_000;
 pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known: &Decoder) -> Verdict {
     let privileged = publication::privileged(manifest);
     let alone = Policy { maxValuePerOp: U256::MAX, ..policy.clone() };
-    let (mut breaches, mut missing, mut raised) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+    let mut breaches = Vec::new();
+    let mut missing = BTreeMap::new();
+    let mut raised = BTreeMap::new();
     for (at, call) in calls.iter().enumerate() {
         let Err(breach) = alone.check(std::slice::from_ref(call), &privileged) else { continue };
         let rule = (Address::from(call.to), selector(call));
@@ -83,7 +85,8 @@ pub(crate) fn caps(verdict: &mut Verdict, policy: &Policy, gas: Option<u64>, lea
         refuse(breach.to_string(), format!("# in [policy]\nmax_call_gas = {roomy}"));
     }
     if policy.maxFeePerGas < least_fee {
-        let (cap, current_fee) = (Amount(U256::from(policy.maxFeePerGas)), Amount(U256::from(least_fee)));
+        let cap = Amount(U256::from(policy.maxFeePerGas));
+        let current_fee = Amount(U256::from(least_fee));
         // Fees rise tenfold within hours, and unused fees are not paid.
         let roomy = least_fee.saturating_mul(10).div_ceil(GWEI).saturating_mul(GWEI);
         let roomy = Amount(U256::from(roomy));

@@ -309,7 +309,8 @@ pub fn read(noted: &RecordedRead, known: &Decoder) -> ReadReport {
         Some(ReadAnswer::Failed) => ("failed", Value::Null, None),
         None => ("unanswered", Value::Null, None),
     };
-    let (chain, method) = (noted.request.chain_id, noted.request.method.clone());
+    let chain = noted.request.chain_id;
+    let method = noted.request.method.clone();
     let milliseconds = noted.took.as_secs_f64() * 1_000.0;
     ReadReport { chain, method, params, decoded, status, answer, answer_decoded, milliseconds }
 }

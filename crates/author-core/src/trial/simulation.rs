@@ -145,14 +145,16 @@ pub async fn simulate_with<R: Runner>(
     let target = target(manifest, options.slot, published.as_ref())?;
     let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
     if let Some(block) = blocks.get_mut(&manifest.target_chain) {
-        let (rpc, chain) = (&chains[&manifest.target_chain], &manifest.chains[&manifest.target_chain]);
+        let rpc = &chains[&manifest.target_chain];
+        let chain = &manifest.chains[&manifest.target_chain];
         block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await;
     }
     let pins: Vec<Pin> =
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
     let edition = blocks[&manifest.target_chain].rules.edition;
     publication::check_edition(manifest, edition)?;
-    let (rpc, block) = (&chains[&manifest.target_chain], &blocks[&manifest.target_chain]);
+    let rpc = &chains[&manifest.target_chain];
+    let block = &blocks[&manifest.target_chain];
     let state = saved_state::initial(manifest, options.state.as_deref(), rpc, block.hash).await?;
     let sdk = published.as_ref().and_then(|published| published.sdk).unwrap_or_else(|| sdk::of(edition));
     let pinned = Pinned { sdk: Some(sdk), ..Pinned::new(manifest, &blocks, options.slot) };
@@ -416,10 +418,8 @@ impl<R: Runner> Sandboxed<'_, R> {
         let Self { project, options, pinned, pins, .. } = *self;
         let manifest = &project.manifest;
         let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
-        let (sdk, rules) = (
-            pinned.sdk.unwrap_or(EDITION),
-            target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules),
-        );
+        let sdk = pinned.sdk.unwrap_or(EDITION);
+        let rules = target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules);
         // The first edition passes the published arguments unchanged, and no events.
         let (args_json, events) = match rules.edition.rules().second_sdk {
             true => (publication::args(manifest)?, events),

@@ -72,8 +72,10 @@ impl Summary {
         known: &Decoder,
         is_expected: bool,
     ) -> (Self, Vec<Call>, Decoder) {
-        let (Network { rpc, block, contracts, .. }, found) = (network, &status.found);
-        let (workflow, session) = (found.for_operators(), (found.workflow.account, found.workflow.sessionKey));
+        let Network { rpc, block, contracts, .. } = network;
+        let found = &status.found;
+        let workflow = found.for_operators();
+        let session = (found.workflow.account, found.workflow.sessionKey);
         let code = published::code(network, found).await;
         let is_curated = code.as_ref().is_ok_and(|code| keccak256(code) != found.workflow.codeHash);
         let (script, declared) = code.and_then(|code| text_or_calls(&code)).unwrap_or_default();

@@ -54,7 +54,9 @@ pub fn begin(
         None => running.or_else(|| offered.last().copied()),
     };
     let version = version.with_context(|| {
-        let (curator, name, wanted) = (terms.curator, text(terms.name), wanted.unwrap_or(1));
+        let curator = terms.curator;
+        let name = text(terms.name);
+        let wanted = wanted.unwrap_or(1);
         format!(
             "`follow.version`: there is no version {wanted}, or its curator has withdrawn it. `ditto-operator workflow curated \
              {curator}/{name}` lists them"

@@ -49,7 +49,8 @@ impl FeedFlags {
         }
         let mut values = serde_json::Map::new();
         for (name, source) in &manifest.feeds {
-            let (feed, chain_id) = (Feed { name, source }, manifest.target_chain);
+            let feed = Feed { name, source };
+            let chain_id = manifest.target_chain;
             let value = match (self.values.iter().rfind(|(given, _)| given == name), &self.operator) {
                 (Some((_, text)), _) => given(feed, chain_id, text, time).with_context(|| format!("--feed {name}"))?,
                 (None, Some(url)) => F::current_value(url, feed, chain_id).await?,

@@ -161,7 +161,8 @@ fn headline(run: &DryRun) {
 
 /// How the run ended, and whether that is a success. A run with a definite mistake is not, even if operators accept it.
 fn ended(report: &RunReport, reaches_limit: bool) -> (bool, String) {
-    let (name, calls) = (&report.workflow, || counted(report.calls.len(), "call"));
+    let name = &report.workflow;
+    let calls = || counted(report.calls.len(), "call");
     let (good, ended) = match (report.outcome, report.good()) {
         (_, true) if report.state.as_ref().is_some_and(|state| state.only_saves) => {
             (true, format!("{name} only saves its state"))
@@ -246,7 +247,8 @@ fn used(report: &RunReport, is_list: bool) {
         entry("used", "no script: operators make the declared calls as they are, whenever the workflow is due");
         return;
     }
-    let (used, limits) = (&report.used, &report.limits);
+    let used = &report.used;
+    let limits = &report.limits;
     // Only the sandbox measures these.
     let measured = IS_NATIVE.then(|| {
         format!(

@@ -136,7 +136,8 @@ fn esbuild(dir: &Path, entry: &str) -> anyhow::Result<String> {
 
 /// A module as statements that declare only its exports.
 fn wrapped(module: &Module) -> String {
-    let (mut imports, mut aliases) = (String::new(), String::new());
+    let mut imports = String::new();
+    let mut aliases = String::new();
     for import in &module.imports {
         for (local, imported, _) in &import.names {
             let clause = match imported {
@@ -159,7 +160,9 @@ fn wrapped(module: &Module) -> String {
         Export::From(..) => None,
     });
     let (names, locals): (Vec<&str>, Vec<&str>) = exports.unzip();
-    let (names, locals, body) = (names.join(", "), locals.join(", "), edited(&module.text, edits));
+    let names = names.join(", ");
+    let locals = locals.join(", ");
+    let body = edited(&module.text, edits);
     format!("{imports}const [{names}] = (() => {{\n{aliases}{}\nreturn [{locals}];\n}})();\n", body.trim_end())
 }
 

@@ -127,7 +127,8 @@ fn written(index: usize, module: &Module, is_entry: bool, names: &Names) -> Stri
 
 fn edited(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|edit| edit.start);
-    let (mut written, mut at) = (String::with_capacity(text.len()), 0);
+    let mut written = String::with_capacity(text.len());
+    let mut at = 0;
     for edit in edits {
         // Edits inside a removed statement are dropped.
         if edit.start >= at {

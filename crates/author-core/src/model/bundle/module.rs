@@ -100,7 +100,8 @@ enum Undone {
 /// JSON without the spaces and lines between its parts. The rest stays as written, so that everybody gets the same
 /// bytes.
 fn in_one_line(json: &str) -> String {
-    let (mut quoted, mut escaped) = (false, false);
+    let mut quoted = false;
+    let mut escaped = false;
     let keep = |c: &char| {
         let inside = quoted;
         if quoted {
@@ -244,7 +245,8 @@ impl Module {
             ModuleDeclaration::ExportNamedDeclaration(export) => {
                 self.undone.push((start, end, Undone::All));
                 for specifier in &export.specifiers {
-                    let (exported, local) = (specifier.exported.name().to_string(), specifier.local.name().to_string());
+                    let exported = specifier.exported.name().to_string();
+                    let local = specifier.local.name().to_string();
                     self.exports.insert(exported, Export::Local(local));
                 }
             }
@@ -291,7 +293,8 @@ impl Module {
 
     /// Collects all names, with the scopes that they belong to.
     fn names(&mut self, semantic: &Semantic<'_>) {
-        let (scoping, nodes) = (semantic.scoping(), semantic.nodes());
+        let scoping = semantic.scoping();
+        let nodes = semantic.nodes();
         self.globals = scoping.root_unresolved_references().keys().map(|name| name.as_str().to_owned()).collect();
         let root = scoping.root_scope_id();
         let mut declared: Vec<(String, usize)> = Vec::new();

@@ -112,7 +112,8 @@ fn results(signature: &Signature) -> String {
 
 /// A warning if the first of several results is compared only because `result` names none.
 pub(crate) fn unnamed_result(params: &Value) -> Option<String> {
-    let (first, params) = (implied_result(params)?, Field::named(params, ""));
+    let first = implied_result(params)?;
+    let params = Field::named(params, "");
     let signature = abi::function(&params.optional("abi")?).ok()?;
     // A trigger without a comparison waits for `true`. If only the first result is a boolean, there is no other choice.
     let is_flag = params.optional("onchainCondition").is_none()

@@ -27,7 +27,9 @@ pub(crate) struct Job {
 
 /// Returns the jobs of the target chain and those of other chains.
 pub(crate) fn read(list: &Field<'_>, options: &Options) -> Result<(Vec<Job>, Vec<Elsewhere>), ImportError> {
-    let (mut here, mut elsewhere, mut ids) = (Vec::new(), Vec::new(), HashSet::new());
+    let mut here = Vec::new();
+    let mut elsewhere = Vec::new();
+    let mut ids = HashSet::new();
     for field in list.items()? {
         field.only(&["id", "chainId", "steps", "session"])?;
         let id_field = field.required("id")?;

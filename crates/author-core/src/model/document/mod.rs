@@ -231,7 +231,8 @@ fn window(workflow: &Field<'_>) -> Result<(u64, u64), ImportError> {
             found => Err(field.wrong(format!("{found} looks like milliseconds: write Unix seconds"))),
         }
     };
-    let (after, until) = (seconds("validAfter")?, seconds("validUntil")?);
+    let after = seconds("validAfter")?;
+    let until = seconds("validUntil")?;
     if until != 0 && after >= until {
         let problem = format!("it is not after validAfter ({after}), so the workflow would never run");
         return Err(ImportError::new("workflow.validUntil", problem));
@@ -264,7 +265,8 @@ fn triggers(workflow: &Field<'_>, options: &Options) -> Result<Limited, ImportEr
     let any_event = several(KIND_EVENT);
     let positive =
         |name| workflow.optional(name).map(|field| field.positive()).transpose().map(Option::unwrap_or_default);
-    let (mut count, mut interval) = (positive("count")?, positive("interval")?);
+    let mut count = positive("count")?;
+    let mut interval = positive("interval")?;
     let mut added = Vec::new();
     if any_event {
         added.push("any_event = true: any one of the document's events is enough".to_owned());

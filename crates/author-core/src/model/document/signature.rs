@@ -58,7 +58,8 @@ pub fn function(text: &str, structs: &Structs) -> Result<Function, String> {
     let mut reader = Reader::new(text, structs)?;
     let name = reader.item("function")?.to_owned();
     let inputs = reader.params()?;
-    let (mut outputs, mut state_mutability) = (Vec::new(), StateMutability::NonPayable);
+    let mut outputs = Vec::new();
+    let mut state_mutability = StateMutability::NonPayable;
     while let Some(word) = reader.word() {
         match word {
             "returns" => {
@@ -86,7 +87,8 @@ pub fn event(text: &str, structs: &Structs) -> Result<Event, String> {
             let mut param = Param::new(&input.name, &input.ty, input.components.clone(), None)
                 .map_err(|error| error.to_string())?;
             plain(&mut param)?;
-            (input.components, input.internal_type) = (param.components, None);
+            input.components = param.components;
+            input.internal_type = None;
         }
         return Ok(event);
     }

@@ -329,13 +329,14 @@ fn errors_name_the_path_and_the_fix() {
 fn default_limits_match_the_original_executor() {
     let limits = |triggers: Value, count: Value, interval: Value| {
         let mut open = document();
-        (open["workflow"]["triggers"], open["workflow"]["count"]) = (triggers, count);
+        open["workflow"]["triggers"] = triggers;
+        open["workflow"]["count"] = count;
         open["workflow"]["interval"] = interval;
         let import = read(&open).unwrap();
         (import.jobs[0].count, import.jobs[0].interval, import.added.len())
     };
-    let (schedule, event) =
-        (document()["workflow"]["triggers"][0].clone(), document()["workflow"]["triggers"][1].clone());
+    let schedule = document()["workflow"]["triggers"][0].clone();
+    let event = document()["workflow"]["triggers"][1].clone();
     assert_eq!(limits(json!([]), Value::Null, Value::Null), (1, 0, 1), "without triggers the workflow runs once");
     assert_eq!(limits(json!([]), json!(3), Value::Null), (3, 60, 1));
     assert_eq!(
@@ -351,7 +352,8 @@ fn default_limits_match_the_original_executor() {
 fn jobs_of_other_chains_are_listed_when_asked_for() {
     let mut two = document();
     let mut job = two["workflow"]["jobs"][0].clone();
-    (job["id"], job["chainId"]) = (json!("bridge"), json!(1));
+    job["id"] = json!("bridge");
+    job["chainId"] = json!(1);
     two["workflow"]["jobs"].as_array_mut().unwrap().push(job);
     assert_eq!(read(&two).unwrap_err().path, "workflow.jobs[1].chainId");
     let import = import(two.to_string().as_bytes(), &Options { split: true, ..options() }).unwrap();

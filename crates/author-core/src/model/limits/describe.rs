@@ -77,7 +77,8 @@ impl SessionLimits {
         }
         for (entry, spent) in self.entries.iter().zip(spent) {
             let Some(budget) = entry.budget.as_ref().filter(|budget| spent > budget.per_run) else { continue };
-            let (spent, most) = (entry.amount(budget, spent), entry.amount(budget, budget.per_run));
+            let spent = entry.amount(budget, spent);
+            let most = entry.amount(budget, budget.per_run);
             found.push(format!("{}: this run spends {spent}, and the budget of a run is {most}", entry.called()));
         }
         found

@@ -19,7 +19,8 @@ pub(crate) const MAX_BYTES: usize = 24_575;
 /// Encodes the limits: one rule for each call, or several when an argument may have one of several values; and one for
 /// the `fees` of a day.
 pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, ManifestError> {
-    let (mut rules, mut budgets) = (Vec::new(), Vec::new());
+    let mut rules = Vec::new();
+    let mut budgets = Vec::new();
     let too_many = || {
         let problem = format!(
             "the contract takes {MAX_RULES} rules. Each entry is one, and one more for each further \
@@ -40,7 +41,8 @@ pub(crate) fn encode(entries: &[Entry], fees: Option<U256>) -> Result<Limits, Ma
                 alternatives.iter().flat_map(|before| ranges.iter().map(move |range| with(before, range))).collect();
         }
         if let Some(budget) = &entry.budget {
-            let (most, day) = (budget.per_run, budget.per_day.unwrap_or(U256::ZERO));
+            let most = budget.per_run;
+            let day = budget.per_day.unwrap_or(U256::ZERO);
             budgets.push(Budget { maxPerOperation: most, maxPerDay: day });
         }
         if budgets.len() > MAX_BUDGETS {

@@ -106,7 +106,8 @@ fn with_defaults(own: Limits, manifest: &Manifest) -> Limits {
         // At most 8.
         let number = limits.budgets.len() as u8 + 1;
         for rule in limits.rules.iter_mut().filter(|rule| rule.budget == 0 && !rule.maxValue.is_zero()) {
-            (rule.budget, rule.amountArgument) = (number, ETHER);
+            rule.budget = number;
+            rule.amountArgument = ETHER;
         }
         if limits != own {
             limits.budgets.push(Budget { maxPerOperation: manifest.policy.max_value.0, maxPerDay: U256::ZERO });
@@ -176,7 +177,8 @@ mod tests {
         let is_limited = |manifest: &Manifest, current, gas| {
             Enforced::of(manifest, current, gas).map(|enforced| enforced.limits().is_some()).ok()
         };
-        let (none, some) = (NONE, crate::model::limits::of_all(&manifest).unwrap().encoded);
+        let none = NONE;
+        let some = crate::model::limits::of_all(&manifest).unwrap().encoded;
         assert_eq!(is_limited(&manifest, None, 200_000), Some(false));
         assert_eq!(is_limited(&manifest, Some(&none), 70_000), Some(false));
         assert_eq!(is_limited(&manifest, Some(&some), 70_000), Some(true));

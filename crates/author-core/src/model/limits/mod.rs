@@ -273,7 +273,8 @@ fn no_word(name: &str, kind: &DynSolType) -> String {
 
 /// Finds an argument by name or by index (from 0), and a struct's field after a dot.
 fn argument(inputs: &[Param], path: &str) -> Result<Argument, String> {
-    let (mut inputs, mut before) = (inputs, 0_usize);
+    let mut inputs = inputs;
+    let mut before = 0_usize;
     let mut names = path.split('.').peekable();
     while let Some(name) = names.next() {
         let at = index_of(inputs, name)?;
@@ -344,7 +345,8 @@ fn budget(allow: &AllowTable, inputs: Option<&[Param]>, table: &BudgetTable) -> 
             Some(argument)
         }
     };
-    let (per_run, per_day) = (table.per_run.map(|amount| amount.0), table.per_day.map(|amount| amount.0));
+    let per_run = table.per_run.map(|amount| amount.0);
+    let per_day = table.per_day.map(|amount| amount.0);
     match (per_run, per_day) {
         (None, None) => return Err(("", "write `per_run`, `per_day` or both".into())),
         // The contract treats a daily budget of zero as no budget.

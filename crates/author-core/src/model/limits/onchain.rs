@@ -36,7 +36,8 @@ pub fn refused_in_units<'a>(
             }
             let before = today.get(budget).copied().unwrap_or_default();
             if !limit.maxPerDay.is_zero() && spent.saturating_add(before) > limit.maxPerDay {
-                let (before, spent) = (shown(rule, before), shown(rule, *spent));
+                let before = shown(rule, before);
+                let spent = shown(rule, *spent);
                 return Some(format!(
                     "call {index}: the session's budget of {} a day is used up: {before} were spent since 00:00 UTC, and this run \
                      spends {spent}. The budget restarts at 00:00 UTC",

@@ -21,7 +21,8 @@ pub(crate) fn sentences(
     units: &Units,
     enforced: Option<&Limits>,
 ) -> Result<Vec<String>, ManifestError> {
-    let (policy, grant) = (&manifest.policy, manifest.granted());
+    let policy = &manifest.policy;
+    let grant = manifest.granted();
     let granted = grant.iter().map(|grant| {
         let period = sentence::period(grant);
         let until = grant.expiry().map(|end| format!(", until {}", date(end))).unwrap_or_default();
@@ -109,7 +110,8 @@ fn allowed(entry: &Entry, units: &Units, enforced: Option<&Limits>) -> String {
         _ => "anybody".to_owned(),
     };
     let recipients = addresses(beneficiary);
-    let (target, token) = (entry.target, name(entry.target, units));
+    let target = entry.target;
+    let token = name(entry.target, units);
     let action = match (&entry.name, beneficiary) {
         (None, _) => format!("send ether to {target}"),
         (Some(function), None) => {

@@ -175,7 +175,8 @@ mod tests {
 
     #[test]
     fn an_open_recipient_is_reported() {
-        let (script, many) = (paying([], "", 200_000), paying(1..=40, "", 900_000));
+        let script = paying([], "", 200_000);
+        let many = paying(1..=40, "", 900_000);
         for (manifest, limits) in [script, many, paying([7], "", 83_000)] {
             assert!(allows(&limits, 99, 1) && !are_fixed(&limits, &manifest));
             assert!(open_recipients(&limits)[0].contains("`where.0 = "));

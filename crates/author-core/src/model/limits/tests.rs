@@ -87,7 +87,8 @@ fn ether_has_a_budget_too() {
 fn the_fees_of_a_day_have_a_rule_and_a_budget_of_their_own() {
     let text = GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = \"0.05 ether\"");
     let limits = of(&load(&text).unwrap()).unwrap().unwrap();
-    let (rule, budget) = (limits.encoded.rules.last().unwrap(), limits.encoded.budgets.last().unwrap());
+    let rule = limits.encoded.rules.last().unwrap();
+    let budget = limits.encoded.budgets.last().unwrap();
     assert_eq!((rule.target, rule.budget, rule.amountArgument), (Address::ZERO, 1, u16::MAX));
     assert_eq!((budget.maxPerOperation, budget.maxPerDay), (rule.maxValue, "50000000000000000".parse().unwrap()));
     assert_eq!(limits.in_words(), ["gas: in all 0.05 ether a day, by the operations' gas limits"]);

@@ -71,7 +71,8 @@ proptest! {
         for minute in minutes {
             // Matching hours and minutes are rare, so the test also checks those of the schedule.
             let any = DateTime::from_timestamp(1_700_000_040 + minute * 60, 0).unwrap();
-            let (hour, of_hour) = (values(&hour, 0, 23)[0], values(&schedule[..schedule.find(' ').unwrap()], 0, 59)[0]);
+            let hour = values(&hour, 0, 23)[0];
+            let of_hour = values(&schedule[..schedule.find(' ').unwrap()], 0, 59)[0];
             let fitting = any.with_hour(hour).unwrap().with_minute(of_hour).unwrap();
             for at in [any, fitting] {
                 let slots = SlotSchedule { genesis_seconds: at.timestamp().unsigned_abs(), slot_seconds: 12 };

@@ -57,9 +57,11 @@ impl Plan {
     /// The calls that open or change the session, and their purposes.
     async fn session(&mut self, inputs: Inputs<'_>) -> anyhow::Result<(Vec<Call>, Vec<String>)> {
         let Inputs { network, found, known, .. } = inputs;
-        let (wanted, module, keep_earlier) =
-            (&self.wanted, network.contracts.validator_module, inputs.options.keep_earlier);
-        let (mut calls, mut parts) = (Vec::new(), Vec::new());
+        let wanted = &self.wanted;
+        let module = network.contracts.validator_module;
+        let keep_earlier = inputs.options.keep_earlier;
+        let mut calls = Vec::new();
+        let mut parts = Vec::new();
         if let (Enforced::Limited(limits), Some(current)) = (&mut self.enforced, &found.limits) {
             let inexact = numbering::keep(network, (wanted.account, wanted.session_key), current, limits).await?;
             self.warnings.extend(Code::SessionLimits.warnings(inexact));
@@ -100,7 +102,8 @@ impl Plan {
             anyhow::bail!(ManifestError::new(key, problem));
         }
         let (mut calls, mut parts) = self.session(inputs).await?;
-        let (wanted, keep_earlier) = (&self.wanted, inputs.options.keep_earlier);
+        let wanted = &self.wanted;
+        let keep_earlier = inputs.options.keep_earlier;
         // Only a new version ends a suspension, or changes the SDK.
         let is_stale = |old: &Earlier| found.resting.contains(&old.id) || found.outdated.contains(&old.id);
         let mut running = found.earlier.iter().rev().filter(|earlier| !is_stale(earlier));

@@ -39,9 +39,13 @@ pub struct Target {
 impl Target {
     #[cfg(test)]
     pub(crate) fn of_session(session_key: Address, policy_hash: B256, workflow: WorkflowRegistry::Workflow) -> Self {
-        let (code, policy) = (Bytes::new(), Bytes::new());
-        let (account, code_hash, limits) = (Address::ZERO, B256::ZERO, Vec::new());
-        let (follows, wallet) = (None, Wallet::default());
+        let code = Bytes::new();
+        let policy = Bytes::new();
+        let account = Address::ZERO;
+        let code_hash = B256::ZERO;
+        let limits = Vec::new();
+        let follows = None;
+        let wallet = Wallet::default();
         Self { account, code, code_hash, policy, policy_hash, session_key, limits, workflow, follows, wallet }
     }
 

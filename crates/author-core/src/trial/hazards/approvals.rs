@@ -60,7 +60,8 @@ enum AllowanceSource {
 
 /// Reads a call; `None` if it approves nothing.
 fn read(index: usize, call: &Call) -> Option<Approval> {
-    let (to, data) = (Address::from(call.to), call.data.as_slice());
+    let to = Address::from(call.to);
+    let data = call.data.as_slice();
     let of = |token, spender, amount: Option<U256>, kept_by| {
         let takes_back = amount.is_some_and(|amount| amount.is_zero());
         (!takes_back).then_some(Approval { index, token, spender, amount, kept_by })
@@ -98,7 +99,8 @@ impl Approval {
                 (self.token, erc20::allowanceCall { owner: account, spender: self.spender }.abi_encode())
             }
             AllowanceSource::Permit2(permit2) => {
-                let (token, spender) = (self.token, self.spender);
+                let token = self.token;
+                let spender = self.spender;
                 (permit2, Permit2::allowanceCall { owner: account, token, spender }.abi_encode())
             }
         };

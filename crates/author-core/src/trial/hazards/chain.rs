@@ -30,7 +30,8 @@ pub async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diag
         Some(contracts) => crate::chain::locate::announced_for(rpc, &contracts, block).await,
         None => None,
     };
-    let (written, chains) = (written::file(&project.manifest_path), announced.map(|announced| announced.chains));
+    let written = written::file(&project.manifest_path);
+    let chains = announced.map(|announced| announced.chains);
     of_network((&project.manifest, &written), rpc, block, chains.as_deref()).await
 }
 

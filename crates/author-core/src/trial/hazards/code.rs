@@ -62,7 +62,8 @@ pub(crate) fn with_libraries(code: &str, is_library: &dyn Fn(u32) -> bool) -> Ve
     let mut missing_in_libraries = BTreeSet::new();
     let allocator = Allocator::default();
     let Some(semantic) = analyse(&allocator, code) else { return Vec::new() };
-    let (scoping, nodes) = (semantic.scoping(), semantic.nodes());
+    let scoping = semantic.scoping();
+    let nodes = semantic.nodes();
     let mut found = Vec::new();
     for (name, references) in scoping.root_unresolved_references() {
         let name = name.as_str();

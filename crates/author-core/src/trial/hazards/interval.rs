@@ -30,7 +30,8 @@ pub(crate) fn warning(manifest: &Manifest, edition: Option<Edition>, now: u64) -
         (later - earlier + skipped.unwrap_or(0), pair[1].1)
     };
     let gaps: Vec<_> = times.windows(2).map(gap).collect();
-    let (shortest, longest) = (gaps.iter().min()?.0, gaps.iter().max()?.0);
+    let shortest = gaps.iter().min()?.0;
+    let longest = gaps.iter().max()?.0;
     let remedy = format!("Remove it, or write {}", shortest / 2);
     if interval > longest {
         // It thins the schedule out on purpose.

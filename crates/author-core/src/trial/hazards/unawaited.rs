@@ -116,7 +116,8 @@ impl<'a> Uses<'_, 'a> {
             return;
         }
         let nodes = self.semantic.nodes();
-        let (parent, span) = (nodes.parent_id(id), nodes.kind(id).span());
+        let parent = nodes.parent_id(id);
+        let span = nodes.kind(id).span();
         let is_wrong = match nodes.kind(parent) {
             AstKind::ParenthesizedExpression(_)
             | AstKind::TSNonNullExpression(_)
@@ -150,7 +151,8 @@ impl<'a> Uses<'_, 'a> {
     /// Whether a condition depends on this expression.
     fn decides(&self, id: NodeId) -> bool {
         let nodes = self.semantic.nodes();
-        let (parent, span) = (nodes.parent_id(id), nodes.kind(id).span());
+        let parent = nodes.parent_id(id);
+        let span = nodes.kind(id).span();
         match nodes.kind(parent) {
             AstKind::ParenthesizedExpression(_) => self.decides(parent),
             AstKind::LogicalExpression(logical) if logical.operator.is_coalesce() => false,

@@ -196,7 +196,8 @@ mod tests {
             manifest.args = [("owner".to_owned(), owner.into())].into_iter().collect();
             compared_by_case(&manifest, code).is_some()
         };
-        let (checked, compared) = (STAND_IN.to_checksum(None), "ctx.args.owner !== ctx.account");
+        let checked = STAND_IN.to_checksum(None);
+        let compared = "ctx.args.owner !== ctx.account";
         assert!(warns(&checked.to_lowercase(), compared) && !warns(&checked, compared));
         assert!(!warns(&checked.to_lowercase(), "isAddressEqual(ctx.args.owner, ctx.account)"));
     }
