@@ -18,6 +18,8 @@ import lint_scripts
 
 ROOT = Path(__file__).resolve().parent.parent
 SIMULATOR = "ditto-sim"
+# The WebAssembly module of the npm package. A native build of it is empty.
+MODULE = "ditto-author-wasm"
 SEEDS = 6
 # These two depend on all other crates and have no library. Selecting them gives every dependency the features that it has in
 # `make test`, so cargo compiles none of them again.
@@ -104,6 +106,8 @@ def check_crates(changed: list[Crate], crates: list[Crate]) -> None:
     step("format", "cargo", "fmt", "--all", "--check")
     step("programs", "cargo", "build", "--workspace", "--bins")
     step("clippy", "scripts/lint.sh", "--tests", *selection)
+    if names & with_dependencies(MODULE, crates):
+        step("clippy-wasm", "scripts/module.sh", "--lint")
     step("unit-tests", "cargo", *runner, *targets, *selection)
     if names & with_dependencies(SIMULATOR, crates):
         step("seeds", f"target/debug/{SIMULATOR}", f"--seeds={SEEDS}", "--twice=1")

@@ -21,7 +21,7 @@ impl Notes {
 
     /// Returns the captured messages, without duplicates.
     #[must_use]
-    pub(crate) fn take(&self) -> Vec<String> {
+    pub fn take(&self) -> Vec<String> {
         std::mem::take(&mut *self.0.lock())
     }
 }

@@ -30,11 +30,7 @@ impl Enforced {
     ///
     /// The defaults give way where they would stop a workflow. The author's own limits never do, and a session loses its
     /// limits only on request.
-    pub(crate) fn of(
-        manifest: &Manifest,
-        current: Option<&Limits>,
-        verification_gas: u64,
-    ) -> Result<Self, ManifestError> {
+    pub fn of(manifest: &Manifest, current: Option<&Limits>, verification_gas: u64) -> Result<Self, ManifestError> {
         let requested = crate::model::limits::of(manifest)?.is_some() || manifest.policy.enforce_on_chain == Some(true);
         let Some(current) = current else {
             let problem = "this network's validator module is of the first deployment, which cannot enforce limits: remove \
