@@ -60,7 +60,7 @@ mod metrics;
 #[cfg(not(target_family = "wasm"))]
 mod mock_transport;
 mod newest_logs;
-#[cfg(unix)]
+#[cfg(not(target_family = "wasm"))]
 mod obstacle;
 mod outcomes;
 #[cfg(not(target_family = "wasm"))]

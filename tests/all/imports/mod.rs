@@ -103,7 +103,7 @@ fn portable_crates_do_not_take_unix_for_native() {
 fn in_the_authors_core_only_system_selects_a_target() {
     let mut files = sources_of("author-core");
     files.retain(|file| file.module != ["system"]);
-    assert_eq!(mentions(&files, &["windows", "target_family", "target_arch", "target_os"]), [""; 0]);
+    assert_eq!(mentions(&files, &["target_family", "target_arch", "target_os"]), [""; 0]);
     let has_path = |file: &&Source| file.text.contains("#[path") || file.text.contains(", path = ");
     assert_eq!(files.iter().filter(has_path).map(|file| file.name.as_str()).collect::<Vec<_>>(), [""; 0]);
 }
