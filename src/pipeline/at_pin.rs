@@ -20,7 +20,6 @@ use ditto_runtime::eviction::keep_most;
 use ditto_workflow::curated::{self, Follow};
 use ditto_workflow::dry_run::{DryRuns, Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};
-use ditto_workflow::registry::declared_calls;
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
@@ -113,14 +112,7 @@ impl Simulator for AtPin<'_> {
 impl AtPin<'_> {
     /// The operation for the outcome of a script's first run.
     pub(crate) async fn evaluate(&self, script: &DueScript<'_>, ran: Ran) -> Result<Evaluation, RpcError> {
-        let due = script.due;
-        let run = Run {
-            workflow: &due.workflow,
-            occurrence: due.occurrence,
-            is_declared: declared_calls(&due.code).is_some(),
-            owed: &due.events.owed,
-        };
-        self.evaluator(script, script.network, run).evaluate(ran).await
+        self.evaluator(script, script.network, script.due.run()).evaluate(ran).await
     }
 
     pub(crate) fn evaluator<'a, S>(

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Head;
-use ditto_evaluator::internal::Owed;
+use ditto_evaluator::internal::{Owed, Run};
 use ditto_p2p::{MessageToken, PeerId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
@@ -23,7 +23,7 @@ use ditto_protocol::verdict::{Reason, VerdictVector};
 use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_workflow::reads::SlotReads;
-use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::{Workflow, declared_calls};
 use ditto_workflow::slot::seed;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
@@ -204,6 +204,18 @@ pub struct Due {
     pub evidence: Arc<[Observation]>,
     /// The logs that triggered it.
     pub events: Events,
+}
+
+impl Due {
+    /// The occurrence as the evaluator takes it.
+    pub(crate) fn run(&self) -> Run<'_> {
+        Run {
+            workflow: &self.workflow,
+            occurrence: self.occurrence,
+            is_declared: declared_calls(&self.code).is_some(),
+            owed: &self.events.owed,
+        }
+    }
 }
 
 /// The logs that triggered an occurrence, and its signed values.

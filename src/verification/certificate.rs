@@ -42,6 +42,7 @@ pub(super) struct Certified {
 
 pub(super) struct Approved {
     pub occurrence: Occurrence,
+    pub share: Share,
     pub account: Address,
     pub session_key: Address,
     pub op: PackedUserOperation,
@@ -91,8 +92,9 @@ impl Certificates {
         );
         let operations = operations.into_iter().zip(consents).map(|(operation, consent)| {
             let [code, workflow, ..] = consent.sessionNonce.into_limbs();
-            let occurrence = Occurrence { workflow, slot: Share::read(code).0 };
-            Approved { occurrence, account: operation.sender, session_key: consent.sessionKey, op: operation }
+            let (slot, share) = Share::read(code);
+            let occurrence = Occurrence { workflow, slot };
+            Approved { occurrence, share, account: operation.sender, session_key: consent.sessionKey, op: operation }
         });
         let signers = signers.into_iter().map(|index| set.members[index].controller).collect();
         Ok(Certified { slot: proposal.slot, pins: proposal.pins, set, signers, size, operations: operations.collect() })

@@ -218,11 +218,6 @@ impl Reruns {
             costs: None,
         };
         let has_feeds = due.workflow.uses_feeds();
-        let outcome = match without_script(&due.code, &due.events.owed) {
-            Some(outcome) => outcome,
-            None if has_feeds => Outcome::Calls(claimed_calls(operation, due)?),
-            None => script.first().await.map_err(|_| Finding::Unknown("the sandbox did not run it".into()))?.0.outcome,
-        };
         let at_pin = AtPin {
             node: &self.target,
             dry_runs: &self.dry_runs,
@@ -231,7 +226,22 @@ impl Reruns {
             domain: &self.domain,
             context: &due.context,
         };
-        let evaluation = at_pin.evaluate(&script, Ran { outcome, reads: B256::ZERO }).await;
+        let evaluator = at_pin.evaluator(&script, &self.network, due.run());
+        let ran = |outcome| Ran { outcome, reads: B256::ZERO };
+        let evaluation = match without_script(&due.code, &due.events.owed) {
+            Some(outcome) => evaluator.evaluate(ran(outcome)).await,
+            None if has_feeds => match claimed(operation)? {
+                // Only the script knows which calls belong to which item or event.
+                (calls, trailer) if trailer.part.is_some() && due.events.owed.progress.is_some() => {
+                    evaluator.rebuild(calls, operation.share, trailer).await
+                }
+                (calls, _) => evaluator.evaluate(ran(Outcome::Calls(calls))).await,
+            },
+            None => {
+                let first = script.first().await.map_err(|_| Finding::Unknown("the sandbox did not run it".into()))?;
+                evaluator.evaluate(ran(first.0.outcome)).await
+            }
+        };
         Ok(match evaluation.map_err(|error| Finding::Unknown(format!("its dry run is not possible: {error}")))? {
             Evaluation::Operation(built) => match difference(&operation.op, &built, batch) {
                 Some(difference) => Finding::Different(difference.into()),
@@ -248,14 +258,9 @@ impl Reruns {
     }
 }
 
-/// The calls of an operation whose script cannot run again, because its signed values are not on the chain.
-fn claimed_calls(operation: &Approved, due: &Due) -> Result<Vec<Call>, Finding> {
+/// The calls and the trailer of an operation whose script cannot run again, because its signed values are not on the chain.
+fn claimed(operation: &Approved) -> Result<(Vec<Call>, Trailer), Finding> {
     let malformed = || Finding::Different("its call data is not that of an operator".into());
     let (calls, trailer) = read_call_data(&operation.op.callData).ok_or_else(malformed)?;
-    let trailer = Trailer::decode(trailer).ok_or_else(malformed)?;
-    // Only the script knows which calls belong to which item or event.
-    match trailer.part.filter(|_| due.events.owed.progress.is_some()) {
-        Some(_) => Err(Finding::Unverifiable(format!("{NO_VALUES}, so it is only known that its run was due"))),
-        None => Ok(calls),
-    }
+    Ok((calls, Trailer::decode(trailer).ok_or_else(malformed)?))
 }

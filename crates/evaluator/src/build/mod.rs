@@ -25,7 +25,7 @@ use ditto_chain::{ContractsConfig, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::network::{Edition, NetworkConfig};
-use ditto_protocol::task::{Occurrence, Task};
+use ditto_protocol::task::{Occurrence, Share, Task};
 use ditto_protocol::terms::Terms;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
@@ -37,6 +37,7 @@ use self::simulator::{Script, Simulator};
 use crate::list::List;
 use crate::owed::{Owed, Progress};
 use crate::refusal::Refusal;
+use crate::trailer::Trailer;
 
 /// The values of a slot that price its operations.
 #[derive(Clone, Copy, Debug)]
@@ -85,7 +86,7 @@ pub struct Built {
     pub reads: B256,
     /// Its calls, and what it records.
     pub calls: Vec<Call>,
-    pub trailer: crate::trailer::Trailer,
+    pub trailer: Trailer,
 }
 
 #[derive(Clone, Debug)]
@@ -153,13 +154,20 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 ending => built = ending,
             }
         }
-        Ok(match built {
-            Ok(built) => Evaluation::Operation(Box::new(built)),
-            Err(Failed::Nothing) => Evaluation::Nothing,
-            Err(Failed::Refused(refusal)) => Evaluation::Refused(refusal),
-            Err(Failed::Trouble(kind)) => Evaluation::Trouble(kind),
-            Err(Failed::Rpc(error)) => return Err(error),
-        })
+        evaluation_of(built)
+    }
+
+    /// The operation for calls and a record that are taken as given, because the script cannot run again.
+    ///
+    /// # Errors
+    /// When the endpoint fails.
+    pub async fn rebuild(&self, calls: Vec<Call>, share: Share, trailer: Trailer) -> Result<Evaluation, RpcError> {
+        let building = async {
+            let session = self.session(false).await?;
+            self.permit(&session, &calls)?;
+            self.assemble(&session, calls, share, trailer).await
+        };
+        evaluation_of(building.await)
     }
 
     /// The number of these calls that would fit one operation, if they have to be atomic.
@@ -262,6 +270,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let keeps_state = self.pricing.edition.rules().third_sdk && self.run.workflow.keeps_state();
         if keeps_state { self.store().split(calls).0 } else { calls }
     }
+}
+
+fn evaluation_of(built: Result<Built, Failed>) -> Result<Evaluation, RpcError> {
+    Ok(match built {
+        Ok(built) => Evaluation::Operation(Box::new(built)),
+        Err(Failed::Nothing) => Evaluation::Nothing,
+        Err(Failed::Refused(refusal)) => Evaluation::Refused(refusal),
+        Err(Failed::Trouble(kind)) => Evaluation::Trouble(kind),
+        Err(Failed::Rpc(error)) => return Err(error),
+    })
 }
 
 /// Why an outcome without calls has no operation.

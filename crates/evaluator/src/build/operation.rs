@@ -1,10 +1,10 @@
 //! Builds one operation from its calls, and tries it.
 
-use alloy::primitives::Bytes;
+use alloy::primitives::{B256, Bytes};
 use ditto_chain::RpcError;
 use ditto_protocol::internal::{CertificateCost, gas_excess};
 use ditto_protocol::proposal::MAX_CALL_DATA;
-use ditto_protocol::task::{ConsentTerms, Task};
+use ditto_protocol::task::{ConsentTerms, Share, Task};
 use ditto_protocol::terms::Terms;
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
@@ -19,6 +19,7 @@ use super::{Built, Evaluator, Failed, Pricing};
 use crate::call_data::call_data;
 use crate::cursor::VALIDATION_GAS;
 use crate::refusal::Refusal;
+use crate::trailer::Trailer;
 
 /// The terms' verification gas usually covers this many calls. The validation of more is measured at once, which saves a
 /// dry run that would fail.
@@ -51,8 +52,20 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         work.spent.has_several_payers |= session.payers == Payers::Several;
         self.permit(session, &work.calls)?;
         let (share, trailer) = self.record(&work);
+        let built = self.assemble(session, work.calls, share, trailer).await?;
+        Ok(Built { reads: work.reads, ..built })
+    }
+
+    /// The operation with these calls and this record of its run, if its dry runs succeed.
+    pub(super) async fn assemble(
+        &self,
+        session: &Session,
+        calls: Vec<Call>,
+        share: Share,
+        trailer: Trailer,
+    ) -> Result<Built, Failed> {
         let encoded = trailer.encode();
-        let call_data = call_data(&work.calls, &encoded, session.is_kernel);
+        let call_data = call_data(&calls, &encoded, session.is_kernel);
         if call_data.len() > MAX_CALL_DATA {
             return Err(Refusal::CallData { bytes: call_data.len() }.into());
         }
@@ -65,7 +78,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let logging = if encoded.is_empty() { 0 } else { VALIDATION_GAS };
         let task = |call_gas, validation| self.task(session, &call_data, terms, call_gas, validation, logging);
         let may_measure = self.pricing.edition.rules().measured_validation;
-        let measures_first = may_measure && work.calls.len() + work.skipped.len() > USUAL_CALLS;
+        let skipped = trailer.part.as_ref().map_or(0, |part| part.skipped.len());
+        let measures_first = may_measure && calls.len() + skipped > USUAL_CALLS;
         let measuring =
             async { if measures_first { self.validation_gas(task(0, 0)).await.map(Some) } else { Ok(None) } };
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
@@ -106,7 +120,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
             (Ok(()), whole) => whole?,
         };
-        Ok(Built { task, certificate, gas_used, call_gas_used, reads: work.reads, calls: work.calls, trailer })
+        Ok(Built { task, certificate, gas_used, call_gas_used, reads: B256::ZERO, calls, trailer })
     }
 
     /// The task with these gas limits. `logging` is the gas for recording a trailer.
