@@ -136,8 +136,9 @@ test("both find the same hindrances", async () => {
   const fee = 2n * ((await user.client.getBlock()).baseFeePerGas ?? 0n) + BigInt(network.priorityFeeWei ?? 0);
   // The smallest call has a gas limit of 50,000.
   const leastGas = BigInt(network.verificationGas + (network.preVerificationGas ?? 0) + 50_000);
-  for (const [lack, expected] of [[0n, ""], [1n, "gas"]] as const) {
-    await user.client.setBalance({ address: user.account, value: fee * leastGas - lack });
+  // The first workflow's two transfers need more than that.
+  for (const [value, expected] of [[fee * (leastGas + 100_000n), ""], [fee * leastGas, "gas"], [fee * leastGas - 1n, "gas"]] as const) {
+    await user.client.setBalance({ address: user.account, value });
     expect((await hindrances())[0]).toBe(expected);
   }
   const warnings = async (deposit?: string) => (await actions.preparePublish(user.client, { network, manifest: manifestOf({}), deposit })).warnings.join();
@@ -245,4 +246,28 @@ test("a call that reverts after its success counts only once the next run is ove
   await reader.increaseTime({ seconds: 7200 });
   await reader.mine({ blocks: 1 });
   expect(await agreed(copy, reader, account)).toMatch(/calls revert/);
+});
+
+test("a condition that has held for minutes without a run is overdue in every view", async () => {
+  const stalled = await copyChain();
+  onTestFinished(stalled.stop);
+  const copy = await connect(stalled.file);
+  const { client, account } = await copy.user("stalled");
+  // Returns its first storage slot.
+  const flag = `0x${"8".repeat(40)}` as const;
+  await client.setCode({ address: flag, bytecode: "0x60005460005260206000f3" });
+  const triggers = [{ onchain: { ...onchain, target: flag } }];
+  const manifest = { ...manifestOf({ account, triggers, interval: 3600, ...calls(flag, "harvest()", []) }), ...copy.tables } as actions.Manifest;
+  await actions.publishWorkflow(client, { network: copy.network, manifest, deposit: "1 ether" });
+  async function afterFiveMinutes() {
+    await client.mine({ blocks: 2 });
+    await client.increaseTime({ seconds: 300 });
+    await client.mine({ blocks: 2 });
+  }
+  await afterFiveMinutes();
+  await client.setStorageAt({ address: flag, index: 0, value: `0x${"1".padStart(64, "0")}` });
+  await client.mine({ blocks: 1 });
+  expect(await agreed(copy, client, account), "it has only just begun to hold").toBe("");
+  await afterFiveMinutes();
+  expect(await agreed(copy, client, account)).toMatch(/did not run/);
 });

@@ -3,6 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
@@ -11,6 +12,7 @@ use ditto_workflow::operation::{Draft, Prices};
 use serde_json::json;
 
 use crate::chain::block::{Block, Rules};
+use crate::model::amount::Amount;
 
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
 /// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
@@ -100,15 +102,44 @@ pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
 /// The funds that an operation needs: its gas limits, at the highest fee that it offers.
 #[must_use]
 pub fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
-    let operation = operation(block, with_margin(call_gas), call_data, paymaster);
-    U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
+    prefund_of(&operation(block, with_margin(call_gas), call_data, paymaster))
 }
 
 /// What an operation counts against a session's daily fee limit, under a policy's cap on the fee per unit of gas.
 #[must_use]
-pub(crate) fn offered(block: &Block, call_gas: u64, paymaster: Option<&Paymaster>, cap: U256) -> U256 {
-    let operation = operation(block, with_margin(call_gas), &[], paymaster);
+pub fn offered(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>, cap: U256) -> U256 {
+    let operation = operation(block, with_margin(call_gas), call_data, paymaster);
     U256::from(operation.gas()) * U256::from(operation.max_fee).min(cap)
+}
+
+/// Reports that an account, or its paymaster, has less than an operation's prefund.
+pub(crate) fn lacks_prefund(
+    has: U256,
+    needed: U256,
+    paymaster: Option<Address>,
+    entry_point: Address,
+) -> Option<Diagnostic> {
+    if has >= needed {
+        return None;
+    }
+    let (payer, remedy) = match paymaster {
+        Some(paymaster) => (format!("paymaster {paymaster}"), "Its owner must deposit for it"),
+        None => ("the account".to_owned(), "Send it ether, or deposit for it"),
+    };
+    let message = format!(
+        "{payer} cannot pay for gas: it has {}, and an operation needs {} at least",
+        Amount(has),
+        Amount(needed).rounded(),
+    );
+    let unfunded = Code::NoGasFunds.error(message).with("has_wei", has.to_string());
+    let remedy = format!("{remedy} at the EntryPoint {entry_point}");
+    Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Sentence, remedy))
+}
+
+/// The funds that the EntryPoint takes before it runs an operation, which also count against a session's daily fee limit.
+#[must_use]
+pub fn prefund_of(operation: &UserOperation) -> U256 {
+    U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
 }
 
 /// An operation as operators build it, without its account. It is the first one of its lane, which needs the most gas.

@@ -7,11 +7,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     ArgumentRule, BudgetExceeded, CallRule, Limits, limitsOfCall,
 };
 
-use crate::chain::block::Block;
-use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::numbering;
-use crate::chain::published::Found;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::limits::ETHER;
@@ -58,17 +55,12 @@ impl Permissions {
         Ok(Self { limits, today, known })
     }
 
-    /// Why the module would refuse a run with these calls, if they use this much gas.
+    /// Why the module would refuse an operation with these calls and this prefund.
     pub fn refusal<'a>(
         &self,
-        block: &Block,
-        found: &Found,
         calls: impl Iterator<Item = (Address, U256, &'a [u8])> + Clone,
-        gas: Option<u64>,
+        fee: Option<U256>,
     ) -> Refusal {
-        let fee = gas.zip(found.policy.as_ref()).map(|(gas, policy)| {
-            cost::offered(block, gas, found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas))
-        });
         let after = |spent: &[U256]| {
             onchain::refused_in_units(&self.limits, spent, |rule, amount| self.spending(rule, amount), calls.clone())
                 .or_else(|| onchain::refused_fee(&self.limits, spent, fee?))

@@ -348,22 +348,14 @@ impl Found {
             return Some(refused.command(Join::Colon, "`workflow publish` adds it"));
         }
         let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], named.as_ref());
-        let has = self.funds();
-        if has >= needed {
-            return None;
-        }
-        let (payer, remedy) = match &named {
-            Some(named) => (format!("paymaster {}", named.address), "Its owner must deposit for it"),
-            None => ("the account".to_owned(), "Send it ether, or deposit for it"),
-        };
-        let message = format!(
-            "{payer} cannot pay for gas: it has {}, and an operation needs {} at least",
-            Amount(has),
-            Amount(needed).rounded(),
-        );
-        let unfunded = Code::NoGasFunds.error(message).with("has_wei", has.to_string());
-        let remedy = format!("{remedy} at the EntryPoint {}", network.contracts.entry_point);
-        Some(unfunded.with("needed_wei", needed.to_string()).remedy(Join::Sentence, remedy))
+        self.lacks_prefund(network, needed)
+    }
+
+    /// Reports that its payer has less than this prefund.
+    #[doc(hidden)]
+    pub fn lacks_prefund(&self, network: &Network, needed: U256) -> Option<Diagnostic> {
+        let paymaster = self.paymaster.map(|paymaster| paymaster.address);
+        cost::lacks_prefund(self.funds(), needed, paymaster, network.contracts.entry_point)
     }
 }
 

@@ -1,6 +1,6 @@
 //! A dry run's report, with its diagnostics.
 
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::internal::{Built, Code, Diagnostic, Join};
 
 use crate::trial::report::RunReport;
 
@@ -12,6 +12,8 @@ pub struct DryRun {
     pub refusal: Code,
     /// The keys of the open items, if the script returned a list.
     pub keys: Vec<String>,
+    /// The run's next operation, if the evaluator has built one.
+    pub operation: Option<Box<Built>>,
 }
 
 impl DryRun {

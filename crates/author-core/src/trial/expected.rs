@@ -48,7 +48,7 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
     let mut threw = false;
     let mut watching = Vec::new();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
-        Ok(DryRun { report, mut warnings, refusal, keys }) => {
+        Ok(DryRun { report, mut warnings, refusal, keys, .. }) => {
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));

@@ -6,7 +6,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::internal::with_margin;
-use ditto_workflow::policy::{Breach, Policy};
+use ditto_workflow::policy::{Breach, Policy, account};
 use ditto_workflow::registry::Workflow;
 
 use crate::chain::executions::Ended;
@@ -133,7 +133,11 @@ async fn refusal(
     let session = (found.workflow.account, found.workflow.sessionKey);
     let permissions = Permissions::read(network, session, known.clone()).await.ok()?;
     let calls = steps.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-    let Refusal { today, on_any_day } = permissions.refusal(block, found, calls, gas.or(Some(cost::LEAST_CALL_GAS)));
+    let call_gas = gas.unwrap_or(cost::LEAST_CALL_GAS);
+    let call_data = if steps.is_empty() { Default::default() } else { account::execute(steps) };
+    let fee =
+        cost::offered(block, call_gas, &call_data, found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas));
+    let Refusal { today, on_any_day } = permissions.refusal(calls, Some(fee));
     if let Some(message) = on_any_day {
         return Some(Code::OutOfLimits.error(message));
     }
@@ -156,7 +160,7 @@ async fn refusal(
     overdue_since(network, status).await.map(|_| problem)
 }
 
-/// Why the evaluator builds no operation from calls that work: their size, or the account's validation.
+/// Why calls that work yield no operation that executes: their size, the account's validation, or its funds for gas.
 async fn of_operation(
     network: &Network,
     status: &WorkflowStatus,
@@ -173,6 +177,9 @@ async fn of_operation(
     let context = RunContext { rpc, block, seconds: block.timestamp };
     let run = (&Declared(steps), Outcome::Calls(steps.to_vec()));
     let evaluated = evaluation::evaluate((Some(*contracts), *schedule), &subject, policy, &context, run, true).await?;
+    if let Some(built) = evaluated.operation() {
+        return status.found.lacks_prefund(network, cost::prefund_of(&built.task.op));
+    }
     let refusal = evaluated.refusal()?;
     Some(refusal.code().error(evaluation::in_words(refusal, &known)))
 }

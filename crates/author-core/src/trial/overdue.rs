@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use ditto_chain::Rpc;
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, all_fired};
+use ditto_protocol::clock::Slot;
 use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
 
@@ -76,6 +77,7 @@ pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sin
         return None;
     }
     let mut dates = Vec::new();
+    let mut due_slot = None;
     if triggers.iter().any(Trigger::is_schedule) {
         let (slot, time) = due::last_of(&triggers, schedule, (due_since.max(found.window().0).max(acted), latest))?;
         let last = status.latest().map(|last| last.slot);
@@ -83,27 +85,36 @@ pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sin
             return None;
         }
         dates.push(time.timestamp().unsigned_abs());
+        due_slot = Some(slot);
     }
     let waiting = last_waiting(check, status, latest).await;
     if let Some(waiting) = waiting {
         dates.push(waiting?.max(rested));
     }
     let mut holds = true;
+    let mut reads_other_chain = false;
     for trigger in &triggers {
         match trigger {
             Trigger::Event(_) if waiting.is_some() => {}
             Trigger::Event(event) => dates.push(emitted(check, event, latest).await.filter(|at| *at > since)?),
-            // Only the target chain's endpoint is always known. Events of other chains are found by the
-            // workflow's own runs.
+            // Only the target chain's endpoint is always known.
             Trigger::Condition(condition) if condition.chain_id == network.rpc.chain() => {
                 holds &= holding::compared(&network.rpc, &network.block, condition, None).await.holds == Some(true);
             }
-            Trigger::Condition(_) => holds = false,
+            Trigger::Condition(_) => reads_other_chain = true,
             _ => {}
         }
     }
     if triggers.iter().any(|trigger| matches!(trigger, Trigger::Condition(_))) {
-        *holds_since = if holds { holds_since.filter(|from| *from > since).or(Some(now)) } else { None };
+        let may_be_overdue = holds && check.patience > 0 && (due_slot.is_some() || since < latest);
+        let held = if may_be_overdue { held_earlier(check, status, due_slot).await } else { None };
+        let seen_since = holds_since.filter(|from| *from > since);
+        *holds_since = match (held, due_slot) {
+            // A due time at which they did not hold is closed.
+            (Some(held), Some(slot)) => held.then(|| schedule.start_seconds(slot)),
+            (Some(true), None) => Some(seen_since.map_or(latest, |from| from.min(latest))),
+            _ => (holds && !reads_other_chain).then(|| seen_since.unwrap_or(now)),
+        };
         dates.push((*holds_since)?);
     }
     let due = dates.into_iter().max().filter(|date| *date <= latest)?;
@@ -135,6 +146,17 @@ pub fn diagnostic(since: u64, has_begun: bool, causes: &[String]) -> Diagnostic 
 pub async fn is_due(network: &Network, status: &WorkflowStatus, published: u64) -> bool {
     let check = OverdueCheck { network, nodes: &[], patience: 0, published };
     due_at(&check, status, &mut None).await.is_some()
+}
+
+/// Whether the conditions hold now and held in the due slot or, without one, `patience` ago. `None` if the evaluator's rules
+/// do not apply, or if an endpoint is unknown or no longer has that state.
+async fn held_earlier(check: &OverdueCheck<'_>, status: &WorkflowStatus, due_slot: Option<Slot>) -> Option<bool> {
+    let chains = Chains::open(check.network, &status.found).await.ok()??.with_sources(check.nodes).await?;
+    let rules = chains.now();
+    let slot = due_slot.unwrap_or(chains.slot);
+    let age = finality(&chains.workflow) + if due_slot.is_some() { 0 } else { check.patience };
+    let answers = chains.workflow.conditions().map(|(trigger, condition)| rules.holds(condition, trigger, slot, age));
+    Some(all_fired(futures::future::join_all(answers).await).ok()?.is_some())
 }
 
 /// The time of the last event up to `latest` that waits, by the evaluator's rules. The outer `None` means that they do not

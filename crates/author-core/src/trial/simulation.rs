@@ -139,7 +139,13 @@ pub async fn simulate_with<R: Runner>(
     {
         let report =
             described::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits);
-        return Ok(DryRun { report, warnings: Vec::new(), refusal: Code::ScriptFails, keys: Vec::new() });
+        return Ok(DryRun {
+            report,
+            warnings: Vec::new(),
+            refusal: Code::ScriptFails,
+            keys: Vec::new(),
+            operation: None,
+        });
     }
     let chains = nodes::connect(manifest).await?;
     let target = target(manifest, options.slot, published.as_ref())?;
@@ -227,7 +233,8 @@ pub async fn simulate_with<R: Runner>(
     }
     described.warnings = rendered(&warnings);
     described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
-    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()) })
+    let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
+    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation })
 }
 
 fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {

@@ -158,6 +158,10 @@ impl Prepared {
         let Network { rpc, block, .. } = &*network;
         let mut expected =
             expected::of::<SandboxRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
+        if options.deposit.is_some() && project.manifest.paymaster.is_none() {
+            // The dry run does not see the deposit that this publication adds.
+            expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
+        }
         let edition = block.rules.edition;
         if expected.threw
             && plan.publishes.is_some()

@@ -5,11 +5,11 @@
 
 use std::path::PathBuf;
 
-use alloy::primitives::keccak256;
+use alloy::primitives::{U256, keccak256};
 use anyhow::bail;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
-use ditto_evaluator::internal::{Code, Diagnostic, Owed, rendered};
+use ditto_evaluator::internal::{Built, Code, Diagnostic, Owed, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::Workflow;
@@ -26,7 +26,7 @@ use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::Found;
-use crate::chain::{curators, sdk};
+use crate::chain::{cost, curators, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
@@ -97,7 +97,10 @@ pub(super) async fn of_owed(
     let published = Some(Published { sdk, subject, is_owed, time: None });
     let run = simulate_with::<SandboxRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, keys, .. } = run;
+    let DryRun { mut report, mut warnings, keys, operation, .. } = run;
+    // Before a publication that is a warning, because the author may still add funds.
+    let unfunded = warnings.extract_if(.., |warning| warning.code == Code::NoGasFunds);
+    problems.extend(unfunded.map(|unfunded| unfunded.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }
@@ -115,7 +118,7 @@ pub(super) async fn of_owed(
             report.watching.push(format!("its condition on {} {holds}: {}", condition.target, held.detail));
         }
     }
-    let refused = of_session(network, found, &project.code, &report).await.unwrap_or_default();
+    let refused = of_session(network, found, &project.code, &report, operation.as_deref()).await.unwrap_or_default();
     let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
     let code = if refused.on_any_day.is_some() { Code::OutOfLimits } else { Code::BudgetSpent };
     problems.extend(refused.today.map(|message| code.error(message)));
@@ -156,14 +159,29 @@ async fn follow(network: &Network, found: &Found) -> anyhow::Result<Option<Follo
     }))
 }
 
-/// Checks the calls against the session's limits. The module of the first deployment has none.
-async fn of_session(network: &Network, found: &Found, code: &str, report: &RunReport) -> Option<Refusal> {
+/// Checks the next operation, or else the run's calls, against today's spending and the session's limits. The module of the
+/// first deployment has none.
+async fn of_session(
+    network: &Network,
+    found: &Found,
+    code: &str,
+    report: &RunReport,
+    operation: Option<&Built>,
+) -> Option<Refusal> {
     let mut known = Decoder::standard();
     known.learn_code(code);
     let permissions =
         Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
-    let calls = report.calls.iter().map(|call| (call.to, call.value, &call.data[..]));
-    Some(permissions.refusal(&network.block, found, calls, report.trial.as_ref().and_then(|trial| trial.gas)))
+    if let Some(Built { calls, task, .. }) = operation {
+        let calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+        return Some(permissions.refusal(calls, Some(cost::prefund_of(&task.op))));
+    }
+    // This explains a refusal of the evaluator in the limits' own terms.
+    let gas = report.trial.as_ref().and_then(|trial| trial.gas);
+    let fee = gas.zip(found.policy.as_ref()).map(|(gas, policy)| {
+        cost::offered(&network.block, gas, &[], found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas))
+    });
+    Some(permissions.refusal(report.calls.iter().map(|call| (call.to, call.value, &call.data[..])), fee))
 }
 
 /// The manifest that the author's directory would contain.

@@ -144,10 +144,7 @@ async fn entry(
     let health = health::check(network, &mut status, &nearby.known).await;
     match &health {
         Some(health) if view == View::DryRun && (status.state != State::Active || health.is_refused) => {}
-        Some(_) if view == View::DryRun => {
-            let problems = crate::trial::next_attempt::problems(network, &status).await;
-            status.add_hindrances(problems);
-        }
+        Some(_) if view == View::DryRun => crate::trial::next_attempt::add_problems(network, &mut status).await,
         Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
         None => {}
     }

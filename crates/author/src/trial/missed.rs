@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use ditto_evaluator::internal::Diagnostic;
+use ditto_evaluator::internal::{Diagnostic, Unknown};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::declared_calls;
 use futures::future::BoxFuture;
@@ -40,43 +40,55 @@ impl Memory {
         if let Some((_, text)) = seen.tried.as_ref().filter(|(tried, _)| *tried == date) {
             return text.clone();
         }
-        let text = missed_at(check, status, date).await;
+        // An unknown result is not remembered, so that the next check tries again.
+        let text = missed_at(check, status, date).await.ok()?;
         seen.tried = Some((date, text.clone()));
         text
     }
 }
 
-/// Whether the run that was due at that time makes calls.
+/// Whether the run that was due at that time makes calls, or may make some.
 pub(crate) fn would_act<'a>(
     check: &'a OverdueCheck<'a>,
     status: &'a WorkflowStatus,
     second: u64,
 ) -> BoxFuture<'a, bool> {
-    Box::pin(async move { missed_at(check, status, second).await.is_some() })
+    Box::pin(async move { !matches!(missed_at(check, status, second).await, Ok(None)) })
 }
 
-/// The calls of a run at that time, if it returns any.
-async fn missed_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Diagnostic> {
+/// Reports the run at that time, if it would have acted.
+async fn missed_at(
+    check: &OverdueCheck<'_>,
+    status: &WorkflowStatus,
+    second: u64,
+) -> Result<Option<Diagnostic>, Unknown> {
     let has_begun = status.unfinished.is_some();
-    match attempt_at(check, status, second).await {
-        Some(tried) => describe_missed(&tried, &status.hindrances, second, has_begun),
-        // A run that has begun is owed, whatever its script would do.
-        None => has_begun.then(|| overdue::diagnostic(second, true, &status.hindrances)),
+    let code = published::code(check.network, &status.found).await.ok();
+    let is_declared = code.as_ref().is_some_and(|code| declared_calls(code).is_some());
+    let options = status.found.options();
+    // Past values are not kept. Only declared calls are known to act whatever the value is.
+    let needs_values = !options.feed_triggers.is_empty() || (!options.feeds.is_empty() && !is_declared);
+    let tried = match code.filter(|_| !needs_values) {
+        Some(code) => attempt_at(check, status, &code, second).await,
+        None => None,
+    };
+    match tried {
+        Some(tried) => Ok(describe_missed(&tried, &status.hindrances, second, has_begun)),
+        // Such a run is owed, whatever a dry run would show.
+        None if has_begun || (is_declared && !needs_values) => {
+            Ok(Some(overdue::diagnostic(second, has_begun, &status.hindrances)))
+        }
+        None if needs_values => Ok(None),
+        None => Err(Unknown),
     }
 }
 
 /// A dry run of the run that was due at that time, if one is possible.
-async fn attempt_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, second: u64) -> Option<Attempt> {
+async fn attempt_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, code: &[u8], second: u64) -> Option<Attempt> {
     let OverdueCheck { network, nodes, .. } = check;
     let found = &status.found;
-    let code = published::code(network, found).await.ok()?;
-    // Past values are not kept. Only declared calls are known to act whatever the value is.
-    let options = found.options();
-    if !options.feed_triggers.is_empty() || (!options.feeds.is_empty() && declared_calls(&code).is_none()) {
-        return None;
-    }
     if let Some(owed) = attempt::owed(network, status, nodes).await {
-        let tried = attempt::of_owed(network, found, &code, nodes, None, Some(owed)).await.ok()?;
+        let tried = attempt::of_owed(network, found, code, nodes, None, Some(owed)).await.ok()?;
         return Some(tried.attempt);
     }
     let pace = network.pace()?;
@@ -85,11 +97,11 @@ async fn attempt_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, second: u
         Some(_) => Some(pace.slot_from(second.saturating_add(pace.pin_lag))),
         None => pace.schedule.slot_at_ms(second.saturating_mul(1_000)),
     };
-    let then = attempt::attempt(network, found, &code, nodes, slot).await;
+    let then = attempt::attempt(network, found, code, nodes, slot).await;
     // The endpoint may no longer have that block's state.
     match then.ok().filter(|attempt| attempt.outcome != "read_failed") {
         Some(attempt) => Some(attempt),
-        None => attempt::attempt(network, found, &code, nodes, None).await.ok(),
+        None => attempt::attempt(network, found, code, nodes, None).await.ok(),
     }
 }
 

@@ -80,16 +80,23 @@ fn may_skip_later(status: &WorkflowStatus, tried: &Attempted) -> bool {
     has_finished && is_of_item && !tried.keys.is_empty() && RunOptions::of(&status.found.for_operators()).skip_failures
 }
 
-/// The problems of a run now, or else the last missed run.
-pub(crate) async fn problems(network: &Network, status: &WorkflowStatus) -> Vec<Diagnostic> {
-    if let Ok(code) = published::code(network, &status.found).await
-        && let Ok(tried) = current_attempt(network, status, &code, &[]).await
-        && tried.attempt.tells
-        && !tried.problems.is_empty()
-    {
-        return tried.problems;
+/// Adds the problems of a run now, or else the last missed run. Says so if the script could not run.
+pub(crate) async fn add_problems(network: &Network, status: &mut WorkflowStatus) {
+    let code = published::code(network, &status.found).await;
+    let is_declared = code.as_ref().is_ok_and(|code| declared_calls(code).is_some());
+    let tried = match code {
+        Ok(code) => current_attempt(network, status, &code, &[]).await,
+        Err(error) => Err(error),
+    };
+    match tried {
+        Ok(tried) if tried.attempt.tells && !tried.problems.is_empty() => return status.add_hindrances(tried.problems),
+        Err(error) if !is_declared => {
+            status.diagnostics.push(Code::ScriptNotRun.note(format!("its script was not run: {error:#}")));
+        }
+        _ => {}
     }
-    missed(network, status, &[]).await.map(|missed| missed.prefixed("it ")).into_iter().collect()
+    let missed = missed(network, status, &[]).await;
+    status.add_hindrances(missed.map(|missed| missed.prefixed("it ")));
 }
 
 /// The last run that was due and would have acted, if nothing has executed since.

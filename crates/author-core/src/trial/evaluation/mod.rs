@@ -12,7 +12,7 @@ use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_evaluator::internal::{
-    Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Spent,
+    Built, Cursor, Evaluation, Evaluator, Item, Key, List, Owed, Pricing, Progress, Ran, Refusal, Run, Script, Spent,
 };
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::proposal::Pin;
@@ -220,9 +220,15 @@ impl Evaluated {
             _ => None,
         }
     }
-}
 
-impl Evaluated {
+    /// The run's next operation, if it has one.
+    pub(crate) fn operation(&self) -> Option<&Built> {
+        match &self.evaluation {
+            Evaluation::Operation(built) => Some(built),
+            _ => None,
+        }
+    }
+
     /// Whether the first operation skips an item or event.
     pub(crate) fn skips(&self) -> bool {
         matches!(&self.evaluation, Evaluation::Operation(built) if built.trailer.part.iter().any(|part| !part.skipped.is_empty()))

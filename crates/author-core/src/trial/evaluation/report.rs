@@ -1,7 +1,7 @@
 //! Adds the evaluator's answer to a dry run's report.
 
 use alloy::primitives::{Address, I256, U256};
-use ditto_evaluator::internal::{Built, Code, Evaluation, Item, Join, List, Refusal};
+use ditto_evaluator::internal::{Built, Code, Evaluation, Item, Join, List, Refusal, Severity};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
@@ -53,7 +53,13 @@ pub(crate) async fn check_calls(
             checked.cost = None;
         }
     }
-    let Some(evaluated) = evaluated else { return checked };
+    let Some(evaluated) = evaluated else {
+        if manifest.account.is_some() && manifest.contracts().is_some() && checked.trial.works == Some(true) {
+            let message = "the endpoint could not try the whole operation, so its size and validation are unchecked";
+            checked.warnings.push(Code::NotTried.warning(message));
+        }
+        return checked;
+    };
     match &evaluated.evaluation {
         Evaluation::Operation(built) => add_operation(&mut checked, evaluated, built, known, context),
         Evaluation::Refused(refusal) => add_refusal(&mut checked, evaluated, refusal, returned.len(), known),
@@ -158,7 +164,13 @@ fn add_operation(
         let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
         let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
         cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
-        cost.runs = cost::runs(funds, cost.run_wei, U256::from(operation.gas()) * U256::from(operation.max_fee));
+        cost.runs = cost::runs(funds, cost.run_wei, cost::prefund_of(operation));
+        // Every view reports a payer that cannot afford even the smallest operation.
+        if funds >= cost::prefund(context.block, cost::LEAST_CALL_GAS, &[], operation.paymaster.as_ref()) {
+            let paymaster = cost.paymaster.map(|paymaster| paymaster.address);
+            let lack = cost::lacks_prefund(funds, cost::prefund_of(operation), paymaster, cost::ENTRY_POINT);
+            checked.warnings.extend(lack.map(|lack| lack.with_severity(Severity::Warning)));
+        }
     }
     let Some(part) = &built.trailer.part else { return };
     let handled = part.keys().count() as u64;

@@ -90,7 +90,7 @@ pub(crate) async fn of_network(
 fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
     let limit = manifest.policy.max_fees_per_day?;
     let cap = manifest.policy.max_fee_per_gas.0;
-    let offered = cost::offered(block, cost::LEAST_CALL_GAS, manifest.paymaster.as_ref(), cap);
+    let offered = cost::offered(block, cost::LEAST_CALL_GAS, &[], manifest.paymaster.as_ref(), cap);
     let covered: u64 = limit.0.checked_div(offered)?.saturating_to();
     let consequence = if covered == 0 {
         "none can execute".to_owned()
