@@ -42,7 +42,7 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
     lines.push(match certificate.surcharge(1) {
         0 => format!("Accounts pay the submitter their own gas and {} for the certificate. It loses on batches of fewer than five runs.", price(1)),
         _ => format!(
-            "Accounts pay the submitter their own gas, and for the certificate {} alone or {} in a batch of {full}. It breaks even at any load.",
+            "Accounts pay the submitter their own gas, and for the certificate {} alone or {} in a batch of {full}. That covers its costs at any load, before a service fee.",
             price(1),
             price(full)
         ),

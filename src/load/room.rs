@@ -59,6 +59,8 @@ pub struct Room(Mutex<State>);
 #[derive(Debug, Default)]
 struct State {
     supply: Option<Supply>,
+    /// The supply if submitters offer only the operations' own tip.
+    without_bid: Option<Supply>,
     /// The supply of later slots that this one may use, in slots: operations stay valid for several.
     credit: f64,
     /// The gas of each operation in its dry run, and the sum.
@@ -94,6 +96,7 @@ impl Room {
         let most = (validity_slots as f64 / 2.0 - 1.0).max(0.0);
         *self.0.lock() = State {
             supply: previous.supply,
+            without_bid: previous.without_bid,
             credit: (previous.credit + 1.0 - used).clamp(0.0, most),
             usual_gas: Some(previous.operation_gas()),
             scarce_slots: if previous.is_full() { validity_slots } else { previous.scarce_slots.saturating_sub(1) },
@@ -127,6 +130,7 @@ impl Room {
         }
         let included = self.0.lock().usual_gas.unwrap_or(USUAL_OPERATION_GAS).saturating_mul(operations);
         self.set(Supply::new(&space, included, tip, pin.base_fee, slot));
+        self.0.lock().without_bid = Some(Supply::new(&space, included, tip, 0, slot));
         Ok(())
     }
 
@@ -157,6 +161,12 @@ impl Room {
     /// Whether a slot whose operations are still valid had more of them than room.
     pub fn is_scarce(&self) -> bool {
         self.0.lock().scarce_slots > 0
+    }
+
+    /// Whether submitters need their whole surplus, to outbid other transactions or to wait for room.
+    pub(crate) fn needs_surplus(&self) -> bool {
+        let state = self.0.lock();
+        state.scarce_slots > 0 || state.without_bid.is_some_and(|supply| state.built > supply.per_slot)
     }
 
     /// How many of these operations are proposed. The last one may exceed the room, so that large ones get their turn.

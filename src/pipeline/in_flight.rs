@@ -152,6 +152,11 @@ impl InFlight {
         self.known().under_way.get(&workflow).map(|(first, _)| *first)
     }
 
+    /// Whether an operation was approved more than `patience` slots before `slot`, and none is known to have executed since.
+    pub(super) fn has_unexecuted(&self, workflow: WorkflowId, slot: Slot, patience: u64) -> bool {
+        self.first_approved(workflow).is_some_and(|approved| approved.saturating_add(patience) < slot)
+    }
+
     /// Records that there was nothing to do for a workflow at a due time.
     pub fn record_empty_run(&self, workflow: WorkflowId, due_slot: Slot) {
         let known = &mut *self.known();
@@ -255,6 +260,18 @@ impl InFlight {
 #[allow(clippy::unwrap_used)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_approval_stays_unexecuted_until_the_chain_shows_a_later_operation() {
+        let in_flight = InFlight::default();
+        in_flight.approved(7, 20);
+        assert_eq!([20, 21].map(|slot| in_flight.has_unexecuted(7, slot, 0)), [false, true]);
+        assert_eq!([25, 26].map(|slot| in_flight.has_unexecuted(7, slot, 5)), [false, true]);
+        in_flight.executed(7, Some(19));
+        assert!(in_flight.has_unexecuted(7, 999, 5));
+        in_flight.executed(7, Some(20));
+        assert!(!in_flight.has_unexecuted(7, 999, 0) && !in_flight.has_unexecuted(8, 999, 0));
+    }
 
     #[tokio::test]
     async fn due_times_without_an_operation_survive_a_restart() {

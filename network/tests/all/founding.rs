@@ -176,7 +176,7 @@ fn plan_says_who_pays_whom_and_a_change_adds_a_chain_to_read() {
     let founder = Founder::new(1);
     founder.init("ethereum", founder.address);
     let notes = founder.run("plan")["notes"].to_string();
-    assert!(notes.contains("breaks even at any load") && notes.contains("Operators earn nothing"), "{notes}");
+    assert!(notes.contains("covers its costs at any load") && notes.contains("Operators earn nothing"), "{notes}");
     founder.send("apply");
     founder.send(&format!("power {}=100", founder.register(1)));
     founder.refuses_edit(

@@ -72,7 +72,7 @@ fn stake_on_another_chain_is_added_and_handed_over() {
     );
     founder.send("call Rewards.announceWithdrawal 5");
     founder.send("pending --withdraw Rewards.rates.3 Rewards.withdrawal ChallengeManager.penalty.2");
-    assert_eq!(founder.pending(), ["AttestationCenter.stake"]);
+    assert_eq!(founder.pending(), ["AttestationCenter.stake", "DittoHook.service_fee"]);
 
     let safes = [Safe::deploy(&founder.chain), Safe::deploy(&l1)];
     let handover =

@@ -162,11 +162,10 @@ impl Build {
     /// Whether an operation that this operator approved for the workflow should have executed by now, and has not.
     fn is_doubtful(&self, due: &Due) -> bool {
         let context = &due.context;
-        // With `overlap`, planning learns of an execution only at the occurrence's next attempt.
+        // With `overlap`, earlier operations are expected to be in flight.
         let is_serial = due.workflow.is_serial(context.edition);
         let patience = if is_serial { 0 } else { self.network.attempt_every_in(context.slot) };
-        let approved = self.finish.in_flight.first_approved(due.workflow.id);
-        approved.is_some_and(|slot| slot.saturating_add(patience) < context.slot)
+        self.finish.in_flight.has_unexecuted(due.workflow.id, context.slot, patience)
     }
 
     fn refuse(&self, due: &Due, refusal: &Refusal) -> LocalResult {

@@ -54,7 +54,7 @@ impl Prices<'_> {
     fn may_discount(&self, batch: &[OwnTask], context: &SlotContext) -> bool {
         let is_doubtful =
             |(task, _): &OwnTask| matches!(self.result(task), Some(LocalResult::Operation { is_doubtful: true, .. }));
-        !context.room.is_scarce() && !batch.iter().any(is_doubtful)
+        !context.room.needs_surplus() && !batch.iter().any(is_doubtful)
     }
 
     fn priced(&self, (task, hashes): &OwnTask, pre_verification_gas: u64) -> OwnTask {

@@ -10,6 +10,15 @@ use ditto_chain::bindings::EntryPoint;
 use ditto_tx::Receipt;
 use metrics::{Unit, counter, describe_counter};
 
+use self::rewards::Funded;
+
+mod rewards {
+    alloy::sol! {
+        /// `Rewards` has received ether.
+        event Funded(address indexed from, uint256 amount);
+    }
+}
+
 const COST: &str = "ditto_aggregator_submission_cost_gwei_total";
 const EARNED: &str = "ditto_aggregator_submission_earned_gwei_total";
 
@@ -44,12 +53,29 @@ impl Costs {
 
     /// Adds it to the chain's totals.
     pub fn count(&self, chain: u64) {
-        // In wei, a counter of 64 bits would overflow after 18 ether.
-        let gwei = |wei: u128| u64::try_from(wei / 1_000_000_000).unwrap_or(u64::MAX);
         counter!(COST, "chain" => chain.to_string(), "part" => "execution").increment(gwei(self.execution));
         counter!(COST, "chain" => chain.to_string(), "part" => "data").increment(gwei(self.data));
         counter!(EARNED, "chain" => chain.to_string()).increment(gwei(self.earned));
     }
+}
+
+/// Adds the service fee that a transaction paid to the chain's costs.
+pub(crate) fn count_service_fee(receipt: &Receipt, entry_point: Address, chain: u64) {
+    let wei = service_fee(receipt, entry_point);
+    counter!(COST, "chain" => chain.to_string(), "part" => "service_fee").increment(gwei(wei));
+}
+
+/// The hook pays the fee after the last operation. An operation's own calls could imitate the event.
+fn service_fee(receipt: &Receipt, entry_point: Address) -> u128 {
+    let after_operations = receipt.logs.iter().rev().take_while(|log| log.address != entry_point);
+    let payments =
+        after_operations.filter_map(|log| Funded::decode_raw_log(log.topics.iter().copied(), &log.data).ok());
+    payments.fold(U256::ZERO, |sum, paid| sum.saturating_add(paid.amount)).saturating_to()
+}
+
+/// In wei, a counter of 64 bits would overflow after 18 ether.
+fn gwei(wei: u128) -> u64 {
+    u64::try_from(wei / 1_000_000_000).unwrap_or(u64::MAX)
 }
 
 /// Describes the metrics.
@@ -57,7 +83,7 @@ pub fn describe() {
     describe_counter!(
         COST,
         Unit::Count,
-        "Cost of mined submissions, in gwei: execution including the tip, and a rollup's data fee."
+        "Cost of mined submissions, in gwei: execution including the tip, a rollup's data fee, and the service fee."
     );
     describe_counter!(EARNED, Unit::Count, "Fees that operations paid for mined submissions, in gwei.");
 }
@@ -90,6 +116,24 @@ mod tests {
         });
         receipt.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         serde_json::from_value(receipt).unwrap()
+    }
+
+    #[test]
+    fn only_the_service_fee_after_the_operations_counts() {
+        let mut receipt = receipt(&json!({}));
+        let funded = |amount: u64| {
+            let event = Funded { from: Address::ZERO, amount: U256::from(amount) }.encode_log_data();
+            let mut log = receipt.logs[1].clone();
+            log.topics = event.topics().to_vec();
+            log.data = event.data;
+            log
+        };
+        let imitated = funded(1_000);
+        let paid = funded(7);
+        receipt.logs.insert(1, imitated);
+        assert_eq!(service_fee(&receipt, Address::repeat_byte(2)), 0);
+        receipt.logs.push(paid);
+        assert_eq!(service_fee(&receipt, Address::repeat_byte(2)), 7);
     }
 
     /// The fields are those of geth, op-geth (Base) and nitro (Arbitrum).

@@ -6,7 +6,6 @@
 //! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that
 //!   none of its operations is in flight, so the module's spent occurrences are exactly the executed ones.
 
-use std::collections::HashSet;
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
@@ -99,7 +98,6 @@ impl Occurrences {
         let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
         let executed = self.executions.bitmap.of((id, Region::Whole), account, since, &schedule, context).await?;
         let last = executed.recent.last().map(|execution| execution.slot);
-        self.in_flight.executed(id, last);
         let served = last.is_some_and(|last| last >= span.last);
         let spent = limit.count != 0 && executed.count >= limit.count;
         let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
@@ -140,12 +138,7 @@ impl Occurrences {
     /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
     /// Without an answer in time, this is unknown.
     pub async fn unspent(&self, carried: Vec<Candidate>, block: B256, until: Deadline) -> Vec<Candidate> {
-        let open = self.executions.bitmap.unspent(&carried, block, until).await;
-        let is_open: HashSet<Occurrence> = open.iter().map(|open| open.occurrence).collect();
-        for Candidate { occurrence, .. } in carried.iter().filter(|carried| !is_open.contains(&carried.occurrence)) {
-            self.in_flight.executed(occurrence.workflow, Some(occurrence.slot));
-        }
-        open
+        self.executions.bitmap.unspent(&carried, block, until).await
     }
 
     pub(super) async fn overlapping(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
@@ -154,12 +147,32 @@ impl Occurrences {
             return Err(NotDue::Limited(None).into());
         }
         match self.check(check, context).await {
-            Ok(Some(evidence)) => Ok(Candidate { due_slot: occurrence.slot, ..check.candidate(Ok(evidence)) }),
+            Ok(Some(evidence)) => {
+                // Boxed, so that the checks of other workflows stay small.
+                Box::pin(self.look_up_approved(workflow, context)).await;
+                Ok(Candidate { due_slot: occurrence.slot, ..check.candidate(Ok(evidence)) })
+            }
             Ok(None) if occurrence.slot == context.slot && self.may_sleep(workflow, context).await => {
                 Err(NotDue::NoEvents.into())
             }
             Ok(None) => Err(NotDue::Idle.into()),
             Err(Unknown) => Err(if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown }),
+        }
+    }
+
+    /// Finds out whether a workflow has executed since an approval that has expired. Otherwise its batch gets no discount.
+    async fn look_up_approved(&self, workflow: &Workflow, context: &SlotContext) {
+        let every = self.network.attempt_every_in(context.slot);
+        if !context.edition.rules().discounts || !self.in_flight.has_unexecuted(workflow.id, context.slot, every) {
+            return;
+        }
+        let schedule = self.network.schedule();
+        let key = (workflow.id, Region::Whole);
+        let reading = self.executions.bitmap.of(key, workflow.account, workflow.published_at, &schedule, context);
+        // The run must not miss its slot for this.
+        let patience = context.end.remaining().map_or(Duration::MAX, |left| left / 4);
+        if let Ok(Ok(executed)) = tokio::time::timeout(patience, reading).await {
+            self.in_flight.executed(workflow.id, executed.recent.last().map(|execution| execution.slot));
         }
     }
 
