@@ -35,6 +35,7 @@ help:
 	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
 	@echo "make prove    symbolic proofs of the validator module's bytecode, with halmos"
 	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
+	@echo "make mutants  which changes of the evaluator's rules its tests miss; SHARD=0/8 tries an eighth"
 	@echo "make deb      Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades from 0.4, and builds the image"
 	@echo "make release  every test of a release, then its files in target/release-candidate; resumes if interrupted"
@@ -197,6 +198,13 @@ prove:
 .PHONY: fuzz
 fuzz: setup
 	scripts/fuzz.sh
+
+# Not part of `make test`: it builds the tests once for each mutant. It changes the sources in place, to reuse target/debug.
+SHARD ?= 0/1
+.PHONY: mutants
+mutants: setup
+	scripts/tools.sh cargo-mutants
+	target/tools/bin/cargo-mutants mutants --package ditto-evaluator --in-place --shard $(SHARD) $(MUTANTS)
 
 .PHONY: deb
 deb: setup

@@ -64,37 +64,3 @@ pub fn open_slots(edition: Edition, workflow: &Workflow, schedule: &SlotSchedule
     let prompt = if edition.rules().prompt_retries { every.saturating_sub(1) } else { 0 };
     workflow.late_slots(schedule).max(prompt)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_second_editions_attempts_back_off_and_never_end() {
-        let attempts = (7..2_000).filter(|slot| is_attempt(Edition::Two, 1, 7, *slot, 5));
-        let behind: Vec<Slot> = attempts.map(|slot| slot - 7).collect();
-        assert_eq!(behind, [0, 5, 10, 20, 40, 80, 160, 320, 640, 960, 1_280, 1_600, 1_920]);
-        assert!(!is_attempt(Edition::Two, 1, 8, 7, 5));
-    }
-
-    #[test]
-    fn staggered_retries_spread_a_burst_evenly_and_never_overlap() {
-        for (edition, longest) in [(Edition::Four, 320), (Edition::Five, 20)] {
-            let attempted =
-                |behind: u64| (0..640).filter(|id| is_attempt(edition, *id, 7, 7 + behind, 5)).count() as u64;
-            let late = 640 / longest;
-            assert_eq!([0, 1, 4, 5, 6, 320, 321, 9_999].map(attempted), [640, 0, 0, 128, 128, 128, late, late]);
-            for id in 0..640 {
-                let slots: Vec<Slot> = (0..1_000).filter(|slot| is_attempt(edition, id, 7, *slot, 5)).collect();
-                assert!(slots.windows(2).all(|pair| (5..=longest).contains(&(pair[1] - pair[0]))), "{slots:?}");
-            }
-        }
-    }
-
-    #[test]
-    fn only_the_fifth_edition_retries_within_the_first_period() {
-        let slots = |edition| (0..20).filter(|slot| is_prompt_retry(edition, 7, *slot, 5)).collect::<Vec<_>>();
-        assert_eq!(slots(Edition::Five), [8, 9, 10, 11]);
-        assert!(slots(Edition::Four).is_empty());
-    }
-}

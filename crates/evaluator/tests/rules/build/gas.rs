@@ -1,0 +1,169 @@
+//! An operation's gas limits, and its dry runs.
+
+use alloy::primitives::Address;
+use ditto_chain::StoragePrice;
+use ditto_evaluator::internal::Refusal;
+use ditto_protocol::network::Edition;
+use ditto_workflow::policy::{Breach, rule_of_paymaster};
+use futures::executor::block_on;
+use serde_json::json;
+
+use super::ledger::{Behaviour, OPERATION_GAS, VAULT, call, failed_op, person, work};
+use super::run::{Run, SLOT, each, payments, reverts};
+
+/// The verification gas with which validation is measured.
+const MEASURING_GAS: u64 = 8_000_000;
+
+fn measures_first(run: &Run) -> bool {
+    run.built();
+    run.ledger.dry_runs.borrow()[0].verification_gas == MEASURING_GAS
+}
+
+#[test]
+fn the_call_gas_is_the_measured_gas_with_a_margin_and_at_most_max_call_gas() {
+    let built = Run::of_calls(vec![work(100_000)]).built();
+    assert_eq!((built.call_gas_used, built.task.op.call_gas), (100_000, 135_000));
+    assert_eq!(Run::of_calls(vec![work(552_000)]).built().task.op.call_gas, OPERATION_GAS);
+    assert_eq!(
+        Run::of_calls(vec![work(552_001)]).refusal(),
+        Refusal::Policy(Breach::Gas { gas: 705_000, cap: 700_000 })
+    );
+    assert_eq!(Run::of_calls(vec![work(700_001)]).refusal(), reverts(b"", OPERATION_GAS));
+}
+
+#[test]
+fn calls_get_at_most_batch_gas_and_14_million_where_storage_is_dear() {
+    for (storage, gas) in [(StoragePrice::CHEAP, 16_000_000), (StoragePrice(110_028), 14_000_000)] {
+        let mut run = Run::of_calls(vec![work(20_000_000)]);
+        run.ledger.policy.maxCallGas = u128::MAX;
+        run.ledger.storage = storage;
+        assert_eq!(run.refusal(), reverts(b"", gas));
+    }
+}
+
+#[test]
+fn calls_must_also_succeed_with_their_final_gas_limit_unless_that_is_known() {
+    let mut run = Run::of_calls(vec![call(VAULT, 100_000, Behaviour::NeedsAllGas)]);
+    for enough_gas in [None, Some(135_001)] {
+        run.ledger.enough_gas = enough_gas;
+        assert_eq!(run.refusal(), reverts(&[0xee; 120], 135_000));
+    }
+    run.ledger.enough_gas = Some(135_000);
+    assert!(run.is_built());
+}
+
+#[test]
+fn an_operation_that_fits_no_batch_is_refused_for_that_before_a_revert() {
+    for behaviour in [Behaviour::Works, Behaviour::NeedsAllGas] {
+        let mut run = Run::of_calls(vec![call(VAULT, 100_000, behaviour)]);
+        run.network.batch_gas = 800_000;
+        assert!(matches!(run.refusal(), Refusal::Transaction { most: 800_000, .. }));
+    }
+}
+
+#[test]
+fn a_serial_operations_verification_gas_marks_its_slot_and_pays_for_a_trailer() {
+    let verification_gas = |run: Run| run.built().task.op.verification_gas;
+    assert_eq!(verification_gas(Run::of_calls(payments(0..1))), 49 * 4_096 + SLOT);
+    assert_eq!(verification_gas(Run::of_calls(payments(0..1)).with_events(1)), 50 * 4_096 + SLOT);
+    assert_eq!(verification_gas(Run::of_calls(payments(0..1)).with_options(json!({ "overlap": true }))), 200_000);
+}
+
+#[test]
+fn validation_is_measured_first_for_more_than_four_calls_and_skipped_items() {
+    assert!(!measures_first(&Run::of_calls(payments(0..4))));
+    assert!(measures_first(&Run::of_calls(payments(0..5))));
+    assert!(!measures_first(&Run::of_calls(payments(0..5)).in_edition(Edition::Four)));
+    for count in [4, 5] {
+        let mut run = Run::of_items(each(payments(0..count))).skipping();
+        run.ledger.blocked.insert(person(0));
+        assert_eq!(measures_first(&run), count == 5);
+    }
+}
+
+#[test]
+fn the_measurement_has_no_call_gas_no_fees_and_no_paymaster() {
+    let address = Address::repeat_byte(0x9a);
+    let options = json!({ "paymaster": { "address": address, "verification_gas": 1 } });
+    let mut run = Run::of_calls(payments(0..5)).with_options(options);
+    run.ledger.policy.rules.push(rule_of_paymaster(address));
+    assert!(measures_first(&run));
+    let op = run.ledger.dry_runs.take().remove(0);
+    assert_eq!((op.call_gas, op.max_fee, op.max_priority_fee, op.paymaster), (0, 0, 0, None));
+}
+
+#[test]
+fn measured_verification_gas_has_a_margin_and_40_000_more_but_is_at_least_the_terms() {
+    // 300,000 gas give 425,000.
+    for (calls, used, expected) in [(5, 300_000, 104 * 4_096), (1, 300_000, 104 * 4_096), (5, 50_000, 49 * 4_096)] {
+        let mut run = Run::of_calls(payments(0..calls));
+        run.ledger.validation_gas = used;
+        assert_eq!(run.built().task.op.verification_gas, expected + SLOT);
+    }
+}
+
+#[test]
+fn the_fourth_edition_never_measures_validation() {
+    let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Four);
+    run.ledger.validation_gas = 300_000;
+    assert!(matches!(run.refusal(), Refusal::Validation { .. }));
+}
+
+#[test]
+fn a_refused_operation_is_not_tried_again_without_more_verification_gas() {
+    for (calls, is_measured_last) in [(1, true), (5, false)] {
+        let mut run = Run::of_calls(payments(0..calls));
+        run.ledger.refusal = Box::new(|op| (op.max_fee > 0).then(|| failed_op("AA21 didn't pay prefund")));
+        assert_eq!(run.refusal(), Refusal::Validation { data: failed_op("AA21 didn't pay prefund") });
+        let last = run.ledger.dry_runs.take().pop().unwrap();
+        assert_eq!(last.verification_gas == MEASURING_GAS, is_measured_last);
+    }
+}
+
+#[test]
+fn an_operation_whose_payer_cannot_afford_the_fourth_editions_surcharge_runs_without_it() {
+    let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Four);
+    let built = run.built();
+    assert_ne!(built.certificate.surcharge(1), 0);
+    let most = built.task.op.pre_verification_gas;
+    run.ledger.refusal = Box::new(move |op| (op.pre_verification_gas > most).then(|| failed_op("AA21")));
+    assert_eq!(run.built().certificate.surcharge(1), 0);
+}
+
+#[test]
+fn an_operation_that_is_exempt_from_the_surcharge_gets_the_fifth_editions_discount() {
+    let mut run = Run::of_calls(payments(0..1));
+    let most = run.built().task.op.pre_verification_gas;
+    run.ledger.refusal = Box::new(move |op| (op.pre_verification_gas > most).then(|| failed_op("AA21")));
+    let certificate = run.built().certificate;
+    assert_eq!((certificate.surcharge(1), certificate.discount(24)), (0, 47_400));
+}
+
+#[test]
+fn a_workflow_from_before_the_fourth_edition_pays_no_surcharge() {
+    for (published_at, pays) in [(49, false), (50, true)] {
+        let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Three);
+        run.network.edition_4_from = Some(5);
+        run.workflow.published_at = published_at;
+        assert_eq!(run.built().certificate.surcharge(1) > 0, pays);
+    }
+}
+
+#[test]
+fn an_endpoints_failure_is_no_refusal() {
+    let calls = Run::of_calls(payments(0..2));
+    let limited = Run::of_calls(vec![call(VAULT, 1, Behaviour::NeedsAllGas)]);
+    for mut run in [calls, limited, Run::of_items(each(payments(0..2))), Run::of_events(each(payments(0..2)))] {
+        run.ledger.answers_dry_runs = false;
+        assert!(run.try_evaluate().is_err());
+    }
+}
+
+#[test]
+fn authors_learn_how_many_atomic_calls_would_fit() {
+    let mut run = Run::of_calls(Vec::new());
+    let fitting = |run: &Run, count| run.with_evaluator(|evaluator| block_on(evaluator.fitting(&payments(0..count))));
+    assert_eq!([0, 1, 5, 6, 20].map(|count| fitting(&run, count).unwrap()), [0, 1, 5, 5, 5]);
+    run.ledger.answers_dry_runs = false;
+    assert!(fitting(&run, 2).is_err());
+}

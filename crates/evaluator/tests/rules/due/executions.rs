@@ -1,0 +1,113 @@
+//! How a workflow's executions are read.
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_evaluator::internal::{Executed, Execution, Unknown, outcome_in, predecessors};
+use ditto_protocol::network::Edition;
+use ditto_protocol::task::{Occurrence, Share};
+use ditto_protocol::userop::nonce_keys;
+use ditto_workflow::registry::Publication;
+use futures::executor::block_on;
+use serde_json::json;
+
+use super::scenario::{Scenario, count, every, orders};
+use crate::fixtures::{ACCOUNT, WORKFLOW};
+
+#[test]
+fn the_last_256_executions_of_each_share_are_kept() {
+    let mut executed = Executed::default();
+    executed.push(Execution { slot: 0, share: Share::Part, success: None });
+    (1..=258).for_each(|slot| executed.push(Execution { slot, share: Share::Idle, success: None }));
+    assert!(executed.recent.iter().map(|one| one.slot).eq([0].into_iter().chain(3..=258)));
+    assert_eq!(executed.count, 1);
+
+    let mut executed = Executed::default();
+    (0..257).for_each(|slot| executed.push(Execution { slot, share: Share::Whole, success: None }));
+    assert!(executed.recent.iter().map(|one| one.slot).eq(1..257));
+    assert_eq!(executed.count, 257);
+}
+
+/// An endpoint may have pruned the older logs, and the operator would abstain without them.
+#[test]
+fn results_are_read_only_as_far_back_as_they_matter() {
+    for (triggers, expected) in [
+        (vec![every(100)], vec![500, 400]),
+        (vec![every(100), count(5)], vec![500, 400]),
+        (vec![every(100), count(3)], vec![500, 400, 200, 100]),
+    ] {
+        let mut scenario = Scenario::of(&triggers);
+        scenario.succeed(100);
+        scenario.succeed(200);
+        scenario.record(300, Share::Discarded, true, None);
+        scenario.succeed(400);
+        scenario.revert([500]);
+        assert_eq!(scenario.due(600).is_ok(), expected.len() == 2);
+        assert_eq!(scenario.results_read.take(), expected);
+    }
+}
+
+#[test]
+fn an_unknown_predecessor_is_searched_from_the_start_and_in_all_lanes() {
+    let scenario = Scenario::new(&[every(100)], json!({ "replaces": [3] }));
+    assert_eq!(scenario.due(200), Ok(200));
+    let own = scenario.workflow.publication();
+    assert_eq!(scenario.publications_read.take(), [Publication { id: 3, published_at: 0, overlap: true, ..own }, own]);
+}
+
+#[test]
+fn the_second_edition_reads_a_predecessors_backlog_only_for_a_version_with_events() {
+    for (edition, old, new, is_as_published) in [
+        (Edition::Two, orders(), every(100), false),
+        (Edition::Two, orders(), orders(), true),
+        (Edition::Two, every(100), every(100), true),
+        (Edition::Three, orders(), every(100), true),
+    ] {
+        let mut scenario = Scenario::of(&[old]).in_edition(edition);
+        let published = scenario.workflow.publication();
+        scenario.republish(1_500, &[new], json!({}));
+        scenario.emit(1_600, 1);
+        assert!(scenario.due(200).is_ok());
+        let without_events = Publication { has_events: false, has_discards: false, overlap: true, ..published };
+        assert_eq!(scenario.publications_read.take()[0], if is_as_published { published } else { without_events });
+    }
+}
+
+#[test]
+fn an_entry_point_log_has_an_occurrences_result_only_in_its_lanes() {
+    let module = Address::repeat_byte(4);
+    let occurrence = Occurrence { workflow: WORKFLOW, slot: 200 };
+    let outcome = |key: U256, success| {
+        let event = UserOperationEvent {
+            userOpHash: B256::ZERO,
+            sender: ACCOUNT,
+            paymaster: Address::ZERO,
+            nonce: (key << 64) + U256::from(3),
+            success,
+            actualGasCost: U256::ZERO,
+            actualGasUsed: U256::ZERO,
+        };
+        let log = event.encode_log_data();
+        outcome_in(module, log.topics(), &log.data, occurrence)
+    };
+    for key in [nonce_keys(module, 7), nonce_keys(module, occurrence.lane())].concat() {
+        assert_eq!([outcome(key, true), outcome(key, false)], [Some(true), Some(false)]);
+    }
+    for key in [nonce_keys(module, 8), nonce_keys(Address::repeat_byte(5), 7)].concat() {
+        assert_eq!(outcome(key, true), None);
+    }
+}
+
+#[test]
+fn a_network_succeeds_at_most_eight_others() {
+    let module = Address::with_last_byte;
+    // Each module names the one below it. Module 20 has no such function, and module 30 cannot be read.
+    let read = |of: Address| async move {
+        if of == module(30) { Err(Unknown) } else { Ok((of != module(20)).then(|| module(of[19] - 1))) }
+    };
+    let lineage = |last| block_on(predecessors(module(last), read));
+    assert_eq!(lineage(3), Ok(vec![module(2), module(1)]));
+    assert_eq!(lineage(21), Ok(vec![module(20)]));
+    assert_eq!(lineage(12), Ok((4..12).rev().map(module).collect()));
+    assert_eq!(lineage(31), Err(Unknown));
+}
