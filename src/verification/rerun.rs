@@ -31,7 +31,7 @@ use crate::pipeline::messages::{Due, SlotContext};
 use crate::pipeline::plan::due::{Candidate, IndexOptions, Occurrences};
 use crate::pipeline::script::DueScript;
 
-const NO_VALUES: &str = "its feeds' signed values are not on the chain";
+const NO_VALUES: &str = "its feeds' signed values are not on the chain; everything else matches";
 /// The time for one batch's reads. An old workflow's history may take many requests.
 const PATIENCE: Duration = Duration::from_secs(300);
 /// A run gets this multiple of its usual time, so that a slow machine finds no difference.

@@ -1,7 +1,8 @@
 //! Adds the evaluator's answer to a dry run's report.
 
 use alloy::primitives::{Address, I256, U256};
-use ditto_evaluator::internal::{Built, Code, Evaluation, Item, Join, List, Refusal, Severity};
+use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, Item, Join, List, Refusal, Severity};
+use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
@@ -9,6 +10,7 @@ use super::estimate::{EMPTY_DEPOSIT_GAS, Estimate, charged_gas};
 use super::run_limit::RunLimits;
 use super::{Evaluated, plain_calls, run_name};
 use crate::chain::{cost, items};
+use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::publication;
@@ -146,6 +148,22 @@ fn add_limits(
     Some(stop.calls)
 }
 
+/// Warns if the payer has less than the operation's prefund. Operators then make a divisible run's operations smaller.
+fn lack_of_gas_funds(evaluated: &Evaluated, operation: &UserOperation, funds: U256) -> Option<Diagnostic> {
+    let needed = cost::prefund_of(operation);
+    if evaluated.is_divisible && funds < needed {
+        let message = format!(
+            "{} may pay only a part, and then wait for gas funds: its payer has {}, and a full operation needs {}",
+            run_name(evaluated.has_begun),
+            Amount(funds),
+            Amount(needed).rounded()
+        );
+        return Some(Code::LacksFunds.warning(message).remedy(Join::Sentence, "Send it ether, or deposit for it"));
+    }
+    let paymaster = operation.paymaster.as_ref().map(|paymaster| paymaster.address);
+    Some(cost::lacks_prefund(funds, needed, paymaster, cost::ENTRY_POINT)?.with_severity(Severity::Warning))
+}
+
 fn add_operation(
     checked: &mut CheckedCalls,
     evaluated: &Evaluated,
@@ -167,9 +185,7 @@ fn add_operation(
         cost.runs = cost::runs(funds, cost.run_wei, cost::prefund_of(operation));
         // Every view reports a payer that cannot afford even the smallest operation.
         if funds >= cost::prefund(context.block, cost::LEAST_CALL_GAS, &[], operation.paymaster.as_ref()) {
-            let paymaster = cost.paymaster.map(|paymaster| paymaster.address);
-            let lack = cost::lacks_prefund(funds, cost::prefund_of(operation), paymaster, cost::ENTRY_POINT);
-            checked.warnings.extend(lack.map(|lack| lack.with_severity(Severity::Warning)));
+            checked.warnings.extend(lack_of_gas_funds(evaluated, operation, funds));
         }
     }
     let Some(part) = &built.trailer.part else { return };

@@ -58,7 +58,9 @@ impl RunLimits<'_> {
             *total = total.saturating_add(amount);
         }
         let mut totals = spent.budgets.iter().zip(&self.limits.budgets);
-        totals.any(|(total, budget)| *total > budget.maxPerOperation).then_some("budget.per_run")
+        let (_, budget) = totals.find(|(total, budget)| **total > budget.maxPerOperation)?;
+        // Without `per_run`, a run may spend the day's budget.
+        Some(if budget.maxPerOperation == budget.maxPerDay { "budget.per_day" } else { "budget.per_run" })
     }
 }
 
