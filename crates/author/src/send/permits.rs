@@ -314,7 +314,7 @@ mod tests {
             "NONE on the chain",
             "until no end",
             "costs 0.0001 ether of gas at the present fee, and 0.08 ether at most",
-            "On a busy one, runs share a certificate and cost 0.00009777 ether",
+            "On a busy one, runs share a certificate and cost 0.00009727 ether",
             "5 times at most, for 0.4 ether at most",
             "a day 24 runs at most, for 0.0024 ether of gas at the present fee, and 1.92 ether by the policy's limits",
             "paid by the account, from its deposit of 0.1 ether",

@@ -218,6 +218,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         for (index, call) in own.iter().enumerate() {
             match self.spend(session, &spent, std::slice::from_ref(call)) {
                 Ok(after) => spent = after,
+                // An event whose calls together exceed a limit of the whole run fits into no run.
+                Err(fault) if count == 1 && fault.blame == Blame::Run => {
+                    let whole = self.spend(session, &self.no_work().spent, own);
+                    return Ok(Err((whole.err().unwrap_or(fault), Some(index))));
+                }
                 Err(fault) => return Ok(Err((fault, Some(index)))),
             }
         }

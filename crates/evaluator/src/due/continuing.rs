@@ -101,7 +101,8 @@ impl<H: History> AtSlot<'_, H> {
 
     /// Whether the schedule, the limit and the feeds allow another run after this one.
     fn may_run_again(&self, workflow: &Workflow, past: &Past, part: &Part) -> bool {
-        let allows = |due| workflow.allows_in(self.edition, due, past.whole, past.success, &self.pace(workflow));
+        let counted = past.counted_run(workflow);
+        let allows = |due| workflow.allows_in(self.edition, due, past.whole, counted, &self.pace(workflow));
         !past.is_used_up(workflow)
             && !workflow.has_crossing()
             && self.history.has_new_values(workflow, past.whole)

@@ -173,7 +173,7 @@ impl<H: History> AtSlot<'_, H> {
                 (true, Some(_)) | (false, None) => return Err(NotDue::NoCrossing.into()),
             }
         }
-        if !workflow.allows_in(self.edition, due_slot, past.whole, past.success, &self.pace(workflow)) {
+        if !workflow.allows_in(self.edition, due_slot, past.whole, past.counted_run(workflow), &self.pace(workflow)) {
             // The interval may count from a due time shortly before the success.
             let every = self.network.attempt_every_in(self.slot);
             return Err(NotDue::Limited(self.interval_ends(workflow, past).map(|end| end.saturating_sub(every))).into());
@@ -260,7 +260,7 @@ impl<H: History> AtSlot<'_, H> {
     /// The slot in which `interval` has passed since the last success.
     fn interval_ends(&self, workflow: &Workflow, past: &Past) -> Option<Slot> {
         let slots = workflow.limit().unwrap_or_default().interval_seconds / self.network.slot_seconds;
-        past.success.map(|success| success.saturating_add(slots))
+        past.counted_run(workflow).map(|success| success.saturating_add(slots))
     }
 
     fn pace(&self, workflow: &Workflow) -> Pace {

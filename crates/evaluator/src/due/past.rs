@@ -44,6 +44,13 @@ impl Past {
         self.trailer.as_ref()?.part.as_ref()
     }
 
+    /// The slot that shows which due time the last counted run served. For a schedule, that is the slot of the run's first
+    /// operation, because the one that counts may come after the next due time.
+    pub(super) fn counted_run(&self, workflow: &Workflow) -> Option<Slot> {
+        let part = self.part().filter(|part| part.is_counted && workflow.is_scheduled());
+        self.success.map(|success| part.map_or(success, |part| part.first.min(success)))
+    }
+
     /// Whether the last success left events or items.
     #[must_use]
     pub fn has_backlog(&self) -> bool {

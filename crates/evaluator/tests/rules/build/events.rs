@@ -14,7 +14,7 @@ use ditto_workflow::policy::Breach;
 use serde_json::json;
 
 use super::ledger::{
-    Behaviour, OPERATION_GAS, VAULT, call, failed_op, forbidden, padded, pay, person, save_state, work,
+    Behaviour, OPERATION_GAS, VAULT, call, failed_op, forbidden, padded, pay, person, save_state, send, work,
 };
 use super::run::{BLOCK, Run, assert_skips, at, each, list, part, payments, reverts, threw};
 use crate::fixtures::cursor;
@@ -154,7 +154,9 @@ fn an_exception_or_bad_output_is_an_events_failure_only_with_skip_failures() {
     for outcome in [threw(), Outcome::BadOutput { message: String::new() }] {
         let run = failing_on(0, outcome.clone()).with_events(2);
         assert_eq!((run.refusal(), counts(&run)), (Refusal::Script(outcome.kind()), vec![2]));
-        let built = run.skipping().built();
+        let run = run.skipping();
+        let built = run.built();
+        assert_eq!(run.trials.take(), [(0..2, false), (0..1, true), (1..2, false)]);
         assert_skips(&built, &[("1:5:0", Failure::ScriptFailed)]);
         assert_eq!(built.calls, payments(1..2));
     }
@@ -220,6 +222,22 @@ fn only_a_refusal_that_may_depend_on_the_calls_runs_the_script_again() {
     }
     let fee_cap = Refusal::FeeCap { cap: 1, needed: 2 };
     assert!(![fee_cap, Refusal::Policy(Breach::Unreadable), Refusal::NoSession].iter().any(Refusal::depends_on_calls));
+}
+
+#[test]
+fn a_paymasters_refusal_is_not_blamed_on_an_event_that_also_fails() {
+    let mut run = Run::of_events(each(payments(0..2))).skipping();
+    run.ledger.declined.insert(person(0));
+    run.ledger.refusal = Box::new(|_| Some(failed_op("AA33 reverted")));
+    assert_eq!((run.refusal(), counts(&run)), (Refusal::Validation { data: failed_op("AA33 reverted") }, vec![2]));
+}
+
+#[test]
+fn item_meter_is_not_needed_for_a_single_event_whose_calls_cannot_return_false() {
+    let unfunded = |count| Run::of_events(vec![vec![send(1)]; count]);
+    assert_eq!(unfunded(1).refusal(), at("1:5:0", reverts(b"", OPERATION_GAS)));
+    let lacks_ether = Refusal::LacksFunds { token: None, payer: None };
+    assert_eq!(unfunded(1).skipping().refusal(), at("1:5:0", lacks_ether));
 }
 
 #[test]

@@ -105,6 +105,12 @@ fn the_only_customer_is_skipped_if_the_tokens_go_to_the_account() {
 }
 
 #[test]
+fn an_empty_treasury_skips_no_event() {
+    let run = Run::of_events(each((0..2).map(|index| charge(TREASURY, person(index), 1)))).skipping();
+    assert_eq!(run.refusal(), at("1:5:0", Refusal::LacksFunds { token: Some(TOKEN), payer: Some(TREASURY) }));
+}
+
+#[test]
 fn an_empty_treasury_skips_nobody_and_holds_back_the_next_run() {
     let payouts = each((0..12).map(|index| charge(TREASURY, person(index), 1)));
     let mut run = Run::of_items(payouts).skipping().with_balances(&[(TREASURY, 7)]);

@@ -3,7 +3,7 @@
 use alloy::primitives::Address;
 use ditto_chain::StoragePrice;
 use ditto_evaluator::internal::Refusal;
-use ditto_protocol::network::Edition;
+use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_workflow::policy::{Breach, rule_of_paymaster};
 use futures::executor::block_on;
 use serde_json::json;
@@ -140,6 +140,13 @@ fn an_operation_that_is_exempt_from_the_surcharge_gets_the_fifth_editions_discou
 }
 
 #[test]
+fn an_operation_that_would_exceed_a_batch_with_the_fourth_editions_surcharge_runs_without_it() {
+    let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Four);
+    run.network.batch_gas = NetworkConfig::transaction_gas(&[run.built().task]);
+    assert_eq!(run.built().certificate.surcharge(1), 0);
+}
+
+#[test]
 fn a_workflow_from_before_the_fourth_edition_pays_no_surcharge() {
     for (published_at, pays) in [(49, false), (50, true)] {
         let mut run = Run::of_calls(payments(0..1)).in_edition(Edition::Three);
@@ -166,4 +173,12 @@ fn authors_learn_how_many_atomic_calls_would_fit() {
     assert_eq!([0, 1, 5, 6, 20].map(|count| fitting(&run, count).unwrap()), [0, 1, 5, 5, 5]);
     run.ledger.answers_dry_runs = false;
     assert!(fitting(&run, 2).is_err());
+}
+
+#[test]
+fn a_revert_may_be_due_to_the_number_of_calls_only_without_revert_data() {
+    let of_size =
+        [reverts(b"", 1), Refusal::Validation { data: failed_op("AA26") }, Refusal::CallData { bytes: 70_000 }];
+    assert!(of_size.iter().all(Refusal::may_be_of_size));
+    assert!(![reverts(b"paused", 1), Refusal::NoSession].iter().any(Refusal::may_be_of_size));
 }

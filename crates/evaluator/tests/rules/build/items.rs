@@ -143,3 +143,11 @@ fn the_sixth_try_has_one_item() {
         assert_eq!(run.built().calls.len(), expected);
     }
 }
+
+#[test]
+fn items_that_need_more_gas_on_the_real_account_are_reduced_in_proportion() {
+    let mut run = Run::of_items(each(payments(0..5)));
+    run.ledger.account_gas = 60_000;
+    // Five need a limit of 710,000, so four would fit.
+    assert_eq!(executed(&run.built()), "0 1 2");
+}

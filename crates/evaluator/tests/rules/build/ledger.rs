@@ -76,6 +76,8 @@ pub struct Ledger {
     pub policy: Policy,
     pub limits: Limits,
     pub storage: StoragePrice,
+    /// The gas of the account's own code, which `ItemMeter` does not measure.
+    pub account_gas: u64,
     /// The least verification gas of an operation.
     pub validation_gas: u64,
     /// The revert data with which the EntryPoint refuses an operation.
@@ -173,6 +175,7 @@ impl Default for Ledger {
             policy,
             limits: Limits { rules: Vec::new(), budgets: Vec::new() },
             storage: StoragePrice::CHEAP,
+            account_gas: 0,
             validation_gas: 50_000,
             refusal: Box::new(|_| None),
             enough_gas: None,
@@ -319,7 +322,8 @@ impl Simulator for Ledger {
     async fn meter(&self, _: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {
         let (calls, _) = read_call_data(call_data).unwrap();
         let outcome = self.try_calls(&mut self.funds(), &calls, gas, Caller::Account);
-        let trial = if outcome.ok { Trial::Works { gas: outcome.gasUsed.to() } } else { Trial::Fails(outcome.reason) };
+        let gas = outcome.gasUsed.to::<u64>() + self.account_gas;
+        let trial = if outcome.ok { Trial::Works { gas } } else { Trial::Fails(outcome.reason) };
         Ok(Metered { trial, enough_gas: self.enough_gas })
     }
 

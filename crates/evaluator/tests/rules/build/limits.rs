@@ -197,3 +197,10 @@ fn the_sdk_leaves_out_the_preceding_calls_unless_a_new_run_redeems_again() {
     assert_eq!(left_out(|run| run.progress.listed_until = Default::default()), handled(&["", "0"]));
     assert_eq!(left_out(|run| run.progress.handled.clear()), None);
 }
+
+#[test]
+fn calls_that_together_exceed_the_limit_of_a_whole_run_are_skipped() {
+    let calls = || vec![vec![pay(person(0), 6), pay(person(1), 6)], payments(2..3)];
+    assert_skips(&with_budget(Run::of_items(calls()).skipping()).built(), &[("0", Failure::NotAllowed)]);
+    assert_skips(&with_budget(Run::of_events(calls()).skipping()).built(), &[("1:5:0", Failure::NotAllowed)]);
+}

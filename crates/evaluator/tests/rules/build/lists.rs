@@ -128,3 +128,12 @@ fn the_end_of_a_lists_events_is_kept_until_the_cursor_reaches_it() {
         assert_eq!(part(&run.built()).listed_until, expected);
     }
 }
+
+#[test]
+fn reverts_reduce_the_items_of_an_operation_but_not_the_events_of_its_list() {
+    let mut run = Run::of_script(|events| Outcome::Calls(list(Vec::new(), each(payments(events))))).with_events(3);
+    run.progress.reverts = 3;
+    let built = run.built();
+    assert_eq!((executed(&built).as_str(), part(&built).left), ("0", 2));
+    assert_eq!(part(&built).listed_until, cursor(BLOCK + 1, 0));
+}

@@ -34,6 +34,20 @@ fn all_conditions_must_hold_at_the_pin() {
 }
 
 #[test]
+fn a_carried_over_occurrences_condition_must_hold_at_its_own_pin_and_at_the_attempts() {
+    let mut scenario = Scenario::of(&[price_below(3)]);
+    scenario.prices = [(0, 3), (1_100, 1), (1_110, 2), (1_200, 3)].into();
+    let holds = |slot, attempt| {
+        scenario.at(attempt, |rules, workflow| {
+            let (trigger, condition) = workflow.conditions().next().unwrap();
+            block_on(rules.holds(condition, trigger, slot, 0)).unwrap()
+        })
+    };
+    assert_eq!(holds(110, 115), Some(vec![answer(0, TARGET, 1_100, 1)]));
+    assert_eq!([holds(109, 114), holds(115, 120)], [None, None]);
+}
+
+#[test]
 fn a_condition_that_reverts_or_is_on_an_unread_chain_never_fires() {
     let mut reverting = Scenario::of(&[price_below(2)]);
     reverting.prices.clear();

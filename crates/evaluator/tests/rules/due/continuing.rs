@@ -6,6 +6,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use ditto_workflow::registry::Trigger;
+use futures::executor::block_on;
 use serde_json::{Value, json};
 
 use super::scenario::{ORDER, OTHER, REFUND, Scenario, count, every, interval, not_due, on, orders, price_below};
@@ -252,9 +253,8 @@ fn a_new_version_continues_a_runs_events_only_if_its_start_precedes_the_first_op
     for (events_since, expected) in [(2_019, true), (2_020, false), (2_021, false)] {
         let mut scenario = events(&[orders()], json!({}));
         scenario.republish(2_050, &[orders()], json!({ "takes_over": { "events_since": events_since } }));
-        let is_unfinished = scenario.at(220, |rules, workflow| {
-            rules.unfinished(workflow, &futures::executor::block_on(rules.past(workflow)).unwrap()).is_some()
-        });
+        let is_unfinished = scenario
+            .at(220, |rules, workflow| rules.unfinished(workflow, &block_on(rules.past(workflow)).unwrap()).is_some());
         assert_eq!((is_unfinished, continues(&scenario, 220)), (expected, expected));
     }
 }
@@ -325,4 +325,14 @@ fn a_due_time_that_passed_during_a_run_is_attempted_for_two_periods_after_it_wha
     assert_eq!(ended(295).due(305), Ok(300));
     let scenario = ended(294);
     assert_eq!((scenario.due(304), scenario.could_act.get()), (Ok(300), Some(300)));
+}
+
+#[test]
+fn a_due_time_before_the_counting_operation_of_the_last_run_stays_open() {
+    for triggers in [vec![every(100)], vec![every(100), interval(1_000)]] {
+        let mut scenario = Scenario::of(&triggers);
+        scenario.succeed_with_part(202, Share::Idle, Cursor::default(), Part { is_counted: false, ..first_part() });
+        add(&mut scenario, 301, Share::Whole, first_part());
+        assert_eq!([305, 320, 399].map(|slot| scenario.due(slot)), [Ok(300); 3]);
+    }
 }

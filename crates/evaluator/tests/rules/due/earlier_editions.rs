@@ -148,15 +148,14 @@ fn the_fourth_edition_continues_a_backlog_of_the_third_from_a_cursor() {
 
 #[test]
 fn the_fourth_edition_drops_a_backlog_of_the_third_that_precedes_the_start() {
-    for (valid_after, expected) in [(1_011, vec![1_030]), (1_010, vec![1_010, 1_030])] {
+    for (valid_after, first, more) in [(1_011, 1_030, false), (1_010, 1_010, true)] {
         let mut scenario = Scenario { logs_trailers: false, ..third_edition(24) };
         scenario.network.edition_4_from = Some(105);
         scenario.workflow.valid_after = valid_after;
         scenario.emit(1_010, 501);
         scenario.emit(1_030, 1);
         leave_events(&mut scenario, 101);
-        assert_eq!(scenario.blocks(110)[0], expected[0]);
-        assert_eq!(scenario.owed(110).more, expected.len() > 1);
+        assert_eq!((scenario.blocks(110), scenario.owed(110).more), (vec![first], more));
     }
 }
 

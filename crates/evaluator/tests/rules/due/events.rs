@@ -111,6 +111,18 @@ fn a_version_without_events_or_with_overlap_leaves_no_cursor() {
 }
 
 #[test]
+fn after_a_list_without_events_they_count_from_its_last_operations_pin() {
+    let mut scenario = Scenario::of(&[every(100)]);
+    let part = Part { due: 100, first: 105, ..Part::default() };
+    scenario.succeed_with_part(105, Share::Part, Cursor::default(), part.clone());
+    scenario.succeed_with_part(110, Share::Discarded, Cursor::default(), part);
+    scenario.edit(1_200, &[orders()], json!({}));
+    scenario.emit(1_100, 1);
+    scenario.emit(1_101, 1);
+    assert_eq!(scenario.blocks(130), [1_101]);
+}
+
+#[test]
 fn a_later_valid_after_passes_the_cursor_however_far_that_is_behind_its_pin() {
     let ended = Some(Part { first: 9_000, ..Part::default() });
     for (edition, slot, share, part, options) in [

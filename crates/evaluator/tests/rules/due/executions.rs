@@ -47,6 +47,16 @@ fn results_are_read_only_as_far_back_as_they_matter() {
     }
 }
 
+/// Operators stop waiting for an operation in flight when they see it.
+#[test]
+fn the_last_execution_is_known_whatever_its_result() {
+    let mut scenario = Scenario::of(&[every(100)]);
+    scenario.succeed(100);
+    scenario.revert([200]);
+    let past = scenario.at(205, |rules, workflow| block_on(rules.past(workflow)).unwrap());
+    assert_eq!((past.last, past.success), (Some(200), Some(100)));
+}
+
 #[test]
 fn an_unknown_predecessor_is_searched_from_the_start_and_in_all_lanes() {
     let scenario = Scenario::new(&[every(100)], json!({ "replaces": [3] }));

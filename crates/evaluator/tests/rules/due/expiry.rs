@@ -1,7 +1,7 @@
 //! When waiting events expire.
 
 use alloy::primitives::Address;
-use ditto_evaluator::internal::NotDue;
+use ditto_evaluator::internal::{NotDue, waits_long};
 use ditto_protocol::network::Edition;
 use ditto_protocol::task::Share;
 use futures::executor::block_on;
@@ -83,6 +83,7 @@ fn events_wait_100_days_for_a_trigger_whose_time_is_unknown() {
 fn with_any_event_events_do_not_wait_for_a_second_trigger() {
     let scenario = Scenario::new(&[orders(), on(TARGET, REFUND)], json!({ "any_event": true }));
     assert_eq!(expiry(&scenario, 50 * DAY), 49 * DAY - 300);
+    assert!(!waits_long(&scenario.workflow));
 }
 
 #[test]
@@ -101,6 +102,7 @@ fn events_do_not_expire_until_the_intervals_end_is_late() {
 #[test]
 fn events_expire_while_they_wait_before_the_fifth_edition_and_stay_expired() {
     let mut scenario = Scenario::new(&[orders(), price_below(2)], json!({ "late_hours": 0 })).in_edition(Edition::Four);
+    assert_eq!(expiry(&scenario, 90_300), 90_000);
     scenario.network.edition_5_from = Some(6_030);
     assert_eq!([30_300, 60_300, 90_300].map(|time| expiry(&scenario, time)), [30_000, 60_000, 60_000]);
 }

@@ -60,6 +60,7 @@ fn an_operator_abstains_until_all_of_the_scripts_events_are_finalized() {
 fn only_finality_seconds_needs_the_evidence_to_be_finalized() {
     for (option, expected) in [("finality_seconds", Err(Stop::NotFinal)), ("confirmation_seconds", Ok(200))] {
         let mut scenario = Scenario::new(&[price_below(2)], json!({ option: 10 }));
+        scenario.chains = vec![TARGET];
         scenario.finalized.insert(TARGET, 1_000);
         assert_eq!(scenario.due(200), expected);
     }

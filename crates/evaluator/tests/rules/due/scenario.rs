@@ -85,6 +85,8 @@ pub struct Record {
 
 pub struct Scenario {
     pub network: NetworkConfig,
+    /// The chains that have a pin.
+    pub chains: Vec<u64>,
     pub workflow: Workflow,
     pub records: Vec<Record>,
     pub events: Vec<Event>,
@@ -113,6 +115,7 @@ impl Scenario {
     pub fn new(triggers: &[Trigger], options: Value) -> Self {
         Self {
             network: network(Edition::Five),
+            chains: vec![TARGET, OTHER],
             workflow: Workflow { published_at: 1_000, ..workflow(triggers, &options) },
             records: Vec::new(),
             events: Vec::new(),
@@ -193,7 +196,8 @@ impl Scenario {
 
     /// Asks the rules of a slot.
     pub fn at<T>(&self, slot: Slot, ask: impl FnOnce(&AtSlot<'_, &Self>, &Arc<Workflow>) -> T) -> T {
-        let pins = [TARGET, OTHER].map(|chain| block(chain, History::pin_times(&self, chain).at(slot)));
+        let pin = |chain: &u64| block(*chain, History::pin_times(&self, *chain).at(slot));
+        let pins: Vec<Pin> = self.chains.iter().map(pin).collect();
         let edition = self.network.edition(slot);
         let rules = AtSlot { history: self, network: &self.network, slot, edition, pins: &pins };
         ask(&rules, &Arc::new(self.workflow.clone()))
