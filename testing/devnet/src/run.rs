@@ -125,11 +125,7 @@ async fn drive(
     if let Some(vaults) = &vaults {
         say.step(&describe_vaults(vaults.vaults.len(), vaults.entry_point));
     }
-    let watchers = options.watchers.unwrap_or(options.age_days.map_or(0, |_| options.workflows));
-    if watchers > 0 {
-        setup::watchers::publish(&mut network, watchers).await?;
-        say.step(&format!("{watchers} watchers published: conditions, event triggers and scripts with nothing to do"));
-    }
+    publish_watchers(options, &mut network, &say).await?;
     if options.setup_only {
         let window = window(options, &network);
         let published = workflows::publish(&mut network, window).await?;
@@ -207,6 +203,16 @@ async fn drive(
         stay(options, &network, &nodes, dir, children, delegating.as_deref()).await?;
     }
     Ok(outcome)
+}
+
+/// Publishes the idle workflows, which an old network has by default.
+async fn publish_watchers(options: &Options, network: &mut Network, say: &Progress) -> anyhow::Result<()> {
+    let watchers = options.watchers.unwrap_or(options.age_days.map_or(0, |_| options.workflows));
+    if watchers > 0 {
+        setup::watchers::publish(network, watchers).await?;
+        say.step(&format!("{watchers} watchers published: conditions, event triggers and scripts with nothing to do"));
+    }
+    Ok(())
 }
 
 fn describe_vaults(count: usize, at: alloy::primitives::Address) -> String {

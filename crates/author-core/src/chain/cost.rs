@@ -90,10 +90,10 @@ pub(crate) fn most_of_run(
     U256::from(built.gas()).saturating_mul(U256::from(fee)).saturating_add(surcharge(&at_cap))
 }
 
-/// The number of runs that these funds pay for. Each run needs `prefund` at its start, and costs less.
+/// The number of runs that these funds pay for. Each run needs `prefund` at its start, and at least its cost.
 #[must_use]
 pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
-    match funds.checked_sub(prefund) {
+    match funds.checked_sub(prefund.max(run)) {
         None => U256::ZERO,
         Some(rest) => rest.checked_div(run).map_or(U256::MAX, |runs| runs.saturating_add(U256::ONE)),
     }
@@ -172,6 +172,13 @@ mod tests {
 
     fn block(rules: Rules) -> Block {
         Block { number: 1, hash: B256::ZERO, timestamp: 1, base_fee_per_gas: Some(1_000_000_000), rules }
+    }
+
+    #[test]
+    fn a_run_needs_the_higher_of_its_prefund_and_its_cost() {
+        let count = |funds: u64, prefund: u64| runs(U256::from(funds), U256::from(30), U256::from(prefund)).to::<u64>();
+        assert_eq!([49, 50, 79, 80].map(|funds| count(funds, 50)), [0, 1, 1, 2]);
+        assert_eq!([29, 30, 59, 60].map(|funds| count(funds, 10)), [0, 1, 1, 2]);
     }
 
     #[test]

@@ -39,7 +39,7 @@ use crate::trial::evaluation::{self, Subject};
 use crate::trial::explain::{Facts, explain};
 use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
-use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
+use crate::trial::report::{self, ChainBlock, EventReport, Problem, RunReport, Used};
 use crate::trial::runner::Runner;
 use crate::trial::{hazards, in_progress};
 
@@ -207,18 +207,7 @@ pub async fn simulate_with<R: Runner>(
         let checked =
             evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
         let own = hazards::echo::own(manifest, calls, &checked.events, &known);
-        let goes_on = match &project.declared {
-            _ if own.is_empty() => false,
-            Some(_) => true,
-            // The code may filter out its own events.
-            None => {
-                let events =
-                    own.iter().zip(0..).map(|(event, index)| event.as_event(manifest.target_chain, block, index));
-                let events = ditto_sandbox_api::event::first_events(events);
-                let next = script.record(events).await?;
-                matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty())
-            }
-        };
+        let goes_on = !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?);
         warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on)));
         if project.declared.is_none() {
             warnings.extend(Code::SwapWithoutMinimum.warnings(hazards::swaps::of_calls(calls, &made.reads, &known)));
@@ -392,6 +381,14 @@ impl<R: Runner> Script for Sandboxed<'_, R> {
 }
 
 impl<R: Runner> Sandboxed<'_, R> {
+    /// Whether the script returns calls for the events that its own run emits. It may filter them out.
+    async fn reacts_to(&self, own: &[EventReport], block: &Block) -> anyhow::Result<bool> {
+        let chain = self.project.manifest.target_chain;
+        let events = own.iter().zip(0..).map(|(event, index)| event.as_event(chain, block, index));
+        let next = self.record(ditto_sandbox_api::event::first_events(events)).await?;
+        Ok(matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty()))
+    }
+
     /// Runs the script. The SDK returns only a list's first open items, so it runs again for the others, as operators do.
     async fn with_whole_list(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
         let mut made = self.record(events.clone()).await?;

@@ -64,6 +64,8 @@ pub(crate) struct Attempted {
     pub keys: Vec<String>,
     /// Whether it continues a run in progress.
     pub has_begun: bool,
+    /// The run's cost, if it has calls.
+    pub run_wei: Option<U256>,
 }
 
 /// As [`attempt`], with the events and items of a due run.
@@ -135,7 +137,8 @@ pub(super) async fn of_owed(
         watching: report.watching.iter().map(|line| plain(line)).collect(),
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
-    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun })
+    let run_wei = report.cost.map(|cost| cost.run_wei);
+    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei })
 }
 
 /// What operators would attempt now, if that depends on waiting events or on an unfinished run.

@@ -276,7 +276,11 @@ impl FullStatus {
 
 /// Adds a dry run's findings. Its problems are hindrances if they predict the next run, unless that is known to fail.
 fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool, renews: bool) -> Attempt {
-    let Attempted { attempt, problems, warnings, .. } = tried;
+    let Attempted { attempt, problems, warnings, run_wei, .. } = tried;
+    // Without an execution, the cost would be that of the smallest call.
+    if let Some(run_wei) = run_wei.filter(|_| status.latest().is_none()) {
+        status.run_wei = run_wei;
+    }
     let as_severity = |severity| move |found| Diagnostic::with_severity(found, severity);
     if !attempt.tells {
         let severity = if renews { Severity::Note } else { Severity::Warning };

@@ -148,12 +148,16 @@ fn add_limits(
     Some(stop.calls)
 }
 
-/// Warns if the payer has less than the operation's prefund. Operators then make a divisible run's operations smaller.
-fn lack_of_gas_funds(evaluated: &Evaluated, operation: &UserOperation, funds: U256) -> Option<Diagnostic> {
-    let needed = cost::prefund_of(operation);
+/// Warns if the payer has less than the run needs. Operators then make a divisible run's operations smaller.
+fn lack_of_gas_funds(
+    evaluated: &Evaluated,
+    operation: &UserOperation,
+    funds: U256,
+    needed: U256,
+) -> Option<Diagnostic> {
     if evaluated.is_divisible && funds < needed {
         let message = format!(
-            "{} may pay only a part, and then wait for gas funds: its payer has {}, and a full operation needs {}",
+            "{} may pay only a part, and then wait for gas funds: its payer has {}, and it needs about {}",
             run_name(evaluated.has_begun),
             Amount(funds),
             Amount(needed).rounded()
@@ -162,6 +166,34 @@ fn lack_of_gas_funds(evaluated: &Evaluated, operation: &UserOperation, funds: U2
     }
     let paymaster = operation.paymaster.as_ref().map(|paymaster| paymaster.address);
     Some(cost::lacks_prefund(funds, needed, paymaster, cost::ENTRY_POINT)?.with_severity(Severity::Warning))
+}
+
+/// Prices the whole run, and compares that with the payer's funds. `excess` is the gas that only a dry run uses.
+fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, excess: u64, context: &RunContext<'_>) {
+    let Some(cost) = &mut checked.cost else { return };
+    let operation = &built.task.op;
+    let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
+    let mut needed = cost::prefund_of(operation);
+    if evaluated.is_validated {
+        let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
+        cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
+        cost.runs = cost::runs(funds, cost.run_wei, needed);
+    }
+    if let Some(Estimate { operations, gas }) = evaluated.estimate.filter(|_| built.trailer.part.is_some()) {
+        let surcharges = cost::surcharge(context.block) * U256::from(operations);
+        let gas = gas.saturating_sub(excess.saturating_mul(operations));
+        let whole = U256::from(gas) * U256::from(cost::least_fee(context.block)) + surcharges;
+        // The last operation needs its prefund after the others have been paid for.
+        needed = needed.saturating_add(whole.saturating_sub(cost.run_wei));
+        cost.runs = cost::runs(funds, whole, needed);
+        cost.run_wei = whole;
+        cost.most_wei = cost.most_wei.saturating_mul(U256::from(operations));
+    }
+    // Every view reports a payer that cannot afford even the smallest operation.
+    let least = cost::prefund(context.block, cost::LEAST_CALL_GAS, &[], operation.paymaster.as_ref());
+    if evaluated.is_validated && funds >= least {
+        checked.warnings.extend(lack_of_gas_funds(evaluated, operation, funds, needed));
+    }
 }
 
 fn add_operation(
@@ -177,33 +209,15 @@ fn add_operation(
     let lacks_deposit =
         checked.cost.as_ref().is_some_and(|cost| cost.paymaster.is_none() && cost.deposit_wei.is_zero());
     let excess = if lacks_deposit && evaluated.is_validated { EMPTY_DEPOSIT_GAS } else { 0 };
-    if let Some(cost) = checked.cost.as_mut().filter(|_| evaluated.is_validated) {
-        let operation = &built.task.op;
-        let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
-        let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
-        cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
-        cost.runs = cost::runs(funds, cost.run_wei, cost::prefund_of(operation));
-        // Every view reports a payer that cannot afford even the smallest operation.
-        if funds >= cost::prefund(context.block, cost::LEAST_CALL_GAS, &[], operation.paymaster.as_ref()) {
-            checked.warnings.extend(lack_of_gas_funds(evaluated, operation, funds));
-        }
-    }
+    add_cost(checked, evaluated, built, excess, context);
     let Some(part) = &built.trailer.part else { return };
     let handled = part.keys().count() as u64;
-    if let Some(Estimate { operations, gas }) = evaluated.estimate {
+    if let Some(Estimate { operations, .. }) = evaluated.estimate {
         let open = part.open_before();
         checked.trial.explanation +=
             &format!(". These are {handled} of {open} items, so the list needs about {operations} operations");
         checked.trial.explanation += ". Later operations were tried on the present state. This does not check whether \
                                       earlier ones use up what they need, such as a contract's funds";
-        if let Some(cost) = &mut checked.cost {
-            let surcharges = cost::surcharge(context.block) * U256::from(operations);
-            let gas = gas.saturating_sub(excess.saturating_mul(operations));
-            let whole = U256::from(gas) * U256::from(cost::least_fee(context.block)) + surcharges;
-            cost.runs = cost.runs.saturating_mul(cost.run_wei).checked_div(whole).unwrap_or(cost.runs);
-            cost.run_wei = whole;
-            cost.most_wei = cost.most_wei.saturating_mul(U256::from(operations));
-        }
     } else if part.end != built.trailer.cursor || built.task.terms.share.leaves_events() {
         checked.trial.explanation += ". The other events follow in further operations";
     }
