@@ -12,7 +12,7 @@ use ditto_p2p::{MessageToken, PeerId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::evidence::Observation;
-use ditto_protocol::internal::{BatchSize, CertificateCost, proposed_pins};
+use ditto_protocol::internal::{CertificateCost, proposed_pins};
 use ditto_protocol::network::Edition;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::paymaster::Payer;
@@ -37,6 +37,7 @@ use crate::pipeline::delay::Delay;
 use crate::pipeline::derived::DerivedCell;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::hints::Hints;
+use crate::pipeline::seen_task::SeenTask;
 
 /// Number of standbys per slot that receive votes directly, and may request votes in parts.
 pub const FIRST_STANDBYS: usize = 3;
@@ -391,15 +392,6 @@ pub enum ProposeInput {
         slot: Slot,
         covered: Vec<(Occurrence, SeenTask)>,
     },
-}
-
-/// A task in another performer's proposal.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct SeenTask {
-    /// See [`SigningDomain::task_id`].
-    pub(crate) id: B256,
-    pub(crate) pre_verification_gas: u64,
-    pub(crate) batch: BatchSize,
 }
 
 impl From<Note> for ProposeInput {

@@ -71,6 +71,7 @@ pub mod messages;
 pub mod plan;
 pub mod propose;
 pub(crate) mod script;
+mod seen_task;
 pub mod simulate;
 pub mod values;
 mod wiring;

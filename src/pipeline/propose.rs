@@ -32,7 +32,8 @@ use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::engines::Engines;
-use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SeenTask, SlotContext};
+use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
+use crate::pipeline::seen_task::SeenTask;
 use crate::slashing_protection::Journal;
 
 /// A performer waits for its own simulations until this part of the slot at most.

@@ -36,9 +36,9 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
-    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SeenTask, SlotContext, Trouble, Unplanned,
-    ValueInput,
+    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, Unplanned, ValueInput,
 };
+use crate::pipeline::seen_task::SeenTask;
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
 /// set back.

@@ -12,7 +12,8 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 
 use super::batches::{OwnTask, covered};
-use crate::pipeline::messages::{LocalResult, SeenTask, SlotContext};
+use crate::pipeline::messages::{LocalResult, SlotContext};
+use crate::pipeline::seen_task::SeenTask;
 
 /// The prices of a slot's operations.
 pub(super) struct Prices<'a> {
