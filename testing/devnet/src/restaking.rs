@@ -256,6 +256,11 @@ impl Restaking {
         &self.chain
     }
 
+    /// The contract that receives the service fee, if the network pays its operators.
+    pub(crate) fn rewards_contract(&self) -> Option<Address> {
+        self.treasury.as_ref().map(|treasury| treasury.contract().1)
+    }
+
     /// The contracts on L1, as the delegators' guide names them.
     #[must_use]
     pub fn contracts(&self) -> [(&'static str, Address); 5] {

@@ -129,7 +129,7 @@ fn costs(table: &mut Table, report: &Report) {
         table.row("vaults", wei(money.vaults), "for their runs, from their own ether");
     }
     table.row("chain", wei(money.chain), "fees, of all who sent transactions");
-    table.row("others", wei(money.others), "the senders of events, and governance");
+    table.row("others", wei(money.others), "the senders of events, governance, and the service fee's recipient");
 }
 
 /// The sections for the faults and the stake that a run had.

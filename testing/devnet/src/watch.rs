@@ -259,6 +259,8 @@ impl<'a> Watch<'a> {
         for role in [Role::Signaller, Role::Governance] {
             parties.push(Party::new("others", seed.ecdsa(role, 0)?.address()));
         }
+        let rewards = self.restaking.as_ref().and_then(Restaking::rewards_contract);
+        parties.extend(rewards.map(|address| Party::new("others", address)));
         if let Some(vaults) = &self.vaults {
             parties.extend(vaults.parties());
         }

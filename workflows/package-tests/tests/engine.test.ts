@@ -124,7 +124,7 @@ test("a wallet that knows only the usual methods, and wraps errors, gets the pla
   expect(plan.transactions).toEqual((await prepare({ triggers: [{ event }] })).transactions);
   // Other tests publish workflows with the same payment.
   const warnings = plan.warnings.filter((warning) => !warning.startsWith("Workflow "));
-  expect(warnings).toEqual([expect.stringContaining("It triggers itself")]);
+  expect(warnings).toEqual([expect.stringContaining("It triggers itself"), expect.stringContaining("could not try the whole operation")]);
 });
 
 test("a new project's copy of the package plans the same, in the command line", async () => {
