@@ -257,7 +257,7 @@ test("a condition that has held for minutes without a run is overdue in every vi
   const flag = `0x${"8".repeat(40)}` as const;
   await client.setCode({ address: flag, bytecode: "0x60005460005260206000f3" });
   const triggers = [{ onchain: { ...onchain, target: flag } }];
-  const manifest = { ...manifestOf({ account, triggers, interval: 3600, ...calls(flag, "harvest()", []) }), ...copy.tables } as actions.Manifest;
+  const manifest = { ...manifestOf({ account, triggers, interval: 3600, ...calls(sixDecimals, "harvest()", []) }), ...copy.tables } as actions.Manifest;
   await actions.publishWorkflow(client, { network: copy.network, manifest, deposit: "1 ether" });
   async function afterFiveMinutes() {
     await client.mine({ blocks: 2 });
