@@ -1,0 +1,146 @@
+//! The manifest's `[policy]` table, and the functions that it names.
+
+use alloy::json_abi::Function;
+use alloy::primitives::{Address, FixedBytes};
+use serde::{Deserialize, Serialize};
+
+use crate::model::amount::Amount;
+use crate::model::document::signature::{self, Structs};
+
+/// The `[policy]` table.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct PolicyTable {
+    /// Maximum wei that one run may send in all.
+    #[serde(default)]
+    pub max_value: Amount,
+    /// Maximum gas of one operation's calls.
+    #[serde(default = "PolicyTable::default_call_gas")]
+    pub max_call_gas: u64,
+    /// Highest price of a unit of gas, such as `100 gwei`. Needed to publish.
+    #[serde(default)]
+    pub max_fee_per_gas: Amount,
+    /// Maximum ether that operations may offer for gas in a day (UTC). The chain itself enforces it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_fees_per_day: Option<Amount>,
+    /// Whether the chain enforces the policy, besides the operators. Default: wherever it can.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub enforce_on_chain: Option<bool>,
+    /// The calls that are allowed.
+    #[serde(default)]
+    pub allow: Vec<AllowTable>,
+}
+
+/// A `[[policy.allow]]` table.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct AllowTable {
+    /// The contract that may be called.
+    #[schemars(with = "String")]
+    pub target: Address,
+    /// The function: `transfer(address to, uint256 amount)`, its item of a JSON ABI, or a selector in hexadecimal.
+    /// Without it, only plain transfers are allowed.
+    #[serde(default, deserialize_with = "signature")]
+    #[schemars(extend("type" = ["string", "object", "array"]))]
+    pub call: Option<String>,
+    /// Maximum wei that one call may send.
+    #[serde(default)]
+    pub max_value: Amount,
+    /// Limits on its arguments, by name or index: a value, a list of values, or `{ min = …, max = … }`. The chain enforces
+    /// them.
+    #[serde(default, rename = "where", skip_serializing_if = "serde_json::Map::is_empty")]
+    pub bounds: serde_json::Map<String, serde_json::Value>,
+    /// Maximum amount that all such calls may spend. The chain enforces it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub budget: Option<BudgetTable>,
+}
+
+/// The `budget` of an allowed call, in the smallest unit of its token.
+#[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct BudgetTable {
+    /// The argument with the amount, by name or index. A plain transfer needs none, because it spends the ether
+    /// that it sends.
+    #[serde(default, deserialize_with = "argument", skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("type" = ["string", "integer"]))]
+    pub amount: Option<String>,
+    /// Maximum amount that one run may spend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_run: Option<Amount>,
+    /// Maximum amount that the runs of one day (UTC) may spend.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub per_day: Option<Amount>,
+}
+
+/// The name of an argument, or its index as a number.
+fn argument<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    use serde::de::Error;
+    match serde_json::Value::deserialize(deserializer)? {
+        serde_json::Value::Null => Ok(None),
+        serde_json::Value::String(name) => Ok(Some(name)),
+        serde_json::Value::Number(index) if index.is_u64() => Ok(Some(index.to_string())),
+        other => Err(D::Error::custom(format!("{other} names no argument: write its name, or its index from 0"))),
+    }
+}
+
+/// A signature as text, or a JSON ABI item as a table, which is stored as JSON.
+fn signature<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    use serde::de::Error;
+    Ok(match serde_json::Value::deserialize(deserializer)? {
+        serde_json::Value::Null => None,
+        serde_json::Value::String(text) => Some(text),
+        item @ (serde_json::Value::Object(_) | serde_json::Value::Array(_)) => Some(item.to_string()),
+        other => {
+            return Err(D::Error::custom(format!(
+                "{other} is not a function: write for example \"transfer(address to, uint256 amount)\""
+            )));
+        }
+    })
+}
+
+impl PolicyTable {
+    fn default_call_gas() -> u64 {
+        500_000
+    }
+}
+
+impl Default for PolicyTable {
+    fn default() -> Self {
+        let max_value = Amount::default();
+        let max_fee_per_gas = Amount::default();
+        let max_call_gas = Self::default_call_gas();
+        Self {
+            max_value,
+            max_call_gas,
+            max_fee_per_gas,
+            max_fees_per_day: None,
+            enforce_on_chain: None,
+            allow: Vec::new(),
+        }
+    }
+}
+
+/// The selector of an allowed call; zero for a plain transfer.
+pub fn selector(allow: &AllowTable) -> Result<FixedBytes<4>, String> {
+    allow.call.as_deref().map_or(Ok(FixedBytes::ZERO), selector_of)
+}
+
+/// The selector of a function that is written as a signature, or as a selector in hexadecimal.
+pub(crate) fn selector_of(call: &str) -> Result<FixedBytes<4>, String> {
+    if let Some(digits) = call.strip_prefix("0x") {
+        let mut selector = [0; 4];
+        alloy::hex::decode_to_slice(digits, &mut selector)
+            .map_err(|_| format!("{call:?} is not a selector: write 0x and eight hexadecimal digits"))?;
+        return Ok(selector.into());
+    }
+    signature::function(call, &Structs::default()).map(|function| function.selector()).map_err(|cause| {
+        let shown: String = call.chars().take(160).collect();
+        format!("{shown:?} is not a function ({cause}): write for example \"transfer(address to, uint256 amount)\"")
+    })
+}
+
+/// Parses a function signature; `None` if it is not one.
+#[must_use]
+pub fn function(signature: &str) -> Option<Function> {
+    signature::function(signature, &Structs::default()).ok()
+}
