@@ -15,7 +15,7 @@ use super::simulator::{Script, Simulator, may_return_false, redeems_grant};
 use super::{Built, Evaluator, Failed, Ran, failure_of};
 use crate::list::{Key, List};
 use crate::refusal::Refusal;
-use crate::trailer::{Failure, Skipped};
+use crate::trailer::{Failure, Skipped, Spent};
 
 /// Most runs of the script for one operation. Bisecting 500 events takes nine.
 const MAX_RUNS: usize = 16;
@@ -201,6 +201,15 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         Ok(Attempt::Built(Box::new(built)))
     }
 
+    /// The number of first calls that the policy and the run's limits allow.
+    fn allowed_calls(&self, session: &Session, calls: &[Call]) -> usize {
+        let spend = |spent: &mut Spent, call| {
+            *spent = self.spend(session, spent, std::slice::from_ref(call)).ok()?;
+            Some(())
+        };
+        calls.iter().scan(self.no_work().spent, spend).count()
+    }
+
     /// The operation with these calls, or the fault and the number of calls before it.
     async fn try_calls(
         &self,
@@ -214,18 +223,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if self.skips_first() && !own.is_empty() {
             return Ok(Err((Fault::reverted_on_chain(), Some(0))));
         }
-        let mut spent = self.no_work().spent;
-        for (index, call) in own.iter().enumerate() {
-            match self.spend(session, &spent, std::slice::from_ref(call)) {
-                Ok(after) => spent = after,
-                // An event whose calls together exceed a limit of the whole run fits into no run.
-                Err(fault) if count == 1 && fault.blame == Blame::Run => {
-                    let whole = self.spend(session, &self.no_work().spent, own);
-                    return Ok(Err((whole.err().unwrap_or(fault), Some(index))));
-                }
-                Err(fault) => return Ok(Err((fault, Some(index)))),
-            }
-        }
+        let spent = match self.spend(session, &self.no_work().spent, own) {
+            Ok(spent) => spent,
+            Err(fault) => return Ok(Err((fault, Some(self.allowed_calls(session, own))))),
+        };
         // An operation without calls proves nothing about the events that failed.
         let Some(skipped) = passed.skipped(!own.is_empty()) else { return Err(Failed::Nothing) };
         let work =

@@ -126,6 +126,14 @@ fn only_an_item_above_the_whole_limit_is_skipped() {
 }
 
 #[test]
+fn an_event_above_the_whole_limit_is_skipped_behind_one_without_calls() {
+    let oversized = vec![pay(person(1), 6), pay(person(1), 5)];
+    let built = with_budget(Run::of_events(vec![Vec::new(), oversized, payments(2..3)]).skipping()).built();
+    assert_eq!(built.calls, payments(2..3));
+    assert_skips(&built, &[("1:5:1", Failure::NotAllowed)]);
+}
+
+#[test]
 fn an_item_that_matches_no_rule_of_the_limits_is_refused() {
     let run = with_budget(Run::of_items(vec![vec![pay(person(0), 1), work(1)]]));
     assert_eq!(run.refusal(), at("0", Refusal::OutOfLimits { index: 1 }));
