@@ -6,11 +6,12 @@ import random
 import re
 import shutil
 from dataclasses import dataclass, replace
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
 from evm import Failure, Token, addresses, fund, words
-from job import Job, is_near_price
+from job import Job, is_near_price, monthly
 from report import operation_logs
 from safe import Safe
 
@@ -39,6 +40,8 @@ class Case:
     refused: int | None = None
     skips: bool = False
     is_safe: bool = False
+    # Whether it is scheduled for a later day.
+    is_later: bool = False
 
 
 def draw(rng: random.Random) -> list[Case]:
@@ -123,6 +126,7 @@ class Predictions(Job):
         if paid < len(self.published) // 3:
             wrong.append(f"only {paid} of {len(self.published)} cases were paid")
         wrong += self.wrong_prices()
+        wrong += self.wrong_forecasts()
         if wrong:
             raise Failure("\n".join(wrong))
 
@@ -144,6 +148,20 @@ class Predictions(Job):
             print(f"{count} calls paid {paid / most:.0%} of the price shown, {'alone' if is_alone else 'beside others'}")
             if not is_near_price(paid, least, most):
                 wrong.append(f"`publish` showed {least} to {most} wei, and it paid {paid}: {one.case}")
+        return wrong
+
+    def wrong_forecasts(self) -> list[str]:
+        """Lists that are not due yet. `status` and `list` must call them failing exactly if they would stop halfway."""
+        whole = Case("items", 40, max_call_gas=600_000, per_run_short=0, is_later=True)
+        cases = [whole, replace(whole, per_run_short=1), replace(whole, funds_short=1), replace(whole, refused=35)]
+        wrong = []
+        for index, case in enumerate(cases, 2 * len(self.published)):
+            account = self.publish_case(index, case).account
+            status = self.network.workflow("status", self.workflows[account], "--network", self.network.file)
+            listing = self.network.workflow("list", "--account", account, "--network", self.network.file, "--json")
+            (listed,) = json.loads(listing.stdout)["workflows"]
+            if {bool(status.returncode), listed["failing"]} != {case != whole}:
+                wrong.append(f"`status` or `list` is wrong: {case}\n{status.stdout}{listed}")
         return wrong
 
     def unserved_account(self) -> None:
@@ -201,12 +219,14 @@ class Predictions(Job):
         shorts = {"per_run": case.per_run_short, "per_day": case.per_day_short}
         amounts = [f'{key} = "{case.count - short}"' for key, short in shorts.items() if short is not None]
         budget = f'budget = {{ amount = "amount", {", ".join(amounts)} }}' if amounts else ""
+        later = datetime.now(UTC) + timedelta(days=2)
+        schedule = f'cron = "{monthly(later)}"' if case.is_later else "every = 1"
         return f"""name = "case"
 account = "{account}"
 target_chain = {self.network.chain_id}
 count = 1
 on_failure = "{"skip" if case.skips else "wait"}"
-triggers = [{{ {event if shop else "every = 1"} }}]
+triggers = [{{ {event if shop else schedule} }}]
 
 [args]
 token = "{self.token.address}"

@@ -44,7 +44,7 @@ impl Attempt {
     pub fn in_words(&self) -> String {
         let came_to = match self.outcome {
             "calls" if self.works => format!("makes {}, which works", counted(self.calls.len(), "call")),
-            "calls" => format!("returns {}, which operators would refuse", counted(self.calls.len(), "call")),
+            "calls" => format!("returns {}, but the run would not complete", counted(self.calls.len(), "call")),
             "nothing_to_do" => "has nothing to do".to_owned(),
             _ => "fails".to_owned(),
         };

@@ -39,6 +39,10 @@ use crate::trial::report::RunReport;
 use crate::trial::sandbox::SandboxRunner;
 use crate::trial::simulation::{Published, RunOptions, simulate_with};
 
+/// A dry run's warnings that the run would not begin, or not finish. They do not prevent a publication, because the author
+/// may still remove the cause.
+const STOPS_RUN: [Code; 4] = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit, Code::Reverts];
+
 /// Runs the workflow as of now, or as of a slot of the last minutes.
 ///
 /// # Errors
@@ -100,9 +104,8 @@ pub(super) async fn of_owed(
     let run = simulate_with::<SandboxRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
     let DryRun { mut report, mut warnings, keys, operation, .. } = run;
-    // Before a publication that is a warning, because the author may still add funds.
-    let unfunded = warnings.extract_if(.., |warning| warning.code == Code::NoGasFunds);
-    problems.extend(unfunded.map(|unfunded| unfunded.with_severity(Severity::Error)));
+    let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
+    problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
         bail!("it reads a chain without a known endpoint: name one with `--rpc CHAIN=URL`");
     }

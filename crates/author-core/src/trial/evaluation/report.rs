@@ -177,7 +177,6 @@ fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, ex
     if evaluated.is_validated {
         let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
         cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
-        cost.runs = cost::runs(funds, cost.run_wei, needed);
     }
     if let Some(Estimate { operations, gas }) = evaluated.estimate.filter(|_| built.trailer.part.is_some()) {
         let surcharges = cost::surcharge(context.block) * U256::from(operations);
@@ -185,10 +184,10 @@ fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, ex
         let whole = U256::from(gas) * U256::from(cost::least_fee(context.block)) + surcharges;
         // The last operation needs its prefund after the others have been paid for.
         needed = needed.saturating_add(whole.saturating_sub(cost.run_wei));
-        cost.runs = cost::runs(funds, whole, needed);
         cost.run_wei = whole;
         cost.most_wei = cost.most_wei.saturating_mul(U256::from(operations));
     }
+    cost.runs = cost::runs(funds, cost.run_wei, needed);
     // Every view reports a payer that cannot afford even the smallest operation.
     let least = cost::prefund(context.block, cost::LEAST_CALL_GAS, &[], operation.paymaster.as_ref());
     if evaluated.is_validated && funds >= least {
