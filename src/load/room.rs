@@ -73,6 +73,11 @@ struct State {
 }
 
 impl State {
+    fn set_supply(&mut self, supply: Supply) {
+        metrics::gauge!("ditto_operator_chain_room_gas").set(supply.per_slot as f64);
+        self.supply = Some(supply);
+    }
+
     fn budget(&self) -> f64 {
         self.supply.map_or(f64::INFINITY, |supply| supply.per_slot as f64 * (1.0 + self.credit))
     }
@@ -128,16 +133,16 @@ impl Room {
                 .filter_map(|log| BatchCertified::decode_raw_log(log.topics.iter().copied(), &log.data).ok());
             operations = batches.map(|batch| batch.handedOver.count_ones() as u64).sum();
         }
-        let included = self.0.lock().usual_gas.unwrap_or(USUAL_OPERATION_GAS).saturating_mul(operations);
-        self.set(Supply::new(&space, included, tip, pin.base_fee, slot));
-        self.0.lock().without_bid = Some(Supply::new(&space, included, tip, 0, slot));
+        let mut state = self.0.lock();
+        let included = state.usual_gas.unwrap_or(USUAL_OPERATION_GAS).saturating_mul(operations);
+        state.set_supply(Supply::new(&space, included, tip, pin.base_fee, slot));
+        state.without_bid = Some(Supply::new(&space, included, tip, 0, slot));
         Ok(())
     }
 
     /// Sets the supply.
     pub fn set(&self, supply: Supply) {
-        metrics::gauge!("ditto_operator_chain_room_gas").set(supply.per_slot as f64);
-        self.0.lock().supply = Some(supply);
+        self.0.lock().set_supply(supply);
     }
 
     /// Records an operation, with the gas of its dry run.

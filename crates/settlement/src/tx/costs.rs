@@ -7,17 +7,9 @@
 use alloy::primitives::{Address, LogData, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint;
+use ditto_stake::bindings::treasury::Rewards::Funded;
 use ditto_tx::Receipt;
 use metrics::{Unit, counter, describe_counter};
-
-use self::rewards::Funded;
-
-mod rewards {
-    alloy::sol! {
-        /// `Rewards` has received ether.
-        event Funded(address indexed from, uint256 amount);
-    }
-}
 
 const COST: &str = "ditto_aggregator_submission_cost_gwei_total";
 const EARNED: &str = "ditto_aggregator_submission_earned_gwei_total";
