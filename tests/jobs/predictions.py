@@ -157,7 +157,7 @@ class Predictions(Job):
         wrong = []
         for index, case in enumerate(cases, 2 * len(self.published)):
             account = self.publish_case(index, case).account
-            status = self.network.workflow("status", self.workflows[account], "--network", self.network.file)
+            status = self.network.workflow("status", str(self.workflows[account]), "--network", self.network.file)
             listing = self.network.workflow("list", "--account", account, "--network", self.network.file, "--json")
             (listed,) = json.loads(listing.stdout)["workflows"]
             if {bool(status.returncode), listed["failing"]} != {case != whole}:
