@@ -100,8 +100,8 @@ alerts: programs
 
 # Leaves the tested tarball in target/npm.
 .PHONY: npm
-npm: setup-browser setup-rust programs
-	workflows/package-tests/run.sh
+npm: setup-browser module programs
+	workflows/package-tests/run.sh --packed
 
 # Whole networks in one thread each, made from seeds: docs/contributing.md.
 .PHONY: sim

@@ -26,10 +26,10 @@ files: guide
 unit-tests: npm files
 forks: contracts npm
 
-test-programs sim: programs
+# The module has its own target directory, and so its own lock. Its last minutes use only one core.
+test-programs module sim: programs
 clippy: test-programs
-module: clippy
-paths: module
+paths: clippy
 contracts: lint-scripts
 
 # The order above has already made the targets' prerequisites. Making them again would wait for cargo's lock.
@@ -47,7 +47,7 @@ programs:
 	@scripts/step.sh $@ $(MAKE_TARGET) $@
 
 $(WITH_DEADLINES):
-	@scripts/step.sh $@ $(ON_PROGRAMS) $@
+	@scripts/step.sh $@ $(ON_PROGRAMS) --old-file=module $@
 
 $(AWAITED):
 	@scripts/step.sh $@ nice -n 10 $(ON_PROGRAMS) $@

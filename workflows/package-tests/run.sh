@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Installs the packed @ditto/workflow in an empty project, and runs its tests and the examples' there. Then repeats every
 # run of the harness in the real sandbox. Needs the debug binaries. Arguments go to vitest: `run.sh harness`.
+# With `--packed` first, it tests the tarball that `make module` has left.
 set -euo pipefail
 root="$(cd "$(dirname "$0")/../.." && pwd)"
 # Outside the repository, so that no import finds the repository's node_modules.
@@ -9,7 +10,13 @@ trap 'rm -rf "$project"' EXIT
 export REPOSITORY="$root" RECORD_RUNS="$project/runs.jsonl" PATH="$root/target/debug:$PATH"
 export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false npm_config_loglevel=error
 
-tarball="$("$root/scripts/pack.sh")"
+if [ "${1:-}" = --packed ]; then
+  shift
+else
+  "$root/scripts/pack.sh" >/dev/null
+fi
+version="$(node --print 'require(process.argv[1]).version' "$root/workflows/sdk/package.json")"
+tarball="$root/target/npm/ditto-workflow-$version.tgz"
 cp -r "$root/workflows/package-tests/." "$root/workflows/examples" "$root/workflows/dapp" "$project"
 mkdir "$project/released"
 cp -r "$root/tests/released/9e081520/state/workflow/sdk" "$project/released/9e081520"
