@@ -192,10 +192,15 @@ async fn lack(
     let rpc = context.rpc;
     let block = context.block.hash;
     let payments = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))?;
-    // People read this sentence, also where the calls are reported in raw units.
-    let mut units = Units::on(rpc.chain());
-    units.learn(rpc, block, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
+    let units = units_of(context, &payments).await;
     summary::shortfall((rpc, block), (account, U256::ZERO), grant, &payments, &units).await
+}
+
+/// The units of the paid tokens. Messages need them also where the calls are reported in raw units.
+pub(super) async fn units_of(context: &RunContext<'_>, payments: &Payments) -> Units {
+    let mut units = Units::on(context.rpc.chain());
+    units.learn(context.rpc, context.block.hash, Vec::from_iter(payments.sums.keys().flatten().copied())).await;
+    units
 }
 
 /// The cost of a run, and how many runs the account or its paymaster can pay for.

@@ -95,7 +95,7 @@ pub(crate) async fn simulate<R: Runner>(
     let Some(block) = block.filter(|_| may_continue) else { return Ok(fresh) };
     match Box::pin(in_progress::subject(manifest, block)).await {
         Ok(Some((id, subject))) => {
-            let published = Published { sdk: None, subject, is_owed: true, time: Some(block.timestamp) };
+            let published = Published { sdk: None, subject, is_owed: true, at: At::Time(block.timestamp) };
             let mut rest = Box::pin(simulate_with::<R>(project, options, notes, Some(published))).await?;
             let message = format!("the dry run covers only the open items of workflow {id}'s run in progress");
             rest.add_warning(Code::EditTakesOver.note(message).with("workflow", id));
@@ -116,8 +116,8 @@ pub struct Published {
     pub subject: Subject,
     /// Whether the subject has the events and items of a due run. Otherwise the last events serve as an example.
     pub is_owed: bool,
-    /// The time of the block to read at, in place of the latest one.
-    pub time: Option<u64>,
+    /// The block at which the subject was read. A later one could already have the run's further operations.
+    pub at: At,
 }
 
 /// As [`simulate`], also for a published workflow.
@@ -460,8 +460,7 @@ impl<R: Runner> Sandboxed<'_, R> {
 
 /// The target chain's block if no flag names one.
 fn target(manifest: &Manifest, slot: Option<u64>, published: Option<&Published>) -> anyhow::Result<At> {
-    let time = published.and_then(|published| published.time);
-    let Some(slot) = slot else { return Ok(time.map_or(At::Latest, At::Time)) };
+    let Some(slot) = slot else { return Ok(published.map_or(At::Latest, |published| published.at)) };
     let Some(schedule) = manifest.network else {
         bail!("--slot: workflow.toml has no [network] with genesis_seconds and slot_seconds, so no slot has a time");
     };

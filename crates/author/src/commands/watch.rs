@@ -481,6 +481,11 @@ impl<'a> Watcher<'a> {
             found.push((Kind::Low, message));
         } else if status.state == State::Active {
             let summary = health::check(network, status, &self.nearby.known).await.unwrap_or_default().summary;
+            if !self.looked && !summary.is_certain {
+                let id = status.found.id;
+                let when = "its script is tried only once a run is overdue";
+                eprintln!("{DIM}workflow {id}: {when}. `workflow status {id}` predicts its next run{DIM:#}");
+            }
             found.extend(summary.shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
         }
         if found.is_empty() && status.is_failing() {

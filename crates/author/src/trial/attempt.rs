@@ -22,7 +22,7 @@ use crate::chain::following;
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::nodes::{self, RpcFlag};
+use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::Found;
@@ -100,7 +100,7 @@ pub(super) async fn of_owed(
     let workflow = Workflow { published_at: network.block.timestamp, ..found.for_operators() };
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
     let has_begun = subject.has_begun();
-    let published = Some(Published { sdk, subject, is_owed, time: None });
+    let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<SandboxRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
     let DryRun { mut report, mut warnings, keys, operation, .. } = run;

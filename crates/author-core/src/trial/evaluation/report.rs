@@ -81,7 +81,7 @@ async fn add_whole_list(
     context: &RunContext<'_>,
 ) {
     let calls = plain_calls(&list.calls());
-    let executed = add_limits(checked, manifest, list, evaluated, policy, known);
+    let executed = add_limits(checked, manifest, list, evaluated, policy, context).await;
     if executed.is_none() {
         let whole = policy_check::policy(manifest, policy, &calls, known);
         if !whole.allowed {
@@ -119,13 +119,13 @@ async fn add_whole_list(
 
 /// Warns if the run reaches a limit, and returns the calls that execute until then. `None` unless each item is known to
 /// be allowed on its own.
-fn add_limits(
+async fn add_limits(
     checked: &mut CheckedCalls,
     manifest: &Manifest,
     list: &List,
     evaluated: Option<&Evaluated>,
     policy: &Policy,
-    known: &Decoder,
+    context: &RunContext<'_>,
 ) -> Option<Vec<Call>> {
     let evaluated = evaluated?;
     let limits = RunLimits { policy, limits: &evaluated.limits };
@@ -139,12 +139,13 @@ fn add_limits(
     if !list.items.iter().all(is_allowed) {
         return None;
     }
-    let items = list.items.iter().filter(|item| !evaluated.skips_item(&item.key));
-    let Some(stop) = limits.stop(evaluated.spent.clone(), items.clone()) else {
-        return Some(items.flat_map(|item| item.calls.clone()).collect());
+    let items = Vec::from_iter(list.items.iter().filter(|item| !evaluated.skips_item(&item.key)));
+    let Some(stop) = limits.stop(evaluated.spent.clone(), items.iter().copied()) else {
+        return Some(items.iter().flat_map(|item| item.calls.clone()).collect());
     };
+    let units = call_check::units_of(context, &Payments::of(&stop.calls).unwrap_or_default()).await;
     let open = list.items.iter().filter(|item| !item.key.is_opening()).count() + list.further;
-    checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &known.units));
+    checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &units));
     Some(stop.calls)
 }
 
