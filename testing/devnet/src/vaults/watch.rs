@@ -66,7 +66,8 @@ pub struct KilledExecutor {
     pub name: String,
     /// Payments that became due in the rest of its turn, and were made by the next executors.
     pub taken_over: u64,
-    /// Whether the operators certified that it left its turn idle. Missing if they certify nothing in this run.
+    /// Whether the operators certified that it left its turn idle. Missing if they certify nothing in this run, or if a
+    /// takeover of that turn has prevented the verdict.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub judged_idle: Option<bool>,
 }
@@ -278,10 +279,21 @@ impl VaultsWatch {
         let until = killed.after.seconds + killed.until - killed.after.block;
         let taken_over = self.payments.made_later((killed.after.seconds, until), killed.until);
         let judged_idle = match self.verdicts {
-            Some(verdicts) => Some(self.is_judged(verdicts, killed.operator).await?),
-            None => None,
+            Some(verdicts) if self.is_judged(verdicts, killed.operator).await? => Some(true),
+            Some(_) if !self.was_taken_over(killed).await? => Some(false),
+            _ => None,
         };
         Ok(KilledExecutor { name: killed.name.clone(), taken_over, judged_idle })
+    }
+
+    /// Whether another executor took over the turn in which this one was killed. Such a turn never counts as idle.
+    async fn was_taken_over(&self, killed: &Killed) -> anyhow::Result<bool> {
+        let filter = Filter::new()
+            .address(self.entry_point)
+            .event_signature(Dep::DittoEntryPointTurnTakenOver::SIGNATURE_HASH)
+            .from_block(killed.after.block + 1)
+            .to_block(killed.until);
+        Ok(!self.chain.provider.get_logs(&filter).await.context("cannot fetch the logs")?.is_empty())
     }
 
     /// Waits until the operators have certified that this one was idle; `false` if they do not.
