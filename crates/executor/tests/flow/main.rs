@@ -261,11 +261,11 @@ async fn turns_that_pass_without_a_block_are_missed() {
     // More than two turns at once. If the executor sees a block in between, the next ones pass unseen.
     let missed = async || {
         fixture.anvil.ask::<serde_json::Value>("anvil_mine", serde_json::json!(["0x1d"])).await;
-        executor.totals().missed_turns >= before.missed_turns + 2
+        let totals = executor.totals();
+        let was_unseen = totals.last_missed.is_some_and(|last| last.reason.contains("there was no block since"));
+        was_unseen && totals.missed_turns >= before.missed_turns + 2
     };
-    fixture.mine_until("the unseen turns count", missed).await;
-    let reason = executor.totals().last_missed.unwrap().reason;
-    assert!(reason.contains("there was no block since"), "{reason}");
+    fixture.mine_until("the unseen turns count, with their reason", missed).await;
 }
 
 /// An operator that left on purpose gets no alert.
