@@ -50,7 +50,7 @@ pub enum Refusal {
     OutOfLimits { index: usize },
     /// `budget` counts from 1. Without one, the limit is the policy's `max_value`.
     #[error("the run would spend {amount}, and {} allows {most} for all of its operations", limit_name(*budget))]
-    RunLimit { budget: Option<usize>, amount: U256, most: U256 },
+    RunLimit { budget: Option<usize>, amount: U256, most: U256, fits_new_run: bool },
     #[error("the calls are larger than an operation may be: {bytes} bytes, of at most {MAX_CALL_DATA}")]
     CallData { bytes: usize },
     #[error("the operation does not fit into one transaction: it needs {gas} gas, of at most {most}")]

@@ -135,6 +135,8 @@ pub struct Version {
     pub per_day: u64,
     /// The most payments of a run. 0: no limit. The same holds for `count`, `interval` and `valid_until`.
     pub per_run: u64,
+    /// Each event or item whose id is a multiple of this number asks for more than the whole `per_run`. 0: none does.
+    pub oversized: u64,
     pub count: u64,
     pub interval: u64,
     pub late_hours: u64,

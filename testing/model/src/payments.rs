@@ -1,6 +1,6 @@
 //! The rules for scripts that make one payment for each event or item: when a run waits, and what it may skip.
 
-use crate::history::{Effect, Execution, Part, Payments};
+use crate::history::{Effect, Execution, Part, Payments, Version};
 use crate::ledger::Ledger;
 use crate::run::{Listed, Run, Token};
 use crate::violation::Violation;
@@ -11,6 +11,14 @@ const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
 impl Token {
     fn refuses(self, payee: u64) -> bool {
         self.refuses != 0 && payee.is_multiple_of(self.refuses)
+    }
+}
+
+impl Version {
+    /// Whether this event or item asks for more than any run may pay.
+    #[must_use]
+    pub fn is_oversized(&self, payee: u64) -> bool {
+        self.oversized != 0 && payee.is_multiple_of(self.oversized)
     }
 }
 
@@ -73,13 +81,25 @@ impl Run {
         self.token.is_stopped
             || self.is_spent()
             || is_day_spent
-            || (self.token.refuses(first) && !self.version.skips_failures)
+            || (self.fails(first) && !self.version.skips_failures)
+            || (self.payees().iter().any(|payee| self.version.is_oversized(*payee)) && !self.has_working_payee())
+    }
+
+    fn fails(&self, payee: u64) -> bool {
+        self.token.refuses(payee) || self.version.is_oversized(payee)
+    }
+
+    /// An oversized payment is skipped only if another one works. Otherwise the limit may be what is wrong.
+    fn has_working_payee(&self) -> bool {
+        !self.token.is_stopped && self.payees().iter().any(|payee| !self.fails(*payee))
     }
 
     /// Whether it is blocked and has to make way for the next run. Without events, that run would pay the first items
-    /// again and stop at the same place, unless it is the budget that is missing.
+    /// again and stop at the same place, unless it is the budget that is missing, or that run can skip the item.
     pub(crate) fn must_end(&self) -> bool {
-        self.is_blocked() && self.has_successor && (!self.events.is_empty() || self.is_spent())
+        let is_at_oversized = self.payees().first().is_some_and(|first| self.version.is_oversized(*first));
+        let next_run_skips = is_at_oversized && self.version.skips_failures;
+        self.is_blocked() && self.has_successor && (!self.events.is_empty() || self.is_spent() || next_run_skips)
     }
 
     fn is_spent(&self) -> bool {
@@ -103,7 +123,10 @@ impl Run {
             self.check_items(execution)?;
         }
         let first = self.payees().first().copied();
-        let is_own_failure = |payee: u64| self.token.refuses(payee) && !self.token.is_stopped;
+        let is_own_failure = |payee: u64| match self.version.is_oversized(payee) {
+            true => self.has_working_payee(),
+            false => self.token.refuses(payee) && !self.token.is_stopped,
+        };
         let may_skip = |payee: u64| {
             self.version.skips_failures && (is_own_failure(payee) || (self.gives_up && first == Some(payee)))
         };
@@ -111,7 +134,7 @@ impl Run {
             return Err(Violation::SkippedWithoutFault { slot, payee });
         }
         // Otherwise a transfer that returns `false` would count as paid, or the account would pay for a certain revert.
-        if let Some(&payee) = paid.iter().find(|payee| self.token.is_stopped || self.token.refuses(**payee)) {
+        if let Some(&payee) = paid.iter().find(|payee| self.token.is_stopped || self.fails(**payee)) {
             return Err(Violation::FailingPayment { slot, payee });
         }
         if let Some(release) = execution.part.release.filter(|release| self.release != Some(*release)) {

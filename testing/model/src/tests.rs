@@ -205,6 +205,19 @@ fn only_an_items_own_failure_is_skipped() {
 }
 
 #[test]
+fn an_item_above_the_whole_budget_is_skipped_if_another_works() {
+    let with = |oversized, executions: &[Execution]| {
+        let actions = payroll(&Version { per_run: 5, oversized, skips_failures: true, ..Version::default() });
+        judge_fifth(0, &[], &actions, executions)
+    };
+    assert_eq!(with(2, &[part(1, 20, &[1, 3], &[2])]), Ok(()));
+    assert!(matches!(with(2, &[part(1, 20, &[1], &[])]), Err(Violation::Lost { .. })));
+    assert_eq!(with(2, &[part(1, 20, &[1, 2, 3], &[])]), Err(Violation::FailingPayment { slot: 20, payee: 2 }));
+    assert_eq!(with(1, &[]), Ok(()));
+    assert_eq!(with(1, &[part(1, 20, &[], &[1])]), Err(Violation::SkippedWithoutFault { slot: 20, payee: 1 }));
+}
+
+#[test]
 fn later_events_belong_to_the_next_run() {
     let actions = [publish(1, 1, Version { count: 1, payments: Payments::PerEvent, ..on(&[]) })];
     let then = |rest: &[u64]| judge_fifth(0, &[2, 3, 5], &actions, &[paid(1, 4, &[2]), paid(1, 6, rest)]);

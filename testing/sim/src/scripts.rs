@@ -92,10 +92,17 @@ impl Run {
         let occurrence = self.input.occurrence.parse().unwrap_or_default();
         let amount = self.amount;
         let value = u64::from(self.spec.version.max_value != 0);
-        let pay = move |payee: u64| payment(payee, amount, value);
+        let version = self.spec.version.clone();
+        let pay = move |payee: u64| match version.is_oversized(payee) {
+            // Each of the two calls alone would fit a run's budget.
+            true => vec![payment(payee, version.per_run, 0), payment(payee, 1, 0)],
+            false => vec![payment(payee, amount, value)],
+        };
         let opening = self.spec.version.has_grant.then(redemption);
         let mut outcome = match self.spec.script {
-            Script::EachEvent => Outcome::Calls(opening.into_iter().chain(events.iter().copied().map(pay)).collect()),
+            Script::EachEvent => {
+                Outcome::Calls(opening.into_iter().chain(events.iter().copied().flat_map(pay)).collect())
+            }
             Script::EventItems => Outcome::Calls(items(&events, &self.handled(), opening, pay)),
             Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled(), opening, pay)),
             script => outcome_of((id, script), occurrence, self.input.timestamp_ms, &balance, &events),

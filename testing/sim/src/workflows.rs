@@ -267,10 +267,15 @@ pub fn steps() -> [Call; 1] {
 /// The calls that the SDK returns for a list of payees, of which earlier operations have handled these keys.
 /// `opening` precedes the items.
 #[must_use]
-pub fn items(payees: &[u64], handled: &[String], opening: Option<Call>, payment: impl Fn(u64) -> Call) -> Vec<Call> {
+pub fn items(
+    payees: &[u64],
+    handled: &[String],
+    opening: Option<Call>,
+    payment: impl Fn(u64) -> Vec<Call>,
+) -> Vec<Call> {
     let open = payees.iter().filter(|payee| !handled.contains(&payee.to_string()));
     let mut items: Vec<Item> =
-        open.map(|payee| Item { key: Key::new(&payee.to_string()), calls: vec![payment(*payee)] }).collect();
+        open.map(|payee| Item { key: Key::new(&payee.to_string()), calls: payment(*payee) }).collect();
     let has_handled = items.len() < payees.len();
     if let Some(call) = opening.filter(|_| !handled.iter().any(String::is_empty)) {
         items.insert(0, Item { key: Key::default(), calls: vec![call] });

@@ -137,8 +137,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             if amount <= most {
                 return Ok(amount);
             }
-            let refusal = Refusal::RunLimit { budget, amount, most };
-            Err(if own > most { not_allowed(refusal) } else { Fault::of_run(refusal) })
+            let fits_new_run = own <= most;
+            let refusal = Refusal::RunLimit { budget, amount, most, fits_new_run };
+            Err(if fits_new_run { Fault::of_run(refusal) } else { not_allowed(refusal) })
         };
         let mut budgets = Vec::new();
         for (index, (budget, own)) in session.limits.budgets.iter().zip(amounts).enumerate() {

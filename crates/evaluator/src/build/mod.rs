@@ -240,7 +240,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         match refusal.cause() {
             _ if !self.run.owed.logs.is_empty() => false,
             // Only another run has room.
-            Refusal::RunLimit { .. } | Refusal::TooManyItems => false,
+            Refusal::RunLimit { fits_new_run: true, .. } | Refusal::TooManyItems => false,
             Refusal::LacksFunds { .. } | Refusal::TokenStopped { .. } | Refusal::Validation { .. } => true,
             // The open items all fail, and their author does not want to wait for them.
             _ => !(self.skips_failures() && matches!(refusal, Refusal::At { .. })),

@@ -109,6 +109,9 @@ fn limit(version: &mut Version, random: &mut Random, slot_seconds: u64) {
     if version.per_run != 0 && random.happens(600) {
         version.per_day = version.per_run + random.within(0, 10);
     }
+    if version.per_run != 0 && random.happens(500) {
+        version.oversized = random.pick(&[4, 9]);
+    }
 }
 
 #[cfg(test)]
@@ -128,6 +131,7 @@ mod tests {
             ("max_value", publishes(|version| version.max_value > 0)),
             ("grants", publishes(|version| version.has_grant)),
             ("daily budgets", publishes(|version| version.per_day > 0)),
+            ("oversized payments", publishes(|version| version.oversized > 0 && version.skips_failures)),
             ("followers", publishes(|version| version.notice.is_some())),
             ("overlap", publishes(|version| version.overlap)),
             ("abstain lists", some(&|of| of.abstainer.is_some())),

@@ -49,7 +49,7 @@ fn with_budget(mut run: Run) -> Run {
 }
 
 fn over(budget: Option<usize>, amount: u64) -> Refusal {
-    Refusal::RunLimit { budget, amount: U256::from(amount), most: U256::from(10) }
+    Refusal::RunLimit { budget, amount: U256::from(amount), most: U256::from(10), fits_new_run: true }
 }
 
 #[test]
@@ -114,6 +114,14 @@ fn max_value_applies_to_all_operations_of_a_run() {
 }
 
 #[test]
+fn a_list_waits_at_an_item_above_the_whole_limit_although_the_next_run_is_due() {
+    let mut run = with_budget(Run::of_items(each([pay(person(0), 1), pay(person(1), 11), pay(person(2), 1)])));
+    assert_eq!(executed(&run.step()), "0");
+    run.progress.has_successor = true;
+    assert!(matches!(run.refusal().cause(), Refusal::RunLimit { fits_new_run: false, .. }));
+}
+
+#[test]
 fn only_an_item_above_the_whole_limit_is_skipped() {
     let after_one = |amount| {
         let items = each([pay(person(0), 1), pay(person(1), amount), pay(person(2), 1)]);
@@ -144,7 +152,9 @@ fn the_limits_are_left_to_the_module_only_for_the_only_event_of_a_run_without_sk
     let large = |count| with_budget(Run::of_events(vec![vec![pay(person(0), 11)]; count]));
     assert!(large(1).is_built());
     for run in [large(2), large(1).with_more_events(), large(1).begun(), large(1).skipping()] {
-        assert_eq!(run.refusal(), at("1:5:0", over(Some(1), 11)));
+        let amount = U256::from(11);
+        let oversized = Refusal::RunLimit { budget: Some(1), amount, most: U256::from(10), fits_new_run: false };
+        assert_eq!(run.refusal(), at("1:5:0", oversized));
     }
 }
 
