@@ -151,7 +151,7 @@ class Predictions(Job):
         return wrong
 
     def wrong_forecasts(self) -> list[str]:
-        """Lists that are not due yet. `status` and `list` must call them failing exactly if they would stop halfway."""
+        """Lists that are not due yet. `status`, `list` and `watch` must report them exactly if they would stop halfway."""
         whole = Case("items", 40, max_call_gas=600_000, per_run_short=0, is_later=True)
         cases = [whole, replace(whole, per_run_short=1), replace(whole, funds_short=1), replace(whole, refused=35)]
         wrong = []
@@ -162,6 +162,10 @@ class Predictions(Job):
             (listed,) = json.loads(listing.stdout)["workflows"]
             if {bool(status.returncode), listed["failing"]} != {case != whole}:
                 wrong.append(f"`status` or `list` is wrong: {case}\n{status.stdout}{listed}")
+            watched = self.network.workflow("watch", "--once", "--low", "0", "--account", account, "--network", self.network.file)
+            is_reported = bool(watched.returncode) or "would fail" in watched.stderr
+            if bool(watched.returncode) != bool(case.funds_short) or is_reported != (case != whole):
+                wrong.append(f"`watch` is wrong: {case}\n{watched.stdout}{watched.stderr}")
         return wrong
 
     def unserved_account(self) -> None:

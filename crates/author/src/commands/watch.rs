@@ -35,6 +35,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
 use crate::model::units::{counted, date};
+use crate::trial::forecasts::{Forecasts, Predicted};
 use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses, Search};
 use crate::trial::missed::Memory;
@@ -123,7 +124,13 @@ struct Notification {
 /// Adds the codes of the findings that need attention to all messages but recoveries.
 fn notifications(messages: impl IntoIterator<Item = Message>, diagnostics: &[Diagnostic]) -> Vec<Notification> {
     let codes = diagnostics.iter().filter(|found| found.severity > Severity::Note).map(|found| found.code);
-    with_codes(messages, &Vec::from_iter(codes))
+    let mut distinct = Vec::new();
+    for code in codes {
+        if !distinct.contains(&code) {
+            distinct.push(code);
+        }
+    }
+    with_codes(messages, &distinct)
 }
 
 fn with_codes(messages: impl IntoIterator<Item = Message>, codes: &[Code]) -> Vec<Notification> {
@@ -183,6 +190,7 @@ struct Watcher<'a> {
     options: &'a WatchOptions,
     nearby: Nearby,
     memory: Memory,
+    forecasts: Forecasts,
     /// The times of publication, by workflow id.
     published: BTreeMap<WorkflowId, u64>,
     /// The last operation and the period of each workflow's last search for losses.
@@ -198,16 +206,16 @@ struct Watcher<'a> {
 impl<'a> Watcher<'a> {
     fn new(options: &'a WatchOptions) -> Self {
         let nearby = Nearby::of(&options.network);
-        let (memory, published, updates) = (Memory::default(), BTreeMap::new(), Vec::new());
         Self {
             options,
             nearby,
-            memory,
-            published,
+            memory: Memory::default(),
+            forecasts: Forecasts::default(),
+            published: BTreeMap::new(),
             searched: BTreeMap::new(),
             looked: false,
             well: true,
-            updates,
+            updates: Vec::new(),
             whose: None,
         }
     }
@@ -479,19 +487,39 @@ impl<'a> Watcher<'a> {
             let message = format!("runs out of gas money: {payer} can pay for about {left} more runs");
             status.diagnostics.push(Code::NoGasFunds.warning(&message));
             found.push((Kind::Low, message));
-        } else if status.state == State::Active {
-            let summary = health::check(network, status, &self.nearby.known).await.unwrap_or_default().summary;
-            if !self.looked && !summary.is_certain {
-                let id = status.found.id;
-                let when = "its script is tried only once a run is overdue";
-                eprintln!("{DIM}workflow {id}: {when}. `workflow status {id}` predicts its next run{DIM:#}");
+        }
+        if status.state == State::Active {
+            let shortfall = self.check_next_run(network, status).await;
+            if found.iter().all(|(kind, _)| *kind != Kind::Low) {
+                found.extend(shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
             }
-            found.extend(summary.shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
         }
         if found.is_empty() && status.is_failing() {
             found.push((Kind::Missed, format!("cannot run: {}", status.hindrances.join("; "))));
         }
         found
+    }
+
+    /// Returns the funds that the next run lacks. A script's other problems are only printed until a run is overdue,
+    /// because many scripts fail between their due times.
+    async fn check_next_run(&mut self, network: &Network, status: &mut WorkflowStatus) -> Option<String> {
+        let summary = health::check(network, status, &self.nearby.known).await.unwrap_or_default().summary;
+        if summary.is_certain {
+            return summary.shortfall;
+        }
+        let id = status.found.id;
+        let mut shortfall = summary.shortfall;
+        for Predicted { diagnostic, is_new } in self.forecasts.of(network, status, &self.options.rpc).await {
+            if matches!(diagnostic.code, Code::LacksFunds | Code::NoGasFunds) {
+                shortfall.get_or_insert_with(|| diagnostic.to_string());
+                status.diagnostics.push(diagnostic);
+            } else if is_new && diagnostic.is_error() {
+                eprintln!("{WARNING}warning{WARNING:#}: workflow {id} would fail if it ran now: {diagnostic}");
+            } else if is_new {
+                eprintln!("{DIM}workflow {id}: {diagnostic}{DIM:#}");
+            }
+        }
+        shortfall
     }
 }
 

@@ -1,6 +1,7 @@
 //! The layer `trial` of `ditto-author-core`, and its modules that only native programs use.
 
 pub(crate) mod attempt;
+pub(crate) mod forecasts;
 pub(crate) mod listing;
 pub(crate) mod log_notes;
 pub(crate) mod losses;

@@ -80,21 +80,28 @@ fn may_skip_later(status: &WorkflowStatus, tried: &Attempted) -> bool {
     has_finished && is_of_item && !tried.keys.is_empty() && RunOptions::of(&status.found.for_operators()).skip_failures
 }
 
-/// Adds the problems of a run now, or else the last missed run. Says so if the script could not run.
-pub(crate) async fn add_problems(network: &Network, status: &mut WorkflowStatus) {
+/// The errors that would stop the next run, or a note that the script could not run.
+pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Vec<Diagnostic> {
     let code = published::code(network, &status.found).await;
     let is_declared = code.as_ref().is_ok_and(|code| declared_calls(code).is_some());
     let tried = match code {
-        Ok(code) => current_attempt(network, status, &code, &[]).await,
+        Ok(code) => current_attempt(network, status, &code, nodes).await,
         Err(error) => Err(error),
     };
     match tried {
-        Ok(tried) if tried.attempt.tells && !tried.problems.is_empty() => return status.add_hindrances(tried.problems),
-        Err(error) if !is_declared => {
-            status.diagnostics.push(Code::ScriptNotRun.note(format!("its script was not run: {error:#}")));
-        }
-        _ => {}
+        Ok(tried) if tried.attempt.tells => tried.problems,
+        Err(error) if !is_declared => vec![Code::ScriptNotRun.note(format!("its script was not run: {error:#}"))],
+        _ => Vec::new(),
     }
+}
+
+/// Adds the problems of a run now, or else the last missed run. Says so if the script could not run.
+pub(crate) async fn add_problems(network: &Network, status: &mut WorkflowStatus) {
+    let forecast = forecast(network, status, &[]).await;
+    if forecast.iter().any(Diagnostic::is_error) {
+        return status.add_hindrances(forecast);
+    }
+    status.diagnostics.extend(forecast);
     let missed = missed(network, status, &[]).await;
     status.add_hindrances(missed.map(|missed| missed.prefixed("it ")));
 }
