@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Diagnostic, rendered};
+use ditto_evaluator::internal::{Diagnostic, Past as Settled, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -82,6 +82,8 @@ pub struct WorkflowStatus {
     /// Its last run, if that needs further operations.
     #[doc(hidden)]
     pub unfinished: Option<Unfinished>,
+    /// What its executions have settled, if its latest operations are parts of runs.
+    pub(crate) settled: Option<Settled>,
     /// The further operations of its latest runs, by the slot of their first.
     #[doc(hidden)]
     pub continued: BTreeMap<Slot, Vec<Execution>>,
@@ -286,8 +288,7 @@ struct ExecutionHistory {
     /// The further operations of the runs that began in these slots.
     continued: BTreeMap<Slot, Vec<Occurrence>>,
     unfinished: Option<Unfinished>,
-    /// Whether reverts have suspended it, if its latest operations are parts of runs.
-    rests: Option<bool>,
+    settled: Option<Settled>,
 }
 
 impl ExecutionHistory {
@@ -329,7 +330,7 @@ impl ExecutionHistory {
             && let Ok(past) = chains.past().await
         {
             history.unfinished = chains.unfinished(&past);
-            history.rests = Some(past.reverted >= MAX_REVERTS);
+            history.settled = Some(past);
         }
         Ok(history)
     }
@@ -396,7 +397,7 @@ fn evaluate(
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
     executions.truncate(shown);
     earlier.truncate(shown);
-    past.rests = acted.rests.unwrap_or(past.rests);
+    past.rests = acted.settled.as_ref().map_or(past.rests, |settled| settled.reverted >= MAX_REVERTS);
     // `count` and `interval` do not apply to the rest of a run.
     let limited = if acted.unfinished.is_some() { Past { counted: 0, last: None, ..past } } else { past };
     let state = found.state(limited, network.block.timestamp);
@@ -415,6 +416,7 @@ fn evaluate(
         done,
         uncounted: acted.uncounted,
         unfinished: acted.unfinished,
+        settled: acted.settled,
         continued,
         grant: None,
         run_wei,

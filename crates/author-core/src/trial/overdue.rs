@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ditto_chain::Rpc;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, all_fired};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Past, all_fired};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{EventFilter, Trigger};
@@ -79,9 +79,13 @@ pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sin
     let mut dates = Vec::new();
     let mut due_slot = None;
     if triggers.iter().any(Trigger::is_schedule) {
-        let (slot, time) = due::last_of(&triggers, schedule, (due_since.max(found.window().0).max(acted), latest))?;
+        // A due time that passed during a run of several operations is attempted once that run has ended.
+        let settled = status.settled.as_ref().filter(|past| past.reverted == 0 && acted <= latest);
+        let covered = if settled.is_some() { 0 } else { acted };
+        let (slot, time) = due::last_of(&triggers, schedule, (due_since.max(found.window().0).max(covered), latest))?;
         let last = status.latest().map(|last| last.slot);
-        if !workflow.allows_in(network.block.rules.edition, slot, last, last, &network.pace()?) {
+        let past = settled.cloned().unwrap_or_else(|| Past { whole: last, success: last, ..Past::default() });
+        if !past.allows(&workflow, network.block.rules.edition, slot, &network.pace()?) {
             return None;
         }
         dates.push(time.timestamp().unsigned_abs());

@@ -95,7 +95,7 @@ pub(crate) async fn simulate<R: Runner>(
     let Some(block) = block.filter(|_| may_continue) else { return Ok(fresh) };
     match Box::pin(in_progress::subject(manifest, block)).await {
         Ok(Some((id, subject))) => {
-            let published = Published { sdk: None, subject, is_owed: true, at: At::Time(block.timestamp) };
+            let published = Published { sdk: None, subject, is_owed: true, at: At::Hash(block.hash) };
             let mut rest = Box::pin(simulate_with::<R>(project, options, notes, Some(published))).await?;
             let message = format!("the dry run covers only the open items of workflow {id}'s run in progress");
             rest.add_warning(Code::EditTakesOver.note(message).with("workflow", id));

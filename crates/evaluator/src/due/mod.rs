@@ -173,7 +173,7 @@ impl<H: History> AtSlot<'_, H> {
                 (true, Some(_)) | (false, None) => return Err(NotDue::NoCrossing.into()),
             }
         }
-        if !workflow.allows_in(self.edition, due_slot, past.whole, past.counted_run(workflow), &self.pace(workflow)) {
+        if !past.allows(workflow, self.edition, due_slot, &self.pace(workflow)) {
             // The interval may count from a due time shortly before the success.
             let every = self.network.attempt_every_in(self.slot);
             return Err(NotDue::Limited(self.interval_ends(workflow, past).map(|end| end.saturating_sub(every))).into());

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
+use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 
 use super::AtSlot;
@@ -49,6 +51,12 @@ impl Past {
     pub(super) fn counted_run(&self, workflow: &Workflow) -> Option<Slot> {
         let part = self.part().filter(|part| part.is_counted && workflow.is_scheduled());
         self.success.map(|success| part.map_or(success, |part| part.first.min(success)))
+    }
+
+    /// Whether a due time is not served yet, and keeps the workflow's `interval`.
+    #[must_use]
+    pub fn allows(&self, workflow: &Workflow, edition: Edition, due_slot: Slot, pace: &Pace) -> bool {
+        workflow.allows_in(edition, due_slot, self.whole, self.counted_run(workflow), pace)
     }
 
     /// Whether the last success left events or items.
