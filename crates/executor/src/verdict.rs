@@ -103,7 +103,7 @@ impl Half {
             return Ok(false);
         }
         let address = vec![entry_point];
-        // Only the executor on duty can emit these events.
+        // The executor on duty emits these events, or one that took its turn over. Either prevents a verdict.
         let topics = vec![vec![Succeeded::SIGNATURE_HASH, Failed::SIGNATURE_HASH, Refused::SIGNATURE_HASH]];
         let attempts = LogFilter { address: address.clone(), topics, from: self.from, to: self.slot.last };
         if !chain.logs(until, &attempts).await?.is_empty() {

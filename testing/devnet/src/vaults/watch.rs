@@ -70,6 +70,8 @@ pub struct KilledExecutor {
     /// takeover of that turn has prevented the verdict.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub judged_idle: Option<bool>,
+    /// Whether another executor took that turn over.
+    pub turn_taken_over: bool,
 }
 
 /// When an executor was killed.
@@ -278,12 +280,13 @@ impl VaultsWatch {
         // The devnet's chain makes a block every second.
         let until = killed.after.seconds + killed.until - killed.after.block;
         let taken_over = self.payments.made_later((killed.after.seconds, until), killed.until);
+        let turn_taken_over = self.was_taken_over(killed).await?;
         let judged_idle = match self.verdicts {
             Some(verdicts) if self.is_judged(verdicts, killed.operator).await? => Some(true),
-            Some(_) if !self.was_taken_over(killed).await? => Some(false),
+            Some(_) if !turn_taken_over => Some(false),
             _ => None,
         };
-        Ok(KilledExecutor { name: killed.name.clone(), taken_over, judged_idle })
+        Ok(KilledExecutor { name: killed.name.clone(), taken_over, judged_idle, turn_taken_over })
     }
 
     /// Whether another executor took over the turn in which this one was killed. Such a turn never counts as idle.

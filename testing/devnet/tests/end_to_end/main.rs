@@ -229,7 +229,8 @@ fn other_operators_replace_a_killed_one_and_vaults_lose_nothing() {
     assert_eq!((number(vaults, "executed_twice"), number(vaults, "lost")), (0, 0), "{vaults:#}");
     assert!(vaults["executors_net_wei"].as_i64().unwrap() > 0, "vaults pay more than the gas: {vaults:#}");
     assert!(number(&vaults["killed"], "taken_over") > 0, "nothing fell due in the dead one's turn: {vaults:#}");
-    assert_ne!(vaults["killed"]["judged_idle"], false, "neither a verdict nor a takeover: {vaults:#}");
+    let is_noticed = vaults["killed"]["judged_idle"] == true || vaults["killed"]["turn_taken_over"] == true;
+    assert!(is_noticed, "neither a verdict nor a takeover: {vaults:#}");
     // In one of thirty runs, the dead one is elected for no slot.
     let killed = &report["killed"];
     assert!(killed.is_null() || killed["rank"].as_u64() >= Some(1), "a fallback performed: {killed}");
