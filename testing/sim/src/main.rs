@@ -53,6 +53,10 @@ use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::format::Writer;
 use tracing_subscriber::fmt::time::FormatTime;
 
+/// The operator's allocator. That of libc would take a twelfth of a seed's time.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
 /// Runs simulated networks and checks the invariants.
 #[derive(Parser)]
 struct Options {
