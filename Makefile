@@ -103,7 +103,7 @@ alerts: programs
 npm: setup-browser module programs
 	workflows/package-tests/run.sh --packed
 
-# Whole networks in one thread each, made from seeds: docs/contributing.md.
+# Whole networks in one thread each, made from seeds: docs/generated-tests.md.
 .PHONY: sim
 sim: programs
 	target/debug/ditto-sim --seeds 200
