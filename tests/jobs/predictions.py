@@ -38,6 +38,8 @@ class Case:
     has_gas_money: bool = True
     # The index of a recipient that the token refuses.
     refused: int | None = None
+    # The index of an item that asks for more than the whole `per_run`.
+    oversized: int | None = None
     skips: bool = False
     is_safe: bool = False
     # Whether it is scheduled for a later day.
@@ -70,6 +72,8 @@ def draw(rng: random.Random) -> list[Case]:
         replace(listed, funds_short=1, skips=True),
         replace(listed, refused=late),
         replace(listed, refused=late, skips=True),
+        replace(listed, per_run_short=0, oversized=late),
+        replace(listed, per_run_short=0, oversized=late, skips=True),
         events,
         replace(events, refused=late),
         replace(events, refused=late, skips=True),
@@ -89,8 +93,8 @@ class Published:
     prices: dict[str, str]
 
     def owed(self) -> list[str]:
-        skipped = self.case.refused if self.case.skips else None
-        return [recipient for index, recipient in enumerate(self.recipients) if index != skipped]
+        skipped = (self.case.refused, self.case.oversized) if self.case.skips else ()
+        return [recipient for index, recipient in enumerate(self.recipients) if index not in skipped]
 
 
 class Predictions(Job):
@@ -139,9 +143,7 @@ class Predictions(Job):
             logs = operation_logs(self.network)
             # The publication is an operation too.
             *_, log = [log for log in logs if int(log["topics"][2], 16) == int(one.account, 16)]
-            # A proposal with several batches has no surcharge, even if one of them has a single operation.
-            others = [int(other["blockNumber"], 16) for other in logs if other["topics"][2] != log["topics"][2]]
-            is_alone = all(abs(number - int(log["blockNumber"], 16)) > 1 for number in others)
+            is_alone = proposes_one_task(self.network.chain.ask("eth_getTransactionByHash", log["transactionHash"])["input"])
             paid = words(log["data"])[2]
             most = int(one.prices["usual_wei"])
             least = most if is_alone else int(one.prices["busy_wei"])
@@ -154,6 +156,7 @@ class Predictions(Job):
         """Lists that are not due yet. `status`, `list` and `watch` must report them exactly if they would stop halfway."""
         whole = Case("items", 40, max_call_gas=600_000, per_run_short=0, is_later=True)
         cases = [whole, replace(whole, per_run_short=1), replace(whole, funds_short=1), replace(whole, refused=35)]
+        cases.append(replace(whole, oversized=35, funds_short=-whole.count))
         wrong = []
         for index, case in enumerate(cases, 2 * len(self.published)):
             account = self.publish_case(index, case).account
@@ -164,7 +167,7 @@ class Predictions(Job):
                 wrong.append(f"`status` or `list` is wrong: {case}\n{status.stdout}{listed}")
             watched = self.network.workflow("watch", "--once", "--low", "0", "--account", account, "--network", self.network.file)
             is_reported = bool(watched.returncode) or "would fail" in watched.stderr
-            if bool(watched.returncode) != bool(case.funds_short) or is_reported != (case != whole):
+            if bool(watched.returncode) != (case.funds_short > 0) or is_reported != (case != whole):
                 wrong.append(f"`watch` is wrong: {case}\n{watched.stdout}{watched.stderr}")
         return wrong
 
@@ -237,6 +240,7 @@ token = "{self.token.address}"
 first = "{first}"
 count = {case.count}
 padding = {case.padding}
+oversized = {-1 if case.oversized is None else case.oversized}
 form = "{case.form}"
 
 [policy]
@@ -252,3 +256,12 @@ call = "transfer(address to, uint256 amount)"
 
 def has_problem(diagnostics: list[Any]) -> bool:
     return any(found["code"] in PROBLEMS for found in diagnostics)
+
+
+def proposes_one_task(submission: str) -> bool:
+    """Whether the proposal in a call of `submit` has one batch with one task. Tasks that do not execute lower the price too."""
+    arguments = words(f"0x{submission[10:]}")
+    # The batch's offset follows the proposal's eight words and the signature's offset.
+    batch = arguments[arguments[9] // 32 :]
+    batch_hashes, _index, _approved, _refused, _proofs, verdicts = batch[:6]
+    return batch[batch_hashes // 32] == 1 and batch[verdicts // 32] == 1

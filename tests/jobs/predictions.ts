@@ -8,6 +8,8 @@ interface Args {
   count: number;
   /** Bytes after each call's arguments. */
   padding: number;
+  /** The index of the item that asks for more than all items together usually do, or -1. */
+  oversized: number;
   form: "atomic" | "items" | "events";
 }
 
@@ -15,14 +17,14 @@ const abi = parseAbi(["event Order(uint256 indexed id, address seller, uint256 a
 
 export default defineWorkflow<Args>({
   run(ctx) {
-    const { token, first, count, padding, form } = ctx.args;
-    const pay = (to: Address): { to: Address; data: Hex } => {
-      const data = encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [to, 1n] });
+    const { token, first, count, padding, oversized, form } = ctx.args;
+    const pay = (to: Address, amount = 1): { to: Address; data: Hex } => {
+      const data = encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [to, BigInt(amount)] });
       return { to: token, data: `${data}${"ab".repeat(padding)}` };
     };
     if (form === "events") return parseEventLogs({ abi, logs: ctx.events }).map(({ args }) => pay(args.seller));
     const recipients = Array.from({ length: count }, (_, index) => toHex(BigInt(first) + BigInt(index), { size: 20 }));
-    if (form === "atomic") return recipients.map(pay);
-    return { items: recipients.map((to) => ({ key: to, calls: [pay(to)] })) };
+    if (form === "atomic") return recipients.map((to) => pay(to));
+    return { items: recipients.map((to, index) => ({ key: to, calls: [pay(to, index === oversized ? count + 1 : 1)] })) };
   },
 });

@@ -45,7 +45,7 @@ pub mod internal {
     pub use crate::due::lineage::predecessors;
     pub use crate::due::past::Past;
     pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
-    pub use crate::limits::amounts;
+    pub use crate::limits::{amounts, totals_after};
     pub use crate::list::{Item, Key, List, MAX_ITEMS};
     pub use crate::owed::{Owed, Progress};
     pub use crate::refusal::Refusal;

@@ -1,8 +1,12 @@
-//! Checks calls against a session's limits, as `SessionLimits.sol` does.
+//! Checks calls against a session's limits, as `SessionLimits.sol` does, and adds up a run's totals.
 
 use alloy::primitives::{Address, FixedBytes, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CallRule, Limits};
 use ditto_sandbox_api::Call;
+use ditto_workflow::policy::Policy;
+
+use crate::refusal::Refusal;
+use crate::trailer::Spent;
 
 /// In place of an argument's index: the ether that the call sends.
 const ETHER: u16 = u16::MAX;
@@ -23,6 +27,28 @@ pub fn amounts(limits: &Limits, calls: &[Call]) -> Result<Vec<U256>, usize> {
         *total = total.saturating_add(amount(rule, call).ok_or(index)?);
     }
     Ok(amounts)
+}
+
+/// A run's totals after these calls.
+///
+/// # Errors
+/// When a call matches no rule, or a total exceeds its limit.
+pub fn totals_after(policy: &Policy, limits: &Limits, spent: &Spent, calls: &[Call]) -> Result<Spent, Refusal> {
+    let amounts = amounts(limits, calls).map_err(|index| Refusal::OutOfLimits { index })?;
+    let value = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
+    let add = |budget, before: U256, own: U256, most: U256| {
+        let amount = before.saturating_add(own);
+        if amount <= most {
+            return Ok(amount);
+        }
+        Err(Refusal::RunLimit { budget, amount, most, fits_new_run: own <= most })
+    };
+    let mut budgets = Vec::new();
+    for (index, (budget, own)) in limits.budgets.iter().zip(amounts).enumerate() {
+        let before = spent.budgets.get(index).copied().unwrap_or_default();
+        budgets.push(add(Some(index + 1), before, own, budget.maxPerOperation)?);
+    }
+    Ok(Spent { value: add(None, spent.value, value, policy.maxValuePerOp)?, budgets, ..*spent })
 }
 
 fn matches(rule: &CallRule, call: &Call) -> bool {

@@ -17,6 +17,7 @@ use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::{cost, published};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
+use crate::model::units::date;
 use crate::trial::call_check::RunContext;
 use crate::trial::evaluation::{self, Declared, Subject};
 use crate::trial::operation::{self, TrialContext};
@@ -61,7 +62,7 @@ pub async fn overdue_without_script(
         return None;
     }
     if !summary.is_certain {
-        let unknown = Code::ScriptNotRun.note("its script was not run, so it is unknown whether a due run would fail");
+        let unknown = script_not_run(network, status).await;
         status.diagnostics.push(unknown);
     }
     // Past values of feeds are not kept.
@@ -71,6 +72,19 @@ pub async fn overdue_without_script(
         return None;
     }
     Some(overdue::diagnostic(overdue_since(network, status).await?, has_begun, &[]))
+}
+
+/// Says what is unknown without the script, and names a scheduled time that has passed without an execution.
+async fn script_not_run(network: &Network, status: &WorkflowStatus) -> Diagnostic {
+    let is_scheduled = next_run::is_scheduled(status) && status.unfinished.is_none();
+    let passed = if is_scheduled { overdue_since(network, status).await } else { None };
+    let Some(due) = passed else {
+        return Code::ScriptNotRun.note("its script was not run, so it is unknown whether a due run would fail");
+    };
+    let unknown = "its script was not run, so it is unknown whether it had anything to do";
+    Code::ScriptNotRun
+        .note(format!("nothing has executed since it was due at {}; {unknown}", date(due)))
+        .with("due", due)
 }
 
 /// As [`overdue_without_script`], for a view that lists only hindrances.

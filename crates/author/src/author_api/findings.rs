@@ -83,6 +83,10 @@ pub(crate) fn sentence(found: &Diagnostic) -> String {
                 _ => format!("It missed {}, from {from} on.", count("scheduled run")),
             }
         }
+        Code::ScriptNotRun if found.values.contains_key("due") => {
+            "Nothing has run since its last due time. This page cannot tell whether the script had anything to do."
+                .to_owned()
+        }
         code => general(code).to_owned(),
     }
 }

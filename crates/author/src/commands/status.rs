@@ -312,7 +312,10 @@ fn show_findings(network: &Network, full: &FullStatus) {
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
         entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
     }
-    if status.hindrances.is_empty() {
+    let not_run = full.diagnostics.iter().find(|found| found.code == Code::ScriptNotRun);
+    if let Some(unserved) = not_run.filter(|note| note.values.contains_key("due")) {
+        entry("stands", &format!("{WARNING}{unserved}{WARNING:#}"));
+    } else if status.hindrances.is_empty() {
         let (style, summary) = match tried {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
             _ if status.feeds.iter().any(|feed| feed.state != "current") => {
@@ -325,7 +328,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
                 (WARNING, "if it were due now, it would fail as shown above")
             }
             Some(_) => (GOOD, "nothing prevents it from running"),
-            None if full.diagnostics.iter().any(|found| found.code == Code::ScriptNotRun) => {
+            None if not_run.is_some() => {
                 (GOOD, "according to the chain, nothing prevents it from running; its script was not run")
             }
             None => (GOOD, "according to the chain, nothing prevents it from running"),

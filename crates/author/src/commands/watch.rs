@@ -34,7 +34,7 @@ use crate::commands::addresses::address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Kind, Message, Open};
-use crate::model::units::{counted, date};
+use crate::model::units::{counted, date, timestamp};
 use crate::trial::forecasts::{Forecasts, Predicted};
 use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses, Search};
@@ -151,8 +151,14 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
     let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
     let mut watcher = Watcher::new(&options);
     let mut failed = 0_u32;
+    // One listener for the whole loop, so that no signal is lost between two waits.
+    let mut interrupted = std::pin::pin!(tokio::signal::ctrl_c());
     loop {
-        match watcher.look(&mut kept.open, &mut kept.governance).await {
+        let checked = tokio::select! {
+            checked = watcher.look(&mut kept.open, &mut kept.governance) => checked,
+            _ = &mut interrupted, if !options.once => return Ok(true),
+        };
+        match checked {
             Ok(messages) => {
                 failed = 0;
                 kept.waiting.extend(messages);
@@ -181,7 +187,7 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
         }
         tokio::select! {
             () = tokio::time::sleep(Duration::from_secs(options.every)) => {}
-            _ = tokio::signal::ctrl_c() => return Ok(true),
+            _ = &mut interrupted => return Ok(true),
         }
     }
 }
@@ -405,14 +411,16 @@ impl<'a> Watcher<'a> {
         let mut messages = Vec::new();
         for of_run in losses.skipped.chunk_by(|one, other| one.due == other.due) {
             let first = &of_run[0];
+            // Another run may be the latest by the time that somebody reads this.
+            let has_events = status.found.for_operators().events().next().is_some();
+            let due_flag = if has_events { String::new() } else { format!(" --due {}", timestamp(first.due)) };
             let text = format!(
                 "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
-                 all, and `workflow retry {id}{}` pays them",
+                 all, and `workflow retry {id}{due_flag}` pays them",
                 counted(of_run.len(), "item"),
                 date(first.due),
                 first.key,
                 first.reason.replace(char::is_control, " "),
-                first.retry_flags,
             );
             // A later operation of the run may skip further items.
             let what = format!("skipped {} {}", first.due, first.skipped_in_run);

@@ -123,7 +123,12 @@ pub(super) async fn of_owed(
             report.watching.push(format!("its condition on {} {holds}: {}", condition.target, held.detail));
         }
     }
-    let refused = of_session(network, found, &project.code, &report, operation.as_deref()).await.unwrap_or_default();
+    // The session's limits apply to single operations, so they do not explain the refusal of a list.
+    let is_refused_list = !keys.is_empty() && operation.is_none() && !problems.is_empty();
+    let refused = match is_refused_list {
+        true => Refusal::default(),
+        false => of_session(network, found, &project.code, &report, operation.as_deref()).await.unwrap_or_default(),
+    };
     let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
     let code = if refused.on_any_day.is_some() { Code::OutOfLimits } else { Code::BudgetSpent };
     problems.extend(refused.today.map(|message| code.error(message)));

@@ -4,7 +4,7 @@
 //! item, so the run waits for them. For tokens and ether, `ItemMeter` tells these cases apart. For other contracts, the
 //! proof is another item that works.
 
-use alloy::primitives::{Address, Bytes, U256};
+use alloy::primitives::{Address, Bytes};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
 use ditto_sandbox_api::Call;
@@ -15,7 +15,7 @@ use ditto_workflow::registry::REVERTS;
 use super::Evaluator;
 use super::session::Session;
 use super::simulator::{Script, Simulator, item_meter_call, payer_of, redeems_grant};
-use crate::limits::amounts;
+use crate::limits::totals_after;
 use crate::list::Key;
 use crate::refusal::Refusal;
 use crate::trailer::{Failure, Skipped, Spent};
@@ -130,28 +130,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) fn spend(&self, session: &Session, spent: &Spent, calls: &[Call]) -> Result<Spent, Fault> {
         let not_allowed = |refusal| Fault { refusal, blame: Blame::Unproven(Failure::NotAllowed) };
         self.permit(session, calls).map_err(not_allowed)?;
-        let amounts = amounts(&session.limits, calls).map_err(|index| not_allowed(Refusal::OutOfLimits { index }))?;
-        let value = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
-        let add = |budget, before: U256, own: U256, most: U256| {
-            let amount = before.saturating_add(own);
-            if amount <= most {
-                return Ok(amount);
-            }
-            let fits_new_run = own <= most;
-            let refusal = Refusal::RunLimit { budget, amount, most, fits_new_run };
-            Err(if fits_new_run { Fault::of_run(refusal) } else { not_allowed(refusal) })
-        };
-        let mut budgets = Vec::new();
-        for (index, (budget, own)) in session.limits.budgets.iter().zip(amounts).enumerate() {
-            let before = spent.budgets.get(index).copied().unwrap_or_default();
-            budgets.push(add(Some(index + 1), before, own, budget.maxPerOperation)?);
+        match totals_after(&session.policy, &session.limits, spent, calls) {
+            Ok(after) => Ok(Spent { has_redeemed: spent.has_redeemed || calls.iter().any(redeems_grant), ..after }),
+            Err(refusal @ Refusal::RunLimit { fits_new_run: true, .. }) => Err(Fault::of_run(refusal)),
+            Err(refusal) => Err(not_allowed(refusal)),
         }
-        Ok(Spent {
-            value: add(None, spent.value, value, session.policy.maxValuePerOp)?,
-            budgets,
-            has_redeemed: spent.has_redeemed || calls.iter().any(redeems_grant),
-            has_several_payers: spent.has_several_payers,
-        })
     }
 
     /// Tries items in order. The outcomes end where an operation's gas does.

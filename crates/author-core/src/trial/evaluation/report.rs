@@ -4,10 +4,10 @@ use alloy::primitives::{Address, I256, U256};
 use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, Item, Join, List, Refusal, Severity};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
-use ditto_workflow::policy::Policy;
+use ditto_workflow::policy::{Breach, Policy};
 
 use super::estimate::{EMPTY_DEPOSIT_GAS, Estimate, charged_gas};
-use super::run_limit::RunLimits;
+use super::run_limit::{Cause, RunLimits};
 use super::{Evaluated, plain_calls, run_name};
 use crate::chain::{cost, items};
 use crate::model::amount::Amount;
@@ -108,17 +108,21 @@ async fn add_whole_list(
         let message = format!("the list has {further}, which this dry run did not check");
         checked.warnings.push(Code::NotTried.warning(message).with("items", list.further));
     }
-    if checked.trial.works != Some(false)
-        && let Some(lack) = call_check::shortfall(context, manifest.account.unwrap_or(Address::ZERO), &calls).await
+    // Skipped items need no funds.
+    let stops = checked.warnings.iter().any(|warning| warning.code == Code::RunLimit);
+    let funded = executed.filter(|_| !stops).unwrap_or(calls);
+    let lacks_funds = evaluated.and_then(Evaluated::refusal).is_some_and(|refusal| refusal.code() == Code::LacksFunds);
+    if (checked.trial.works != Some(false) || lacks_funds)
+        && let Some(lack) = call_check::shortfall(context, manifest.account.unwrap_or(Address::ZERO), &funded).await
     {
         let run = run_name(evaluated.is_some_and(|evaluated| evaluated.has_begun));
         let message = format!("{run} would stop and wait for funds: the whole list needs {lack}");
-        checked.warnings.push(Code::LacksFunds.warning(message));
+        checked.warnings.push(Code::LacksFunds.warning(message).with("needs", lack));
     }
 }
 
-/// Warns if the run reaches a limit, and returns the calls that execute until then. `None` unless each item is known to
-/// be allowed on its own.
+/// Warns if the run reaches a limit, and returns the calls that execute until then. `None` unless each item that it
+/// does not skip is known to be allowed.
 async fn add_limits(
     checked: &mut CheckedCalls,
     manifest: &Manifest,
@@ -131,22 +135,50 @@ async fn add_limits(
     let limits = RunLimits { policy, limits: &evaluated.limits };
     let privileged = publication::privileged(manifest);
     let store = manifest.store();
-    let is_allowed = |item: &Item| {
-        policy.check(&item.calls, &privileged).is_ok()
-            && store.is_none_or(|store| store.check(&item.calls).is_ok())
-            && limits.allow(item)
+    let refuse = |item: &Item| {
+        // The limits name the cause if the item sends too much ether in all.
+        let is_allowed = matches!(policy.check(&item.calls, &privileged), Ok(()) | Err(Breach::Total { .. }))
+            && store.is_none_or(|store| store.check(&item.calls).is_ok());
+        if is_allowed { limits.refuse(item) } else { Some(Cause::NotAllowed) }
     };
-    if !list.items.iter().all(is_allowed) {
-        return None;
+    let may_skip = evaluated.skips_failures && evaluated.operation().is_some();
+    let mut items = Vec::new();
+    let mut skipped = Vec::new();
+    let mut has_forbidden = false;
+    for item in list.items.iter().filter(|item| !evaluated.skips_item(&item.key)) {
+        match refuse(item) {
+            Some(cause) if may_skip => skipped.push((item.key.to_string(), cause)),
+            cause => {
+                has_forbidden |= matches!(cause, Some(Cause::NotAllowed));
+                items.push(item);
+            }
+        }
     }
-    let items = Vec::from_iter(list.items.iter().filter(|item| !evaluated.skips_item(&item.key)));
-    let Some(stop) = limits.stop(evaluated.spent.clone(), items.iter().copied()) else {
-        return Some(items.iter().flat_map(|item| item.calls.clone()).collect());
+    checked.warnings.extend(later_skips(&skipped));
+    let executed = match limits.stop(evaluated.spent.clone(), items.iter().copied()) {
+        None => items.iter().flat_map(|item| item.calls.clone()).collect(),
+        Some(stop) => {
+            let units = call_check::units_of(context, &Payments::of(&stop.calls).unwrap_or_default()).await;
+            let open = list.items.iter().filter(|item| !item.key.is_opening()).count() + list.further;
+            checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &units));
+            stop.calls
+        }
     };
-    let units = call_check::units_of(context, &Payments::of(&stop.calls).unwrap_or_default()).await;
-    let open = list.items.iter().filter(|item| !item.key.is_opening()).count() + list.further;
-    checked.warnings.push(stop.warning(open, evaluated.has_begun, manifest.payments.is_some(), &units));
-    Some(stop.calls)
+    (!has_forbidden).then_some(executed)
+}
+
+/// Names the first items that later operations would skip because of the policy, and counts the others.
+fn later_skips(skipped: &[(String, Cause)]) -> Vec<Diagnostic> {
+    let named = |(key, cause): &(String, Cause)| {
+        let message = format!("a later operation would skip {key:?}: {}", cause.in_words());
+        Code::ItemsSkipped.warning(message).with("key", key.clone())
+    };
+    let mut warnings = Vec::from_iter(skipped.iter().take(NAMED).map(named));
+    if skipped.len() > NAMED {
+        let message = format!("later operations would skip {} more because of the policy", skipped.len() - NAMED);
+        warnings.push(Code::ItemsSkipped.warning(message));
+    }
+    warnings
 }
 
 /// Warns if the payer has less than the run needs. Operators then make a divisible run's operations smaller.
@@ -265,6 +297,14 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
     if evaluated.is_divisible || checked.trial.works != Some(false) {
         checked.trial.works = Some(false);
         checked.trial.explanation = of_run(refusal, evaluated.has_begun, evaluated.skips_failures, known);
+        // The warning about the whole list has the same cause, with amounts and a remedy.
+        if let Some(index) = checked.warnings.iter().position(|warning| warning.code == refusal.code()) {
+            let warning = checked.warnings.remove(index);
+            checked.trial.explanation = match warning.values.get("needs").and_then(|needs| needs.as_str()) {
+                Some(needs) => format!("{}. The open items need {needs}", checked.trial.explanation),
+                None => warning.to_string(),
+            };
+        }
     }
     checked.trial.explanation.extend(advice.map(|advice| format!(". {advice}")));
 }

@@ -1,8 +1,7 @@
 //! Finds the item at which a list reaches `per_run` or `max_value`. Operators execute the items before it.
 
-use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-use ditto_evaluator::internal::{Code, Diagnostic, Item, Join, Key, Spent, amounts};
+use ditto_evaluator::internal::{Code, Diagnostic, Item, Join, Key, Refusal, Spent, totals_after};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::Policy;
 
@@ -19,18 +18,37 @@ pub(super) struct RunLimits<'a> {
 /// Where a run stops.
 pub(super) struct Stop {
     key: Key,
-    /// The limit's name in the manifest.
-    limit: &'static str,
+    cause: Cause,
     /// The number of items that execute before it.
     executed: usize,
     /// Their calls.
     pub calls: Vec<Call>,
 }
 
+/// Why an item cannot execute. A limit has its name in the manifest.
+#[derive(Clone, Copy)]
+pub(super) enum Cause {
+    /// The items before it leave too little of this limit.
+    Reached(&'static str),
+    /// It exceeds this limit on its own.
+    Oversized(&'static str),
+    NotAllowed,
+}
+
+impl Cause {
+    pub(super) fn in_words(self) -> String {
+        match self {
+            Self::Reached(limit) => format!("the run has reached `{limit}`"),
+            Self::Oversized(limit) => format!("this item alone exceeds `{limit}`"),
+            Self::NotAllowed => "the policy does not allow its calls".to_owned(),
+        }
+    }
+}
+
 impl RunLimits<'_> {
-    /// Whether a run could consist of this item alone.
-    pub(super) fn allow(&self, item: &Item) -> bool {
-        amounts(self.limits, &item.calls).is_ok() && self.stop(Spent::default(), [item]).is_none()
+    /// Why not even a run of this item alone would be within the limits.
+    pub(super) fn refuse(&self, item: &Item) -> Option<Cause> {
+        self.spend(&Spent::default(), item).err()
     }
 
     /// `None` if all items fit, in addition to what the run has spent.
@@ -38,36 +56,49 @@ impl RunLimits<'_> {
         let mut executed = 0;
         let mut calls = Vec::new();
         for item in items {
-            if let Some(limit) = self.spend(&mut spent, &item.calls) {
-                return Some(Stop { key: item.key.clone(), limit, executed, calls });
-            }
+            spent = match self.spend(&spent, item) {
+                Ok(after) => after,
+                Err(cause) => return Some(Stop { key: item.key.clone(), cause, executed, calls }),
+            };
             executed += usize::from(!item.key.is_opening());
             calls.extend_from_slice(&item.calls);
         }
         None
     }
 
-    /// Adds the calls' amounts, and returns the limit that they exceed.
-    fn spend(&self, spent: &mut Spent, calls: &[Call]) -> Option<&'static str> {
-        spent.value = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(spent.value, U256::saturating_add);
-        if spent.value > self.policy.maxValuePerOp {
-            return Some("policy.max_value");
+    fn spend(&self, spent: &Spent, item: &Item) -> Result<Spent, Cause> {
+        totals_after(self.policy, self.limits, spent, &item.calls).map_err(|refusal| match refusal {
+            Refusal::RunLimit { budget, fits_new_run: true, .. } => Cause::Reached(self.name(budget)),
+            Refusal::RunLimit { budget, .. } => Cause::Oversized(self.name(budget)),
+            _ => Cause::NotAllowed,
+        })
+    }
+
+    /// The manifest's name for a budget, which counts from 1, or for the limit on ether.
+    fn name(&self, budget: Option<usize>) -> &'static str {
+        match budget.and_then(|number| self.limits.budgets.get(number - 1)) {
+            None => "policy.max_value",
+            // Without `per_run`, a run may spend the day's budget.
+            Some(budget) if budget.maxPerOperation == budget.maxPerDay => "budget.per_day",
+            Some(_) => "budget.per_run",
         }
-        spent.budgets.resize(self.limits.budgets.len(), U256::ZERO);
-        for (total, amount) in spent.budgets.iter_mut().zip(amounts(self.limits, calls).unwrap_or_default()) {
-            *total = total.saturating_add(amount);
-        }
-        let mut totals = spent.budgets.iter().zip(&self.limits.budgets);
-        let (_, budget) = totals.find(|(total, budget)| **total > budget.maxPerOperation)?;
-        // Without `per_run`, a run may spend the day's budget.
-        Some(if budget.maxPerOperation == budget.maxPerDay { "budget.per_day" } else { "budget.per_run" })
     }
 }
 
 impl Stop {
     pub(super) fn warning(&self, open: usize, has_begun: bool, is_payroll: bool, units: &Units) -> Diagnostic {
-        let Self { limit, executed, .. } = self;
+        let executed = self.executed;
         let key = self.key.to_string();
+        let Cause::Reached(limit) = self.cause else {
+            let run = super::run_name(has_begun);
+            let waits = match executed {
+                0 if has_begun => "waits".to_owned(),
+                _ => format!("would execute {executed} of {}, and then wait", counted(open, "open item")),
+            };
+            let message = format!("{run} {waits} at {key:?}: {}", self.cause.in_words());
+            let remedy = "Correct the item or the policy, and publish again";
+            return Code::RunLimit.warning(message).with("key", key).remedy(Join::Sentence, remedy);
+        };
         let paid = Payments::of(&self.calls).map(|payments| format!(" ({})", payments.in_words(units)));
         let mut message = format!(
             "`{limit}` covers only {executed} of {}{}, so {} would stop at {key:?}",
@@ -90,6 +121,8 @@ impl Stop {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::U256;
+
     use super::*;
 
     /// The warning for four payments of 3 wei, with a limit of 12 wei.
