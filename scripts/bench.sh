@@ -33,6 +33,13 @@ if [ $# -eq 0 ] || [[ " $* " == *" watchers "* ]]; then
   scripts/chaos/build-release.sh eb6ccadc --release
   node benches/watchers/main.mjs --bin target/maxperf --released target/chaos/eb6ccadc--release
 fi
+if [ $# -eq 0 ] || [[ " $* " == *" runs "* ]]; then
+  echo "== runs"
+  cargo build --quiet --profile maxperf --workspace --bins
+  # That commit's `release` profile is today's `maxperf`.
+  scripts/chaos/build-release.sh f9175a91 --release
+  node benches/runs/main.mjs --bin target/maxperf --released target/chaos/f9175a91--release
+fi
 if [ $# -eq 0 ] || [[ " $* " == *" reaction "* ]]; then
   echo "== reaction"
   cargo build --quiet --profile maxperf --workspace --bins
