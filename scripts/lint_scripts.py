@@ -21,6 +21,8 @@ EXEMPT = Path("scripts/lint-exempt.txt")
 STORED = re.compile(r"tests/released/[^/]+/state/")
 PYTHON = ("target/venv/bin/python", "-m")
 NPM_TOOLS = ROOT / "node_modules/.bin"
+# The native compiler takes a sixth of the time. Authors' types are also checked with the version that new projects get.
+TSC = ROOT / "node_modules/@typescript/typescript-linux-x64/lib/tsc"
 CACHE = ROOT / "target/lint-scripts"
 # Skipped in a copy without git, which otherwise applies .gitignore.
 GENERATED = {"target", "node_modules", ".demo"}
@@ -28,6 +30,7 @@ GENERATED = {"target", "node_modules", ".demo"}
 TYPE_SETTINGS = {
     "workflows/sdk": "workflows/package-tests/tsconfig.json",
     "scripts/engine": "workflows/package-tests/tsconfig.json",
+    "benches/runs": "workflows/package-tests/tsconfig.json",
     "workflows/dapp": "workflows/dapp/tsconfig.json",
     "crates/sandbox/src/sdk": "crates/sandbox/tsconfig.json",
 }
@@ -111,7 +114,7 @@ def check_types(files: list[Path], directory: Path, settings: str) -> bool:
         "files": [str(ROOT / file) for file in files],
     }
     (directory / "tsconfig.json").write_text(json.dumps(project))
-    command: list[str | Path] = [NPM_TOOLS / "tsc", "--pretty", "false", "--project", directory]
+    command: list[str | Path] = [TSC, "--pretty", "false", "--project", directory]
     result = subprocess.run(command, check=False, stdout=subprocess.PIPE, text=True)
     # A message is an unindented line with the indented lines that follow it.
     messages = re.findall(r"^\S.*\n(?: .*\n)*", result.stdout, re.MULTILINE)

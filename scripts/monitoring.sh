@@ -12,7 +12,8 @@ fi
 (
   cd grafana/prometheus
   promtool check config prometheus.yml
-  promtool test rules alerts_test.yml
+  # With less garbage collection, this is faster.
+  GOGC=800 promtool test rules alerts_test.yml
 )
 grafana/dashboards.py --check
 grafana/schema.py

@@ -1,30 +1,33 @@
 # The steps of `make test` and their order. Most steps run the Makefile's target of the same name.
 #
-# Tests with real processes have deadlines, and the networks among them mostly wait for slots. They run at normal priority, mostly one
-# after another. Compilers and simulations have no deadlines, and use the processor time that remains.
+# Tests with real processes have deadlines, and the networks among them mostly wait for slots. They run at normal priority, in two
+# lanes. Compilers and simulations have no deadlines, and use the processor time that remains.
 
-WITH_DEADLINES := released alerts small-jobs networks npm guide files forks unit-tests
+WITH_DEADLINES := released alerts small-jobs networks guide files forks unit-tests
 # Compilations that those steps wait for.
 AWAITED := test-programs clippy module
 SPARE := lint-scripts contracts paths
 
-.PHONY: all tools compilers programs sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
-all: sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
+.PHONY: all tools compilers programs npm sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
+all: npm sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
 
 # Nothing compiles until everything is installed.
 tools: compilers
 programs lint-scripts: tools
 
+# The first lane. A step that calls cargo would wait for its lock, so it starts after the long compilations.
+small-jobs: programs
+networks: small-jobs clippy
+unit-tests: networks npm guide
+
+# The second lane has the lighter steps.
 released: programs
 alerts: released
-small-jobs: alerts
-# A step that calls cargo would wait for its lock, so it starts after the long compilations.
-networks: small-jobs clippy
-npm: networks module
-guide: networks
-files: guide
-unit-tests: npm files
-forks: contracts npm
+files: alerts
+guide: files clippy
+forks: guide contracts
+
+npm: alerts module
 
 # The module has its own target directory, and so its own lock. Its last minutes use only one core.
 test-programs module sim: programs
@@ -47,13 +50,17 @@ programs:
 	@scripts/step.sh $@ $(MAKE_TARGET) $@
 
 $(WITH_DEADLINES):
-	@scripts/step.sh $@ $(ON_PROGRAMS) --old-file=module $@
+	@scripts/step.sh $@ $(ON_PROGRAMS) $@
+
+# Its deadlines are minutes long, and it can use both cores. So it yields to the lanes, but not to the compilers.
+npm:
+	@scripts/step.sh $@ nice -n 7 $(ON_PROGRAMS) --old-file=module $@
 
 $(AWAITED):
-	@scripts/step.sh $@ nice -n 10 $(ON_PROGRAMS) $@
+	@scripts/step.sh $@ nice -n 13 $(ON_PROGRAMS) $@
 
 $(SPARE):
-	@scripts/step.sh $@ nice -n 15 $(ON_PROGRAMS) $@
+	@scripts/step.sh $@ nice -n 18 $(ON_PROGRAMS) $@
 
 # The simulator can use every core until it ends, so it has the lowest priority.
 sim:

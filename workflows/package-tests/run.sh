@@ -9,6 +9,8 @@ project="$(mktemp -d)"
 trap 'rm -rf "$project"' EXIT
 export REPOSITORY="$root" RECORD_RUNS="$project/runs.jsonl" PATH="$root/target/debug:$PATH"
 export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=false npm_config_loglevel=error
+# With a larger young generation, Node collects garbage less often.
+export NODE_OPTIONS="--max-semi-space-size=64 ${NODE_OPTIONS:-}"
 
 if [ "${1:-}" = --packed ]; then
   shift
