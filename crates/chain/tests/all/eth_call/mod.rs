@@ -14,7 +14,7 @@ use programs::{CONTRACTS, program};
 use proptest::test_runner::{Config, TestRunner};
 use serde_json::{Value, json};
 
-alloy::sol!(DemoToken, "../../abi/DemoToken.json");
+alloy::sol!(DemoToken, "../../../abi/DemoToken.json");
 
 const TOKEN: Address = Address::repeat_byte(0x70);
 const CONTRACT: Address = Address::repeat_byte(0xc0);
