@@ -313,6 +313,7 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
     let [after, until] = [version.valid_after, version.valid_until].map(|time| time.saturating_sub(BEGINNING));
     let numbers = [
         ("per_run", version.per_run),
+        ("oversized", version.oversized),
         ("per_day", version.per_day),
         ("max_value", version.max_value),
         ("a curator with notice", version.notice.unwrap_or(0)),

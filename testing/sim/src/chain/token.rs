@@ -80,7 +80,7 @@ pub struct Payer {
     pub(super) list: Arc<[u64]>,
     per_run: u64,
     per_day: u64,
-    /// The payments that the module has validated. A simulation ends on the day on which it begins.
+    /// The units that the module has validated. A simulation ends on the day on which it begins.
     charged: u64,
 }
 
@@ -101,7 +101,11 @@ pub fn redemption() -> Call {
 /// The units of the first payment among these calls.
 #[must_use]
 pub fn amount(calls: &[Call]) -> Option<u64> {
-    calls.iter().find_map(|call| Some(transferCall::abi_decode(&call.data).ok()?.amount.to()))
+    amounts(calls).next()
+}
+
+fn amounts(calls: &[Call]) -> impl Iterator<Item = u64> {
+    calls.iter().filter_map(|call| Some(transferCall::abi_decode(&call.data).ok()?.amount.to()))
 }
 
 /// The payees of these calls.
@@ -149,13 +153,13 @@ impl Payer {
 
     /// The module applies `per_run` to each operation alone.
     pub(super) fn exceeds_budget(&self, calls: &[Call]) -> bool {
-        let payments = payees(calls).count() as u64;
-        (self.per_run != 0 && payments > self.per_run) || (self.per_day != 0 && self.charged + payments > self.per_day)
+        let total: u64 = amounts(calls).sum();
+        (self.per_run != 0 && total > self.per_run) || (self.per_day != 0 && self.charged + total > self.per_day)
     }
 
     /// The module charges the daily budget during validation, so calls that revert count too.
     pub(super) fn charge(&mut self, calls: &[Call]) {
-        self.charged += payees(calls).count() as u64;
+        self.charged += amounts(calls).sum::<u64>();
     }
 
     /// The answer to `limitsOf`.
