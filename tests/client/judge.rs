@@ -3,7 +3,7 @@
 use std::error::Error;
 
 use ditto_model::{
-    Action, Block, Condition, Effect, Event, Execution, Filter, History, Patience, Schedule, Version, Workflow,
+    Action, Block, Condition, Effect, Event, Execution, Fifth, Filter, History, Patience, Schedule, Version, Workflow,
 };
 
 const CHAIN: u64 = 1;
@@ -30,6 +30,7 @@ fn add(history: &mut History, patience: &mut Option<Patience>, line: &str) -> Op
         (["clock"], &[genesis, slot_seconds, pin_lag]) => {
             (history.genesis, history.slot_seconds, history.pin_lag) = (genesis, slot_seconds, pin_lag);
         }
+        (["fifth"], &[from, period]) => history.fifth = Some(Fifth { from, period, has_parts: true }),
         (["patience"], &[from, to, slots]) => {
             *patience = Some(Patience { healthy: from..to, slots, max_age: u64::MAX });
         }

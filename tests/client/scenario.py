@@ -40,6 +40,8 @@ PAYEES = {name: "0x" + byte * 20 for name, byte in {"schedule": "71", "event": "
 INBOX, CLAIMS, SINK = ("0x" + byte * 20 for byte in ("81", "82", "83"))
 EVERY, PHASE, THRESHOLD, LATE_HOURS = 4, 3, 100, 1
 PATIENCE_SLOTS = 6
+# The slots between two retries, with the preset's validity of three slots.
+ATTEMPT_EVERY = 5
 # Marks the slot of an operation that only re-arms a crossing.
 REARMS = 1 << 62
 TRANSFER = "Transfer(address indexed from, address indexed to, uint256 value)"
@@ -370,6 +372,7 @@ def history(net: Client, healthy_since: int) -> str:
         return f"{kind}: {' '.join(map(str, numbers))}\n"
 
     text = record("clock", genesis, slot_seconds, pin_lag) + record("patience", start, end, PATIENCE_SLOTS)
+    text += record("fifth", file["network"]["edition_5_from"], ATTEMPT_EVERY)
     for one in transfers:
         text += record("block", one.time, balance(net.sender, one.time), *([one.amount] if one.target == INBOX else []))
     triggers = {
