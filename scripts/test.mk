@@ -23,7 +23,7 @@ unit-tests: networks npm guide
 # The second lane has the lighter steps.
 released: programs
 alerts: released
-files: alerts
+files: alerts module
 guide: files clippy
 forks: guide contracts
 
