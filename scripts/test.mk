@@ -27,7 +27,8 @@ files: alerts module
 guide: files clippy
 forks: guide contracts
 
-npm: alerts module
+# Beside it, clippy would be slow, and hold up the first lane.
+npm: alerts module clippy
 
 # The module has its own target directory, and so its own lock. Its last minutes use only one core.
 test-programs module sim: programs
