@@ -3,13 +3,13 @@
 # Tests with real processes have deadlines, and the networks among them mostly wait for slots. They run at normal priority, in two
 # lanes. Compilers and simulations have no deadlines, and use the processor time that remains.
 
-WITH_DEADLINES := released alerts small-jobs networks guide files forks unit-tests
+WITH_DEADLINES := released alerts small-jobs networks npm guide files forks unit-tests
 # Compilations that those steps wait for.
 AWAITED := test-programs clippy module
 SPARE := lint-scripts contracts paths
 
-.PHONY: all tools compilers programs npm sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
-all: npm sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
+.PHONY: all tools compilers programs sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
+all: sim $(WITH_DEADLINES) $(AWAITED) $(SPARE)
 
 # Nothing compiles until everything is installed.
 tools: compilers
@@ -18,7 +18,8 @@ programs lint-scripts: tools
 # The first lane. A step that calls cargo would wait for its lock, so it starts after the long compilations.
 small-jobs: programs
 networks: small-jobs clippy
-unit-tests: networks npm guide
+npm: networks module
+unit-tests: npm guide
 
 # The second lane has the lighter steps.
 released: programs
@@ -26,9 +27,6 @@ alerts: released
 files: alerts module
 guide: files clippy
 forks: guide contracts
-
-# Beside it, clippy would be slow, and hold up the first lane.
-npm: alerts module clippy
 
 # The module has its own target directory, and so its own lock. Its last minutes use only one core.
 test-programs module sim: programs
@@ -51,11 +49,7 @@ programs:
 	@scripts/step.sh $@ $(MAKE_TARGET) $@
 
 $(WITH_DEADLINES):
-	@scripts/step.sh $@ $(ON_PROGRAMS) $@
-
-# Its deadlines are minutes long, and it can use both cores. So it yields to the lanes, but not to the compilers.
-npm:
-	@scripts/step.sh $@ nice -n 7 $(ON_PROGRAMS) --old-file=module $@
+	@scripts/step.sh $@ $(ON_PROGRAMS) --old-file=module $@
 
 $(AWAITED):
 	@scripts/step.sh $@ nice -n 13 $(ON_PROGRAMS) $@
