@@ -3,19 +3,16 @@
 // Like their scripts, it first reads a balance or a price. It then simulates the call, sends it, and checks the receipt.
 // It leaves out the scripts' second call, which only counts runs, and needs neither a smart account nor a sandbox.
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { createTestClient, encodeFunctionData, getContractAddress, http, parseEther, publicActions, toHex, walletActions } from "viem";
 import { generatePrivateKey, privateKeyToAccount } from "viem/accounts";
 import { foundry } from "viem/chains";
 import { Process } from "../watchers/processes.mjs";
+import { ANVIL, artifact } from "../watchers/repository.mjs";
 
 /** @typedef {{ address: `0x${string}`, abi: import("viem").Abi }} Contract */
 /** @typedef {ReturnType<typeof connect>} Client */
 /** @typedef {Record<"token" | "oracle" | "vault", Contract>} Contracts */
 
-const ROOT = new URL("../..", import.meta.url).pathname;
-const ANVIL = join(ROOT, "node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil");
 /** A usual limit of providers. */
 const REQUESTS_PER_BATCH = 100;
 /** Jobs that share a contract's storage can cost more in a block than alone. */
@@ -33,7 +30,7 @@ function connect(url) {
 
 /** @param {Client} client @param {string} name @param {unknown[]} args @returns {Promise<Contract>} */
 async function deploy(client, name, ...args) {
-  const { abi, bytecode } = JSON.parse(readFileSync(join(ROOT, "abi", `${name}.json`), "utf8"));
+  const { abi, bytecode } = artifact(name);
   const from = client.account.address;
   const nonce = await client.getTransactionCount({ address: from });
   await client.deployContract({ abi, bytecode, args });

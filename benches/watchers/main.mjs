@@ -9,7 +9,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { measure } from "./measure.mjs";
-import { Network, ROOT } from "./network.mjs";
+import { Network } from "./network.mjs";
+import { ROOT } from "./repository.mjs";
 
 /** @typedef {import("./measure.mjs").Load} Load */
 

@@ -5,8 +5,8 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { AbiCoder, Interface, keccak256, toBeHex, toQuantity, toUtf8Bytes } from "ethers";
 import { Process, processes } from "./processes.mjs";
+import { ANVIL, artifact } from "./repository.mjs";
 
-export const ROOT = new URL("../..", import.meta.url).pathname;
 export const CHAIN = 31337;
 export const SLOT_SECONDS = 2;
 export const WATCHED = toBeHex(0xc0de00, 20);
@@ -18,8 +18,6 @@ const BLOCK_GAS = 1e9;
 /** Calls in one transaction of the setup. */
 const TOGETHER = 1000;
 
-/** @param {string} name */
-const artifact = (name) => JSON.parse(readFileSync(join(ROOT, "abi", `${name}.json`), "utf8"));
 export const coder = AbiCoder.defaultAbiCoder();
 export const registryAbi = new Interface(artifact("WorkflowRegistry").abi);
 const factoryAbi = new Interface(artifact("DittoAccountFactory").abi);
@@ -62,7 +60,6 @@ export class Network {
   static async start(binaries, directory, flags) {
     mkdirSync(directory, { recursive: true });
     const [anvil, files] = [join(directory, "anvil"), join(directory, "devnet")];
-    const real = join(ROOT, "node_modules/@foundry-rs/anvil-linux-amd64/bin/anvil");
     // Anvil would otherwise keep a copy of its state for each of hundreds of blocks.
     writeFileSync(anvil, '#!/bin/sh\nexec "$REAL_ANVIL" "$@" --prune-history 24 --no-request-size-limit\n', {
       mode: 0o755,
@@ -70,7 +67,7 @@ export class Network {
     const usual = `--operators 1 --workflows 1 --watchers 0 --slots 1 --age-days 31 --keep --log info --block-gas ${BLOCK_GAS}`;
     const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", files, "--anvil", anvil, ...flags];
     const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"), {
-      REAL_ANVIL: real,
+      REAL_ANVIL: ANVIL,
     });
     if (!(await devnet.until(300, () => devnet.output().includes("The network stays up")))) {
       throw new Error(`the devnet did not start:\n${devnet.output()}`);
