@@ -241,7 +241,7 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
     if losses.skipped.len() > NAMED {
         entry("", &format!("and {} more; `--csv FILE` lists all", losses.skipped.len() - NAMED));
     }
-    let mut selections: Vec<&str> = losses.skipped.iter().map(|item| item.retry_flags.as_str()).collect();
+    let mut selections: Vec<&str> = losses.skipped.iter().map(|item| item.retry_flags()).collect();
     selections.dedup();
     for flags in selections {
         let command = format!("ditto-operator workflow retry {}{flags}{} --key FILE", status.workflow, network.flags);

@@ -85,12 +85,22 @@ pub(crate) struct SkippedItem {
     pub key: String,
     pub code: &'static str,
     pub reason: String,
-    /// The flags with which `workflow retry` selects its run, each after a space.
+    /// The flag with which `workflow retry` selects its run, after a space. A workflow with events needs none.
     #[serde(skip)]
-    pub retry_flags: String,
+    pub due_flag: String,
+    /// Whether its run is the latest one with items, which `workflow retry` selects by default.
+    #[serde(skip)]
+    pub is_of_latest_run: bool,
     /// The number of items that its run has skipped so far, including those that were paid later.
     #[serde(skip)]
     pub skipped_in_run: usize,
+}
+
+impl SkippedItem {
+    /// The flags that `workflow retry` needs for it now, each after a space.
+    pub(crate) fn retry_flags(&self) -> &str {
+        if self.is_of_latest_run { "" } else { &self.due_flag }
+    }
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -251,7 +261,7 @@ impl Losses {
             let message =
                 format!("it skipped {} in the run that was due at {}", counted(of_run.len(), "item"), date(due));
             let skipped = Code::ItemsSkipped.warning(message).with("due", due).with("count", of_run.len());
-            skipped.command(Join::Semicolon, format!("`workflow retry{}` pays them", of_run[0].retry_flags))
+            skipped.command(Join::Semicolon, format!("`workflow retry{}` pays them", of_run[0].retry_flags()))
         });
         let given_up = |loss: &Loss| {
             Code::GivenUp
@@ -282,8 +292,7 @@ impl Losses {
         for run in &runs.runs {
             let due = chains.rules.schedule().start_seconds(run.due);
             let skipped_in_run = run.items.len() - run.count("executed");
-            let is_default = has_events || latest == Some(run.first);
-            let retry_flags = if is_default { String::new() } else { format!(" --due {}", timestamp(due)) };
+            let due_flag = if has_events { String::new() } else { format!(" --due {}", timestamp(due)) };
             for item in run.items.iter().filter(|item| !item.is_paid_later) {
                 let Some(skipped) = &item.skipped else { continue };
                 let code = skipped.failure.code();
@@ -292,7 +301,8 @@ impl Losses {
                     key: item.key.to_string(),
                     code,
                     reason: item.reason(known),
-                    retry_flags: retry_flags.clone(),
+                    due_flag: due_flag.clone(),
+                    is_of_latest_run: latest == Some(run.first),
                     skipped_in_run,
                 });
             }

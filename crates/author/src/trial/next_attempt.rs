@@ -1,6 +1,7 @@
 //! Runs a published workflow's script, to find out whether its next run works and whether it has missed one.
 
 use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_sandbox::Outcome;
 use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::triggers::Trigger;
@@ -16,6 +17,19 @@ use crate::trial::attempt::Attempted;
 use crate::trial::missed::Memory;
 use crate::trial::overdue::{OverdueCheck, is_due, patience};
 use crate::trial::{attempt, next_run};
+
+/// A dry run would only repeat the last execution.
+#[derive(Debug, thiserror::Error)]
+#[error("no new event is due since its last execution")]
+struct NothingDue;
+
+/// The result of trying the next run.
+pub(super) struct Prediction {
+    /// The errors that would stop it, or a note that the script could not run.
+    pub diagnostics: Vec<Diagnostic>,
+    /// False if the try itself failed, for example at the endpoint.
+    pub is_conclusive: bool,
+}
 
 /// Dry-runs the workflow now. If no run is due, the script receives the last event as an example.
 pub(crate) async fn current_attempt(
@@ -55,7 +69,7 @@ async fn predicts_next_run(
         let is_replay = has_succeeded && !is_due;
         // A list's funds and skipped items would be those of events that are handled.
         let misleads = !tried.keys.is_empty() || (is_only_trigger && !works);
-        anyhow::ensure!(!(is_replay && misleads), "no new event is due since its last execution");
+        anyhow::ensure!(!(is_replay && misleads), NothingDue);
         return Ok(is_due);
     }
     if may_skip_later(status, tried)
@@ -80,24 +94,28 @@ fn may_skip_later(status: &WorkflowStatus, tried: &Attempted) -> bool {
     has_finished && is_of_item && !tried.keys.is_empty() && RunOptions::of(&status.found.for_operators()).skip_failures
 }
 
-/// The errors that would stop the next run, or a note that the script could not run.
-pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Vec<Diagnostic> {
+pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Prediction {
     let code = published::code(network, &status.found).await;
     let is_declared = code.as_ref().is_ok_and(|code| declared_calls(code).is_some());
     let tried = match code {
         Ok(code) => current_attempt(network, status, &code, nodes).await,
         Err(error) => Err(error),
     };
-    match tried {
+    let is_conclusive = match &tried {
+        Ok(tried) => tried.attempt.outcome != Outcome::ReadFailed.kind(),
+        Err(error) => error.is::<NothingDue>(),
+    };
+    let diagnostics = match tried {
         Ok(tried) if tried.attempt.tells => tried.problems,
         Err(error) if !is_declared => vec![Code::ScriptNotRun.note(format!("its script was not run: {error:#}"))],
         _ => Vec::new(),
-    }
+    };
+    Prediction { diagnostics, is_conclusive }
 }
 
 /// Adds the problems of a run now, or else the last missed run. Says so if the script could not run.
 pub(crate) async fn add_problems(network: &Network, status: &mut WorkflowStatus) {
-    let forecast = forecast(network, status, &[]).await;
+    let forecast = forecast(network, status, &[]).await.diagnostics;
     if forecast.iter().any(Diagnostic::is_error) {
         return status.add_hindrances(forecast);
     }

@@ -1,22 +1,23 @@
 //! `workflow watch`: checks repeatedly, and notifies a webhook of problems and recoveries.
 
+mod delivery;
+
+use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
-use std::collections::{BTreeMap, VecDeque};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
 use anstream::{eprintln, println};
 use anyhow::{Context, bail};
 use clap::Args;
-use ditto_core::terminal::{BAD, DIM, GOOD, WARNING, with_causes};
-use ditto_evaluator::internal::{Code, Diagnostic, Severity};
+use ditto_core::terminal::{DIM, WARNING, with_causes};
+use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
-use serde::{Deserialize, Serialize};
-use serde_json::json;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
+use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
 use crate::chain::block::time_of;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::Ended;
@@ -33,8 +34,8 @@ use crate::chain::{governance, operator};
 use crate::commands::addresses::address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::model::trouble::{Kind, Message, Open};
-use crate::model::units::{counted, date, timestamp};
+use crate::model::trouble::{Kind, Open};
+use crate::model::units::{counted, date};
 use crate::trial::forecasts::{Forecasts, Predicted};
 use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses, Search};
@@ -44,8 +45,6 @@ use crate::trial::sources::Sources;
 use crate::trial::vaults::troubles;
 use crate::trial::{health, next_run, summary};
 
-/// Maximum number of messages that wait for an unavailable webhook. The oldest are dropped first.
-const WAITING: usize = 200;
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.
 const BLIND: u32 = 3;
@@ -100,45 +99,6 @@ pub struct WatchOptions {
     pub rpc: Vec<RpcFlag>,
     #[command(flatten)]
     pub network: NetworkFlags,
-}
-
-/// The state that survives a restart.
-#[derive(Debug, Default, Serialize, Deserialize)]
-struct SavedState {
-    open: Open,
-    #[serde(default)]
-    governance: governance::Reported,
-    /// Messages that are not delivered yet.
-    waiting: VecDeque<Notification>,
-}
-
-/// A message, with the codes of the diagnostics behind it.
-#[derive(Debug, Serialize, Deserialize)]
-struct Notification {
-    #[serde(flatten)]
-    message: Message,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    codes: Vec<String>,
-}
-
-/// Adds the codes of the findings that need attention to all messages but recoveries.
-fn notifications(messages: impl IntoIterator<Item = Message>, diagnostics: &[Diagnostic]) -> Vec<Notification> {
-    let codes = diagnostics.iter().filter(|found| found.severity > Severity::Note).map(|found| found.code);
-    let mut distinct = Vec::new();
-    for code in codes {
-        if !distinct.contains(&code) {
-            distinct.push(code);
-        }
-    }
-    with_codes(messages, &distinct)
-}
-
-fn with_codes(messages: impl IntoIterator<Item = Message>, codes: &[Code]) -> Vec<Notification> {
-    let notification = |message: Message| {
-        let codes = codes.iter().filter(|_| message.trouble.is_some()).map(|code| code.name().to_owned());
-        Notification { codes: codes.collect(), message }
-    };
-    messages.into_iter().map(notification).collect()
 }
 
 /// Watches until it is stopped. With `--once`, returns whether all is well.
@@ -412,8 +372,7 @@ impl<'a> Watcher<'a> {
         for of_run in losses.skipped.chunk_by(|one, other| one.due == other.due) {
             let first = &of_run[0];
             // Another run may be the latest by the time that somebody reads this.
-            let has_events = status.found.for_operators().events().next().is_some();
-            let due_flag = if has_events { String::new() } else { format!(" --due {}", timestamp(first.due)) };
+            let due_flag = &first.due_flag;
             let text = format!(
                 "{name} skipped {} in the run that was due at {}, first {:?}: {}. `workflow status {id} --csv FILE` lists \
                  all, and `workflow retry {id}{due_flag}` pays them",
@@ -528,74 +487,5 @@ impl<'a> Watcher<'a> {
             }
         }
         shortfall
-    }
-}
-
-/// Prints new messages and sends them to the webhook. If the webhook fails, the next check tries again.
-async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<Notification>) {
-    while waiting.len() > WAITING {
-        waiting.pop_front();
-    }
-    while let Some(Notification { message, codes }) = waiting.front() {
-        let fields =
-            json!({ "workflow": message.workflow, "trouble": message.trouble, "vault": message.vault, "codes": codes });
-        if let Some(webhook) = webhook
-            && let Err(error) = webhook.send(&message.text, fields).await
-        {
-            eprintln!(
-                "{BAD}the webhook refused the message{BAD:#}; the next check tries again: {error}: {}",
-                message.text
-            );
-            return;
-        }
-        let style = if message.trouble.is_some() { BAD } else { GOOD };
-        println!("{style}{}{style:#}", message.text);
-        waiting.pop_front();
-    }
-}
-
-fn read(path: &Path) -> anyhow::Result<SavedState> {
-    match std::fs::read(path) {
-        Ok(bytes) => serde_json::from_slice(&bytes)
-            .with_context(|| format!("--state: {} is not a file of this command", path.display())),
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedState::default()),
-        Err(error) => Err(error).with_context(|| format!("--state: cannot read {}", path.display())),
-    }
-}
-
-/// Replaces the file atomically, so that a crash leaves no partial file.
-fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
-    ditto_core::keystore::replace(path, &serde_json::to_vec(kept)?).context("--state")
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use axum::http::StatusCode;
-    use axum::{Json, Router, routing};
-    use serde_json::Value;
-
-    use super::*;
-
-    #[tokio::test]
-    async fn a_rejected_or_long_message_does_not_hold_back_later_ones() {
-        let (sender, mut accepted) = tokio::sync::mpsc::unbounded_channel();
-        let answer = move |Json(body): Json<Value>| async move {
-            match body["content"].as_str().unwrap() {
-                "unavailable" => StatusCode::SERVICE_UNAVAILABLE,
-                text if text == "rejected" || text.encode_utf16().count() > 2_000 => StatusCode::BAD_REQUEST,
-                text => sender.send(text.chars().take(4).collect::<String>()).map(|()| StatusCode::OK).unwrap(),
-            }
-        };
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let webhook = Webhook::new(&format!("http://{}", listener.local_addr().unwrap())).unwrap();
-        tokio::spawn(async move { axum::serve(listener, Router::new().route("/", routing::post(answer))).await });
-
-        let long = format!("long{}", "💥".repeat(3_000));
-        let message = |text: &str| serde_json::from_value::<Notification>(json!({ "text": text })).unwrap();
-        let mut waiting = ["rejected", &long, "next", "unavailable", "last"].map(message).into();
-        deliver(Some(&webhook), &mut waiting).await;
-        assert_eq!(std::iter::from_fn(|| accepted.try_recv().ok()).collect::<Vec<_>>(), ["The ", "long", "next"]);
-        assert_eq!(waiting.iter().map(|one| one.message.text.as_str()).collect::<Vec<_>>(), ["unavailable", "last"]);
     }
 }
