@@ -32,23 +32,25 @@ pub fn amounts(limits: &Limits, calls: &[Call]) -> Result<Vec<U256>, usize> {
 /// A run's totals after these calls.
 ///
 /// # Errors
-/// When a call matches no rule, or a total exceeds its limit.
+/// When a call matches no rule, or a total exceeds its limit. If several do, a limit that the calls exceed on their own is
+/// reported first, because no later run could execute them.
 pub fn totals_after(policy: &Policy, limits: &Limits, spent: &Spent, calls: &[Call]) -> Result<Spent, Refusal> {
     let amounts = amounts(limits, calls).map_err(|index| Refusal::OutOfLimits { index })?;
     let value = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
-    let add = |budget, before: U256, own: U256, most: U256| {
-        let amount = before.saturating_add(own);
-        if amount <= most {
-            return Ok(amount);
+    let total = |spent: &Spent, fits_new_run: bool| {
+        let add = |budget, before: U256, own: U256, most: U256| {
+            let amount = before.saturating_add(own);
+            if amount <= most { Ok(amount) } else { Err(Refusal::RunLimit { budget, amount, most, fits_new_run }) }
+        };
+        let mut budgets = Vec::new();
+        for (index, (budget, own)) in limits.budgets.iter().zip(&amounts).enumerate() {
+            let before = spent.budgets.get(index).copied().unwrap_or_default();
+            budgets.push(add(Some(index + 1), before, *own, budget.maxPerOperation)?);
         }
-        Err(Refusal::RunLimit { budget, amount, most, fits_new_run: own <= most })
+        Ok::<_, Refusal>(Spent { value: add(None, spent.value, value, policy.maxValuePerOp)?, budgets, ..*spent })
     };
-    let mut budgets = Vec::new();
-    for (index, (budget, own)) in limits.budgets.iter().zip(amounts).enumerate() {
-        let before = spent.budgets.get(index).copied().unwrap_or_default();
-        budgets.push(add(Some(index + 1), before, own, budget.maxPerOperation)?);
-    }
-    Ok(Spent { value: add(None, spent.value, value, policy.maxValuePerOp)?, budgets, ..*spent })
+    total(&Spent::default(), false)?;
+    total(spent, true)
 }
 
 fn matches(rule: &CallRule, call: &Call) -> bool {

@@ -98,8 +98,8 @@ impl Run {
     /// again and stop at the same place, unless it is the budget that is missing, or that run can skip the item.
     pub(crate) fn must_end(&self) -> bool {
         let is_at_oversized = self.payees().first().is_some_and(|first| self.version.is_oversized(*first));
-        let next_run_skips = is_at_oversized && self.version.skips_failures;
-        self.is_blocked() && self.has_successor && (!self.events.is_empty() || self.is_spent() || next_run_skips)
+        let next_run_helps = if is_at_oversized { self.version.skips_failures } else { self.is_spent() };
+        self.is_blocked() && self.has_successor && (!self.events.is_empty() || next_run_helps)
     }
 
     fn is_spent(&self) -> bool {

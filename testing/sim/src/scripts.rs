@@ -14,7 +14,7 @@ use ditto_sandbox::{
 use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
-use crate::chain::token::{TOKEN, payeesOfCall, payment, redemption};
+use crate::chain::token::{LARGE_PAYMENT, TOKEN, payeesOfCall, payment, redemption};
 use crate::chain::{Chain, GAUGE, REGISTRY, TARGET};
 use crate::invariants::Ran;
 use crate::workflows::{LEAST, PAYEE, Script, Spec, items, outcome_of};
@@ -94,6 +94,10 @@ impl Run {
         let value = u64::from(self.spec.version.max_value != 0);
         let version = self.spec.version.clone();
         let pay = move |payee: u64| match version.is_oversized(payee) {
+            // The first call exceeds only the rest of one budget, and the second the whole of another.
+            true if payee.is_multiple_of(2 * version.oversized) => {
+                vec![payment(payee, version.per_run, 0), payment(payee, LARGE_PAYMENT, 0)]
+            }
             // Each of the two calls alone would fit a run's budget.
             true => vec![payment(payee, version.per_run, 0), payment(payee, 1, 0)],
             false => vec![payment(payee, amount, value)],

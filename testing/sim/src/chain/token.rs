@@ -8,7 +8,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::item_meter::ItemMeter;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{Budget, CallRule, Limits};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, Budget, CallRule, Limits};
 use ditto_sandbox::Call;
 
 alloy::sol! {
@@ -22,6 +22,8 @@ alloy::sol! {
 pub const TOKEN: Address = Address::repeat_byte(0x70);
 /// The contract at which accounts redeem grants.
 pub const GRANTS: Address = Address::repeat_byte(0x71);
+/// Payments of this many units are charged to a second budget, which is too small for them.
+pub const LARGE_PAYMENT: u64 = 1_000;
 /// Twelve transfers fit the policy's `maxCallGas`.
 const TRANSFER_GAS: u64 = 60_000;
 /// The gas of any other calls together.
@@ -180,7 +182,10 @@ impl Payer {
         let budget = Budget { maxPerOperation: U256::from(self.per_run), maxPerDay: U256::from(self.per_day) };
         let grant =
             CallRule { target: GRANTS, selector: redeemDelegationsCall::SELECTOR.into(), budget: 0, ..rule.clone() };
-        Limits { rules: vec![rule, grant], budgets: vec![budget] }
+        let is_large = ArgumentRule { number: 1, least: U256::from(LARGE_PAYMENT), most: U256::MAX };
+        let large = CallRule { arguments: vec![is_large], budget: 2, ..rule.clone() };
+        let second = Budget { maxPerOperation: U256::from(LARGE_PAYMENT - 1), maxPerDay: U256::ZERO };
+        Limits { rules: vec![large, rule, grant], budgets: vec![budget, second] }
     }
 
     /// The answer to `tryItems`. It ends with the item that has no gas left.

@@ -122,6 +122,24 @@ fn a_list_waits_at_an_item_above_the_whole_limit_although_the_next_run_is_due() 
 }
 
 #[test]
+fn an_item_above_one_whole_budget_is_oversized_although_it_also_exceeds_the_rest_of_another() {
+    let with_two_budgets = |mut run: Run| {
+        run.ledger.limits = limits(vec![transfers(), ether()]);
+        run.ledger.ether = 100;
+        run
+    };
+    let calls = || vec![vec![pay(person(0), 6)], vec![pay(person(1), 6), send(6), send(6)], payments(2..3)];
+    let mut waiting = with_two_budgets(Run::of_items(calls()));
+    assert_eq!(executed(&waiting.step()), "0");
+    waiting.progress.has_successor = true;
+    assert!(matches!(waiting.refusal().cause(), Refusal::RunLimit { budget: Some(2), fits_new_run: false, .. }));
+
+    let skipping = with_two_budgets(Run::of_items(calls()).skipping()).built();
+    assert_eq!(executed(&skipping), "0 2");
+    assert_skips(&skipping, &[("1", Failure::NotAllowed)]);
+}
+
+#[test]
 fn only_an_item_above_the_whole_limit_is_skipped() {
     let after_one = |amount| {
         let items = each([pay(person(0), 1), pay(person(1), amount), pay(person(2), 1)]);
