@@ -11,6 +11,7 @@ use axum::http::StatusCode;
 use clap::Args;
 use ditto_support::proxy::{Proxy, Upstream};
 use serde_json::{Value, json};
+use tokio::sync::watch;
 
 /// The load balancer's backends, of which one lags.
 const BACKENDS: u64 = 3;
@@ -43,6 +44,8 @@ struct Backend {
     faults: Faults,
     node: Upstream,
     is_behind: bool,
+    /// The newest block that the provider has, if that is not the node's.
+    newest: Option<u64>,
 }
 
 /// Starts it in front of the node at `upstream`.
@@ -50,10 +53,20 @@ struct Backend {
 /// # Errors
 /// When it cannot listen.
 pub async fn start(upstream: &str, faults: Faults) -> anyhow::Result<Endpoint> {
+    start_behind(upstream, faults, None).await
+}
+
+/// As [`start`]. With `newest`, the provider has no block after that number.
+pub(crate) async fn start_behind(
+    upstream: &str,
+    faults: Faults,
+    newest: Option<watch::Receiver<u64>>,
+) -> anyhow::Result<Endpoint> {
     let requests = Arc::new(AtomicU64::new(0));
     let server = Proxy::start(upstream, ditto_runtime::ports::free_port()?, move |node, body| {
         let is_behind = requests.fetch_add(1, Ordering::Relaxed).is_multiple_of(BACKENDS);
-        handle(Backend { faults, node, is_behind }, body)
+        let newest = newest.as_ref().map(|newest| *newest.borrow());
+        handle(Backend { faults, node, is_behind, newest }, body)
     });
     let server = server.await.context("the endpoint cannot listen")?;
     Ok(Endpoint { url: server.url.clone(), _server: server })
@@ -70,14 +83,19 @@ async fn handle(proxy: Backend, body: Bytes) -> Result<Json<Value>, StatusCode> 
 impl Backend {
     async fn answer(&self, mut batch: Vec<Value>) -> Result<Vec<Value>, StatusCode> {
         let lag = if self.is_behind { self.faults.lagging_backend } else { 0 };
-        let head = number(&self.call("eth_blockNumber", json!([])).await?).unwrap_or_default().saturating_sub(lag);
+        let newest = match self.newest {
+            Some(newest) => newest,
+            None => number(&self.call("eth_blockNumber", json!([])).await?).unwrap_or_default(),
+        };
+        let head = newest.saturating_sub(lag);
+        let hides_blocks = lag > 0 || self.newest.is_some();
         let (mut numbers, mut refused) = (HashMap::new(), Vec::new());
-        for request in batch.iter_mut().filter(|_| lag > 0) {
+        for request in batch.iter_mut().filter(|_| hides_blocks) {
             let id = request["id"].clone();
             for parameter in request.get_mut("params").and_then(Value::as_array_mut).into_iter().flatten() {
                 if parameter == "latest" {
                     *parameter = json!(format!("{head:#x}"));
-                } else if let Some(hash) = parameter["blockHash"].as_str() {
+                } else if let Some(hash) = parameter["blockHash"].as_str().filter(|_| lag > 0) {
                     if !numbers.contains_key(hash) {
                         let block = self.call("eth_getBlockByHash", json!([hash, false])).await?;
                         numbers.insert(hash.to_owned(), number(&block["number"]));
@@ -96,7 +114,7 @@ impl Backend {
                 *response = json!({ "jsonrpc": "2.0", "id": id, "error": error });
             } else if let Some((method, result)) = method.zip(response.get_mut("result")) {
                 // A block may have been mined since `head` was read.
-                if lag > 0 || !method.starts_with("eth_getBlockBy") {
+                if hides_blocks || !method.starts_with("eth_getBlockBy") {
                     self.faults.apply(method, result, head);
                 }
             }

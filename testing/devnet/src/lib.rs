@@ -52,6 +52,7 @@ pub mod process;
 pub mod ramp;
 pub mod random;
 mod reaction;
+mod remote;
 pub mod report;
 pub mod restaking;
 pub mod rewards;

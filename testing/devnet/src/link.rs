@@ -3,42 +3,52 @@
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use anyhow::Context;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep_until};
 
-use crate::anvil::Chain;
-
 /// At most this many chunks of this size are under way in one direction.
 const CHUNKS: usize = 256;
 const CHUNK_BYTES: usize = 64 * 1024;
 
+/// Where a connection leads, and how long its bytes take.
+#[derive(Clone, Copy)]
+pub(crate) struct Route {
+    pub port: u16,
+    pub there: Duration,
+    pub back: Duration,
+}
+
 /// Forwards a new port to `port`, until the runtime ends. Returns the new port.
 pub(crate) fn delayed(port: u16, delay: Duration) -> anyhow::Result<u16> {
+    routed(move |_| Route { port, there: delay, back: delay })
+}
+
+/// As [`delayed`], with a route that depends on the first byte that the client sends.
+pub(crate) fn routed(route: impl Fn(u8) -> Route + Copy + Send + 'static) -> anyhow::Result<u16> {
     let own = ditto_runtime::ports::free_port()?;
     let listener = std::net::TcpListener::bind((Ipv4Addr::LOCALHOST, own))?;
     listener.set_nonblocking(true)?;
     let listener = TcpListener::from_std(listener)?;
     tokio::spawn(async move {
         while let Ok((near, _)) = listener.accept().await {
-            let Ok(far) = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).await else { continue };
-            if near.set_nodelay(true).and(far.set_nodelay(true)).is_ok() {
-                let (near, far) = (near.into_split(), far.into_split());
-                tokio::spawn(forward(near.0, far.1, delay));
-                tokio::spawn(forward(far.0, near.1, delay));
-            }
+            tokio::spawn(connect(near, route));
         }
     });
     Ok(own)
 }
 
-/// Puts this round trip between the chain and everything that connects to its URL from now on.
-pub(crate) fn move_away(chain: &mut Chain, round_trip_ms: Option<u64>) -> anyhow::Result<()> {
-    let Some(round_trip) = round_trip_ms.map(Duration::from_millis) else { return Ok(()) };
-    let port = reqwest::Url::parse(&chain.url)?.port().context("the chain's URL has no port")?;
-    chain.url = format!("http://127.0.0.1:{}", delayed(port, round_trip / 2)?);
+async fn connect(near: TcpStream, route: impl FnOnce(u8) -> Route) -> std::io::Result<()> {
+    let mut first = [0];
+    near.peek(&mut first).await?;
+    let Route { port, there, back } = route(first[0]);
+    let far = TcpStream::connect((Ipv4Addr::LOCALHOST, port)).await?;
+    near.set_nodelay(true)?;
+    far.set_nodelay(true)?;
+    let (from_near, to_near) = near.into_split();
+    let (from_far, to_far) = far.into_split();
+    tokio::join!(forward(from_near, to_far, there), forward(from_far, to_near, back));
     Ok(())
 }
 

@@ -61,6 +61,9 @@ pub struct Options {
     #[arg(long, value_name = "MS", conflicts_with_all = ["measure_workers", "full_chain", "wrong_node"])]
     #[arg(value_parser = clap::value_parser!(u64).range(2..=2_000))]
     pub endpoint_ms: Option<u64>,
+    /// That endpoint has each block only this many milliseconds after the chain.
+    #[arg(long, value_name = "MS", requires = "endpoint_ms", value_parser = clap::value_parser!(u64).range(1..=12_000))]
+    pub block_delay_ms: Option<u64>,
     /// Announce a local block builder that loses every fifth block, and check that all batches reach the chain through it.
     #[arg(long, conflicts_with_all = ["older", "full_chain", "reaction"])]
     pub private: bool,

@@ -141,7 +141,7 @@ async fn drive(
         say.step(&format!("{days} days have passed since the workflows were published"));
     }
     let _endpoint = imperfect_endpoint(options, &mut network).await?;
-    crate::link::move_away(&mut network.chain, options.endpoint_ms)?;
+    let _remote = crate::remote::move_away(&mut network, options).await?;
     let entry_point = vaults.as_ref().map(|vaults| vaults.entry_point);
     if options.congestion.full_chain.is_some() {
         network.pool = Some(Pool::start(&network.chain.url, options.congestion.pool_limit).await?);

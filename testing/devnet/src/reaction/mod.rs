@@ -22,7 +22,7 @@ use crate::process::Children;
 use crate::random::Random;
 use crate::setup::{self, Network};
 use crate::transactions::{Sender, TxGroup};
-use crate::{anvil, blocks, directory, link, nodes, run};
+use crate::{anvil, blocks, directory, nodes, remote, run};
 
 const MINT_GAS: u64 = 80_000;
 const KEEPER: &str = "keeper bot";
@@ -70,7 +70,7 @@ async fn measure(
         setup::watchers::publish(&mut network, watchers).await?;
     }
     let accounts = workflows::publish(&mut network).await?;
-    link::move_away(&mut network.chain, options.endpoint_ms)?;
+    let _remote = remote::move_away(&mut network, options).await?;
     let nodes = nodes::start(children, options, dir, &network, None)?;
     nodes::ready(children, &nodes, Duration::from_secs(options.ready_seconds)).await?;
     if options.block_seconds > 1 {
@@ -187,7 +187,8 @@ fn report(options: &Options, mut delays: Vec<(&'static str, Vec<u64>)>) -> anyho
         if KINDS[..3].contains(name) {
             let note = "the median number of blocks from a change to its execution; lower is better";
             let distance = options.endpoint_ms.map(|ms| format!("_endpoint_{ms}_ms")).unwrap_or_default();
-            let name = format!("reaction_{name}_{block_ms}_ms{distance}");
+            let late = options.block_delay_ms.map(|ms| format!("_late_{ms}_ms")).unwrap_or_default();
+            let name = format!("reaction_{name}_{block_ms}_ms{distance}{late}");
             rows.push(json!({ "name": name, "value": median, "unit": "blocks", "peer": KEEPER, "peer_value": peer, "ratio": ratio, "note": note }));
         }
     }
