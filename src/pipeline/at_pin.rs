@@ -7,7 +7,7 @@ use alloy::primitives::{Address, B256, Bytes, keccak256};
 use ditto_chain::bindings::dry_run::DryRun::Standing;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::registry::WorkflowRegistry;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{Batcher, ContractsConfig, Head, Request, Rpc, RpcError, StoragePrice};
 use ditto_evaluator::internal::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
 use ditto_protocol::clock::Slot;
@@ -60,6 +60,8 @@ pub(crate) struct AtPin<'a> {
     pub contracts: ContractsConfig,
     pub domain: &'a SigningDomain,
     pub context: &'a SlotContext,
+    /// As [`Simulator::expected_call_gas`].
+    pub expected_call_gas: Option<u64>,
 }
 
 /// The terms of a slot's operations, with a rollup's data fee at the pin.
@@ -83,8 +85,7 @@ impl Simulator for AtPin<'_> {
     }
 
     async fn limits(&self, account: Address, session_key: Address) -> Result<Limits, RpcError> {
-        let call = limitsOfCall { account, sessionKey: session_key };
-        self.node.call(self.contracts.validator_module, &call, self.block(), None).await
+        self.dry_runs.limits(account, session_key, self.block()).await
     }
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
@@ -106,6 +107,10 @@ impl Simulator for AtPin<'_> {
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
         self.dry_runs.dry_run(self.domain, task, self.block()).await
+    }
+
+    fn expected_call_gas(&self) -> Option<u64> {
+        self.expected_call_gas
     }
 }
 

@@ -235,6 +235,7 @@ impl Wiring {
             sandbox,
             costs: self.budget.costs.clone(),
             policies: Default::default(),
+            call_gas: Default::default(),
             attention: self.attention.clone(),
             abstain: self.config.abstain.clone(),
             finish,

@@ -225,6 +225,7 @@ impl Reruns {
             contracts: self.contracts,
             domain: &self.domain,
             context: &due.context,
+            expected_call_gas: None,
         };
         let evaluator = at_pin.evaluator(&script, &self.network, due.run());
         let ran = |outcome| Ran { outcome, reads: B256::ZERO };

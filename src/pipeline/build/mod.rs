@@ -9,7 +9,8 @@ use ditto_chain::{Batcher, ContractsConfig};
 use ditto_evaluator::internal::{Built, Evaluation, Ran, Refusal};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::task::ProofOfTask;
+use ditto_protocol::task::{ProofOfTask, WorkflowId};
+use ditto_runtime::eviction::keep_most;
 use ditto_runtime::stage::{Deadline, Handler, Outcome};
 use ditto_workflow::dry_run::DryRuns;
 use parking_lot::Mutex;
@@ -29,6 +30,8 @@ use crate::pipeline::script::{DueScript, Runs, time_factor};
 
 /// Most characters that the history keeps of a reason, because any contract may have written it.
 const WHY: usize = 300;
+/// Most workflows whose last gas limit is kept: about 2 MB.
+const CALL_GAS_LIMITS: usize = 100_000;
 
 pub struct Build {
     /// The network's rules.
@@ -49,6 +52,8 @@ pub struct Build {
     pub dry_runs: DryRuns,
     /// Policies by hash, read or being read.
     pub policies: Mutex<HashMap<B256, Reading>>,
+    /// The gas limit of each workflow's last operation, while a remote node runs the calls.
+    pub call_gas: Mutex<HashMap<WorkflowId, u64>>,
     /// Records the reads of the runs.
     pub attention: Arc<Attention>,
     /// The operations that this operator takes no part in.
@@ -99,6 +104,7 @@ impl Build {
             contracts: self.contracts,
             domain: &self.domain,
             context: &due.context,
+            expected_call_gas: self.call_gas.lock().get(&due.workflow.id).copied(),
         };
         let script = DueScript {
             sandbox: &*self.sandbox,
@@ -141,6 +147,7 @@ impl Build {
             user_op_hash: hash,
         };
         task.run = run.hash();
+        self.remember_call_gas(due, task.op.call_gas);
         context.room.add(due.occurrence, gas_used);
         if context.room.is_scarce() {
             self.finish.in_flight.attempts(context.slot, [workflow.id]);
@@ -157,6 +164,20 @@ impl Build {
         }
         self.finish.stats.participation.note(context.slot, |record| record.has_operation = true);
         LocalResult::Operation { task: Box::new(task), hash, certificate, is_doubtful: self.is_doubtful(due) }
+    }
+
+    /// A wrong expectation costs two dry runs, so there is one only where a right one saves a round trip.
+    fn remember_call_gas(&self, due: &Due, gas: u64) {
+        let mut known = self.call_gas.lock();
+        if due.context.round_trip.is_zero() || self.node.runs_calls() {
+            known.remove(&due.workflow.id);
+            return;
+        }
+        if known.len() >= CALL_GAS_LIMITS {
+            let mut keep = keep_most();
+            known.retain(|_, _| keep());
+        }
+        known.insert(due.workflow.id, gas);
     }
 
     /// Whether an operation that this operator approved for the workflow should have executed by now, and has not.

@@ -66,6 +66,7 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         sandbox: Arc::new(NoScripts),
         costs: Arc::new(crate::load::costs::Costs::new(1)),
         policies: Mutex::default(),
+        call_gas: Mutex::default(),
         attention: Arc::default(),
         abstain: AbstainConfig::default(),
         finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },

@@ -9,6 +9,7 @@ use ditto_evm::StateKey;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use ditto_workflow::registry::Workflow;
+use futures::future::OptionFuture;
 use tracing::Instrument;
 
 use super::Plan;
@@ -47,8 +48,26 @@ impl Plan {
         let pin = context.head.hash;
         // The build stage reports an error.
         tokio::spawn(async move { operations.storage_price(pin).await });
+        if !self.target.runs_calls() {
+            awake.clone().for_each(|check| self.prefetch_session(check, context));
+        }
         let payers = awake.map(|check| check.workflow.payer(context.edition)).collect();
         Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
+    }
+
+    /// Requests a run's session from the node. The build stage finds the answers in the cache, and reports errors.
+    fn prefetch_session(&self, check: &TriggerCheck, context: &SlotContext) {
+        let operations = self.operations.clone();
+        let workflow = check.workflow.clone();
+        let lane = workflow.lane(check.occurrence, context.edition);
+        let pin = context.head.hash;
+        // Only a run that may take several operations needs the limits.
+        let may_divide = context.edition.rules().parts && workflow.events().next().is_some();
+        tokio::spawn(async move {
+            let standing = operations.standing(workflow.account, workflow.session_key, lane, pin);
+            let limits = may_divide.then(|| operations.limits(workflow.account, workflow.session_key, pin));
+            tokio::join!(standing, OptionFuture::from(limits))
+        });
     }
 
     fn expect<'a>(&self, runs: impl Iterator<Item = (&'a Workflow, Occurrence)> + Clone, context: &SlotContext) {

@@ -77,6 +77,7 @@ impl Plan {
             contracts: self.contracts,
             domain: &self.domain,
             context,
+            expected_call_gas: None,
         };
         let run =
             Run { workflow: &due.workflow, occurrence: due.occurrence, is_declared: false, owed: &due.events.owed };

@@ -151,6 +151,7 @@ impl Fixture {
             costs: Arc::new(ditto_operator::simulate::Costs::new(1)),
             node,
             policies: Default::default(),
+            call_gas: Default::default(),
             attention: Arc::default(),
             abstain: Default::default(),
             finish: Finish {

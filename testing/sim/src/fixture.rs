@@ -187,7 +187,7 @@ impl Fixture {
             triggers,
             source_pin_lag: setting.source_pin_lag(),
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
-            mirrors: !setting.is_under_load(),
+            mirrors: !setting.is_under_load() && !setting.counts_round_trips,
             keys,
         })
     }

@@ -58,6 +58,8 @@ pub struct InvariantChecker {
     pub digest: DefaultHasher,
     /// The broken invariants.
     pub broken: Vec<String>,
+    /// The time at which a batch with these pins first reached the chain.
+    pub submissions: BTreeMap<B256, u64>,
     /// The proposed batches.
     pub batches: BTreeMap<BatchId, ProposedBatch>,
     /// The operator with an abstain list, and the account on it.
@@ -83,6 +85,7 @@ impl InvariantChecker {
             verbose,
             digest: DefaultHasher::new(),
             broken: Vec::new(),
+            submissions: BTreeMap::new(),
             batches: BTreeMap::new(),
             abstainer: None,
             domain,
@@ -144,6 +147,7 @@ impl InvariantChecker {
 
     /// Checks that an endpoint was sent a batch with these pins while they were part of the chain.
     pub fn sent(&mut self, sender: Address, pins: B256, chain: &Chain, round_trip_ms: u64) {
+        self.submissions.entry(pins).or_insert_with(os::now);
         // The answer travels back, the nonce may need a request, and the transaction travels there.
         let sending = SENDING + 2 * round_trip_ms * MS;
         let mut replaced = chain.replaced.iter().filter(|(at, _)| at + sending < os::now()).map(|(_, block)| block);

@@ -34,6 +34,7 @@ mod os;
 mod plan;
 mod prices;
 mod random;
+mod round_trips;
 mod run;
 mod scripts;
 mod sessions;
@@ -99,6 +100,9 @@ struct Options {
     /// Run and compare all such scenarios.
     #[arg(long, conflicts_with_all = ["seed", "seeds", "overload"])]
     full_chain: bool,
+    /// Run one workflow behind remote endpoints, and print the consecutive round trips that each of its batches took.
+    #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "shrink"])]
+    count_round_trips: Option<round_trips::Cause>,
     /// Print the events of the seed.
     #[arg(long, requires = "seed")]
     log: bool,
@@ -188,9 +192,11 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
             distance: link::Distance { round_trip_ms: options.round_trip, late_blocks: 0 },
             ..load::setting(seed, workflows, options.slower)
         },
-        None => options
-            .scenario
-            .map_or_else(|| options.setting(seed).without(&options.omit), |scenario| scenario.setting(seed)),
+        None => match (options.scenario, options.count_round_trips) {
+            (Some(scenario), _) => scenario.setting(seed),
+            (None, Some(cause)) => cause.setting(seed),
+            (None, None) => options.setting(seed).without(&options.omit),
+        },
     };
     if options.third_edition {
         setting.age.fourth_edition_after = Some(age::NEVER);
@@ -217,6 +223,10 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     }
     if workflows.is_some() {
         println!("carried {:.1} {} {:?}", report.throughput.rate(), report.throughput.served, report.throughput.slots);
+    }
+    if setting.counts_round_trips {
+        let counts: Vec<u64> = report.submissions.iter().copied().map(round_trips::count).collect();
+        println!("round trips: {counts:?}");
     }
     println!("seed {seed}: {} executed, {:016x}", report.executed, report.digest);
     Ok(if report.broken.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE })

@@ -46,6 +46,8 @@ pub struct Report {
     pub executed: usize,
     /// The network's throughput in the slots without faults.
     pub throughput: Throughput,
+    /// The simulated times at which each slot's first batch reached the chain, in order.
+    pub submissions: Vec<u64>,
     /// The broken invariants.
     pub broken: Vec<String>,
     /// The executions of the first workflow that differs from the model.
@@ -166,10 +168,13 @@ fn report(setting: &Setting, first_slot: u64, metrics: &Metrics) -> anyhow::Resu
     let executions = world.compare_with_model(setting, first_slot);
     let executed = &world.chain.latest().state.executed;
     let throughput = Throughput::of(executed, first_slot, setting.slots);
+    let mut submissions = Vec::from_iter(world.checker.submissions.into_values());
+    submissions.sort_unstable();
     Ok(Report {
         digest: world.checker.digest.finish(),
         executed: executed.len(),
         throughput,
+        submissions,
         broken: world.checker.broken,
         executions,
     })

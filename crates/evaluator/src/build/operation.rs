@@ -11,6 +11,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::{Metered, Trial, with_margin};
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::Breach;
+use futures::future::OptionFuture;
 
 use super::part::Work;
 use super::session::Session;
@@ -28,6 +29,18 @@ const USUAL_CALLS: usize = 4;
 const MAX_VALIDATION_GAS: u64 = 8_000_000;
 /// The measuring operation pays nothing. A real one also pays its prefund, and stores what it took from a daily fee limit.
 const PAYMENT_GAS: u64 = 40_000;
+
+/// An operation without its gas limits.
+struct Outline<'a> {
+    session: &'a Session,
+    call_data: Bytes,
+    terms: ConsentTerms,
+    /// The gas for recording its trailer.
+    logging: u64,
+}
+
+/// An operation whose dry runs have succeeded, with its certificate's cost and the gas that it used.
+type Accepted = (Task, CertificateCost, u64);
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The session for a run that may be divided, whose script has returned these calls.
@@ -76,14 +89,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             share,
         };
         let logging = if encoded.is_empty() { 0 } else { VALIDATION_GAS };
-        let task = |call_gas, validation| self.task(session, &call_data, terms, call_gas, validation, logging);
-        let may_measure = self.pricing.edition.rules().measured_validation;
+        let outline = Outline { session, call_data, terms, logging };
         let skipped = trailer.part.as_ref().map_or(0, |part| part.skipped.len());
-        let measures_first = may_measure && calls.len() + skipped > USUAL_CALLS;
-        let measuring =
-            async { if measures_first { self.validation_gas(task(0, 0)).await.map(Some) } else { Ok(None) } };
+        let measures_first = self.pricing.edition.rules().measured_validation && calls.len() + skipped > USUAL_CALLS;
+        let measuring = async { if measures_first { self.validation_gas(&outline).await.map(Some) } else { Ok(None) } };
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
-        let (metered, measured) = futures::try_join!(self.meter(&call_data, session.gas), measuring)?;
+        let metering = futures::future::try_join(self.meter(&outline.call_data, session.gas), measuring);
+        let expected = self.chain.expected_call_gas().filter(|gas| !measures_first && *gas <= session.gas);
+        let speculating = expected.map(|gas| Box::pin(self.try_limit(&outline, gas, None, None)));
+        let (metered, speculated) = futures::join!(metering, OptionFuture::from(speculating));
+        let (metered, measured) = metered?;
         let call_gas_used = match metered.trial {
             Trial::Works { gas } => gas,
             Trial::Fails(data) => return Err(Refusal::Reverts { data, gas: session.gas }.into()),
@@ -92,47 +107,56 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if call_gas > session.gas {
             return Err(Refusal::Policy(Breach::Gas { gas: call_gas, cap: session.gas.into() }).into());
         }
+        let (task, certificate, gas_used) = match speculated.filter(|_| expected == Some(call_gas)) {
+            Some(tried) => tried?,
+            None => self.try_limit(&outline, call_gas, metered.enough_gas, measured).await?,
+        };
+        Ok(Built { task, certificate, gas_used, call_gas_used, reads: B256::ZERO, calls, trailer })
+    }
+
+    /// Tries the calls and the whole operation with this gas limit. The calls are known to work with `enough_gas`, and
+    /// `measured` is the verification gas if it was measured first.
+    async fn try_limit(
+        &self,
+        outline: &Outline<'_>,
+        call_gas: u64,
+        enough_gas: Option<u64>,
+        measured: Option<Result<u64, Refusal>>,
+    ) -> Result<Accepted, Failed> {
         let limited = async {
-            if metered.enough_gas.is_some_and(|enough| enough <= call_gas) {
+            if enough_gas.is_some_and(|enough| enough <= call_gas) {
                 return Ok(());
             }
-            match self.meter(&call_data, call_gas).await?.trial {
+            match self.meter(&outline.call_data, call_gas).await?.trial {
                 Trial::Works { .. } => Ok(()),
                 Trial::Fails(data) => Err(Failed::from(Refusal::Reverts { data, gas: call_gas })),
             }
         };
         let whole = async {
             let usual = self.pricing.terms.verification_gas;
-            let tried = self.try_whole(session, task(call_gas, measured.transpose()?.unwrap_or(usual))).await;
-            if !may_measure || measures_first || !matches!(tried, Err(Failed::Refused(Refusal::Validation { .. }))) {
+            let may_measure = self.pricing.edition.rules().measured_validation && measured.is_none();
+            let task = self.task(outline, call_gas, measured.transpose()?.unwrap_or(usual));
+            let tried = self.try_whole(outline.session, task).await;
+            if !may_measure || !matches!(tried, Err(Failed::Refused(Refusal::Validation { .. }))) {
                 return tried;
             }
-            match self.validation_gas(task(0, 0)).await?? {
-                gas if gas > usual => self.try_whole(session, task(call_gas, gas)).await,
+            match self.validation_gas(outline).await?? {
+                gas if gas > usual => self.try_whole(outline.session, self.task(outline, call_gas, gas)).await,
                 _ => tried,
             }
         };
         // Both run to their end, so that the result does not depend on which one fails first.
-        let (limited, whole) = futures::join!(limited, whole);
-        let (task, certificate, gas_used) = match (limited, whole) {
+        match futures::join!(limited, whole) {
             (_, Err(failed @ (Failed::Rpc(_) | Failed::Refused(Refusal::Transaction { .. })))) | (Err(failed), _) => {
-                return Err(failed);
+                Err(failed)
             }
-            (Ok(()), whole) => whole?,
-        };
-        Ok(Built { task, certificate, gas_used, call_gas_used, reads: B256::ZERO, calls, trailer })
+            (Ok(()), whole) => whole,
+        }
     }
 
-    /// The task with these gas limits. `logging` is the gas for recording a trailer.
-    fn task(
-        &self,
-        session: &Session,
-        call_data: &Bytes,
-        terms: ConsentTerms,
-        call_gas: u64,
-        verification_gas: u64,
-        logging: u64,
-    ) -> Task {
+    /// The task with these gas limits.
+    fn task(&self, outline: &Outline<'_>, call_gas: u64, verification_gas: u64) -> Task {
+        let Outline { session, ref call_data, terms, logging } = *outline;
         let workflow = self.run.workflow;
         let occurrence = self.run.occurrence;
         let pricing = self.pricing;
@@ -155,8 +179,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         Task { occurrence, op, terms, evidence: Vec::new(), inputs: Vec::new(), run: Default::default() }
     }
 
-    /// The verification gas for a task whose calls get no gas. It is tried without a price, so that it needs no funds.
-    async fn validation_gas(&self, mut task: Task) -> Result<Result<u64, Refusal>, RpcError> {
+    /// Measures the verification gas. The calls get no gas, and the operation has no price, so that it needs no funds.
+    async fn validation_gas(&self, outline: &Outline<'_>) -> Result<Result<u64, Refusal>, RpcError> {
+        let mut task = self.task(outline, 0, 0);
         task.op = UserOperation {
             verification_gas: MAX_VALIDATION_GAS,
             max_fee: 0,
@@ -171,8 +196,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 
     /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, it runs
-    /// without a surcharge. Returns it with its certificate's cost and the gas that it used.
-    async fn try_whole(&self, session: &Session, task: Task) -> Result<(Task, CertificateCost, u64), Failed> {
+    /// without a surcharge.
+    async fn try_whole(&self, session: &Session, task: Task) -> Result<Accepted, Failed> {
         let rules = self.network.at(self.pricing.slot);
         if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&task)) {
             return Err(Refusal::Transaction { gas, most }.into());

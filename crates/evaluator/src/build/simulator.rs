@@ -49,6 +49,12 @@ pub trait Simulator {
 
     /// Passes the operation to the EntryPoint as if it had its certificate.
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError>;
+
+    /// The probable gas limit of the operation's calls. It is tried while the gas is measured, which saves a round trip
+    /// if it is right. It never changes the result.
+    fn expected_call_gas(&self) -> Option<u64> {
+        None
+    }
 }
 
 /// A workflow's script, with the input of one occurrence.

@@ -7,6 +7,7 @@
 
 mod coalesce;
 mod prices;
+mod sessions;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,6 +16,7 @@ use alloy::primitives::{Address, B256, Bytes, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
 use ditto_chain::{Batcher, ContractsConfig, Gathering, RpcError, StoragePrice};
 use ditto_evm::GasProfile;
 use ditto_protocol::consent::SigningDomain;
@@ -23,6 +25,7 @@ use ditto_protocol::userop::lane_key;
 
 use self::coalesce::{Coalescer, Together, Weigh};
 use self::prices::Prices;
+use self::sessions::Sessions;
 pub use crate::margin::with_margin;
 pub use crate::trial::{Metered, Trial, decode_revert};
 
@@ -42,6 +45,8 @@ const EARLY: Together = Together {
 pub const BENEFICIARY: Address = address!("000000000000000000000000000000000000dEaD");
 /// The depth at which the meter calls an account: it calls itself first.
 const ACCOUNT_DEPTH: usize = 2;
+/// The gas for reading sessions: the least that dry runs get on any chain, so that it need not wait for the price of storage.
+const STANDING_GAS: u64 = 1 << 24;
 
 impl Weigh for DryRun::Question {
     fn bytes(&self) -> usize {
@@ -73,6 +78,7 @@ pub struct DryRuns {
     executions: Coalescer<CallMeter::Execution, Answered<CallMeter::Tried>>,
     operations: Coalescer<DryRun::Certified, Answered<DryRun::Tried>>,
     prices: Arc<Prices>,
+    sessions: Sessions,
 }
 
 impl DryRuns {
@@ -85,10 +91,10 @@ impl DryRuns {
         let prices = Arc::new(Prices::new(node.clone()));
         let [metering, trying] = [prices.clone(), prices.clone()];
         let standings = |together| {
-            let asking = prices.clone();
+            let node = node.clone();
             Coalescer::start(chain, together, move |block, questions| {
                 let call = move |questions| DryRun::standingCall { entryPoint: entry_point, module, questions };
-                Box::pin(answer(asking.clone(), (hook, &DryRun::DEPLOYED_BYTECODE), block, questions, call))
+                Box::pin(answer(node.clone(), STANDING_GAS, (hook, &DryRun::DEPLOYED_BYTECODE), block, questions, call))
             })
         };
         Self {
@@ -97,7 +103,7 @@ impl DryRuns {
             early_standings: standings(EARLY),
             executions: Coalescer::start(chain, TOGETHER, move |block, executions| {
                 let call = |executions| CallMeter::meterCall { executions };
-                Box::pin(answer(
+                Box::pin(try_all(
                     metering.clone(),
                     (entry_point, &CallMeter::DEPLOYED_BYTECODE),
                     block,
@@ -108,9 +114,10 @@ impl DryRuns {
             operations: Coalescer::start(chain, TOGETHER, move |block, operations| {
                 let call =
                     move |operations| DryRun::dryRunCall { entryPoint: entry_point, module, operations, beneficiary };
-                Box::pin(answer(trying.clone(), (hook, &DryRun::DEPLOYED_BYTECODE), block, operations, call))
+                Box::pin(try_all(trying.clone(), (hook, &DryRun::DEPLOYED_BYTECODE), block, operations, call))
             }),
             prices,
+            sessions: Sessions::default(),
         }
     }
 
@@ -142,9 +149,27 @@ impl DryRuns {
     ) -> Result<DryRun::Standing, RpcError> {
         let question =
             DryRun::Question { account, sessionKey: session_key, nonceKey: lane_key(self.module, lane).to() };
-        // A node that runs the calls would wait for the sandbox, and then the sandbox for it.
-        let standings = if is_early && self.prices.node.runs_calls() { &self.early_standings } else { &self.standings };
-        Ok(standings.ask(block, question).await?.0)
+        if self.prices.node.runs_calls() {
+            let standings = if is_early { &self.early_standings } else { &self.standings };
+            return Ok(standings.ask(block, question).await?.0);
+        }
+        // A node that runs the calls would wait for the sandbox, and then the sandbox for it. So no question waits longer.
+        let asking = async { Ok(self.standings.ask(block, question).await?.0) };
+        self.sessions.standing((block, account, session_key), lane, asking).await
+    }
+
+    /// The limits that the module enforces for a session.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    #[doc(hidden)]
+    pub async fn limits(&self, account: Address, session_key: Address, block: B256) -> Result<Limits, RpcError> {
+        let call = limitsOfCall { account, sessionKey: session_key };
+        let asking = self.prices.node.call(self.module, &call, block, None);
+        if self.prices.node.runs_calls() {
+            return asking.await;
+        }
+        self.sessions.limits((block, account, session_key), asking).await
     }
 
     /// Measures the price of storage at a block.
@@ -195,16 +220,28 @@ impl DryRuns {
     }
 }
 
-/// Answers queries about a block with a code override: one call each if calls run locally, otherwise one combined
-/// call at the node. Returns the answers to the first queries, as many as the gas allows.
-async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
+/// Like [`answer`], with the gas that dry runs get at this block.
+async fn try_all<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
     prices: Arc<Prices>,
     contract: (Address, &'static Bytes),
     block: B256,
     questions: Vec<Q>,
     call: impl Fn(Vec<Q>) -> C,
 ) -> Result<Vec<Answered<A>>, RpcError> {
-    let (node, gas) = (&prices.node, prices.at(block).await?.trial_gas());
+    let gas = prices.at(block).await?.trial_gas();
+    answer(prices.node.clone(), gas, contract, block, questions, call).await
+}
+
+/// Answers queries about a block with a code override: one call each if calls run locally, otherwise one combined
+/// call at the node. Returns the answers to the first queries, as many as the gas allows.
+async fn answer<Q: Clone, A, C: SolCall<Return = Vec<A>>>(
+    node: Batcher,
+    gas: u64,
+    contract: (Address, &'static Bytes),
+    block: B256,
+    questions: Vec<Q>,
+    call: impl Fn(Vec<Q>) -> C,
+) -> Result<Vec<Answered<A>>, RpcError> {
     let ((to, code), gas_limit) = (contract, format!("{gas:#x}"));
     if !node.runs_calls() {
         let output = node.call_with(to, &call(questions), block, Some(code), &gas_limit).await?;

@@ -141,6 +141,8 @@ pub struct Setting {
     pub one_node: bool,
     /// Makes the chain the limit.
     pub full_chain: Option<Scenario>,
+    /// Whether it [counts round trips](crate::round_trips).
+    pub counts_round_trips: bool,
     /// The quality of the connections in these slots.
     pub link_quality: LinkQuality,
     /// The distance to the endpoints, during the whole run.
@@ -210,6 +212,7 @@ impl Setting {
             slower: Vec::new(),
             one_node: false,
             full_chain: None,
+            counts_round_trips: false,
             link_quality: LinkQuality {
                 loss: random.within(0, 60),
                 delay_ms: random.within(5, 250),
@@ -292,6 +295,7 @@ impl Setting {
             slower: vec![1; 4],
             one_node: false,
             full_chain: None,
+            counts_round_trips: false,
             link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
             distance: Distance::default(),
             validity_slots: VALIDITY_SLOTS,

@@ -17,6 +17,19 @@ fn the_model_finds_the_faults_of_the_third_edition() {
     }
 }
 
+/// The five are: the slot's logs; the account's nonce, funds and session; the dry runs, which depend on both; the
+/// submitter's simulation; and the transaction. A script's read adds one, and so does an execution in the pin's own block.
+#[test]
+fn a_workflow_that_has_run_before_takes_five_round_trips_if_the_node_runs_the_calls() {
+    for (cause, most) in [("event", 5), ("condition", 5), ("script", 6), ("repetition", 6)] {
+        let text = sim(&["--seed", "1", "--count-round-trips", cause]);
+        let counts = text.lines().find_map(|line| line.strip_prefix("round trips: ")).unwrap();
+        let counts: Vec<u64> = serde_json::from_str(counts).unwrap();
+        assert!(counts.len() >= 4 && counts.iter().all(|count| *count <= most), "{cause}: {text}");
+        assert!(!text.contains("BROKEN"), "{cause}: {text}");
+    }
+}
+
 #[test]
 fn a_replay_with_its_log_is_the_same_run() {
     let [plain, logged] = [&["--seed", "7"][..], &["--seed", "7", "--log"]].map(sim);

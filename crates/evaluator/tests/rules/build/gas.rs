@@ -53,6 +53,22 @@ fn calls_must_also_succeed_with_their_final_gas_limit_unless_that_is_known() {
 }
 
 #[test]
+fn an_expected_gas_limit_changes_no_result_and_costs_a_dry_run_only_if_it_is_wrong() {
+    let expecting = |behaviour, gas| {
+        let mut run = Run::of_calls(vec![call(VAULT, 100_000, behaviour)]);
+        run.ledger.expected_call_gas = gas;
+        run
+    };
+    let plain = expecting(Behaviour::Works, None).built().task;
+    for (gas, dry_runs) in [(135_000, 1), (50_000, 2), (OPERATION_GAS, 2), (OPERATION_GAS + 1, 1)] {
+        let run = expecting(Behaviour::Works, Some(gas));
+        assert_eq!(run.built().task, plain);
+        assert_eq!(run.ledger.dry_runs.borrow().len(), dry_runs, "{gas}");
+        assert_eq!(expecting(Behaviour::NeedsAllGas, Some(gas)).refusal(), reverts(&[0xee; 120], 135_000));
+    }
+}
+
+#[test]
 fn an_operation_that_fits_no_batch_is_refused_for_that_before_a_revert() {
     for behaviour in [Behaviour::Works, Behaviour::NeedsAllGas] {
         let mut run = Run::of_calls(vec![call(VAULT, 100_000, behaviour)]);

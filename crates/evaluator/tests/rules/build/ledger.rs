@@ -84,6 +84,7 @@ pub struct Ledger {
     pub refusal: Box<Validation>,
     /// [`Metered::enough_gas`].
     pub enough_gas: Option<u64>,
+    pub expected_call_gas: Option<u64>,
     /// The most outcomes that `ItemMeter` has gas for.
     pub most_outcomes: usize,
     pub answers_dry_runs: bool,
@@ -179,6 +180,7 @@ impl Default for Ledger {
             validation_gas: 50_000,
             refusal: Box::new(|_| None),
             enough_gas: None,
+            expected_call_gas: None,
             most_outcomes: usize::MAX,
             answers_dry_runs: true,
             dry_runs: RefCell::default(),
@@ -344,6 +346,10 @@ impl Simulator for Ledger {
             outcomes.push(outcome);
         }
         Ok(outcomes)
+    }
+
+    fn expected_call_gas(&self) -> Option<u64> {
+        self.expected_call_gas
     }
 
     async fn dry_run(&self, task: &Task) -> Result<Trial, RpcError> {
