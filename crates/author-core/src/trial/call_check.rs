@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
-use ditto_chain::Rpc;
+use ditto_chain::{Rpc, RpcError};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::userop::UserOperation;
 use ditto_sandbox_api::Call;
@@ -168,7 +168,7 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
             state.problem().map_or_else(|| format!("its grant allows {in_words}"), |problem| problem.to_string());
         return Some(Code::GrantUnusable);
     }
-    let lack = lack(context, account, calls, grant.as_ref()).await?;
+    let lack = lack(context, account, calls, grant.as_ref()).await.ok()??;
     let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
     trial.works = Some(false);
     trial.explanation = format!("its next payment needs {lack}{revert}");
@@ -176,9 +176,13 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
 }
 
 /// What the account lacks for these calls, if they are plain payments from its own funds.
-pub(crate) async fn shortfall(context: &RunContext<'_>, account: Address, calls: &[Call]) -> Option<String> {
+pub(crate) async fn shortfall(
+    context: &RunContext<'_>,
+    account: Address,
+    calls: &[Call],
+) -> Result<Option<String>, RpcError> {
     if calls.iter().any(|call| Grant::redeemed_by(call).is_some()) {
-        return None;
+        return Ok(None);
     }
     lack(context, account, calls, None).await
 }
@@ -188,10 +192,12 @@ async fn lack(
     account: Address,
     calls: &[Call],
     grant: Option<&GrantStatus>,
-) -> Option<String> {
+) -> Result<Option<String>, RpcError> {
     let rpc = context.rpc;
     let block = context.block.hash;
-    let payments = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some))?;
+    let Some(payments) = Payments::of(calls).filter(|payments| payments.sums.keys().any(Option::is_some)) else {
+        return Ok(None);
+    };
     let units = units_of(context, &payments).await;
     summary::shortfall((rpc, block), (account, U256::ZERO), grant, &payments, &units).await
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Request, Rpc, at};
+use ditto_chain::{Request, Rpc, RpcError, at};
 use ditto_sandbox_api::Call;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::state::Store;
@@ -16,6 +16,7 @@ use crate::chain::grant::{GrantState, GrantStatus};
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::moved;
 use crate::chain::network::Network;
+use crate::chain::owners::optional;
 use crate::chain::published;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::{balanceOfCall, transferFromCall};
@@ -115,7 +116,9 @@ impl Summary {
             Some(payments) => {
                 let for_gas =
                     if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
-                shortfall((rpc, block.hash), (session.0, for_gas), status.grant.as_ref(), &payments, &known.units).await
+                let grant = status.grant.as_ref();
+                // Without an answer, the dry run of the calls shows missing funds.
+                shortfall((rpc, block.hash), (session.0, for_gas), grant, &payments, &known.units).await.ok().flatten()
             }
             None => None,
         };
@@ -169,11 +172,11 @@ pub(crate) async fn shortfall(
     grant: Option<&GrantStatus>,
     payments: &Payments,
     units: &Units,
-) -> Option<String> {
+) -> Result<Option<String>, RpcError> {
     for (token, needed) in &payments.sums {
         let has: Option<U256> = match token {
-            Some(token) => rpc.call(*token, &balanceOfCall { account }, block).await.ok(),
-            None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.ok(),
+            Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await)?,
+            None => Some(rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await?),
         };
         // Without an amount per run, the script chooses how much to take.
         let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
@@ -188,8 +191,8 @@ pub(crate) async fn shortfall(
         };
         if let Some(has) = has.map(|has| has.saturating_add(granted.unwrap_or_default())).filter(|has| has < needed) {
             let [needed, has] = [*needed, has].map(|amount| sentence::amount(*token, amount, units));
-            return Some(format!("{needed}, and {holder} only {has}{after}"));
+            return Ok(Some(format!("{needed}, and {holder} only {has}{after}")));
         }
     }
-    None
+    Ok(None)
 }

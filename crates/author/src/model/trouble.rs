@@ -39,6 +39,15 @@ pub struct Message {
     pub text: String,
 }
 
+/// What a check found out about the funds for a workflow's next run.
+pub(crate) enum Funds {
+    Enough,
+    /// With what is missing.
+    Short(String),
+    /// The run could not be tried, for example because the endpoint failed.
+    Unknown,
+}
+
 /// Open problems that were already reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Open(BTreeMap<String, Vec<Kind>>);
@@ -60,6 +69,22 @@ impl Open {
     /// Whether this problem of a workflow is open.
     pub(crate) fn has(&self, workflow: WorkflowId, kind: Kind) -> bool {
         self.0.get(&workflow.to_string()).is_some_and(|kinds| kinds.contains(&kind))
+    }
+
+    /// Records a check's result, and returns what the next run lacks. A failed check is no recovery.
+    pub(crate) fn shortfall(&mut self, workflow: WorkflowId, funds: Funds) -> Option<String> {
+        let key = format!("{workflow} lacks funds");
+        match funds {
+            Funds::Enough => {
+                self.0.remove(&key);
+                None
+            }
+            Funds::Short(shortfall) => {
+                self.0.insert(key, vec![Kind::Low]);
+                Some(shortfall)
+            }
+            Funds::Unknown => self.0.contains_key(&key).then(|| "the last successful check found too little".into()),
+        }
     }
 
     /// As [`Self::update`], for a workflow of a vault.
@@ -142,6 +167,19 @@ mod tests {
         assert_eq!(result_of(&[]), [None]);
         assert_eq!(result_of(&[]), []);
         assert_eq!(result_of(&[Kind::Low]), [Some(Kind::Low)], "and again when it comes back");
+    }
+
+    #[test]
+    fn a_shortfall_lasts_through_failed_checks_and_a_restart() {
+        let mut open = Open::default();
+        assert_eq!(open.shortfall(5, Funds::Unknown), None);
+        assert_eq!(open.shortfall(5, Funds::Short("3 USDC".into())).as_deref(), Some("3 USDC"));
+        open.keep(&[5]);
+        let mut open: Open = serde_json::from_value(serde_json::json!(open)).unwrap_or_default();
+        assert!(open.shortfall(5, Funds::Unknown).is_some());
+        assert_eq!(open.shortfall(6, Funds::Unknown), None);
+        assert_eq!(open.shortfall(5, Funds::Enough), None);
+        assert_eq!(open.shortfall(5, Funds::Unknown), None);
     }
 
     #[test]

@@ -21,7 +21,7 @@ struct Forecast {
     /// The time of its block, in Unix seconds.
     made: u64,
     last_execution: Option<Slot>,
-    diagnostics: Vec<Diagnostic>,
+    prediction: Prediction,
 }
 
 /// A finding about a script's next run.
@@ -32,64 +32,31 @@ pub(crate) struct Predicted {
 }
 
 impl Forecasts {
-    pub(crate) async fn of(&mut self, network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Vec<Predicted> {
+    /// The findings of a new try, if one is needed, and whether the forecast is conclusive.
+    pub(crate) async fn of(
+        &mut self,
+        network: &Network,
+        status: &WorkflowStatus,
+        nodes: &[RpcFlag],
+    ) -> (Vec<Predicted>, bool) {
         let id = status.found.id;
         let now = network.block.timestamp;
         let last_execution = status.latest().map(|last| last.slot);
         let is_current = |forecast: &Forecast| {
-            let has_problem = forecast.diagnostics.iter().any(Diagnostic::is_error);
-            !has_problem && forecast.last_execution == last_execution && now < forecast.made + REPEAT_SECONDS
+            let Prediction { diagnostics, is_conclusive } = &forecast.prediction;
+            let is_well = *is_conclusive && !diagnostics.iter().any(Diagnostic::is_error);
+            is_well && forecast.last_execution == last_execution && now < forecast.made + REPEAT_SECONDS
         };
         if self.0.get(&id).is_some_and(is_current) {
-            return Vec::new();
+            return (Vec::new(), true);
         }
         let prediction = next_attempt::forecast(network, status, nodes).await;
-        self.record(id, prediction, now, last_execution)
-    }
-
-    /// A try that fails is no recovery, so the earlier errors stand until one succeeds or the workflow executes.
-    fn record(
-        &mut self,
-        id: WorkflowId,
-        Prediction { mut diagnostics, is_conclusive }: Prediction,
-        now: u64,
-        last_execution: Option<Slot>,
-    ) -> Vec<Predicted> {
-        let previous = self.0.remove(&id);
-        let still_applies = previous.as_ref().is_some_and(|forecast| forecast.last_execution == last_execution);
-        let known = previous.map(|forecast| forecast.diagnostics).unwrap_or_default();
-        if !is_conclusive && still_applies && known.iter().any(Diagnostic::is_error) {
-            diagnostics.clone_from(&known);
-        }
-        self.0.insert(id, Forecast { made: now, last_execution, diagnostics: diagnostics.clone() });
+        let previous = self.0.insert(id, Forecast { made: now, last_execution, prediction: prediction.clone() });
+        let known = previous.map(|forecast| forecast.prediction.diagnostics).unwrap_or_default();
         let predicted = |diagnostic: Diagnostic| {
             let is_new = known.iter().all(|earlier| earlier.code != diagnostic.code);
             Predicted { diagnostic, is_new }
         };
-        diagnostics.into_iter().map(predicted).collect()
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use ditto_evaluator::internal::Code;
-
-    use super::*;
-
-    #[test]
-    fn a_failed_try_keeps_the_last_problem_until_a_try_succeeds_or_the_workflow_executes() {
-        let short = || Prediction { diagnostics: vec![Code::LacksFunds.error("short")], is_conclusive: true };
-        let failed = || Prediction { diagnostics: vec![Code::ScriptNotRun.note("no answer")], is_conclusive: false };
-        let well = Prediction { diagnostics: Vec::new(), is_conclusive: true };
-        let mut forecasts = Forecasts::default();
-        let mut record = |prediction, last_execution| {
-            let predicted = forecasts.record(1, prediction, 0, last_execution);
-            Vec::from_iter(predicted.into_iter().map(|one| (one.diagnostic.code, one.is_new)))
-        };
-        assert_eq!(record(short(), None), [(Code::LacksFunds, true)]);
-        assert_eq!(record(failed(), None), [(Code::LacksFunds, false)]);
-        assert_eq!(record(well, None), []);
-        record(short(), None);
-        assert_eq!(record(failed(), Some(7)), [(Code::ScriptNotRun, true)]);
+        (prediction.diagnostics.into_iter().map(predicted).collect(), prediction.is_conclusive)
     }
 }

@@ -24,8 +24,9 @@ use crate::trial::{attempt, next_run};
 struct NothingDue;
 
 /// The result of trying the next run.
+#[derive(Clone)]
 pub(super) struct Prediction {
-    /// The errors that would stop it, or a note that the script could not run.
+    /// The errors that would stop it, or else what could not be checked.
     pub diagnostics: Vec<Diagnostic>,
     /// False if the try itself failed, for example at the endpoint.
     pub is_conclusive: bool,
@@ -101,11 +102,16 @@ pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: 
         Ok(code) => current_attempt(network, status, &code, nodes).await,
         Err(error) => Err(error),
     };
+    let warnings = tried.iter().flat_map(|tried| &tried.warnings);
+    let unknown_funds =
+        warnings.filter(|warning| warning.code == Code::NotTried && warning.values.contains_key("funds"));
+    let unknown_funds: Vec<Diagnostic> = unknown_funds.cloned().collect();
     let is_conclusive = match &tried {
-        Ok(tried) => tried.attempt.outcome != Outcome::ReadFailed.kind(),
+        Ok(tried) => tried.attempt.outcome != Outcome::ReadFailed.kind() && unknown_funds.is_empty(),
         Err(error) => error.is::<NothingDue>(),
     };
     let diagnostics = match tried {
+        Ok(tried) if tried.attempt.tells && tried.problems.is_empty() => unknown_funds,
         Ok(tried) if tried.attempt.tells => tried.problems,
         Err(error) if !is_declared => vec![Code::ScriptNotRun.note(format!("its script was not run: {error:#}"))],
         _ => Vec::new(),

@@ -112,12 +112,20 @@ async fn add_whole_list(
     let stops = checked.warnings.iter().any(|warning| warning.code == Code::RunLimit);
     let funded = executed.filter(|_| !stops).unwrap_or(calls);
     let lacks_funds = evaluated.and_then(Evaluated::refusal).is_some_and(|refusal| refusal.code() == Code::LacksFunds);
-    if (checked.trial.works != Some(false) || lacks_funds)
-        && let Some(lack) = call_check::shortfall(context, manifest.account.unwrap_or(Address::ZERO), &funded).await
-    {
-        let run = run_name(evaluated.is_some_and(|evaluated| evaluated.has_begun));
-        let message = format!("{run} would stop and wait for funds: the whole list needs {lack}");
-        checked.warnings.push(Code::LacksFunds.warning(message).with("needs", lack));
+    if checked.trial.works == Some(false) && !lacks_funds {
+        return;
+    }
+    match call_check::shortfall(context, manifest.account.unwrap_or(Address::ZERO), &funded).await {
+        Ok(None) => {}
+        Ok(Some(lack)) => {
+            let run = run_name(evaluated.is_some_and(|evaluated| evaluated.has_begun));
+            let message = format!("{run} would stop and wait for funds: the whole list needs {lack}");
+            checked.warnings.push(Code::LacksFunds.warning(message).with("needs", lack));
+        }
+        Err(error) => {
+            let message = format!("it is unknown whether the account's funds cover the whole list: {error}");
+            checked.warnings.push(Code::NotTried.warning(message).with("funds", true));
+        }
     }
 }
 

@@ -34,7 +34,7 @@ use crate::chain::{governance, operator};
 use crate::commands::addresses::address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::model::trouble::{Kind, Open};
+use crate::model::trouble::{Funds, Kind, Open};
 use crate::model::units::{counted, date};
 use crate::trial::forecasts::{Forecasts, Predicted};
 use crate::trial::log_notes::LogNotes;
@@ -308,7 +308,7 @@ impl<'a> Watcher<'a> {
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
         for status in &mut status {
-            let now = if is_over(status) { Vec::new() } else { self.troubles(network, status).await };
+            let now = if is_over(status) { Vec::new() } else { self.troubles(network, status, open).await };
             self.well &= now.is_empty();
             let id = status.found.id;
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
@@ -412,7 +412,12 @@ impl<'a> Watcher<'a> {
         }
     }
 
-    async fn troubles(&mut self, network: &Network, status: &mut WorkflowStatus) -> Vec<(Kind, String)> {
+    async fn troubles(
+        &mut self,
+        network: &Network,
+        status: &mut WorkflowStatus,
+        open: &mut Open,
+    ) -> Vec<(Kind, String)> {
         let mut found = Vec::new();
         if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
             let reason = last.reason.as_deref().unwrap_or("without saying why");
@@ -456,7 +461,8 @@ impl<'a> Watcher<'a> {
             found.push((Kind::Low, message));
         }
         if status.state == State::Active {
-            let shortfall = self.check_next_run(network, status).await;
+            let funds = self.check_next_run(network, status).await;
+            let shortfall = open.shortfall(status.found.id, funds);
             if found.iter().all(|(kind, _)| *kind != Kind::Low) {
                 found.extend(shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
             }
@@ -467,16 +473,17 @@ impl<'a> Watcher<'a> {
         found
     }
 
-    /// Returns the funds that the next run lacks. A script's other problems are only printed until a run is overdue,
+    /// Checks the funds for the next run. A script's other problems are only printed until a run is overdue,
     /// because many scripts fail between their due times.
-    async fn check_next_run(&mut self, network: &Network, status: &mut WorkflowStatus) -> Option<String> {
+    async fn check_next_run(&mut self, network: &Network, status: &mut WorkflowStatus) -> Funds {
         let summary = health::check(network, status, &self.nearby.known).await.unwrap_or_default().summary;
         if summary.is_certain {
-            return summary.shortfall;
+            return summary.shortfall.map_or(Funds::Enough, Funds::Short);
         }
         let id = status.found.id;
         let mut shortfall = summary.shortfall;
-        for Predicted { diagnostic, is_new } in self.forecasts.of(network, status, &self.options.rpc).await {
+        let (predicted, is_conclusive) = self.forecasts.of(network, status, &self.options.rpc).await;
+        for Predicted { diagnostic, is_new } in predicted {
             if matches!(diagnostic.code, Code::LacksFunds | Code::NoGasFunds) {
                 shortfall.get_or_insert_with(|| diagnostic.to_string());
                 status.diagnostics.push(diagnostic);
@@ -486,6 +493,6 @@ impl<'a> Watcher<'a> {
                 eprintln!("{DIM}workflow {id}: {diagnostic}{DIM:#}");
             }
         }
-        shortfall
+        shortfall.map_or(if is_conclusive { Funds::Enough } else { Funds::Unknown }, Funds::Short)
     }
 }
