@@ -9,7 +9,7 @@ use ditto_evm::StateKey;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use ditto_workflow::registry::Workflow;
-use futures::future::OptionFuture;
+use futures::future::{OptionFuture, join};
 use tracing::Instrument;
 
 use super::Plan;
@@ -61,12 +61,13 @@ impl Plan {
         let workflow = check.workflow.clone();
         let lane = workflow.lane(check.occurrence, context.edition);
         let pin = context.head.hash;
+        let until = context.results_until;
         // Only a run that may take several operations needs the limits.
         let may_divide = context.edition.rules().parts && workflow.events().next().is_some();
         tokio::spawn(async move {
             let standing = operations.standing(workflow.account, workflow.session_key, lane, pin);
             let limits = may_divide.then(|| operations.limits(workflow.account, workflow.session_key, pin));
-            tokio::join!(standing, OptionFuture::from(limits))
+            until.within(join(standing, OptionFuture::from(limits))).await
         });
     }
 

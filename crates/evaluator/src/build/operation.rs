@@ -1,5 +1,7 @@
 //! Builds one operation from its calls, and tries it.
 
+use std::pin::pin;
+
 use alloy::primitives::{B256, Bytes};
 use ditto_chain::RpcError;
 use ditto_protocol::internal::{CertificateCost, gas_excess};
@@ -11,7 +13,7 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::internal::{Metered, Trial, with_margin};
 use ditto_workflow::operation::{Draft, Prices};
 use ditto_workflow::policy::Breach;
-use futures::future::OptionFuture;
+use futures::future::{Either, MaybeDone, maybe_done, select, try_join};
 
 use super::part::Work;
 use super::session::Session;
@@ -94,11 +96,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let measures_first = self.pricing.edition.rules().measured_validation && calls.len() + skipped > USUAL_CALLS;
         let measuring = async { if measures_first { self.validation_gas(&outline).await.map(Some) } else { Ok(None) } };
         // The calls must succeed with all the gas that the policy allows, and then with the limit computed from it.
-        let metering = futures::future::try_join(self.meter(&outline.call_data, session.gas), measuring);
+        let metering = pin!(try_join(self.meter(&outline.call_data, session.gas), measuring));
         let expected = self.chain.expected_call_gas().filter(|gas| !measures_first && *gas <= session.gas);
-        let speculating = expected.map(|gas| Box::pin(self.try_limit(&outline, gas, None, None)));
-        let (metered, speculated) = futures::join!(metering, OptionFuture::from(speculating));
-        let (metered, measured) = metered?;
+        let mut speculation = expected.map(|gas| maybe_done(Box::pin(self.try_limit(&outline, gas, None, None))));
+        let (metered, measured) = match &mut speculation {
+            None => metering.await?,
+            Some(speculation) => match select(speculation, metering).await {
+                Either::Left(((), metering)) => metering.await?,
+                Either::Right((metered, _)) => metered?,
+            },
+        };
         let call_gas_used = match metered.trial {
             Trial::Works { gas } => gas,
             Trial::Fails(data) => return Err(Refusal::Reverts { data, gas: session.gas }.into()),
@@ -107,9 +114,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if call_gas > session.gas {
             return Err(Refusal::Policy(Breach::Gas { gas: call_gas, cap: session.gas.into() }).into());
         }
-        let (task, certificate, gas_used) = match speculated.filter(|_| expected == Some(call_gas)) {
-            Some(tried) => tried?,
-            None => self.try_limit(&outline, call_gas, metered.enough_gas, measured).await?,
+        let (task, certificate, gas_used) = match speculation.filter(|_| expected == Some(call_gas)) {
+            Some(MaybeDone::Done(tried)) => tried?,
+            Some(MaybeDone::Future(trying)) => trying.await?,
+            _ => self.try_limit(&outline, call_gas, metered.enough_gas, measured).await?,
         };
         Ok(Built { task, certificate, gas_used, call_gas_used, reads: B256::ZERO, calls, trailer })
     }
