@@ -14,6 +14,8 @@ trap 'rm -rf "$package"' EXIT
 cp -r "$root/workflows/sdk/." "$root"/LICENSE-* "$package"
 cp -r "$root/crates/sandbox/src/sdk" "$package/runtime"
 node "$root/scripts/engine/build.js" "$module" "$package" >&2
+# The Debian package includes every tarball there.
+rm -f "$root"/target/npm/*.tgz
 name="$(npm pack --silent --pack-destination "$root/target/npm" "$package")"
 # `workflow new` copies the engine from there.
 chmod 755 "$package"
