@@ -29,6 +29,7 @@ use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses};
+use crate::trial::next_attempt::has_unknown_funds;
 use crate::trial::status::{FullStatus, Status};
 
 /// Columns before the text of an entry.
@@ -326,6 +327,9 @@ fn show_findings(network: &Network, full: &FullStatus) {
             }
             Some(attempt) if !attempt.works && !full.budget_renews => {
                 (WARNING, "if it were due now, it would fail as shown above")
+            }
+            Some(_) if full.diagnostics.iter().any(has_unknown_funds) => {
+                (WARNING, "its first operation works, but its funds could not be checked")
             }
             Some(_) => (GOOD, "nothing prevents it from running"),
             None if not_run.is_some() => {

@@ -95,6 +95,11 @@ fn may_skip_later(status: &WorkflowStatus, tried: &Attempted) -> bool {
     has_finished && is_of_item && !tried.keys.is_empty() && RunOptions::of(&status.found.for_operators()).skip_failures
 }
 
+/// Whether a diagnostic says that the endpoint did not return the funds for a list.
+pub(crate) fn has_unknown_funds(diagnostic: &Diagnostic) -> bool {
+    diagnostic.code == Code::NotTried && diagnostic.values.contains_key("funds")
+}
+
 pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Prediction {
     let code = published::code(network, &status.found).await;
     let is_declared = code.as_ref().is_ok_and(|code| declared_calls(code).is_some());
@@ -103,9 +108,7 @@ pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: 
         Err(error) => Err(error),
     };
     let warnings = tried.iter().flat_map(|tried| &tried.warnings);
-    let unknown_funds =
-        warnings.filter(|warning| warning.code == Code::NotTried && warning.values.contains_key("funds"));
-    let unknown_funds: Vec<Diagnostic> = unknown_funds.cloned().collect();
+    let unknown_funds: Vec<Diagnostic> = warnings.filter(|warning| has_unknown_funds(warning)).cloned().collect();
     let is_conclusive = match &tried {
         Ok(tried) => tried.attempt.outcome != Outcome::ReadFailed.kind() && unknown_funds.is_empty(),
         Err(error) => error.is::<NothingDue>(),
