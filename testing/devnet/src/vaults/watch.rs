@@ -64,7 +64,7 @@ impl VaultsReport {
 #[derive(Clone, Debug, Serialize)]
 pub struct KilledExecutor {
     pub name: String,
-    /// Payments that became due in the rest of its turn, and were made by the next executors.
+    /// Payments that became due in the rest of its turn, and were made by other executors.
     pub taken_over: u64,
     /// Whether the operators certified that it left its turn idle. Missing if they certify nothing in this run, or if a
     /// takeover of that turn has prevented the verdict.
@@ -279,8 +279,11 @@ impl VaultsWatch {
     async fn report_killed(&self, killed: &Killed) -> anyhow::Result<KilledExecutor> {
         // The devnet's chain makes a block every second.
         let until = killed.after.seconds + killed.until - killed.after.block;
-        let taken_over = self.payments.made_later((killed.after.seconds, until), killed.until);
-        let turn_taken_over = self.was_taken_over(killed).await?;
+        let takeover = self.takeover_block(killed).await?;
+        // After a takeover, another executor pays before the turn has ended.
+        let last_own_block = takeover.map_or(killed.until, |block| block - 1);
+        let taken_over = self.payments.made_later((killed.after.seconds, until), last_own_block);
+        let turn_taken_over = takeover.is_some();
         let judged_idle = match self.verdicts {
             Some(verdicts) if self.is_judged(verdicts, killed.operator).await? => Some(true),
             Some(_) if !turn_taken_over => Some(false),
@@ -289,14 +292,15 @@ impl VaultsWatch {
         Ok(KilledExecutor { name: killed.name.clone(), taken_over, judged_idle, turn_taken_over })
     }
 
-    /// Whether another executor took over the turn in which this one was killed. Such a turn never counts as idle.
-    async fn was_taken_over(&self, killed: &Killed) -> anyhow::Result<bool> {
+    /// The block in which another executor took over the killed one's turn. Such a turn never counts as idle.
+    async fn takeover_block(&self, killed: &Killed) -> anyhow::Result<Option<u64>> {
         let filter = Filter::new()
             .address(self.entry_point)
             .event_signature(Dep::DittoEntryPointTurnTakenOver::SIGNATURE_HASH)
             .from_block(killed.after.block + 1)
             .to_block(killed.until);
-        Ok(!self.chain.provider.get_logs(&filter).await.context("cannot fetch the logs")?.is_empty())
+        let logs = self.chain.provider.get_logs(&filter).await.context("cannot fetch the logs")?;
+        Ok(logs.first().and_then(|log| log.block_number))
     }
 
     /// Waits until the operators have certified that this one was idle; `false` if they do not.
