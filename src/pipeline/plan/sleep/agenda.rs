@@ -10,7 +10,7 @@ use std::sync::Arc;
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
-use ditto_chain::bindings::EntryPoint::balanceOfCall;
+use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
@@ -283,11 +283,14 @@ impl Agenda {
         self.woken.extend(waiting);
     }
 
-    /// Whether a call's cost at the node is not known. The checks of sessions and funds are always light.
+    /// Whether a call's cost at the node is not known. The reads of sessions, funds and nonces are always light.
     pub(super) fn needs_trial(&self, id: QueryId, chain: u64, to: Address, data: &[u8]) -> bool {
         let (target, contracts) = &self.target;
-        let own =
-            [(contracts.validator_module, sessionOfCall::SELECTOR), (contracts.entry_point, balanceOfCall::SELECTOR)];
+        let own = [
+            (contracts.validator_module, sessionOfCall::SELECTOR),
+            (contracts.entry_point, balanceOfCall::SELECTOR),
+            (contracts.entry_point, getNonceCall::SELECTOR),
+        ];
         let is_own =
             chain == *target && own.iter().any(|(contract, selector)| *contract == to && data.starts_with(selector));
         !is_own && self.reads.watched.is_unknown(id)
@@ -313,10 +316,12 @@ impl Agenda {
                 continue;
             }
             let before = step.checks.len();
+            // Such a workflow has no timer, although its pause may have ended or the base fee fallen.
+            let was_waiting = self.entries.get(&id).is_some_and(|entry| entry.state == State::Waiting);
             let skip = self.visit_one(id, now, &mut step);
             let Some(entry) = self.entries.get_mut(&id) else { continue };
             // A feed's value may have arrived since the last visit.
-            if step.checks.len() > before && !entry.workflow.uses_feeds() {
+            if step.checks.len() > before && !was_waiting && !entry.workflow.uses_feeds() {
                 // Nothing woke it, although it had no reason to sleep.
                 step.sleepers.push((id, Sleep::Trigger));
             } else if let Some(Skip::Asleep(sleep)) = skip

@@ -1,4 +1,7 @@
 //! One workflow's watched reads, and what their answers say about it.
+//!
+//! Only current answers let a workflow sleep, but outdated ones suffice to evaluate it. Under load, a workflow's reads get
+//! their turns in different slots, so they may never all be current.
 
 use std::num::NonZero;
 use std::sync::Arc;
@@ -29,6 +32,17 @@ use crate::pipeline::hints::Sleep;
 pub(super) struct Reads {
     pub watched: Watched,
     pub subscribers: Subscribers,
+}
+
+impl Reads {
+    fn last(&self, id: QueryId) -> Result<&Answer, Skip> {
+        self.watched.last(id).map(|(_, answer)| answer).ok_or(Skip::Waits(id))
+    }
+
+    /// Fails if one of these reads has no answer at the slot's pin yet.
+    fn require_current(&self, ids: &[QueryId]) -> Result<(), Skip> {
+        ids.iter().try_for_each(|id| self.watched.current(*id).map(drop).ok_or(Skip::Waits(*id)))
+    }
 }
 
 /// Why a workflow is not evaluated.
@@ -152,21 +166,18 @@ impl Entry {
             let ids = queries.into_iter().flatten().map(|query| reads.watched.add(chain, query, owner)).collect();
             self.change(reads, |on| on.funding = ids);
         }
-        let mut answers = self.on.funding.iter().map(|id| reads.watched.current(*id).ok_or(Skip::Waits(*id)));
-        let answer = answers.next().transpose()?.map(|(_, answer)| answer);
-        let session = answer.and_then(Answer::returned).and_then(|data| sessionOfCall::abi_decode_returns(data).ok());
-        match session.map(|session| (session.validAfter.to(), session.validUntil.to())) {
-            _ if matches!(answer, Some(Answer::Reverted(_))) => return Err(Skip::NoSession),
-            Some((_, until)) if (1..now.start_seconds).contains(&until) => return Err(Skip::NoSession),
-            Some((from, _)) if from > now.start_seconds => return Err(Skip::Paused(from)),
-            _ => {}
+        let Some((session, balances)) = self.on.funding.split_first() else { return Ok(()) };
+        if let Some(skip) = closed_session(reads.last(*session)?, now.start_seconds) {
+            reads.require_current(&[*session])?;
+            return Err(skip);
         }
         let mut funds = U256::ZERO;
-        for answer in answers {
-            funds = funds.saturating_add(answer?.1.word(0).unwrap_or(least));
+        for id in balances {
+            funds = funds.saturating_add(reads.last(*id)?.word(0).unwrap_or(least));
         }
         reads.watched.set_funds(payer, funds);
         if funds < least {
+            reads.require_current(balances)?;
             return Err(Skip::Unfunded(funds.saturating_to()));
         }
         (self.is_doubtful, self.funded_in) = (false, NonZero::new(now.slot));
@@ -185,10 +196,13 @@ impl Entry {
         }
         let mut result = Ok(());
         for ((_, condition), id) in self.workflow.conditions().zip(&self.on.conditions) {
-            match reads.watched.current(*id).map(|(_, answer)| answer.returned()) {
-                Some(Some(returned)) if !condition.holds(returned) => return Err(Skip::Asleep(Sleep::Trigger)),
-                Some(_) => {}
-                None => result = Err(Skip::Waits(*id)),
+            let may_hold = |answer: &Answer| answer.returned().is_none_or(|returned| condition.holds(returned));
+            if reads.last(*id).is_ok_and(may_hold) {
+                continue;
+            }
+            result = reads.require_current(&[*id]);
+            if result.is_ok() {
+                return Err(Skip::Asleep(Sleep::Trigger));
             }
         }
         result
@@ -213,30 +227,28 @@ impl Entry {
             self.change(reads, |on| on.crossing = Some(CrossingReads { rearm, value, nonces: nonces.into() }.into()));
         }
         let Some(crossing) = &self.on.crossing else { return Ok(false) };
-        let current = |id: QueryId| reads.watched.current(id).ok_or(Skip::Waits(id));
-        crossing.nonces.iter().try_for_each(|id| current(*id).map(drop))?;
-        Ok(current(crossing.value)?.1.returned().is_none_or(|returned| crossing.rearm.holds(returned)))
+        // The evaluation may let it sleep until the value changes, so both must have seen the same one.
+        reads.require_current(&[crossing.value])?;
+        Ok(reads.last(crossing.value)?.returned().is_none_or(|returned| crossing.rearm.holds(returned)))
     }
 
-    /// Whether a change of its crossing wakes it.
+    /// Whether a change of its crossing wakes it. A nonce only grows, so even an outdated one shows the next execution.
     pub(super) fn watches_crossing(&self, reads: &Reads) -> bool {
-        let is_answered =
-            |id: &QueryId| reads.watched.current(*id).is_some_and(|(_, answer)| answer.returned().is_some());
-        self.on.crossing.as_ref().is_some_and(|of| of.nonces.iter().chain([&of.value]).all(is_answered))
+        let value = self.on.crossing.as_ref().and_then(|crossing| reads.watched.current(crossing.value));
+        value.is_some_and(|(_, answer)| answer.returned().is_some())
     }
 
     /// Fails if the script would get the same answers as in a run that returned nothing.
     pub(super) fn check_script(&self, reads: &Reads) -> Result<(), Skip> {
         let Some(script) = &self.on.script else { return Ok(()) };
-        let mut skip = Skip::Asleep(Sleep::Script);
-        for (id, hash) in script {
-            match reads.watched.current(*id) {
-                Some((query, answer)) if answer.hash(query) == Some(*hash) => {}
-                Some(_) => return Ok(()),
-                None => skip = Skip::Waits(*id),
-            }
+        let has_changed = |(id, hash): &ScriptRead| {
+            reads.watched.last(*id).is_some_and(|(query, answer)| answer.hash(query) != Some(*hash))
+        };
+        if script.iter().any(has_changed) {
+            return Ok(());
         }
-        Err(skip)
+        script.iter().try_for_each(|(id, _)| reads.require_current(&[*id]))?;
+        Err(Skip::Asleep(Sleep::Script))
     }
 
     /// Whether all its reads have had their turn at the slot's pin.
@@ -299,4 +311,17 @@ impl Entry {
             .flat_map(|of| of.nonces.iter().map(|id| (*id, None)).chain([(of.value, Some(&of.rearm))]));
         conditions.chain(crossing).chain(others.map(|id| (*id, None)))
     }
+}
+
+/// Why a session allows no run at this second, by the answer to `sessionOf`.
+fn closed_session(answer: &Answer, second: u64) -> Option<Skip> {
+    if matches!(answer, Answer::Reverted(_)) {
+        return Some(Skip::NoSession);
+    }
+    let session = sessionOfCall::abi_decode_returns(answer.returned()?).ok()?;
+    if (1..second).contains(&session.validUntil.to()) {
+        return Some(Skip::NoSession);
+    }
+    let opens: u64 = session.validAfter.to();
+    (opens > second).then_some(Skip::Paused(opens))
 }

@@ -29,6 +29,8 @@ struct Watch {
     chain: u64,
     query: Arc<Query>,
     answer: Answer,
+    /// Whether it has had a turn, even one that failed.
+    is_answered: bool,
     payer: Payer,
     /// The gas of its last run.
     gas: u64,
@@ -109,7 +111,17 @@ impl Watched {
             on_chain.ids.insert(query.clone(), id);
             on_chain.stale.insert(id, self.slot);
             on_chain.has_new = true;
-            let watch = Watch { chain, query, answer, payer, gas: USUAL_GAS, limit: LIGHT_GAS, spent: 0, entries: 0 };
+            let watch = Watch {
+                chain,
+                query,
+                answer,
+                is_answered: false,
+                payer,
+                gas: USUAL_GAS,
+                limit: LIGHT_GAS,
+                spent: 0,
+                entries: 0,
+            };
             self.watches.insert(id, Box::new(watch));
             return id;
         };
@@ -136,6 +148,12 @@ impl Watched {
         let watch = self.watches.get(&id)?;
         let chain = self.chains.get(&watch.chain)?;
         (chain.is_advanced && !chain.stale.contains_key(&id)).then_some((&watch.query, &watch.answer))
+    }
+
+    /// A read and its last answer, even an outdated one; `None` before its first turn.
+    pub(super) fn last(&self, id: QueryId) -> Option<(&Query, &Answer)> {
+        let watch = self.watches.get(&id).filter(|watch| watch.is_answered)?;
+        Some((&watch.query, &watch.answer))
     }
 
     pub(super) fn contains(&self, id: QueryId) -> bool {
@@ -225,6 +243,7 @@ impl Watched {
         let chain = self.chains.entry(watch.chain).or_default();
         chain.stale.remove(&id);
         watch.spent += watch.gas;
+        watch.is_answered = true;
         chain.volatile.extend(is_volatile.then_some(id));
         Some((std::mem::replace(&mut watch.answer, answer), &watch.answer))
     }

@@ -6,6 +6,8 @@ use alloy::sol_types::SolValue;
 use ditto_chain::mirror::Query;
 use ditto_protocol::paymaster::Payer;
 use ditto_sandbox::ReadRequest;
+use ditto_workflow::registry::crossing::CrossingOption;
+use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Comparison, Condition, EventFilter, Reading, Trigger};
 use ditto_workflow::watching::call;
 use parking_lot::Mutex;
@@ -152,6 +154,8 @@ struct Bench {
     most: (usize, usize, usize),
     /// The numbers of started and unfinished searches that the last plan reported.
     searches: (usize, usize),
+    /// If set, there is no mirror, and the node answers only this many reads in a slot.
+    polls: Option<usize>,
 }
 
 /// What a plan decided.
@@ -171,12 +175,18 @@ impl Bench {
         let world = World { slot: 1_000, input: 1, prefund: 10, ..World::default() };
         let (workflows, rung, hints, answers, searches) = Default::default();
         let agenda = Agenda::new((CHAIN, contracts.unwrap()));
-        Self { world, agenda, workflows, rung, hints, answers, most: (100, 100, 0), searches }
+        Self { world, agenda, workflows, rung, hints, answers, most: (100, 100, 0), searches, polls: None }
     }
 
     fn publish(&mut self, id: WorkflowId, triggers: Vec<Trigger>, valid_until: u64) {
+        self.add(Workflow { triggers: Ok(triggers), valid_until, ..Workflow::bare(id) });
+    }
+
+    /// Gives the workflow an account of its own.
+    fn add(&mut self, workflow: Workflow) {
+        let id = workflow.id;
         let account = Address::left_padding_from(&id.to_be_bytes());
-        let workflow = Arc::new(Workflow { account, triggers: Ok(triggers), valid_until, ..Workflow::bare(id) });
+        let workflow = Arc::new(Workflow { account, ..workflow });
         self.agenda.set(id, Some(&workflow));
         self.workflows.insert(id, workflow);
     }
@@ -190,6 +200,8 @@ impl Bench {
     fn plan(&mut self) -> Planned {
         self.world.slot += 1;
         self.world.visited.lock().clear();
+        let is_mirrored = self.polls.is_none();
+        let mut polls = 0..self.polls.unwrap_or(usize::MAX);
         let (Self { world, agenda, answers, searches, most, hints, rung, .. }, mut planned) =
             (&mut *self, Planned::default());
         let mut apply = |step: Step, world: &mut World| {
@@ -209,10 +221,10 @@ impl Bench {
         while agenda.reads.watched.has_work(CHAIN) {
             if !agenda.reads.watched.on(CHAIN).is_advanced {
                 let stale = answers.iter().filter(|(_, (query, old))| world.answer(query) != *old);
-                agenda.advanced(CHAIN, Some(stale.map(|(id, _)| *id).collect()));
+                agenda.advanced(CHAIN, is_mirrored.then(|| stale.map(|(id, _)| *id).collect()));
                 apply(agenda.visit(world.now()), world);
             }
-            for (job, _) in agenda.reads.watched.queue(CHAIN) {
+            for ((job, _), _) in agenda.reads.watched.queue(CHAIN).into_iter().zip(&mut polls) {
                 agenda.answered(job.id, world.answer(&job.query), false);
                 answers.insert(job.id, (job.query.clone(), world.answer(&job.query)));
             }
@@ -347,6 +359,37 @@ fn all_work_is_evaluated_and_nothing_is_visited_without_a_cause() {
         assert!(bench.world.followed.is_empty(), "seed {seed}");
     }
     assert!(work > 300, "{work}");
+}
+
+#[test]
+fn a_node_that_answers_few_reads_in_a_slot_delays_runs_but_stops_none() {
+    let own = |number: u64| {
+        let Trigger::Condition(mut condition) = above(5) else { unreachable!() };
+        condition.data = number.abi_encode().into();
+        Trigger::Condition(condition)
+    };
+    for polls in [1, 7, 29, 60] {
+        let mut bench = Bench { polls: Some(polls), most: (100, 100, 3), ..Bench::new() };
+        for id in (0..40).step_by(4) {
+            let crossing = Some(CrossingOption { trigger: 0, rearm_at: None }.into());
+            let options = Ok(Options { crossing, ..Options::default() });
+            bench.add(Workflow { triggers: Ok(vec![above(5)]), options, ..Workflow::bare(id + 1) });
+            bench.publish(id + 2, vec![own(id), own(id + 1)], 0);
+            bench.publish(id + 3, vec![above(5), own(id + 2)], 0);
+            bench.publish(id + 4, vec![own(id + 3)], 0);
+        }
+        // Enough for every read to have several turns.
+        let slots = 10 + 1_000 / polls;
+        bench.evaluated_in(slots);
+        // First the conditions begin to hold. Then the scripts, which have fallen asleep, get work.
+        for input in [1, 0] {
+            bench.world.price = 9;
+            bench.world.input = input;
+            let evaluated: BTreeSet<_> = bench.evaluated_in(slots).concat().into_iter().collect();
+            assert_eq!(evaluated.len(), 40, "{polls} reads, input {input}");
+            assert_eq!(bench.plan().evaluated.is_empty(), input == 1, "{polls} reads, input {input}");
+        }
+    }
 }
 
 #[test]
