@@ -165,7 +165,7 @@ async fn price_names(Network { rpc, block, .. }: &Network, workflow: &Workflow) 
 }
 
 /// The first payment that the account cannot make, and what it has. `for_gas` is the ether that an operation takes from
-/// its balance before the calls.
+/// its balance before the calls. Fails if a balance is unknown, and the others suffice.
 pub(crate) async fn shortfall(
     (rpc, block): (&Rpc, B256),
     (account, for_gas): (Address, U256),
@@ -173,10 +173,18 @@ pub(crate) async fn shortfall(
     payments: &Payments,
     units: &Units,
 ) -> Result<Option<String>, RpcError> {
+    let mut outcome = Ok(None);
     for (token, needed) in &payments.sums {
-        let has: Option<U256> = match token {
-            Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await)?,
-            None => Some(rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await?),
+        let balance: Result<Option<U256>, RpcError> = match token {
+            Some(token) => optional(rpc.call(*token, &balanceOfCall { account }, block).await),
+            None => rpc.ask_for(Request::new("eth_getBalance", &json!([account, at(block)]))).await.map(Some),
+        };
+        let has = match balance {
+            Ok(has) => has,
+            Err(error) => {
+                outcome = Err(error);
+                continue;
+            }
         };
         // Without an amount per run, the script chooses how much to take.
         let available = |grant: &GrantStatus| if grant.per_run.is_zero() { grant.left } else { grant.per_run };
@@ -194,5 +202,5 @@ pub(crate) async fn shortfall(
             return Ok(Some(format!("{needed}, and {holder} only {has}{after}")));
         }
     }
-    Ok(None)
+    outcome
 }
