@@ -66,7 +66,8 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_evm_compared_total",
-        "Calls that ran both in this process and at the node, by chain and result (same, different). After a different one, the node runs all."
+        "Calls that ran both in this process and at the node, by chain and result: same, transient (a mismatch that \
+         a repetition did not confirm) or different. After a different one, the node runs all."
     );
     describe_counter!("ditto_evm_proofs_refused_total", "Proofs of state that an endpoint did not serve, by chain.");
     describe_gauge!(

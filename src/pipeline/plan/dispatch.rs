@@ -3,6 +3,8 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use alloy::primitives::{U256, keccak256};
+use alloy::sol_types::SolValue;
 use ditto_chain::Sender;
 use ditto_core::telemetry::spans;
 use ditto_evm::StateKey;
@@ -23,10 +25,12 @@ use crate::pipeline::messages::{Due, JudgeInput, LocalResult, SlotContext, Troub
 const NEW_CODES: usize = 64;
 /// Most checks whose runs' state is read before they are known to be due: two batches.
 const FEW_CHECKS: usize = 64;
+/// The storage slot of the validator module's `_grants`. With another layout, a run only takes a round trip more.
+const GRANTS_SLOT: u64 = 3;
 
 impl Plan {
-    /// Requests the state that these runs' operations will read: each its nonce, and much the same as its account's
-    /// last one. Without this, every few operations would cost a request.
+    /// Requests the state that these runs' operations will read: each its nonce and session, and much the same as its
+    /// account's last one. Without this, every few operations would cost a request.
     pub(super) fn prefetch(&self, due: &[Candidate], context: &SlotContext) {
         // Twice the room, because some are in flight or have nothing to do.
         let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
@@ -77,7 +81,8 @@ impl Plan {
             let lane = workflow.lane(occurrence, context.edition);
             let nonce = |key| StateKey::Slot(contracts.entry_point, nonce_slot(workflow.account, key));
             let nonces = nonce_keys(contracts.validator_module, lane).map(nonce);
-            nonces.into_iter().chain([StateKey::Account(workflow.account)])
+            let session = session_slots(workflow).map(|slot| StateKey::Slot(contracts.validator_module, slot));
+            nonces.into_iter().chain(session).chain([StateKey::Account(workflow.account)])
         });
         let senders = runs.map(|(workflow, _)| Sender { account: workflow.account, key: workflow.session_key });
         self.target.rpc().expect(context.head.hash, entries);
@@ -150,4 +155,11 @@ impl Plan {
         self.stats.record(due.occurrence, due.context.slot, event);
         false
     }
+}
+
+/// The module's storage slots with a session's terms and the hash of its policy.
+fn session_slots(workflow: &Workflow) -> [U256; 2] {
+    let of_key = keccak256((workflow.session_key, GRANTS_SLOT).abi_encode());
+    let terms: U256 = keccak256((workflow.account, of_key).abi_encode()).into();
+    [terms, terms.wrapping_add(U256::ONE)]
 }

@@ -1,7 +1,8 @@
 //! Compares answers with the node's: the first one to each kind of call, and some of the others.
 //!
-//! After one mismatch, the node answers all calls until the next start. An operator that disagrees with its peers is
-//! useless to the network, and whichever side is wrong, the peers use their nodes' answers.
+//! A node can answer inconsistently for a moment, for example while it imports a block. So a mismatch first discards only
+//! that block's state, and both sides run the call again. After a second mismatch, the node answers all calls until the
+//! next start. Whichever side is wrong, the peers use their nodes' answers, and an operator must agree with its peers.
 
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -13,9 +14,11 @@ use metrics::Counter;
 use parking_lot::Mutex;
 use tokio::sync::Semaphore;
 
+use super::pinned::Pinned;
+use super::rounds::Rounds;
 use super::source::Source;
-use super::{Evm, Returned};
-use crate::endpoint::next;
+use super::{Evm, LEARNING_ROUNDS, ROUNDS, Returned};
+use crate::endpoint::{Endpoint, next};
 use crate::jsonrpc::Reply;
 use crate::{Request, RpcError};
 
@@ -45,6 +48,7 @@ pub(super) struct Checks {
     known: Mutex<HashSet<Kind>>,
     permits: Semaphore,
     same: Counter,
+    transient: Counter,
     different: Counter,
 }
 
@@ -61,6 +65,7 @@ impl Checks {
             known: Mutex::default(),
             permits: Semaphore::new(AT_ONCE),
             same: counter("same"),
+            transient: counter("transient"),
             different: counter("different"),
         }
     }
@@ -77,48 +82,75 @@ impl Checks {
         }
         known.insert(kind) || (self.one_in > 0 && rand::random_range(0..self.one_in) == 0)
     }
+
+    /// Makes the next call of this kind due.
+    fn forget(&self, kind: Kind) {
+        self.known.lock().remove(&kind);
+    }
 }
 
 impl Evm {
     /// Sends the request to a node, and compares its answer with ours. The caller does not wait for it.
     pub(super) fn compare(self: Arc<Self>, source: Source, request: Arc<Request>, ours: Returned) {
+        let Some(pinned) = request.anchor.hash().and_then(|block| self.pinned(block)) else { return };
         tokio::spawn(async move {
             let Ok(_permit) = self.checks.permits.try_acquire() else { return };
-            let Some((endpoint, _)) = next(&source.endpoints, request.anchor.hash(), &[]) else { return };
-            let reply = endpoint.send(&[&request], false).await.ok().and_then(|replies| replies.into_iter().next());
-            let Some(theirs) = reply.and_then(|reply| ran(self.chain, reply)) else { return };
-            if theirs == ours {
-                self.checks.same.increment(1);
-                return;
-            }
-            let is_first = !self.off.swap(true, Ordering::Relaxed);
-            self.checks.different.increment(1);
-            if is_first {
-                let (chain, endpoint, request) = (self.chain, &endpoint.name, cut(&request.params));
-                let (ours, theirs) = (cut(&format!("{ours:?}")), cut(&format!("{theirs:?}")));
-                tracing::error!(
-                    chain,
-                    endpoint,
-                    // Without quotes, so that it can be pasted.
-                    %request,
-                    ours,
-                    theirs,
-                    "a call gave another result here than at the node; the node runs all calls until the next start"
-                );
+            let Some((endpoint, _)) = next(&source.endpoints, Some(pinned.hash), &[]) else { return };
+            match self.run_at(endpoint, &request).await {
+                Some(theirs) if theirs == ours => self.checks.same.increment(1),
+                Some(_) => self.compare_again(&source, endpoint, &pinned, &request).await,
+                None => {}
             }
         });
     }
-}
 
-/// The call's result in a node's reply; `None` if the reply is an error of the node itself.
-fn ran(chain: u64, reply: Reply) -> Option<Returned> {
-    match reply {
-        Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),
-        Reply::Error(error) => match RpcError::of(chain, &error) {
-            RpcError::Reverted(data) => Some(Err(data)),
-            _ => None,
-        },
-        Reply::None => None,
+    /// Discards a block's state after a mismatch, and repeats the comparison on state that is loaded again.
+    async fn compare_again(&self, source: &Source, endpoint: &Endpoint, pinned: &Pinned, request: &Request) {
+        let Ok(call) = self.read(&request.params) else { return };
+        self.checks.forget(Kind::of(&call));
+        if !pinned.is_false() {
+            pinned.forget();
+            self.disproved.fetch_add(1, Ordering::Relaxed);
+        }
+        let reloaded = Arc::new(pinned.without_state());
+        let rounds = Rounds::of(ROUNDS + LEARNING_ROUNDS);
+        let ours = self.rounds(source, &reloaded, &[Arc::new(call)], rounds).await.pop().and_then(Result::ok);
+        let theirs = self.run_at(endpoint, request).await;
+        let Some((ours, theirs)) = ours.zip(theirs).filter(|(ours, theirs)| ours.returned != *theirs) else {
+            self.checks.transient.increment(1);
+            tracing::warn!(
+                chain = self.chain,
+                endpoint = endpoint.name,
+                block = %pinned.hash,
+                "a repetition did not confirm that a call differs at the node; the node runs this block's calls"
+            );
+            return;
+        };
+        let is_first = !self.off.swap(true, Ordering::Relaxed);
+        self.checks.different.increment(1);
+        if is_first {
+            tracing::error!(
+                chain = self.chain,
+                endpoint = endpoint.name,
+                // Without quotes, so that it can be pasted.
+                request = %cut(&request.params),
+                ours = cut(&format!("{:?}", ours.returned)),
+                theirs = cut(&format!("{theirs:?}")),
+                "a call gave another result here than at the node; the node runs all calls until the next start"
+            );
+        }
+    }
+
+    /// The call's result at an endpoint; `None` if the endpoint itself fails.
+    async fn run_at(&self, endpoint: &Endpoint, request: &Request) -> Option<Returned> {
+        match endpoint.send(&[request], false).await.ok()?.pop()? {
+            Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),
+            Reply::Error(error) => match RpcError::of(self.chain, &error) {
+                RpcError::Reverted(data) => Some(Err(data)),
+                _ => None,
+            },
+            Reply::None => None,
+        }
     }
 }
 

@@ -73,6 +73,8 @@ const HEADS: usize = 3;
 const ROUNDS: usize = 6;
 /// How often more state is loaded after that, so that the next pin has all of it.
 const LEARNING_ROUNDS: usize = 16;
+/// The same for dry runs, which may be heavy. A new operator's first one needs a round or two more than it gets.
+const LEARNING_TRIAL_ROUNDS: usize = 3;
 /// How long calls wait for the first state of a block. After that the node runs them, so that a slot is not lost.
 const PATIENCE: Duration = Duration::from_secs(1);
 /// A call that takes longer goes to the node next time: anybody may publish a workflow with such calls. Trying the largest
@@ -109,7 +111,7 @@ pub(super) struct Evm {
     checks: Checks,
     /// The next pin with a proof.
     proof_at: AtomicU64,
-    /// How often a proof has contradicted an endpoint's state.
+    /// How often a proof or a comparison has contradicted an endpoint's state.
     disproved: AtomicU64,
     /// The node answers all calls until the next start.
     off: AtomicBool,
@@ -299,14 +301,18 @@ impl Evm {
             Some(Err(reason)) => return Err(reason),
             None => return Err(AtNode::State),
         }
+        self.learn(source, pinned, vec![call], Rounds::of(LEARNING_ROUNDS));
+        Err(AtNode::Rounds)
+    }
+
+    /// Continues calls that ran out of rounds, in the background. The node answers them, so this only finds their reads.
+    fn learn(self: &Arc<Self>, source: &Source, pinned: Arc<Pinned>, calls: Vec<Arc<Call>>, rounds: Rounds) {
         let (evm, source) = (self.clone(), source.clone());
         tokio::spawn(async move {
-            if let Ok(_permit) = evm.learning.try_acquire() {
-                // The node has answered the call. This only loads what it reads.
-                evm.rounds(&source, &pinned, &[call], Rounds::of(LEARNING_ROUNDS)).await;
+            if let Ok(_permit) = evm.learning.try_acquire_many(calls.len() as u32) {
+                evm.rounds(&source, &pinned, &calls, rounds).await;
             }
         });
-        Err(AtNode::Rounds)
     }
 
     /// Runs independent calls at a recent pin or head, and returns each one's output and gas profile. `None` for a call
@@ -321,7 +327,7 @@ impl Evm {
         let source = self.source(endpoints);
         let calls: Vec<_> = calls.into_iter().map(Arc::new).collect();
         let ended = match self.loaded(&source, block).await {
-            Ok(pinned) => self.rounds(&source, &pinned, &calls, Rounds { most: ROUNDS, are_trials: true }).await,
+            Ok(pinned) => self.run_trials(&source, pinned, &calls).await,
             Err(reason) => calls.iter().map(|_| Err(reason)).collect(),
         };
         let returned = |(ended, call): (Ended, &Arc<Call>)| match ended {
@@ -338,6 +344,16 @@ impl Evm {
             }
         };
         ended.into_iter().zip(&calls).map(returned).collect()
+    }
+
+    async fn run_trials(self: &Arc<Self>, source: &Source, pinned: Arc<Pinned>, calls: &[Arc<Call>]) -> Vec<Ended> {
+        let ended = self.rounds(source, &pinned, calls, Rounds { most: ROUNDS, are_trials: true }).await;
+        let unfinished = calls.iter().zip(&ended).filter(|(_, ended)| matches!(ended, Err(AtNode::Rounds)));
+        let unfinished: Vec<Arc<Call>> = unfinished.map(|(call, _)| call.clone()).take(LEARNING).collect();
+        if !unfinished.is_empty() {
+            self.learn(source, pinned, unfinished, Rounds { most: LEARNING_TRIAL_ROUNDS, are_trials: true });
+        }
+        ended
     }
 
     /// Whether calls run here at all.

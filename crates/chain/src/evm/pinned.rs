@@ -100,6 +100,12 @@ impl Pinned {
         }
     }
 
+    /// The same block before any state was loaded.
+    pub(crate) fn without_state(&self) -> Self {
+        let base = OnceCell::new_with(self.base.get().copied());
+        Self { base, ..Self::new(self.hash, self.number, self.recent.clone()) }
+    }
+
     pub(crate) fn forget(&self) {
         self.is_false.store(true, Ordering::Relaxed);
     }
@@ -128,8 +134,8 @@ impl Pinned {
         View { hashes: (!self.senders.lock().is_empty()).then(RefCell::default), ..self.view(base) }
     }
 
-    /// Records a call's reads.
-    pub(crate) fn note(&self, view: View, is_dry_run: bool) {
+    /// Returns a call's reads, and learns storage layouts from them.
+    pub(crate) fn reads_of(&self, view: View) -> Vec<StateKey> {
         let read = view.read.into_inner();
         if let Some(hashes) = view.hashes {
             let has_value = |slot: &(Address, U256)| {
@@ -141,7 +147,7 @@ impl Pinned {
             });
             self.recent.layouts.learn(slots, &hashes.into_inner(), &self.senders.lock());
         }
-        self.recent.note(read, self.number, is_dry_run);
+        read
     }
 
     /// Whether all these state entries are empty. An entry that was not loaded counts as non-empty.

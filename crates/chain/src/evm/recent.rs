@@ -45,7 +45,7 @@ struct Read {
     /// The entry was also read at a recent earlier pin. Each operation reads some entries only once: its nonce, and its
     /// own rows in tables. Those are prefetched needlessly once, not for [`IDLE`] pins.
     again: bool,
-    /// The entry's group: all reads of the last call that read it.
+    /// The entry's group: all reads of the last finished call that read it.
     group: Arc<[StateKey]>,
     /// That call was a dry run. Other calls do not replace its group: they read less of it, or the funds of all accounts.
     is_dry_run: bool,
@@ -76,7 +76,15 @@ impl Recent {
 
     /// Records a call's reads at a pin. At capacity, new entries wait for the next pin.
     pub(crate) fn note(&self, read: impl IntoIterator<Item = StateKey>, pin: u64, is_dry_run: bool) {
-        let group: Arc<[StateKey]> = read.into_iter().collect();
+        self.record(&read.into_iter().collect(), pin, is_dry_run, true);
+    }
+
+    /// Records the reads of a call that lacked state. They replace no longer group, because that shows what it will read next.
+    pub(crate) fn note_unfinished(&self, read: &[StateKey], pin: u64, is_dry_run: bool) {
+        self.record(&read.into(), pin, is_dry_run, false);
+    }
+
+    fn record(&self, group: &Arc<[StateKey]>, pin: u64, is_dry_run: bool, is_finished: bool) {
         if is_dry_run {
             let mut idle = self.idle.lock();
             for key in group.iter() {
@@ -96,7 +104,8 @@ impl Recent {
                         known.last = pin;
                     }
                     known.pins |= shifted(1, known.last - pin);
-                    if is_dry_run || !known.is_dry_run {
+                    let knows_more = is_finished || group.len() > known.group.len();
+                    if knows_more && (is_dry_run || !known.is_dry_run) {
                         (known.group, known.is_dry_run) = (group.clone(), is_dry_run);
                     }
                 }
@@ -282,6 +291,21 @@ mod tests {
         assert_eq!(recent.with_groups(keys(2..3), |_| false), keys(0..4));
         assert_eq!(recent.with_groups(keys(7..9), |_| false), keys(3..9));
         assert_eq!(recent.with_groups(keys(50..51), |_| false), keys(50..51));
+    }
+
+    #[test]
+    fn a_call_that_lacks_state_keeps_the_group_of_its_last_run() {
+        for is_dry_run in [false, true] {
+            let recent = Recent::new(100);
+            let unfinished = |read, pin| recent.note_unfinished(&Vec::from_iter(keys(read)), pin, is_dry_run);
+            unfinished(0..2, 1);
+            unfinished(0..6, 1);
+            unfinished(0..2, 50);
+            assert_eq!(recent.with_groups(keys(1..2), |_| false), keys(0..6));
+            recent.note(keys(0..4), 50, is_dry_run);
+            unfinished(0..2, 100);
+            assert_eq!(recent.with_groups(keys(1..2), |_| false), keys(0..4));
+        }
     }
 
     #[test]

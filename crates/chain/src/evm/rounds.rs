@@ -53,6 +53,8 @@ struct Ran {
     outcome: Outcome,
     took: Duration,
     gas_profile: GasProfile,
+    /// Its reads, if it lacked state.
+    read: Vec<StateKey>,
 }
 
 impl Evm {
@@ -76,7 +78,7 @@ impl Evm {
             let (is_again, are_trials) = (round > 0, rounds.are_trials);
             self.repeated.increment(if is_again { open.len() as u64 } else { 0 });
             let mut missing = Vec::new();
-            for Ran { index, call, outcome, took, gas_profile } in
+            for Ran { index, call, outcome, took, gas_profile, read } in
                 self.execute(pinned, std::mem::take(&mut open), Round { is_again, are_trials }).await
             {
                 let answered = |returned| Answered { returned, took, gas_profile };
@@ -88,7 +90,7 @@ impl Evm {
                     Outcome::Lacks { places: keys, .. }
                         if keys.iter().any(|key| matches!(key, StateKey::BlockHash(_))) => {}
                     Outcome::Lacks { places: keys, if_empty } => {
-                        missing.push((index, call, keys, if_empty.map(answered)));
+                        missing.push((index, call, keys, if_empty.map(|returned| (answered(returned), read))));
                     }
                 }
             }
@@ -101,7 +103,10 @@ impl Evm {
             }
             for (index, call, keys, if_empty) in missing {
                 match if_empty.filter(|_| pinned.are_empty(&keys)) {
-                    Some(result) => end(&mut ended, index, Ok(result)),
+                    Some((result, read)) => {
+                        pinned.recent.note(read, pinned.number, are_trials);
+                        end(&mut ended, index, Ok(result));
+                    }
                     None => open.push((index, call)),
                 }
             }
@@ -137,8 +142,13 @@ impl Evm {
                 let (outcome, gas_profile) =
                     ditto_evm::call_with_gas_profile(&call, &base.block, base.rules, &view, &LIMITS);
                 let took = began.elapsed();
-                pinned.note(view, round.are_trials);
-                Ran { index, call, outcome, took, gas_profile }
+                let mut read = pinned.reads_of(view);
+                if matches!(outcome, Outcome::Lacks { .. }) {
+                    pinned.recent.note_unfinished(&read, pinned.number, round.are_trials);
+                } else {
+                    pinned.recent.note(std::mem::take(&mut read), pinned.number, round.are_trials);
+                }
+                Ran { index, call, outcome, took, gas_profile, read }
             };
             calls.into_iter().map(run).collect()
         };

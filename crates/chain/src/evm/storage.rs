@@ -23,7 +23,7 @@ impl Evm {
         let read = || {
             let view = pinned.view(pinned.base.get()?.as_ref().ok()?);
             let values: Vec<U256> = slots.iter().map(|slot| view.slot(contract, *slot)).collect::<Option<_>>()?;
-            pinned.note(view, false);
+            pinned.recent.note(pinned.reads_of(view), pinned.number, false);
             (!pinned.is_false()).then_some(values)
         };
         if let Some(values) = read() {

@@ -214,6 +214,42 @@ async fn after_a_difference_the_node_runs_all_calls() {
 }
 
 #[tokio::test]
+async fn state_that_was_wrong_for_a_moment_costs_only_its_block() {
+    // A chain of its own: its metrics belong to no other test.
+    const OWN: u64 = 31_339;
+    let compared = |result| measured("ditto_evm_compared_total", &[("chain", "31339"), ("result", result)]);
+    let here = || measured("ditto_evm_calls_total", &[("chain", "31339")]);
+    assert!(here() < 0.5);
+    let anvil = Anvil::start_on(OWN, GENESIS, "prague").await;
+    fill(&anvil, 100).await;
+    let first = anvil.mine(10).await;
+    let proxy = Proxy::start(&anvil).await;
+    let mut config = own(&proxy);
+    config.evm.compare = 1;
+    let rpc = Arc::new(Rpc::new(OWN, &config).unwrap());
+    let (mut heads, _guard) = follow(&rpc);
+    while heads.latest().is_none() {
+        assert!(tokio::time::timeout(LONG, heads.changed()).await.unwrap());
+    }
+    assert_eq!(word(&rpc.ask(read(1, first.hash)).await), 101);
+    until("the first call is compared", || compared("same") > 0.5).await;
+
+    // anvil changes the state of its latest block, which this process has already loaded.
+    set(&anvil, 1_001, 7).await;
+    assert_eq!(word(&rpc.ask(read(1, first.hash)).await), 101);
+    until("the comparison is repeated", || compared("transient") > 0.5).await;
+    assert_eq!(word(&rpc.ask(read(1, first.hash)).await), 7, "the node runs this block's calls");
+
+    anvil.mine(20).await;
+    anvil.mine(30).await;
+    let next = pin(&heads, GENESIS + 25).await;
+    let before = here();
+    assert_eq!(word(&rpc.ask(read(1, next)).await), 7);
+    assert!(here() > before, "the next block's calls run in the process");
+    assert!(compared("different") < 0.5);
+}
+
+#[tokio::test]
 async fn a_node_that_delivers_no_state_runs_the_calls() {
     let anvil = Anvil::start(0).await;
     let proxy = two_blocks(&anvil).await;

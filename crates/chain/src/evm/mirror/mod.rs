@@ -114,7 +114,7 @@ pub struct Mirror {
     checked: usize,
     /// The steps that have begun since the last one that finished.
     unfinished: u32,
-    /// The failed proofs that are known. After another one, any of the state may be false.
+    /// The failed proofs and comparisons that are known. After another one, any of the state may be false.
     disproved: u64,
 }
 
