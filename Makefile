@@ -120,6 +120,7 @@ guide: programs
 jobs: programs
 	tests/jobs/main.py --latency 100
 	tests/jobs/main.py --rollup
+	tests/jobs/round_trips.py
 	tests/jobs/vaults.py
 	tests/jobs/successor.py
 

@@ -3,7 +3,7 @@
 import time
 
 from evm import Failure, Sender, Token, addresses
-from job import CONTRACT, DOLLAR, PATIENCE_SLOTS, USDC, Job
+from job import CONTRACT, DOLLAR, USDC, Job
 
 from network import OTHER_CHAIN_ID, OTHER_FINALITY_SECONDS, SLOT_SECONDS
 
@@ -32,17 +32,16 @@ class BridgePayouts(Job):
 
     def run(self) -> None:
         began = time.monotonic()
-        progressed = began
         paid = 0
         # A pause in the deposits would let finality catch up, so they continue until enough are paid.
         while paid < self.size.of(24, small=2):
-            if time.monotonic() - progressed > OTHER_FINALITY_SECONDS + PATIENCE_SLOTS * SLOT_SECONDS:
+            if self.has_stalled(began + OTHER_FINALITY_SECONDS):
                 raise Failure(f"{paid} of {self.items} deposits are paid out while more keep coming")
             self.deposit()
             self.network.pause(SLOT_SECONDS)
             if (count := self.count_payouts()) > paid:
                 paid = count
-                progressed = time.monotonic()
+                self.network.last_payment = time.monotonic()
         self.seconds_to_pay += time.monotonic() - began
         expected = self.deposits | {self.owner.account: FUNDS - sum(self.deposits.values())}
         self.expect(self.token, expected, "after the last deposit")

@@ -20,6 +20,10 @@ class Delay(socketserver.ThreadingTCPServer):
         self.url = f"http://127.0.0.1:{self.server_address[1]}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
+    def hold(self, data: bytes, is_request: bool, arrived: float) -> None:
+        """Returns when these bytes may be passed on."""
+        time.sleep(max(0, arrived + self.one_way_seconds - time.monotonic()))
+
 
 class Connection(socketserver.BaseRequestHandler):
     server: Delay
@@ -36,16 +40,16 @@ class Connection(socketserver.BaseRequestHandler):
         def receive() -> None:
             with contextlib.suppress(OSError):
                 while data := source.recv(1 << 16):
-                    waiting.put((time.monotonic() + self.server.one_way_seconds, data))
+                    waiting.put((time.monotonic(), data))
             waiting.put((0, b""))
 
         threading.Thread(target=receive, daemon=True).start()
         with contextlib.suppress(OSError):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while True:
-                due, data = waiting.get()
+                arrived, data = waiting.get()
                 if not data:
                     break
-                time.sleep(max(0, due - time.monotonic()))
+                self.server.hold(data, source is self.request, arrived)
                 sink.sendall(data)
             sink.shutdown(socket.SHUT_WR)

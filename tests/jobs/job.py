@@ -145,17 +145,18 @@ class Job(ABC):
     def wait_until(self, due: datetime) -> None:
         self.network.pause(max(0, due.timestamp() - time.time()))
 
+    def has_stalled(self, since: float) -> bool:
+        """Whether no job was paid for too long. Overloaded operators may leave one waiting until the stop-losses are done."""
+        now = time.monotonic()
+        idle = now - max(since, self.network.last_payment)
+        return idle > PATIENCE_SLOTS * SLOT_SECONDS or now - since > LONGEST_WAIT_SECONDS
+
     def watch(self, token: Token, holders: list[str], is_done: Callable[[Balances], bool]) -> Balances:
         """Returns the balances once they satisfy `is_done`, or have stopped changing."""
         began = time.monotonic()
         changed = began
         balances = token.balances(holders)
-        while not is_done(balances):
-            now = time.monotonic()
-            # Overloaded operators take cheap runs first, so a list may wait until the stop-losses are done.
-            idle = now - max(began, self.network.last_payment)
-            if idle > PATIENCE_SLOTS * SLOT_SECONDS or now - began > LONGEST_WAIT_SECONDS:
-                break
+        while not is_done(balances) and not self.has_stalled(began):
             self.network.pause(POLL_SECONDS)
             earlier = balances
             balances = token.balances(holders)

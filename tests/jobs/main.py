@@ -74,6 +74,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--only", action="append", choices=[kind.name for kind in KINDS], help="run this job; repeatable")
     parser.add_argument("--latency", type=positive, default=0, metavar="MS", help="the nodes' round trip to the chains")
     parser.add_argument("--operators", type=positive, default=4, metavar="N", help="number of operators (default: 4)")
+    parser.add_argument("--calls-at-node", action="store_true", help="the chain's node runs all calls, as on Arbitrum")
     parser.add_argument("--rollup", action="store_true", help="run `predictions` and `prices` with Arbitrum's preset")
     arguments = parser.parse_args()
     kinds = KINDS_ON_ROLLUP if arguments.rollup else KINDS
@@ -140,7 +141,7 @@ def main() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     directory = Path(tempfile.mkdtemp(prefix="ditto-jobs-"))
     network = (Rollup if arguments.rollup else Network)(
-        arguments.bin.resolve(), directory, arguments.operators, arguments.latency
+        arguments.bin.resolve(), directory, arguments.operators, arguments.latency, arguments.calls_at_node
     )
     has_passed = False
     try:

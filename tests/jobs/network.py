@@ -52,10 +52,11 @@ class Network(Processes):
     submitter: str
     submitter_funds: int
 
-    def __init__(self, binaries: Path, directory: Path, operators: int, latency_ms: int) -> None:
+    def __init__(self, binaries: Path, directory: Path, operators: int, latency_ms: int, calls_at_node: bool) -> None:
         super().__init__(directory)
         self.binaries = binaries
         self.latency_ms = latency_ms
+        self.calls_at_node = calls_at_node
         # When any job last saw a balance change, by `time.monotonic`.
         self.last_payment = 0.0
         self.files = directory / "network"
@@ -147,11 +148,15 @@ class Network(Processes):
         self.chain.ask("evm_setIntervalMining", 1)
         self.last_past_block = block(self.chain)["number"]
         self.submitter_funds = self.balance(self.submitter)
-        delayed = {chain.url: Delay(chain.url, self.latency_ms).url for chain in self.chains() if self.latency_ms}
+        proxies = self.start_proxies()
         for name in ("aggregator", *self.operators):
-            self.start_node(name, delayed)
+            self.start_node(name, proxies)
         for name in ("aggregator", *self.operators):
             self.wait_for(name, functools.partial(self.is_ready, name))
+
+    def start_proxies(self) -> dict[str, str]:
+        """The URLs that the nodes use in place of the chains' own."""
+        return {chain.url: Delay(chain.url, self.latency_ms).url for chain in self.chains() if self.latency_ms}
 
     def chains(self) -> list[Chain]:
         return [self.chain, self.other_chain]
@@ -165,6 +170,8 @@ class Network(Processes):
         settings = file.read_text()
         for direct, delayed in endpoints.items():
             settings = settings.replace(f'"{direct}"', f'"{delayed}"')
+        if self.calls_at_node:
+            settings = settings.replace('calls = "auto"', 'calls = "node"')
         file.write_text(settings)
         if name in self.operators:
             self.start(name, self.binaries / "ditto-operator", "run", "--config", file, "--new-journal")

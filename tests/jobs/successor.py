@@ -128,7 +128,7 @@ def main() -> None:
     binaries = parser.parse_args().bin.resolve()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     directory = Path(tempfile.mkdtemp(prefix="ditto-successor-"))
-    network = Network(binaries, directory, operators=1, latency_ms=0)
+    network = Network(binaries, directory, operators=1, latency_ms=0, calls_at_node=False)
     try:
         bytecodes()
         network.found()

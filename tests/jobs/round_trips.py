@@ -1,0 +1,182 @@
+#!/usr/bin/env python3
+"""Counts the consecutive round trips from a block's announcement to its batch's submission: docs/latency.md."""
+
+import argparse
+import contextlib
+import shutil
+import signal
+import sys
+import tempfile
+import time
+import tomllib
+from pathlib import Path
+
+# The modules `chain`, `nodes` and `system` are the soak test's.
+sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts/chaos"))
+
+from chain import CHAIN_ID, Slots
+from evm import Failure, Token, addresses, bytecodes, calldata
+from gate import Gate
+from job import Job, Size, compare
+from nodes import children
+from system import ROOT
+
+from network import SLOT_SECONDS, Network
+
+CAUSES = ("event", "condition", "script")
+SCRIPT = ROOT / "testing/devnet/src/reaction/sweep.ts"
+MOST_ROUND_TRIPS = 4
+# Between the counts. The nodes ask for more in advance once they have measured that their endpoint is remote.
+LATENCY_MS = 250
+SLOTS_BETWEEN_RUNS = 5
+# After this, no state of the first runs is prefetched, and the module treats the next runs as rare ones.
+RESTING_SLOTS = 64
+# The nodes are idle after so many samples without a running thread. That outlasts their own pauses, of up to 48 ms.
+IDLE_SAMPLES = 8
+SAMPLE_SECONDS = 0.01
+PATIENCE_SECONDS = 10
+
+
+class GatedNetwork(Network):
+    """Once its nodes have started, only the job makes blocks."""
+
+    gate: Gate
+
+    def start_proxies(self) -> dict[str, str]:
+        self.gate = Gate(self.chain.url, self.latency_ms)
+        return {self.chain.url: self.gate.url}
+
+
+def is_running(pid: int) -> bool:
+    """Whether one of a process's threads computes, or waits for a processor or the disk."""
+    for file in Path(f"/proc/{pid}/task").glob("*/stat"):
+        with contextlib.suppress(OSError):
+            if file.read_text().rpartition(") ")[2][0] in "RD":
+                return True
+    return False
+
+
+class RoundTrips(Job):
+    """Each workflow passes on the one token that its account receives."""
+
+    name = "round-trips"
+    network: GatedNetwork
+
+    def prepare(self) -> None:
+        self.token = Token(self.sender, decimals=0)
+        self.payees = dict(zip(CAUSES, addresses(self.name, len(CAUSES)), strict=True))
+        self.accounts = {cause: self.publish_cause(cause) for cause in CAUSES}
+        genesis = tomllib.loads(self.network.file.read_text())["network"]["genesis_seconds"]
+        self.slots = Slots(genesis, SLOT_SECONDS)
+
+    def publish_cause(self, cause: str) -> str:
+        owner = self.new_owner(cause)
+        token = self.token.address
+        triggers = {
+            "event": f"""event.chainId = {CHAIN_ID}
+event.contractAddress = "{token}"
+event.signature = "Transfer(address indexed from, address indexed to, uint256 value)"
+event.filter.to = "{owner.account}\"""",
+            "condition": f"""onchain.chainId = {CHAIN_ID}
+onchain.target = "{token}"
+onchain.abi = "balanceOf(address) returns (uint256)"
+onchain.args = ["{owner.account}"]
+onchain.onchainCondition = {{ condition = "GREATER_THAN", value = 0 }}""",
+            "script": "every = 1",
+        }
+        project = self.directory / cause
+        project.mkdir()
+        shutil.copy(SCRIPT, project / "workflow.ts")
+        (project / "workflow.toml").write_text(f"""name = "{cause}"
+account = "{owner.account}"
+target_chain = {CHAIN_ID}
+args = {{ chainId = {CHAIN_ID}, token = "{token}", to = "{self.payees[cause]}", keeps = "0" }}
+
+[[triggers]]
+{triggers[cause]}
+
+[policy]
+max_fee_per_gas = "100 gwei"
+
+[[policy.allow]]
+target = "{token}"
+call = "transfer(address to, uint256 amount)"
+""")
+        self.publish_project(owner, project)
+        return owner.account
+
+    def run(self) -> None:
+        self.network.chain.ask("evm_setIntervalMining", 0)
+        for cause in CAUSES:
+            self.trigger(cause)
+            self.mine_slots(SLOTS_BETWEEN_RUNS)
+        self.mine_slots(RESTING_SLOTS)
+        counts = {cause: self.count(cause) for cause in CAUSES}
+        for cause, count in counts.items():
+            print(f"{cause}: {count} round trips")
+        expected = dict.fromkeys(self.payees.values(), 2) | dict.fromkeys(self.accounts.values(), 0)
+        compare(self.token.balances(list(expected)), expected, "after two runs each")
+        if max(counts.values()) > MOST_ROUND_TRIPS:
+            raise Failure(f"a workflow that has run before may take {MOST_ROUND_TRIPS} round trips")
+
+    def wait_for_slot(self) -> int:
+        """Returns the next slot's first second, when it has begun. A block with that timestamp is the slot's pin."""
+        start = self.slots.start(self.slots.now() + 1)
+        self.network.pause(max(0, start - time.time()))
+        return int(start)
+
+    def mine_slots(self, count: int) -> None:
+        for _ in range(count):
+            self.network.chain.ask("evm_mine", self.wait_for_slot())
+
+    def trigger(self, cause: str) -> None:
+        """Puts the change into the next block."""
+        mint = calldata("mint(address[],uint256)", [self.accounts[cause]], 1)
+        transaction = {"from": self.sender.address, "to": self.token.address, "data": f"0x{mint.hex()}"}
+        self.network.chain.ask("eth_sendTransaction", transaction)
+
+    def count(self, cause: str) -> int:
+        self.trigger(cause)
+        started = [process.pid for process in self.network.processes.values()]
+        pids = started + [child for pid in started for child in children(pid)]
+        second = self.wait_for_slot()
+        rounds = self.network.gate.count_rounds(
+            lambda: self.network.chain.ask("evm_mine", second),
+            lambda: self.wait_until_idle(pids, second + PATIENCE_SECONDS),
+            "eth_sendRawTransaction",
+        )
+        self.mine_slots(SLOTS_BETWEEN_RUNS)
+        return rounds
+
+    def wait_until_idle(self, pids: list[int], deadline: float) -> None:
+        samples = 0
+        while samples < IDLE_SAMPLES:
+            if time.time() > deadline:
+                raise Failure(f"no batch was submitted in {PATIENCE_SECONDS} s")
+            self.network.pause(SAMPLE_SECONDS)
+            samples = 0 if any(map(is_running, pids)) else samples + 1
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
+    binaries = parser.parse_args().bin.resolve()
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    directory = Path(tempfile.mkdtemp(prefix="ditto-round-trips-"))
+    network = GatedNetwork(binaries, directory, operators=1, latency_ms=LATENCY_MS, calls_at_node=False)
+    try:
+        bytecodes()
+        network.found()
+        job = RoundTrips(network, Size(is_small=False, scale=1))
+        job.prepare()
+        network.start_nodes()
+        job.run()
+    except (Failure, OSError, RuntimeError, KeyboardInterrupt) as error:
+        sys.exit(f"{error}\n\nThe logs of this run are in {directory}")
+    finally:
+        network.stop()
+    shutil.rmtree(directory)
+
+
+if __name__ == "__main__":
+    main()
