@@ -429,6 +429,12 @@ impl Rpc {
         self.evm.as_ref()?.stored(&self.endpoints(), block, contract, slots).await
     }
 
+    /// Storage slots of a contract, thousands with one request. `None` if no endpoint delivers them.
+    #[doc(hidden)]
+    pub async fn load_slots(&self, contract: Address, slots: &[U256], block: B256) -> Option<Vec<U256>> {
+        self.mirrored.load_slots(&self.endpoints(), block, contract, slots).await
+    }
+
     /// An empty mirror of this chain, which uses traces once it has `trace_from` storage slots.
     #[must_use]
     pub fn mirror(self: &Arc<Self>, trace_from: usize) -> Mirror {

@@ -116,6 +116,8 @@ pub struct Fixture {
     abstainer: Option<(usize, Address)>,
     /// Whether some operators mirror the watched state.
     mirrors: bool,
+    /// As [`Terms::has_early_nonces`].
+    has_early_nonces: bool,
     /// The keys by node. The aggregator's consensus key is not used.
     keys: Vec<(SecretKey, PrivateKeySigner)>,
 }
@@ -188,6 +190,7 @@ impl Fixture {
             source_pin_lag: setting.source_pin_lag(),
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
             mirrors: !setting.is_under_load() && !setting.counts_round_trips,
+            has_early_nonces: setting.seed % 4 == 3 && !setting.is_under_load() && !setting.counts_round_trips,
             keys,
         })
     }
@@ -263,6 +266,7 @@ impl Fixture {
             pin_lag,
             logs_cursors: !self.age.has_old_module,
             finality,
+            has_early_nonces: self.has_early_nonces,
         };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);

@@ -1,4 +1,4 @@
-//! Reads known storage slots from the state of local calls, without running a call.
+//! Reads known storage slots without running a call: from the state of local calls, or together from the node.
 
 use std::sync::Arc;
 
@@ -7,6 +7,7 @@ use ditto_evm::{State, StateKey};
 use tokio_util::task::AbortOnDropHandle;
 
 use super::Evm;
+use super::load::load;
 use crate::endpoint::Endpoint;
 
 impl Evm {
@@ -34,5 +35,18 @@ impl Evm {
         // Spawned, because other calls wait for its load, and the caller may stop polling.
         AbortOnDropHandle::new(tokio::spawn(async move { evm.load_missing(&source, &at, keys).await })).await.ok()?;
         read()
+    }
+
+    /// The values of these slots at any block, even if the node runs the calls. `None` if no endpoint delivers them.
+    pub(crate) async fn load_slots(
+        &self,
+        endpoints: &Arc<[Endpoint]>,
+        block: B256,
+        contract: Address,
+        slots: &[U256],
+    ) -> Option<Vec<U256>> {
+        let keys = slots.iter().map(|slot| StateKey::Slot(contract, *slot)).collect();
+        let loaded = load(&self.source(endpoints), block, &keys, Vec::new(), &self.codes).await?;
+        slots.iter().map(|slot| loaded.layer.slots.get(&(contract, *slot)).copied()).collect()
     }
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
-use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
+use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::QueryId;
 use ditto_protocol::clock::Slot;
@@ -283,17 +283,20 @@ impl Agenda {
         self.woken.extend(waiting);
     }
 
-    /// Whether a call's cost at the node is not known. The reads of sessions, funds and nonces are always light.
+    /// Whether a call's cost at the node is not known. The checks of sessions and funds are always light.
     pub(super) fn needs_trial(&self, id: QueryId, chain: u64, to: Address, data: &[u8]) -> bool {
         let (target, contracts) = &self.target;
-        let own = [
-            (contracts.validator_module, sessionOfCall::SELECTOR),
-            (contracts.entry_point, balanceOfCall::SELECTOR),
-            (contracts.entry_point, getNonceCall::SELECTOR),
-        ];
+        let own =
+            [(contracts.validator_module, sessionOfCall::SELECTOR), (contracts.entry_point, balanceOfCall::SELECTOR)];
         let is_own =
             chain == *target && own.iter().any(|(contract, selector)| *contract == to && data.starts_with(selector));
         !is_own && self.reads.watched.is_unknown(id)
+    }
+
+    /// The EntryPoint, if this is the target chain.
+    pub(super) fn entry_point(&self, chain: u64) -> Option<Address> {
+        let (target, contracts) = &self.target;
+        (chain == *target).then_some(contracts.entry_point)
     }
 
     /// Visits the woken workflows.

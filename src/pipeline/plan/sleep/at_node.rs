@@ -2,6 +2,7 @@
 
 use std::sync::atomic::Ordering;
 
+use alloy::primitives::{Address, U256};
 use ditto_chain::mirror::{FULL_GAS, Job, Query};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
@@ -18,6 +19,8 @@ const HEAVY_PERCENT: u32 = 40;
 /// Calls that the mirror cannot answer have no known cost. So only this many run at once, during this part of a slot.
 const UNMETERED: usize = 8;
 const UNMETERED_PERCENT: u32 = 20;
+/// Nonces that are read together: four requests, and about a megabyte.
+const NONCES: usize = 10_000;
 
 /// Asks for the lightest reads of a chain without a mirror, and returns the others to the next queue.
 pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &mut Option<Deadline>, pass: &Pass<'_>) {
@@ -27,12 +30,41 @@ pub(super) async fn poll_by_gas(pin: Pin, queue: Vec<(Job, u64)>, heavy_until: &
     let Some(gas) = jobs.iter().map(|job| job.gas).min() else { return };
     let heavier = jobs.extract_if(.., |job| job.gas > gas).map(|job| job.id);
     pass.agenda().reads.watched.requeue(pin.chain_id, heavier);
+    let entry_point = pass.agenda().entry_point(pin.chain_id);
+    let nonces: Vec<Job> = jobs.extract_if(.., |job| slot_of(job, entry_point).is_some()).collect();
     let ask = |job: Job| async move {
         if lacks_gas(pin, &job, pass).await { (job, None) } else { read(pin, job, pass).await }
     };
     let in_a_while = || Deadline::after(pass.scheduler.slot * HEAVY_PERCENT / 100);
     let until = if gas > LIGHT_GAS { *heavy_until.get_or_insert_with(in_a_while) } else { Deadline::none() };
-    poll(jobs, ask, (CONCURRENT * LIGHT_GAS / gas) as usize, until, pass).await;
+    let concurrent = (CONCURRENT * LIGHT_GAS / gas) as usize;
+    tokio::join!(poll(jobs, ask, concurrent, until, pass), poll_nonces(pin, entry_point, nonces, pass));
+}
+
+/// The slot that a job reads, if it belongs to this contract.
+fn slot_of(job: &Job, contract: Option<Address>) -> Option<U256> {
+    let Query::Storage(address, slot) = *job.query else { return None };
+    (Some(address) == contract).then_some(slot)
+}
+
+/// Reads the EntryPoint's slots together. Each crossing watches three, which would otherwise take most of the requests.
+async fn poll_nonces(pin: Pin, entry_point: Option<Address>, jobs: Vec<Job>, pass: &Pass<'_>) {
+    let Some((contract, node)) = entry_point.zip(pass.scheduler.chains.get(&pin.chain_id)) else { return };
+    for jobs in jobs.chunks(NONCES) {
+        let slots: Vec<U256> = jobs.iter().filter_map(|job| slot_of(job, entry_point)).collect();
+        let values = node.rpc().load_slots(contract, &slots, pin.hash).await;
+        if pass.slot.context.gate.is_void() {
+            return;
+        }
+        let Some(values) = values else {
+            poll(jobs.to_vec(), |job| read(pin, job, pass), CONCURRENT as usize, Deadline::none(), pass).await;
+            continue;
+        };
+        for (job, value) in jobs.iter().zip(values) {
+            pass.agenda().answered(job.id, Answer::Returned(value.to_be_bytes::<32>().into()), true);
+        }
+        pass.visit().await;
+    }
 }
 
 /// For the calls that a chain's mirror cannot answer.

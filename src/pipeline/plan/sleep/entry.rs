@@ -9,12 +9,12 @@ use std::sync::Arc;
 use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
 use ditto_chain::ContractsConfig;
-use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
+use ditto_chain::bindings::EntryPoint::balanceOfCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::sessionOfCall;
 use ditto_chain::mirror::{Query, QueryId};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::paymaster::Payer;
-use ditto_protocol::userop::nonce_keys;
+use ditto_protocol::userop::{nonce_keys, nonce_slot};
 use ditto_sandbox::ReadRequest;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::crossing::Crossing;
@@ -221,8 +221,8 @@ impl Entry {
             let payer = now.rules.payer(&self.workflow);
             let value = reads.watched.add(rearm.chain_id, call(rearm.target, rearm.data.clone()), payer);
             let nonces = nonce_keys(contracts.validator_module, self.workflow.id as u32).map(|key| {
-                let nonce = getNonceCall { sender: self.workflow.account, key: key.wrapping_to() };
-                reads.watched.add(chain, call(contracts.entry_point, nonce.abi_encode().into()), payer)
+                let nonce = Query::Storage(contracts.entry_point, nonce_slot(self.workflow.account, key));
+                reads.watched.add(chain, nonce, payer)
             });
             self.change(reads, |on| on.crossing = Some(CrossingReads { rearm, value, nonces: nonces.into() }.into()));
         }

@@ -6,6 +6,7 @@ use alloy::consensus::{Header, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -149,6 +150,10 @@ impl Chain {
             "eth_getBalance" => {
                 json!(self.storage(view, &params[1]).ok_or_else(missing)?.balance(read(&params[0])?))
             }
+            "eth_getStorageAt" => {
+                let storage = self.storage(view, &params[2]).ok_or_else(missing)?;
+                json!(ditto_evm::State::slot(&storage, read(&params[0])?, read(&params[1])?))
+            }
             // Operators run calls only under rules that they know.
             "web3_clientVersion" => json!("anvil"),
             "anvil_nodeInfo" => json!({ "hardFork": "Osaka" }),
@@ -178,6 +183,10 @@ impl Chain {
                     return Ok(json!(loaded));
                 }
                 let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
+                let is_early = self.terms.has_early_nonces && data.starts_with(&getNonceCall::SELECTOR);
+                let next =
+                    self.blocks.get(block.number as usize + 1).filter(|next| is_early && next.parent == block.hash);
+                let block = next.cloned().unwrap_or(block);
                 let called = self.call(&block, (from, to), &data, params.get(2));
                 let returned = called.map_err(|data| Refusal {
                     code: 3,

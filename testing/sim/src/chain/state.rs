@@ -10,7 +10,7 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_model::Release;
 use ditto_protocol::task::{Occurrence, Share};
-use ditto_protocol::userop::lane_key;
+use ditto_protocol::userop::{lane_key, nonce_slot};
 use ditto_sandbox::Call;
 
 use crate::chain::token::{Payer, TOKEN};
@@ -93,6 +93,8 @@ pub struct State {
     pub nonces: BTreeMap<Address, u64>,
     /// The next sequence number of each nonce lane in the EntryPoint.
     pub lanes: BTreeMap<(Address, U256), u64>,
+    /// The same numbers, by their storage slots.
+    pub lane_slots: BTreeMap<U256, u64>,
     /// The occurrences that the module has marked as spent.
     pub spent: BTreeSet<(Address, U256)>,
     /// Settled tasks of batches.
@@ -141,6 +143,14 @@ impl State {
     pub fn accepts(&self, id: u32, time: u64, grace: u64) -> bool {
         self.set(id).is_some_and(|set| set.superseded.is_none_or(|at| time <= at + grace))
             && usize::try_from(id).is_ok_and(|id| id + 1 >= self.sets.len())
+    }
+
+    /// Counts an operation in a nonce lane, and returns its sequence number.
+    pub(super) fn use_nonce(&mut self, sender: Address, key: U256) -> u64 {
+        let next = self.lanes.entry((sender, key)).or_default();
+        *next += 1;
+        self.lane_slots.insert(nonce_slot(sender, key), *next);
+        *next - 1
     }
 
     /// An address's deposit in the EntryPoint, in wei.
@@ -198,17 +208,16 @@ impl State {
             &AdminAction::PastOperation(sender, workflow, slot) => {
                 let occurrence = Occurrence { workflow, slot };
                 let key = lane_key(terms.contracts.validator_module, occurrence.workflow_lane());
-                let sequence = self.lanes.entry((sender, key)).or_default();
+                let sequence = self.use_nonce(sender, key);
                 let event = UserOperationEvent {
                     userOpHash: occurrence.number().into(),
                     sender,
                     paymaster: Address::ZERO,
-                    nonce: (key << 64) | U256::from(*sequence),
+                    nonce: (key << 64) | U256::from(sequence),
                     success: true,
                     actualGasCost: U256::ZERO,
                     actualGasUsed: U256::ZERO,
                 };
-                *sequence += 1;
                 self.spent.insert((sender, occurrence.number()));
                 (terms.contracts.entry_point, event.encode_log_data())
             }

@@ -82,6 +82,11 @@ impl Storage<'_> {
             let value = ditto_evm::State::slot(self, contract, key.into_word().into()).unwrap_or_default();
             written.entry(contract).or_default().insert(key.into_word(), value);
         }
+        for (slot, next) in &after.lane_slots {
+            if before.lane_slots.get(slot) != Some(next) {
+                written.entry(contracts.entry_point).or_default().insert((*slot).into(), U256::from(*next));
+            }
+        }
         let post: BTreeMap<_, _> = written.into_iter().map(|(at, slots)| (at, json!({ "storage": slots }))).collect();
         json!([{ "result": { "pre": {}, "post": post } }])
     }
@@ -107,6 +112,10 @@ impl ditto_evm::State for Storage<'_> {
         let named = |slot: U256| Address::from_word(slot.into());
         Some(match address {
             GAUGE => U256::from(state.gauge),
+            // A nonce's slot is a hash, and a deposit's an address.
+            _ if address == contracts.entry_point && slot.bit_len() > 160 => {
+                U256::from(state.lane_slots.get(&slot).copied().unwrap_or_default())
+            }
             _ if address == contracts.entry_point => state.deposit(named(slot)),
             _ if address != contracts.validator_module => U256::ZERO,
             _ if slot.bit(255) => (self.terms.policy)(named(!slot)).into(),

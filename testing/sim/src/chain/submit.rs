@@ -309,7 +309,7 @@ impl Chain {
                     && calls.first().is_none_or(|call| call.data.last() != Some(&REVERTS))
                     && !state.payer(op.sender).reverts(&calls, Some(self.fork));
                 state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));
-                *state.lanes.entry((op.sender, op.nonce >> 64)).or_default() += 1;
+                state.use_nonce(op.sender, op.nonce >> 64);
                 state.spent.insert((op.sender, *occurrence));
                 state.payers.entry(op.sender).and_modify(|payer| payer.charge(&calls));
                 state.executed.push(Executed {

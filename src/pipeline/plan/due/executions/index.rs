@@ -20,6 +20,10 @@ pub(super) enum Change {
 impl Change {
     fn apply(&self, record: &mut Record) {
         match self {
+            // A seed is wrong if the endpoint answered one of its reads from a later block. It is then read again.
+            Self::Operation(sequence, execution) if *sequence < record.next || record.has(execution) => {
+                *record = Record::default();
+            }
             // After a gap the record stays behind the lane's nonce, so it is not used.
             Self::Operation(sequence, _) if *sequence != record.next => {}
             Self::Operation(_, execution) => {
@@ -77,6 +81,18 @@ impl Index {
             self.with_parts.insert(key.0);
         }
         self.recent.entry(key).or_default().push((block, change));
+    }
+
+    /// Replaces a lane's record by the nonce and the bitmap at a block, if that is the tip.
+    ///
+    /// A higher nonce must come with a further execution. Otherwise it may be from the next block, and the record would
+    /// hide that block's execution, so that the run is paid again.
+    pub(super) fn seed(&mut self, key: Key, block: BlockNumHash, seed: Record) {
+        let known = self.record(key);
+        let is_explained = seed.next <= known.next || !seed.executed.recent.iter().all(|one| known.has(one));
+        if is_explained && self.tip() == Some(block) {
+            self.add(key, block.number, Change::Seed(seed));
+        }
     }
 
     /// Ends a page, and moves the pages up to block `last_final` into the records.

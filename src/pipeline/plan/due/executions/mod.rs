@@ -35,7 +35,7 @@ use crate::pipeline::derived::LastPart;
 use crate::pipeline::messages::SlotContext;
 use bitmap::Bitmap;
 use follower::{Follower, LANES};
-use index::{Change, Index};
+use index::Index;
 use records::{Executed, Record, Records, Source};
 pub(crate) use store::open_index;
 use trailers::Trailers;
@@ -204,10 +204,13 @@ impl Executions {
             return Ok(record.executed);
         }
         let executed = self.scan(publication, context).await?;
+        // A node that is importing a block may answer from its state. With that nonce, a run would be paid again.
+        if self.sequence_at_node(self.contracts.validator_module, publication, context).await? != next {
+            self.failures.explain("cannot read a workflow's nonce", &"the endpoint gave two answers for one block");
+            return Err(Unknown);
+        }
         self.index.send_if_modified(|index| {
-            if index.tip() == Some(pin) {
-                index.add(key, pin.number, Change::Seed(Record { next, is_seeded: true, executed: executed.clone() }));
-            }
+            index.seed(key, pin, Record { next, is_seeded: true, executed: executed.clone() });
             // No other check waits for this record.
             false
         });
@@ -218,18 +221,30 @@ impl Executions {
     async fn sequence(&self, module: Address, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
         // An account may change its layout.
         let keys = nonce_keys(module, publication.id as u32);
-        let (sender, entry_point, block) = (publication.account, self.contracts.entry_point, context.head.hash);
+        let slots = keys.map(|key| nonce_slot(publication.account, key));
+        match self.node.rpc().stored(self.contracts.entry_point, &slots, context.head.hash).await {
+            Some(nonces) => Ok(sum_of_sequences(&nonces)),
+            None => self.sequence_at_node(module, publication, context).await,
+        }
+    }
+
+    /// The same, without using state that was loaded before.
+    async fn sequence_at_node(
+        &self,
+        module: Address,
+        publication: Publication,
+        context: &SlotContext,
+    ) -> Result<u64, Unknown> {
         let ask = |key: U256| async move {
-            self.node.call_at_node(entry_point, &getNonceCall { sender, key: key.wrapping_to() }, block).await
+            let call = getNonceCall { sender: publication.account, key: key.wrapping_to() };
+            self.node.call_at_node(self.contracts.entry_point, &call, context.head.hash).await
         };
-        let nonces = match self.node.rpc().stored(entry_point, &keys.map(|key| nonce_slot(sender, key)), block).await {
-            Some(nonces) => nonces,
-            None => futures::future::try_join_all(keys.into_iter().map(ask)).await.map_err(|error| {
-                self.failures.explain("cannot read a workflow's nonce", &error);
-                Unknown
-            })?,
-        };
-        Ok(nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add))
+        let asking = nonce_keys(module, publication.id as u32).map(ask);
+        let nonces = futures::future::try_join_all(asking).await.map_err(|error| {
+            self.failures.explain("cannot read a workflow's nonce", &error);
+            Unknown
+        })?;
+        Ok(sum_of_sequences(&nonces))
     }
 
     /// Reads a publication's executions from all regions of the bitmap that can have some.
@@ -255,6 +270,10 @@ impl Executions {
         }
         Ok(all)
     }
+}
+
+fn sum_of_sequences(nonces: &[U256]) -> u64 {
+    nonces.iter().map(U256::wrapping_to::<u64>).fold(0, u64::saturating_add)
 }
 
 fn pin(context: &SlotContext) -> BlockNumHash {

@@ -47,6 +47,13 @@ pub(super) struct Record {
     pub executed: Executed,
 }
 
+impl Record {
+    /// Whether this is one of its latest executions, with any result.
+    pub(super) fn has(&self, execution: &Execution) -> bool {
+        self.executed.recent.iter().any(|known| (known.slot, known.share) == (execution.slot, execution.share))
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Records {
     cache: Mutex<Cache>,

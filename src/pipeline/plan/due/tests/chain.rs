@@ -2,6 +2,7 @@
 
 use ditto_chain::bindings::EntryPoint::{balanceOfCall, getNonceCall};
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
+use ditto_protocol::userop::nonce_slot;
 
 use super::*;
 
@@ -36,6 +37,8 @@ pub struct Chain {
     pub numbers: RefCell<HashMap<B256, u64>>,
     /// The endpoint silently leaves out the `BatchCertified` logs of these blocks.
     pub hidden: Vec<u64>,
+    /// The endpoint answers from so many blocks later than it is asked: for nonces, and for the bitmap.
+    pub ahead: (u64, u64),
     /// The number of bitmap words, of blocks searched for batches, and of searches for trigger events.
     pub words_read: u64,
     pub blocks_searched: u64,
@@ -117,6 +120,14 @@ impl Chain {
             "eth_call" if params[0]["to"] == json!(ORACLE) && number(&params[0]["gas"]) < self.oracle_gas => {
                 return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "out of gas" } });
             }
+            // This node ignores state overrides.
+            "eth_call" if params[2].is_object() => json!("0x"),
+            "eth_getStorageAt" => {
+                let block = numbered(&params[2]["blockHash"]).unwrap();
+                let is_lane = params[1] == json!(nonce_slot(workflow(vec![]).account, lane_key(MODULE, ID as u32)));
+                let executed = self.executed.iter().filter(|(_, executed, _)| is_lane && *executed <= block);
+                json!(U256::from(executed.count()))
+            }
             "eth_call" => match numbered(&params[1]["blockHash"]) {
                 Some(block) => self.call(&params[0], block),
                 None => {
@@ -172,7 +183,9 @@ impl Chain {
                 self.oracle.iter().rev().find(|(from, _)| *from <= block).map_or(0, |(_, oracle_value)| *oracle_value);
             return json!(Bytes::from(U256::from(oracle_value).abi_encode()));
         }
-        let executed = self.executed.iter().filter(|(_, executed, _)| *executed <= block).map(|(slot, ..)| slot);
+        let ahead = if data.starts_with(&getNonceCall::SELECTOR) { self.ahead.0 } else { self.ahead.1 };
+        let executed =
+            self.executed.iter().filter(|(_, executed, _)| *executed <= block + ahead).map(|(slot, ..)| slot);
         if let Ok(asked) = getNonceCall::abi_decode(&data) {
             let key = U256::from(asked.key);
             let sequence = if key == lane_key(MODULE, ID as u32) { executed.count() } else { 0 };

@@ -14,6 +14,12 @@ impl Operator {
         self.candidates(slot, workflow).await.pop().is_some_and(|due| due.evidence.map(|_| true).unwrap())
     }
 
+    /// The check of a workflow whose record is incomplete waits for the index.
+    async fn index_up_to(&self, slot: Slot) {
+        let other = Workflow { account: Address::repeat_byte(0x77), ..Workflow::clone(&counted(9)) };
+        self.candidates(slot, &Arc::new(other)).await;
+    }
+
     /// Waits until the executions are indexed up to a slot. Returns the readiness shown meanwhile.
     async fn catch_up(&self, slot: Slot) -> Vec<String> {
         self.all_candidates(slot, &[]).await;
@@ -71,6 +77,24 @@ async fn executions_without_events_are_read_from_the_bitmap_once() {
             assert!(!operator.is_due(slot, &counted(3)).await);
         }
         assert_eq!(bench.chain().words_read, 2);
+    }
+}
+
+#[tokio::test]
+async fn an_answer_from_a_later_block_does_not_hide_or_repeat_an_execution() {
+    for (ahead, hidden) in [((5, 0), vec![]), ((5, 0), vec![401]), ((0, 5), vec![401])] {
+        let bench = Bench::new();
+        let executed = vec![(200, 401, true), (299, 602, true)];
+        *bench.chain() = Chain { executed, hidden, ahead, ..Chain::default() };
+        let operator = bench.operator_of(third_edition(), 1);
+        operator.candidates(300, &counted(9)).await;
+        bench.chain().ahead = (0, 0);
+        // Lets the index reach the later execution, which corrects a wrong seed.
+        if !bench.chain().hidden.is_empty() {
+            operator.index_up_to(309).await;
+        }
+        assert!(!operator.is_due(310, &counted(2)).await, "{ahead:?}");
+        assert!(operator.is_due(311, &counted(3)).await, "{ahead:?}");
     }
 }
 
