@@ -205,6 +205,10 @@ impl Confirm {
         if receipt.gas_used.saturating_mul(64) >= gas.saturating_mul(63) {
             return "it ran out of gas".to_owned();
         }
+        let block = self.rpc.ask_for::<Block>(Request::block(receipt.block_number)).await;
+        if block.is_ok_and(|block| block.timestamp > certified.batch.valid_until()) {
+            return "it was mined after its operations had expired".to_owned();
+        }
         match run(receipt.block_number).await {
             Err(RpcError::Reverted(data)) => {
                 format!("another transaction of its block came first: {}", call::reason(&data))

@@ -86,6 +86,9 @@ fn words(point: &[u8; 128]) -> [FixedBytes<32>; 4] {
 /// Explains revert data of `submit`.
 #[must_use]
 pub fn reason(data: &[u8]) -> String {
+    if let Ok(nothing) = Center::NothingExecuted::abi_decode(data) {
+        return one_line(&format!("NothingExecuted: {}", handover_reason(&nothing.reason)));
+    }
     if let Ok(error) = Center::AttestationCenterErrors::abi_decode(data) {
         return format!("{error:?}").trim_start_matches("AttestationCenterErrors::").chars().take(300).collect();
     }
@@ -96,10 +99,14 @@ pub fn reason(data: &[u8]) -> String {
         return "reverted without a reason".to_owned();
     }
     match alloy::sol_types::decode_revert_reason(data) {
-        // Another contract may have written it, so only one line of printable text is kept.
-        Some(reason) => reason.chars().filter(|c| !c.is_control()).take(300).collect(),
+        Some(reason) => one_line(&reason),
         None => format!("reverted with {}", alloy::hex::encode_prefixed(&data[..data.len().min(68)])),
     }
+}
+
+/// Another contract may have written the text, so only one line of printable characters is kept.
+fn one_line(text: &str) -> String {
+    text.chars().filter(|c| !c.is_control()).take(300).collect()
 }
 
 /// Explains why an operation was not executed.
@@ -213,6 +220,13 @@ mod tests {
         assert_eq!(call.certificate.signers[..], [0b101, 0b10]);
         assert_eq!(call.certificate.signature.concat(), certified.signature.to_eip2537());
         assert_eq!(call.batch.approved[0].signature.len(), 64);
+    }
+
+    #[test]
+    fn a_batch_that_executes_nothing_shows_its_operations_error() {
+        let failed = EntryPoint::FailedOp { opIndex: Default::default(), reason: "AA22 expired\n".into() };
+        let nothing = Center::NothingExecuted { consent: FixedBytes::ZERO, reason: failed.abi_encode().into() };
+        assert_eq!(reason(&nothing.abi_encode()), "NothingExecuted: AA22 expired");
     }
 
     #[test]

@@ -148,9 +148,7 @@ impl Submit {
     }
 
     async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, SubmitError> {
-        if self.too_late(certified) {
-            return Err(SubmitError::TooLate);
-        }
+        self.ensure_in_time(certified)?;
         self.is_behind()?;
         let mut place = Some(self.backlog.order.join(certified.batch.valid_until()));
         let turn = self.ensure_may_submit(certified).await?;
@@ -180,6 +178,8 @@ impl Submit {
             let guard = self.account.turn(&self.rpc).await?;
             drop(place.take());
             pin::ensure_still_canonical(&self.rpc, &self.heads, certified, checked).await?;
+            // The simulation and the wait for a nonce may have taken the rest of the validity.
+            self.ensure_in_time(certified)?;
             let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));
             let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));
             // An endpoint without state overrides does not report the gas used.
@@ -272,10 +272,16 @@ impl Submit {
         Err(SubmitError::ChainFull { head: view.head.number })
     }
 
-    /// Whether its validity is over, or will be over in the next block.
+    /// Whether its validity will be over when a transaction reaches the endpoint, or in the next block.
     fn too_late(&self, certified: &Certified) -> bool {
         let until = certified.batch.valid_until();
-        until.saturating_mul(1000) <= self.clock.now_ms() || until < BlockTimes::of(&self.heads).next()
+        let one_way = ditto_chain::internal::round_trip(&self.rpc) / 2;
+        let arrival = Duration::from_millis(self.clock.now_ms()) + one_way;
+        Duration::from_secs(until) <= arrival || until < BlockTimes::of(&self.heads).next()
+    }
+
+    fn ensure_in_time(&self, certified: &Certified) -> Result<(), SubmitError> {
+        if self.too_late(certified) { Err(SubmitError::TooLate) } else { Ok(()) }
     }
 
     /// An endpoint that is behind would try the submission on an old state, and return used nonces.

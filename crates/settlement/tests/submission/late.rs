@@ -1,5 +1,7 @@
 //! Certificates that arrive too late, or cost too much.
 
+use axum::response::IntoResponse;
+
 use super::*;
 
 pub async fn a_base_fee_above_the_ceiling_is_waited_for(fixture: &mut Fixture) {
@@ -42,6 +44,27 @@ pub async fn a_transaction_above_the_nodes_fee_cap_blocks_no_other(fixture: &mut
     fixture.mines_until_executed(&rig, &expensive).await;
     fixture.executed += 2;
     assert_eq!(fixture.chain.executions().await, fixture.executed);
+}
+
+pub async fn a_certificate_that_expires_during_its_simulation_is_not_sent(fixture: &mut Fixture) {
+    let certificate = fixture.certificate();
+    let mut setting = Setting::of(&fixture.chain);
+    let validity = certificate.batch.valid_until() - now_ms() / 1000;
+    let clock = setting.clock.clone();
+    let slow = ditto_support::proxy::Proxy::start(&fixture.chain.anvil.url, 0, move |upstream, body| {
+        // Only the probe has a fee.
+        if String::from_utf8_lossy(&body).contains("maxFeePerGas") {
+            clock.go(validity + 1);
+        }
+        async move { ([("content-type", "application/json")], upstream.forward(body).await.unwrap()).into_response() }
+    });
+    setting.endpoints = vec![slow.await.unwrap().detach()];
+    let rig = Rig::start(&fixture.chain, &setting);
+    let too_late = || measured("ditto_aggregator_hindrances_total", &[("hindrance", "too_late")]);
+    let before = too_late();
+    rig.submit(&certificate).await;
+    rig.until("it is dropped or sent", || too_late() > before || rig.submission(&certificate).is_some()).await;
+    assert!(rig.submission(&certificate).is_none(), "the submitter would pay for a revert");
 }
 
 /// Returns a certificate that was executed before, the cancelled one, and a block before both.
