@@ -35,7 +35,7 @@ pub(crate) struct Meter {
     was_in_progress: usize,
     /// Those in progress that have taken no longer than their requests to a remote endpoint.
     waiting: usize,
-    /// The busy time, and the occurrences that ended, since the last measurement.
+    /// The busy time, and the occurrences that ended in time, since the last measurement.
     busy: Duration,
     done: usize,
     /// Whether an occurrence had ended before the last measurement.
@@ -70,6 +70,12 @@ impl Meter {
         self.done += usize::from(is_occurrence);
         let count = self.count_of(is_occurrence);
         *count = count.saturating_sub(1);
+    }
+
+    /// An occurrence ends without a usable result. Its time counts, but it does not.
+    pub fn end_late(&mut self, now: Instant) {
+        self.count_time(now);
+        self.in_progress = self.in_progress.saturating_sub(1);
     }
 
     /// An occurrence in progress begins or ceases to count as waiting.

@@ -67,7 +67,7 @@ pub struct LoadControl {
 #[derive(Debug, Default)]
 struct State {
     in_progress: usize,
-    /// The occurrences that ended during the newest slot, and during the one before.
+    /// The occurrences that ended in time during the newest slot, and during the one before.
     done: [usize; 2],
     /// When the newest slot's occurrences arrived.
     since: Option<Instant>,
@@ -149,7 +149,8 @@ impl LoadControl {
             () = self.given_up(slot, occurrence, useful, until) => return Err(Deferral::NoTime),
             entered = self.enter(slot, occurrence) => entered.inspect_err(|_| self.quota.skip(slot))?,
         }
-        let (control, work) = (self.clone(), self.quota.begin(slot));
+        let control = self.clone();
+        let mut work = self.quota.begin(slot);
         let (held, mut ended) = oneshot::channel::<()>();
         let usual_wait = self.state.lock().waiting(slot) / WAITING_PARTS;
         tokio::spawn(async move {
@@ -161,10 +162,15 @@ impl LoadControl {
             }
             // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
             let has_ended = has_ended || tokio::time::timeout(control.slot, ended).await.is_ok();
+            // A run that its deadline cut short would otherwise look like a quick one, and make the overload worse.
+            let is_late = until.expired();
+            if is_late {
+                work.mark_late();
+            }
             drop(work);
             let mut state = control.state.lock();
             state.in_progress -= 1;
-            state.done[0] += usize::from(has_ended);
+            state.done[0] += usize::from(has_ended && !is_late);
             control.released.notify_one();
         });
         Ok(Permit { _held: held })
@@ -273,6 +279,18 @@ mod tests {
         tokio::task::yield_now().await;
         load.begin(7);
         assert_eq!(all_permits(&load).await.len(), BASE + 3 * BASE / PARTS);
+    }
+
+    #[tokio::test]
+    async fn runs_that_miss_their_deadline_raise_neither_concurrency_nor_capacity() {
+        let load = LoadControl::new(512, SLOT);
+        let passed = Deadline::after(Duration::ZERO);
+        for workflow in 0..100 {
+            drop(load.acquire((7, occurrence(workflow)), Deadline::none(), passed).await.unwrap());
+        }
+        let held = all_permits(&load).await;
+        assert_eq!(held.len(), BASE);
+        assert_eq!(load.quota.counts(), (0, BASE));
     }
 
     #[tokio::test]

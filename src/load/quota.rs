@@ -167,6 +167,7 @@ fn with_lead(capacity: f64, spare: f64) -> usize {
 pub struct Work {
     quota: Arc<Quota>,
     is_occurrence: bool,
+    is_late: bool,
 }
 
 impl Work {
@@ -174,11 +175,21 @@ impl Work {
     pub(super) fn set_waiting(&self, is_waiting: bool) {
         self.quota.state().meter.set_waiting(is_waiting, Instant::now());
     }
+
+    /// Records that its occurrence has missed the deadline for results. It then adds nothing to the capacity.
+    pub(super) fn mark_late(&mut self) {
+        self.is_late = true;
+    }
 }
 
 impl Drop for Work {
     fn drop(&mut self) {
-        self.quota.state().meter.end(self.is_occurrence, Instant::now());
+        let meter = &mut self.quota.state().meter;
+        if self.is_late {
+            meter.end_late(Instant::now());
+        } else {
+            meter.end(self.is_occurrence, Instant::now());
+        }
     }
 }
 
@@ -274,7 +285,7 @@ impl Quota {
 
     fn work(self: &Arc<Self>, is_occurrence: bool) -> Work {
         self.state().meter.begin(is_occurrence, Instant::now());
-        Work { quota: self.clone(), is_occurrence }
+        Work { quota: self.clone(), is_occurrence, is_late: false }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

@@ -10,6 +10,11 @@ const SLOT: Duration = Duration::from_secs(2);
 const IN_PROGRESS: f64 = 0.2;
 
 impl Quota {
+    /// As [`Meter::counts`].
+    pub(crate) fn counts(&self) -> (usize, usize) {
+        self.state().meter.counts()
+    }
+
     /// As if the last slot had more work than this capacity.
     pub(crate) fn overload(&self, capacity: u32) {
         let mut state = self.state();
@@ -263,7 +268,7 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
         drop(quota.begin(8));
     }
     used_up.await;
-    assert_eq!(quota.state().meter.counts(), (MIN_QUOTA, 0));
+    assert_eq!(quota.counts(), (MIN_QUOTA, 0));
     let in_progress = [quota.begin(8), quota.begin(8), quota.planning()];
     assert_eq!(quota.state().meter.left() as usize, 1, "two are half done");
     drop(in_progress);
