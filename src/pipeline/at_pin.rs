@@ -77,7 +77,12 @@ pub(crate) async fn terms_at(network: &NetworkConfig, node: &Rpc, slot: Slot, he
 
 impl Simulator for AtPin<'_> {
     async fn standing(&self, account: Address, session_key: Address, lane: u32) -> Result<Standing, RpcError> {
-        self.dry_runs.session_state(account, session_key, lane, self.block(), self.context.is_early()).await
+        let is_early = self.context.is_early();
+        let standing = self.dry_runs.session_state(account, session_key, lane, self.block(), is_early).await?;
+        if self.context.nonces.is_ahead(account, lane, standing.nonce) {
+            return Err(RpcError::shape(self.node.rpc().chain(), "two nonces for one block"));
+        }
+        Ok(standing)
     }
 
     async fn policy(&self, hash: B256) -> Result<Result<Arc<Policy>, Breach>, RpcError> {

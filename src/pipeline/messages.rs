@@ -33,6 +33,7 @@ use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
 use crate::load::sponsors::Sponsors;
 use crate::observe::history::Event;
+use crate::pipeline::checked_nonces::CheckedNonces;
 use crate::pipeline::delay::Delay;
 use crate::pipeline::derived::DerivedCell;
 use crate::pipeline::gate::Gate;
@@ -95,6 +96,8 @@ pub struct SlotContext {
     pub gate: Arc<Gate>,
     /// What the operator has derived from the chain that ends in its pin. Set when its plan begins.
     pub derived: DerivedCell,
+    /// The nonces with which its runs were decided.
+    pub nonces: CheckedNonces,
     /// Findings for the scheduler.
     pub hints: Arc<Hints>,
     /// The paymasters' consent, as far as this operator knows it.
@@ -172,6 +175,7 @@ impl SlotContext {
             is_pin_assumed: false,
             gate: Arc::default(),
             derived: DerivedCell::default(),
+            nonces: CheckedNonces::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),
             unplanned: None,

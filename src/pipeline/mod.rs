@@ -58,6 +58,7 @@
 pub(crate) mod at_pin;
 pub mod attest;
 pub mod build;
+pub(crate) mod checked_nonces;
 pub(crate) mod delay;
 pub(crate) mod derived;
 pub(crate) mod ending;

@@ -235,6 +235,7 @@ impl Opener {
             is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,
             gate: Arc::default(),
             derived: Default::default(),
+            nonces: Default::default(),
             hints: Arc::default(),
             sponsors: Arc::default(),
             unplanned: None,

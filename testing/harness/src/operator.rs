@@ -118,6 +118,7 @@ impl Fixture {
             gate: Arc::default(),
             sponsors: Arc::default(),
             derived: Default::default(),
+            nonces: Default::default(),
             hints: Arc::default(),
             unplanned: None,
             finished: Default::default(),

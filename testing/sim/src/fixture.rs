@@ -6,6 +6,9 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, keccak256};
 use alloy::signers::local::PrivateKeySigner;
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{CallsAt, ChainConfig, ContractsConfig};
 use ditto_operator::config::OperatorConfig;
 use ditto_p2p::{Keypair, PeerId, Role};
@@ -116,8 +119,8 @@ pub struct Fixture {
     abstainer: Option<(usize, Address)>,
     /// Whether some operators mirror the watched state.
     mirrors: bool,
-    /// As [`Terms::has_early_nonces`].
-    has_early_nonces: bool,
+    /// As [`Terms::early_calls`].
+    early_calls: &'static [[u8; 4]],
     /// The keys by node. The aggregator's consensus key is not used.
     keys: Vec<(SecretKey, PrivateKeySigner)>,
 }
@@ -190,7 +193,7 @@ impl Fixture {
             source_pin_lag: setting.source_pin_lag(),
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
             mirrors: !setting.is_under_load() && !setting.counts_round_trips,
-            has_early_nonces: setting.seed % 4 == 3 && !setting.is_under_load() && !setting.counts_round_trips,
+            early_calls: early_calls(setting),
             keys,
         })
     }
@@ -266,7 +269,7 @@ impl Fixture {
             pin_lag,
             logs_cursors: !self.age.has_old_module,
             finality,
-            has_early_nonces: self.has_early_nonces,
+            early_calls: self.early_calls,
         };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
         chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
@@ -413,6 +416,16 @@ impl Fixture {
             runtime.spawn(begin(at, shared_program, starting));
         }
         Ok(Process { runtime, program })
+    }
+}
+
+/// Some seeds get a nonce from the next block: in the plan, or in the build stage and its dry run.
+fn early_calls(setting: &Setting) -> &'static [[u8; 4]] {
+    match setting.seed % 8 {
+        _ if setting.is_under_load() || setting.counts_round_trips => &[],
+        3 | 7 => &[getNonceCall::SELECTOR],
+        5 => &[DryRun::standingCall::SELECTOR, DryRun::dryRunCall::SELECTOR],
+        _ => &[],
     }
 }
 

@@ -119,6 +119,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         early_until: None,
         is_pin_assumed: false,
         gate: Arc::default(),
+        nonces: Default::default(),
         hints: Arc::default(),
         unplanned: None,
         finished: Default::default(),

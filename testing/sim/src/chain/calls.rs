@@ -167,7 +167,7 @@ impl Chain {
             getNonceCall::SELECTOR if to == contracts.entry_point => {
                 let call = decoded::<getNonceCall>(data)?;
                 let key = U256::from(call.key);
-                let next = state.lanes.get(&(call.sender, key)).copied().unwrap_or_default();
+                let next = state.next_sequence(call.sender, key);
                 getNonceCall::abi_encode_returns(&((key << 64) | U256::from(next)))
             }
             Module::recordsCursorsCall::SELECTOR if self.terms.logs_cursors => true.abi_encode(),
@@ -234,7 +234,7 @@ impl Chain {
                 let call = decoded::<DryRun::standingCall>(data)?;
                 let standing = |question: &DryRun::Question| {
                     let key: U256 = U256::from(question.nonceKey);
-                    let next = state.lanes.get(&(question.account, key)).copied().unwrap_or_default();
+                    let next = state.next_sequence(question.account, key);
                     let session = DryRun::Session {
                         sessionKey: question.sessionKey,
                         validAfter: U48::from(state.opens(question.account)),

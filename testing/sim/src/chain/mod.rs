@@ -69,8 +69,8 @@ pub struct Terms {
     pub logs_cursors: bool,
     /// The age in seconds from which an endpoint reports a block as finalized.
     pub finality: u64,
-    /// Whether endpoints answer `getNonce` from the block after the requested one, as a node may while it imports that.
-    pub has_early_nonces: bool,
+    /// The functions that endpoints answer from the block after the requested one, as a node may while it imports that.
+    pub early_calls: &'static [[u8; 4]],
 }
 
 impl Terms {

@@ -6,7 +6,6 @@ use alloy::consensus::{Header, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
-use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -183,7 +182,7 @@ impl Chain {
                     return Ok(json!(loaded));
                 }
                 let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
-                let is_early = self.terms.has_early_nonces && data.starts_with(&getNonceCall::SELECTOR);
+                let is_early = self.terms.early_calls.iter().any(|selector| data.starts_with(selector));
                 let next =
                     self.blocks.get(block.number as usize + 1).filter(|next| is_early && next.parent == block.hash);
                 let block = next.cloned().unwrap_or(block);

@@ -91,9 +91,7 @@ impl Executed {
 pub struct State {
     /// The number of transactions by sender.
     pub nonces: BTreeMap<Address, u64>,
-    /// The next sequence number of each nonce lane in the EntryPoint.
-    pub lanes: BTreeMap<(Address, U256), u64>,
-    /// The same numbers, by their storage slots.
+    /// The next sequence number of each nonce lane in the EntryPoint, by its storage slot.
     pub lane_slots: BTreeMap<U256, u64>,
     /// The occurrences that the module has marked as spent.
     pub spent: BTreeSet<(Address, U256)>,
@@ -147,10 +145,13 @@ impl State {
 
     /// Counts an operation in a nonce lane, and returns its sequence number.
     pub(super) fn use_nonce(&mut self, sender: Address, key: U256) -> u64 {
-        let next = self.lanes.entry((sender, key)).or_default();
-        *next += 1;
-        self.lane_slots.insert(nonce_slot(sender, key), *next);
-        *next - 1
+        let sequence = self.next_sequence(sender, key);
+        self.lane_slots.insert(nonce_slot(sender, key), sequence + 1);
+        sequence
+    }
+
+    pub(super) fn next_sequence(&self, sender: Address, key: U256) -> u64 {
+        self.lane_slots.get(&nonce_slot(sender, key)).copied().unwrap_or_default()
     }
 
     /// An address's deposit in the EntryPoint, in wei.

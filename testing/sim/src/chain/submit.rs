@@ -67,7 +67,7 @@ pub(super) fn terms(signature: &[u8]) -> Option<(Address, U256, u64, u64)> {
 pub(super) fn refused(state: &State, op: &Center::PackedUserOperation, time: u64) -> Option<&'static str> {
     let Some((_, occurrence, after, until)) = terms(&op.signature) else { return Some("AA23 reverted") };
     let sequence: u64 = (op.nonce & U256::from(u64::MAX)).to();
-    let next = state.lanes.get(&(op.sender, op.nonce >> 64)).copied().unwrap_or_default();
+    let next = state.next_sequence(op.sender, op.nonce >> 64);
     let paymaster = op.paymasterAndData.get(..20).map(Address::from_slice);
     let (calls, _) = operation::read(&op.callData);
     let payer = state.payer(op.sender);

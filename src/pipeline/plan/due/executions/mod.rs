@@ -176,15 +176,19 @@ impl Executions {
         let was_always_serial = is_serial_in(published.unwrap_or_default());
         // Operations of the first edition stay valid for some slots after its end.
         let stays_in_lane = was_always_serial || is_serial_in(self.network.first_retried_from(context.slot));
-        if publication.overlap || publication.id >= LANES || !stays_in_lane {
+        if publication.overlap || publication.id >= LANES || !is_serial_in(context.slot) {
             return self.scan(publication, context).await;
+        }
+        if !stays_in_lane {
+            return self.scan_with_nonce(publication, context).await;
         }
         for module in self.predecessors(context).await? {
             if !was_always_serial || self.sequence(*module, publication, context).await? != 0 {
-                return self.scan(publication, context).await;
+                return self.scan_with_nonce(publication, context).await;
             }
         }
         let next = self.sequence(self.contracts.validator_module, publication, context).await?;
+        context.nonces.record(publication.account, publication.id as u32, next);
         if next == 0 && was_always_serial {
             return Ok(Executed::default());
         }
@@ -215,6 +219,14 @@ impl Executions {
             false
         });
         Ok(executed)
+    }
+
+    /// For a serial workflow with executions outside its lane. The lane's nonce still limits that of its next operation.
+    async fn scan_with_nonce(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
+        let sequence = self.sequence_at_node(self.contracts.validator_module, publication, context);
+        let (executed, next) = tokio::join!(self.scan(publication, context), sequence);
+        context.nonces.record(publication.account, publication.id as u32, next?);
+        executed
     }
 
     /// The number of operations in a publication's lane of a module.
