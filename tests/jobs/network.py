@@ -16,7 +16,7 @@ from pathlib import Path
 
 from chain import CHAIN_ID, Chain
 from delay import Delay
-from evm import ANVIL, CAST, block, fund
+from evm import ANVIL, CAST, Failure, block, fund
 from nodes import children, status
 from processes import START_SECONDS, Processes, is_ready
 from system import run
@@ -171,6 +171,8 @@ class Network(Processes):
         for direct, delayed in endpoints.items():
             settings = settings.replace(f'"{direct}"', f'"{delayed}"')
         if self.calls_at_node:
+            if 'calls = "auto"' not in settings:
+                raise Failure(f"{file} does not say where calls run")
             settings = settings.replace('calls = "auto"', 'calls = "node"')
         file.write_text(settings)
         if name in self.operators:

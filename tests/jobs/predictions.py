@@ -1,5 +1,6 @@
 """Seeded workflows on both sides of each limit: `run` and `publish` must report no problem exactly if all get paid."""
 
+import functools
 import json
 import os
 import random
@@ -140,9 +141,8 @@ class Predictions(Job):
         for index, count in enumerate((1, 60), len(self.published)):
             one = self.publish_case(index, Case("atomic", count))
             self.expect(self.token, dict.fromkeys(one.recipients, 1), "after a publication")
-            logs = operation_logs(self.network)
-            # The publication is an operation too.
-            *_, log = [log for log in logs if int(log["topics"][2], 16) == int(one.account, 16)]
+            # While anvil mines a block, its balances show before its logs.
+            log = self.network.wait_for("the log of a run", functools.partial(self.log_of_run, one.account))
             is_alone = proposes_one_task(self.network.chain.ask("eth_getTransactionByHash", log["transactionHash"])["input"])
             paid = words(log["data"])[2]
             most = int(one.prices["usual_wei"])
@@ -151,6 +151,11 @@ class Predictions(Job):
             if not is_near_price(paid, least, most):
                 wrong.append(f"`publish` showed {least} to {most} wei, and it paid {paid}: {one.case}")
         return wrong
+
+    def log_of_run(self, account: str) -> Any:
+        own = [log for log in operation_logs(self.network) if int(log["topics"][2], 16) == int(account, 16)]
+        # The publication is an operation too, but has no nonce key.
+        return next((log for log in own if words(log["data"])[0] >> 64), None)
 
     def wrong_forecasts(self) -> list[str]:
         """Lists that are not due yet. `status`, `list` and `watch` must report them exactly if they would stop halfway."""

@@ -1,12 +1,9 @@
 #!/usr/bin/env python3
 """Counts the consecutive round trips from a block's announcement to its batch's submission: docs/latency.md."""
 
-import argparse
 import contextlib
 import shutil
-import signal
 import sys
-import tempfile
 import time
 import tomllib
 from pathlib import Path
@@ -15,10 +12,11 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts/chaos"))
 
 from chain import CHAIN_ID, Slots
-from evm import Failure, Token, addresses, bytecodes, calldata
+from evm import Failure, Token, addresses, calldata
 from gate import Gate
-from job import Job, Size, compare
+from job import Job, compare
 from nodes import children
+from single_job import run_single_job
 from system import ROOT
 
 from network import SLOT_SECONDS, Network
@@ -157,26 +155,5 @@ call = "transfer(address to, uint256 amount)"
             samples = 0 if any(map(is_running, pids)) else samples + 1
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
-    binaries = parser.parse_args().bin.resolve()
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    directory = Path(tempfile.mkdtemp(prefix="ditto-round-trips-"))
-    network = GatedNetwork(binaries, directory, operators=1, latency_ms=LATENCY_MS, calls_at_node=False)
-    try:
-        bytecodes()
-        network.found()
-        job = RoundTrips(network, Size(is_small=False, scale=1))
-        job.prepare()
-        network.start_nodes()
-        job.run()
-    except (Failure, OSError, RuntimeError, KeyboardInterrupt) as error:
-        sys.exit(f"{error}\n\nThe logs of this run are in {directory}")
-    finally:
-        network.stop()
-    shutil.rmtree(directory)
-
-
 if __name__ == "__main__":
-    main()
+    run_single_job(__doc__, RoundTrips, GatedNetwork, LATENCY_MS)

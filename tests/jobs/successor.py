@@ -1,11 +1,7 @@
 #!/usr/bin/env python3
 """Moves accounts to new contracts in the middle of a payroll and of a backlog of orders: docs/jobs.md."""
 
-import argparse
-import shutil
-import signal
 import sys
-import tempfile
 import time
 import tomllib
 from datetime import UTC, datetime
@@ -15,11 +11,11 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parents[2] / "scripts/chaos"))
 
 from chain import CHAIN_ID
-from evm import Failure, Token, addresses, bytecodes
-from job import DOLLAR, Balances, Job, Size, monthly
+from evm import Failure, Token, addresses
+from job import DOLLAR, Balances, Job, monthly
 from processes import free_port
 from shop import FUNDS, PRICE, Shop
-from system import ROOT
+from single_job import run_single_job
 
 from network import Network
 
@@ -122,26 +118,5 @@ def count_paid(balances: Balances) -> int:
     return sum(balance > 0 for balance in balances.values())
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
-    binaries = parser.parse_args().bin.resolve()
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
-    directory = Path(tempfile.mkdtemp(prefix="ditto-successor-"))
-    network = Network(binaries, directory, operators=1, latency_ms=0, calls_at_node=False)
-    try:
-        bytecodes()
-        network.found()
-        job = Move(network, Size(is_small=False, scale=1))
-        job.prepare()
-        network.start_nodes()
-        job.run()
-    except (Failure, OSError, RuntimeError, KeyboardInterrupt) as error:
-        sys.exit(f"{error}\n\nThe logs of this run are in {directory}")
-    finally:
-        network.stop()
-    shutil.rmtree(directory)
-
-
 if __name__ == "__main__":
-    main()
+    run_single_job(__doc__, Move, Network, latency_ms=0)

@@ -79,7 +79,7 @@ impl Recent {
         self.record(&read.into_iter().collect(), pin, is_dry_run, true);
     }
 
-    /// Records the reads of a call that lacked state. They replace no longer group, because that shows what it will read next.
+    /// Records the reads of a call that lacked state. They do not replace a longer group, which shows what it will read next.
     pub(crate) fn note_unfinished(&self, read: &[StateKey], pin: u64, is_dry_run: bool) {
         self.record(&read.into(), pin, is_dry_run, false);
     }
