@@ -60,7 +60,7 @@ pub async fn a_certificate_that_expires_during_its_simulation_is_not_sent(fixtur
     });
     setting.endpoints = vec![slow.await.unwrap().detach()];
     let rig = Rig::start(&fixture.chain, &setting);
-    let too_late = || measured("ditto_aggregator_hindrances_total", &[("hindrance", "too_late")]);
+    let too_late = || useless::tries("too_late");
     let before = too_late();
     rig.submit(&certificate).await;
     rig.until("it is dropped or sent", || too_late() > before || rig.submission(&certificate).is_some()).await;

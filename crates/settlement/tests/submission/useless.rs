@@ -5,7 +5,7 @@ use ditto_settlement::ledger::TaskState;
 
 use super::*;
 
-fn tries(cause: &'static str) -> f64 {
+pub fn tries(cause: &'static str) -> f64 {
     measured("ditto_aggregator_hindrances_total", &[("hindrance", cause)])
 }
 
