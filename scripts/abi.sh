@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds contracts/ and writes abi/<Contract>.json: {contractName, abi, bytecode, deployedBytecode}.
-#   scripts/abi.sh          write the artifacts, which npm's solc compiles as it is (scripts/solc)
-#   scripts/abi.sh --check  rebuild with scripts/solc-fast, as the tests do, and fail if a committed artifact differs
+#   scripts/abi.sh          write the artifacts
+#   scripts/abi.sh --check  fail if a committed artifact differs
 # Needs node and `npm ci` in the repository root.
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
@@ -11,27 +11,16 @@ if [ ! -d "$root/node_modules/solc" ]; then
 fi
 cd "$root/contracts"
 forge=../node_modules/@foundry-rs/forge-linux-amd64/bin/forge
-case "${1:-}" in
-  "")
-    # Folders of its own: forge would otherwise reuse what the fast way has compiled.
-    out=cache/released/out
-    "$forge" build src --use ../scripts/solc --out "$out" --cache-path cache/released --silent
-    ;;
-  --check)
-    out=out
-    # Nothing but errors, and a line if the fast way does not work.
-    "$forge" build src test/libraries | sed -n 's|^Warning: \(scripts/solc-fast: \)|\1|p' | sort -u >&2
-    ;;
-  *)
-    echo "scripts/abi.sh: unknown option $1; the only one is --check" >&2
-    exit 2
-    ;;
-esac
-exec node - "$root" "$out" "${1:-}" <<'NODE'
+if [ "${1:---check}" != --check ]; then
+  echo "scripts/abi.sh: unknown option $1; the only one is --check" >&2
+  exit 2
+fi
+"$forge" build src >/dev/null
+exec node - "$root" "${1:-}" <<'NODE'
 "use strict";
 const fs = require("fs");
 const path = require("path");
-const [root, out, mode] = process.argv.slice(2);
+const [root, mode] = process.argv.slice(2);
 const contracts = [
   "AttestationCenter", "OBLS", "DittoHook", "DittoValidatorModule", "WorkflowRegistry", "Curators",
   "DittoEntryPoint", "ProtocolFees", "OblsRestaking", "RecurringVault", "AccountWorkflows", "CuratedCalls", "CuratedVault",
@@ -44,7 +33,7 @@ const contracts = [
 
 const artifacts = new Map();
 for (const name of contracts) {
-  const built = JSON.parse(fs.readFileSync(path.join(root, "contracts", out, `${name}.sol`, `${name}.json`), "utf8"));
+  const built = JSON.parse(fs.readFileSync(path.join(root, "contracts", "out", `${name}.sol`, `${name}.json`), "utf8"));
   artifacts.set(name, {
     contractName: name,
     abi: built.abi,

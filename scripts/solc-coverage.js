@@ -5,7 +5,7 @@ const { execFileSync } = require("node:child_process");
 const fs = require("node:fs");
 const path = require("node:path");
 
-const SOLC = path.join(__dirname, "solc-fast");
+const SOLC = path.join(__dirname, "solc");
 /** The first match applies. */
 const GROUPS = [
   {
