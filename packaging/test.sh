@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs, configures, upgrades, removes and purges the packages in a clean Debian root, and runs the binaries there,
-# without a network and without this machine's files. Before that, packaging/services boots such a root and runs the
+# without a network and without this machine's files. Before that, scenarios/services boots such a root and runs the
 # services. Builds the packages and installs the tools that are missing, and becomes root by sudo. The first run needs a
 # network: it makes the root and keeps it in target/.
 #
@@ -29,7 +29,7 @@ if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
     mv "$base.new" "$base"
   fi
   command -v systemd-nspawn >/dev/null || packaging/tools.sh systemd-container
-  packaging/services/main.py "$base" "$PACKAGES" "$OLD_PACKAGES"
+  python3 -B -m scenarios.services "$base" "$PACKAGES" "$OLD_PACKAGES"
   # The mounts disappear with this process, and nothing in it reaches a network.
   DITTO_PACKAGES_INSIDE=yes exec unshare --mount --net --pid --fork --kill-child --propagation private "$0" "$@"
 fi

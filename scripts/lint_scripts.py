@@ -20,6 +20,9 @@ EXEMPT = Path("scripts/lint-exempt.txt")
 # What a release wrote stays as it is.
 STORED = re.compile(r"tests/released/[^/]+/state/")
 PYTHON = ("target/venv/bin/python", "-m")
+SCENARIOS = Path("scenarios")
+# It has the scenarios' libraries, with their types.
+SCENARIOS_PYTHON = "target/scenarios/bin/python"
 NPM_TOOLS = ROOT / "node_modules/.bin"
 # The native compiler takes a sixth of the time. Authors' types are also checked with the version that new projects get.
 TSC = ROOT / "node_modules/@typescript/typescript-linux-x64/lib/tsc"
@@ -87,12 +90,13 @@ def run(*command: str | Path) -> bool:
 
 
 def lint_python(files: list[Path]) -> dict[str, bool]:
-    # mypy refuses two modules of the same name, so it gets one directory at a time.
+    # mypy refuses two modules of the same name, so it gets one directory or package at a time.
     sources: dict[Path, list[Path]] = defaultdict(list)
     for file in files:
         if not is_test(file):
-            sources[file.parent].append(file)
+            sources[SCENARIOS if file.is_relative_to(SCENARIOS) else file.parent].append(file)
     mypy = ["mypy", "--strict", "--follow-imports=silent", "--scripts-are-modules", f"--cache-dir={CACHE / 'mypy'}"]
+    mypy.append(f"--python-executable={SCENARIOS_PYTHON}")
     typed = [run(*PYTHON, *mypy, *group) for group in sources.values()]
     return {
         "ruff check": run(*PYTHON, "ruff", "check", "--no-cache", *files),

@@ -3,13 +3,14 @@
 
 It then founds a second network, whose gas terms must fit the fork.
 
-NODE is a command, in which `{port}` stands for its HTTP port on 127.0.0.1. It runs in a temporary directory with an empty
-environment. Its chain needs id 1, a block in every second, the deterministic deployment proxy, ether for the test mnemonic's
+NODE is a command, in which `{port}` stands for its HTTP port on 127.0.0.1. It runs in a temporary directory, without the
+user's variables. Its chain needs id 1, a block in every second, the deterministic deployment proxy, ether for the test mnemonic's
 first account, and the fork about six minutes after the start. anvil cannot cross the fork, but runs the rest:
 
     scenario.py --without-fork target/debug "$(which anvil)" --port {port} --chain-id 1 --hardfork osaka --block-time 1
 
-The keys are fixed, so the operators of two simultaneous runs detect each other as clones and stop signing.
+Harnesses for other clients import this file, and subclass `Client`. It must work with only the standard library, and finds the
+package `scenarios` through the link beside it.
 """
 
 import argparse
@@ -17,22 +18,20 @@ import http.client
 import json
 import re
 import shutil
-import socket
 import subprocess
-import sys
-import tempfile
 import tomllib
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
-from unittest import mock
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "released"))
-# That module reads its own arguments when it is imported.
-with mock.patch.object(sys, "argv", sys.argv[:1]):
-    import deployment
-from deployment import ENTRY_POINT, ROOT, Network, free_port
+from scenarios import deployment
+from scenarios.chain import Chain
+from scenarios.network import Network
+from scenarios.processes import ROOT
+from scenarios.sockets import REQUEST_SECONDS, free_port, listens
 
+ENTRY_POINT = json.loads((ROOT / "abi/EntryPoint.json").read_text())["create2"]["address"]
 MNEMONIC = "test " * 11 + "junk"
 OPERATORS = ("alice", "bob")
 PAYEES = {name: "0x" + byte * 20 for name, byte in {"schedule": "71", "event": "72", "condition": "73", "script": "74"}.items()}
@@ -46,14 +45,15 @@ ATTEMPT_EVERY = 5
 REARMS = 1 << 62
 TRANSFER = "Transfer(address indexed from, address indexed to, uint256 value)"
 OPERATION = "UserOperationEvent(bytes32,address,address,uint256,bool,uint256,uint256)"
-SENDING = ("--key", "founder.key", "--yes")
+# For harnesses that run the founder's commands themselves.
+SENDING = ("--key", deployment.FOUNDER_KEY, "--yes")
 DEFAULT_TERMS = [60_000, 8_000, 120_000, 40_000, 150_000]
 GLAMSTERDAM_TERMS = [170_000, 8_000, 320_000, 40_000, 350_000]
 Json = Any
 
 
 def request(port: int, path: str, body: Json = None) -> str:
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=deployment.PATIENCE_SECONDS)
+    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=REQUEST_SECONDS)
     try:
         if body is None:
             connection.request("GET", path)
@@ -64,11 +64,6 @@ def request(port: int, path: str, body: Json = None) -> str:
         connection.close()
 
 
-def listens(port: int) -> bool:
-    with socket.socket() as client:
-        return client.connect_ex(("127.0.0.1", port)) == 0
-
-
 def words(log: Json) -> list[int]:
     return [int(word, 16) for word in re.findall(".{64}", log["data"][2:])]
 
@@ -77,12 +72,22 @@ def words(log: Json) -> list[int]:
 class Client(Network):
     """A network on a node that has no methods to impersonate or fund accounts."""
 
+    patience_seconds = 180
+
     port: int = field(default_factory=free_port)
     secret: str = ""
     sender: str = ""
     token: str = ""
     account: str = ""
     events: int = 0
+
+    def __post_init__(self) -> None:
+        self.chain = Chain(f"http://127.0.0.1:{self.port}")
+
+    def wait_for(self, what: str, look: Callable[[], Any]) -> Any:
+        found = super().wait_for(what, look)
+        print(f"ok      {what}", flush=True)
+        return found
 
     def send(self, *arguments: object) -> str:
         receipt = json.loads(self.cast("send", "--json", "--private-key", self.secret, *arguments))
@@ -94,9 +99,7 @@ class Client(Network):
         return address
 
     def rpc(self, method: str, *parameters: Json) -> Json:
-        answer = json.loads(request(self.port, "/", {"jsonrpc": "2.0", "id": 1, "method": method, "params": parameters}))
-        assert "result" in answer, f"{method}: {answer}"
-        return answer["result"]
+        return self.chain.ask(method, *parameters)
 
     def block(self, number: str = "latest") -> Json:
         return self.rpc("eth_getBlockByNumber", number, False)
@@ -138,61 +141,37 @@ def start_node(net: Client, command: list[str]) -> None:
     program = Path(shutil.which(command[0]) or command[0]).absolute()
     net.start("node", program, *(part.replace("{port}", str(net.port)) for part in command[1:]))
     net.wait_for("a chain", lambda: listens(net.port))
-    net.variables["ETH_RPC_URL"] = net.variables["DITTO_NODE_URL"] = f"http://127.0.0.1:{net.port}"
+    net.variables["ETH_RPC_URL"] = net.variables["DITTO_NODE_URL"] = net.chain.url
     net.secret = net.cast("wallet", "private-key", "--mnemonic", MNEMONIC)
     net.sender = net.cast("wallet", "address", net.secret).lower()
     print(net.rpc("web3_clientVersion"), flush=True)
 
 
-def deploy(net: Client, bootstrap: int, *options: str) -> None:
-    """Writes a network file, and deploys its contracts."""
-    keys = ("--founder", net.key("founder.key"), "--aggregator", net.key("submitter.key"))
-    net.run("ditto-network", "init", "--preset", "ethereum", "--bootstrap", f"/ip4/127.0.0.1/tcp/{bootstrap}", *keys, *options)
-    # This chain has Ethereum's id, and its transactions must not reach Ethereum's builders.
-    file = net.directory / "network.toml"
-    file.write_text(file.read_text().replace("\nbuilders = ", "\n# builders = "))
-    # `apply` takes the EntryPoint from there.
-    (net.directory / "node_modules").symlink_to(ROOT / "node_modules")
-    net.run("ditto-network", "apply", *SENDING)
-    net.variables["DITTO_CONTRACT_ADDR"] = net.run("ditto-network", "address")
-    terms = words({"data": net.cast("call", net.variables["DITTO_CONTRACT_ADDR"], "gasTerms()")})
+def deploy(net: Client, name: str, *options: str) -> deployment.Deployment:
+    """Writes a network file, and deploys its contracts under the chain's present rules."""
+    deployed = deployment.Deployment(net, name)
+    deployed.init("--preset", "ethereum", *options)
+    deployed.apply()
+    terms = words({"data": net.cast("call", deployed.center, "gasTerms()")})
     assert terms == (GLAMSTERDAM_TERMS if net.has_forked() else DEFAULT_TERMS), f"gas terms: {terms}"
+    return deployed
 
 
 def found_another(net: Client) -> None:
-    """Deploys a second network under the chain's present rules."""
-    later = replace(net, directory=net.directory / "later", variables=dict(net.variables))
-    later.directory.mkdir()
-    first = later.variables.pop("DITTO_CONTRACT_ADDR")
-    deploy(later, free_port(), "--name", "later")
-    assert later.variables["DITTO_CONTRACT_ADDR"] != first, "no second network was founded"
+    first = net.variables.pop("DITTO_CONTRACT_ADDR")
+    assert deploy(net, "later", "--name", "later").center != first, "no second network was founded"
     print("a second network has the right gas terms")
 
 
 def found(net: Client) -> None:
     """Follows docs/founders-guide.md."""
-    bootstrap = free_port()
-    deploy(net, bootstrap)
-    powers = []
-    for name in OPERATORS:
-        controller, _, _ = (net.key(f"{name}.{kind}") for kind in ("controller", "signer", "consensus"))
-        settings = f"""
-            keys.signer.file = "{name}.signer"
-            keys.consensus.file = "{name}.consensus"
-            chains.1.evm.compare = 1
-            watchers.trace_from = 0
-        """
-        net.configure(name, free_port(), settings)
-        config = ("--config", f"{name}.toml")
-        net.run("ditto-operator", "register", *config, "--keystore", f"{name}.controller", "--send", "--yes")
-        net.run("ditto-operator", "journal", *config, "init")
-        powers.append(f"{controller}=100")
-    net.run("ditto-network", "power", *powers, *SENDING)
-    net.run("ditto-network", "check")
-    net.configure("aggregator", bootstrap, 'keys.submitter.file = "submitter.key"')
-    net.start("aggregator", "ditto-aggregator", "run", "--config", "aggregator.toml")
-    for name in OPERATORS:
-        net.start(name, "ditto-operator", "run", "--config", f"{name}.toml")
+    first = deploy(net, "first")
+    net.variables |= first.variables
+    settings = "chains.1.evm.compare = 1\nwatchers.trace_from = 0"
+    first.give_power({first.add_operator(name, settings): 100 for name in OPERATORS})
+    first.manage("check")
+    first.add_aggregator()
+    first.start_nodes()
     net.wait_for("a founded network", lambda: all(listens(net.telemetry_port(name)) for name in OPERATORS))
 
 
@@ -354,7 +333,7 @@ def exercise(net: Client, changes: str | None) -> None:
 
 def history(net: Client, healthy_since: int) -> str:
     """Returns the records that judge.rs reads, and checks the amounts, which the model does not know."""
-    file = net.settings("network.toml")
+    file = net.settings("first.network.toml")
     genesis, slot_seconds = file["network"]["genesis_seconds"], file["network"]["slot_seconds"]
     pin_lag = file["chains"]["1"]["pin_lag_seconds"]
     start, end = ((time - genesis) // slot_seconds for time in (healthy_since, net.time()))
@@ -409,7 +388,7 @@ def serve(net: Client, node: list[str], crosses_fork: bool) -> None:
     judge = build_judge(net.directory)
     start_node(net, node)
     found(net)
-    settled = int(net.block()["number"], 16) + net.settings("network.toml")["network"]["set_settles_blocks"]
+    settled = int(net.block()["number"], 16) + net.settings("first.network.toml")["network"]["set_settles_blocks"]
     publish(net)
     net.wait_for("the operator set has settled", lambda: int(net.block()["number"], 16) >= settled)
     healthy_since = net.time()
@@ -431,19 +410,8 @@ def main() -> None:
     options = parser.parse_args()
     if not options.node:
         parser.error("name the node's command")
-    # The label of each step's line.
-    deployment.RELEASE = "client"
-    with tempfile.TemporaryDirectory() as directory:
-        net = Client(options.binaries.resolve(), Path(directory), {"HOME": directory})
-        try:
-            serve(net, options.node, not options.without_fork)
-        except AssertionError:
-            for log in sorted(net.directory.glob("*.log")):
-                print(f"--- {log.name}\n{log.read_text()[-4000:]}", file=sys.stderr)
-            raise
-        finally:
-            for name in reversed(list(net.processes)):
-                net.stop(name)
+    with Client.temporary("client", options.binaries) as net:
+        serve(net, options.node, not options.without_fork)
 
 
 if __name__ == "__main__":

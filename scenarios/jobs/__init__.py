@@ -1,0 +1,1 @@
+"""Ordinary jobs at their real size: docs/jobs.md."""

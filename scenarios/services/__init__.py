@@ -1,0 +1,1 @@
+"""The packages under a real systemd: systemd/README.md."""
