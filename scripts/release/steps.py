@@ -85,7 +85,6 @@ class Step:
                 remove(path)
 
     def _make(self, lock: int) -> None:
-        # Not through scripts/step.sh, because `make test` deletes that script's logs.
         with self.log.open("wb") as log:
             result = subprocess.run(
                 ["make", self.name],
@@ -117,7 +116,9 @@ class Step:
 def release_steps(checkout: Checkout) -> list[Step]:
     debian = [f"target/debian/{package}_*.{suffix}" for package in PACKAGES for suffix in ("deb", "cdx.json")]
     return [
-        Step(checkout, "test", f"target/npm/ditto-workflow-{checkout.version}.tgz"),
+        Step(checkout, "test"),
+        Step(checkout, "ci"),
+        Step(checkout, "test-full", f"target/npm/ditto-workflow-{checkout.version}.tgz"),
         Step(checkout, "jobs"),
         Step(checkout, "prove"),
         Step(checkout, "client"),

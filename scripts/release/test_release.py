@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-STEPS = ["test", "jobs", "prove", "client", "chaos", "packages-test", "book"]
+STEPS = ["test", "ci", "test-full", "jobs", "prove", "client", "chaos", "packages-test", "book"]
 TARBALL = "ditto-workflow-1.0.0-rc.1.tgz"
 MAKEFILE = f"""
 MINUTES ?= 20
@@ -25,7 +25,7 @@ echo $1 >>target/ran
 echo "$2" >target/settings
 [ ! -e target/before-$1 ] || . target/before-$1
 case $1 in
-test) mkdir -p target/npm; echo tested >target/npm/{TARBALL} ;;
+test-full) mkdir -p target/npm; echo tested >target/npm/{TARBALL} ;;
 book) mkdir target/book; echo manual >target/book/index.html ;;
 packages-test)
   echo untested >target/npm/{TARBALL}
@@ -90,21 +90,21 @@ class ReleaseTest(unittest.TestCase):
         manifest = json.loads((self.candidate / "release.json").read_text())
         self.assertEqual(manifest["commit"], self.shell("git rev-parse HEAD").stdout.strip())
         self.assertEqual(manifest["compiler"], "rustc 1")
-        self.assertEqual(manifest["steps"]["test"]["wasm_compiler"], "rustc 2")
+        self.assertEqual(manifest["steps"]["test-full"]["wasm_compiler"], "rustc 2")
         with tarfile.open(self.candidate / "ditto-book-1.0.0-rc.1.tar.gz") as book:
             self.assertIn("book/index.html", book.getnames())
 
     def test_a_killed_run_resumes(self) -> None:
         self.write("target/before-client", "rm target/before-client; kill -KILL 0")
-        self.assert_refused(STEPS[:4], "")
-        self.assert_released(STEPS[3:])
+        self.assert_refused(STEPS[:6], "")
+        self.assert_released(STEPS[5:])
         self.assert_released([])
 
     def test_a_new_commit_that_fails_leaves_no_candidate(self) -> None:
         self.assert_released(STEPS)
         self.shell(COMMIT)
         self.write("target/before-prove", "echo counterexample; exit 1")
-        self.assert_refused(STEPS[:3], "counterexample")
+        self.assert_refused(STEPS[:5], "counterexample")
         self.assert_refused(["prove"], "`make prove` failed")
 
     def test_another_compiler_repeats_every_step(self) -> None:
@@ -114,13 +114,13 @@ class ReleaseTest(unittest.TestCase):
 
     def test_damaged_results_repeat_their_steps(self) -> None:
         self.assert_released(STEPS)
-        self.shell(f"cd target/release-steps/*/ && echo other >test/artefacts/{TARBALL} && : >chaos/record.json")
-        self.assert_released(["test", "chaos"])
+        self.shell(f"cd target/release-steps/*/ && echo other >test-full/artefacts/{TARBALL} && : >chaos/record.json")
+        self.assert_released(["test-full", "chaos"])
 
     def test_an_earlier_build_is_not_released(self) -> None:
         self.write(f"target/npm/{TARBALL}", "stale")
-        self.write("target/before-test", "exit 0")
-        self.assert_refused(["test"], "produced 0")
+        self.write("target/before-test-full", "exit 0")
+        self.assert_refused(STEPS[:3], "produced 0")
 
     def test_a_dirty_tree_is_refused(self) -> None:
         self.write("untracked", "")
