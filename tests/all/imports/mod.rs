@@ -220,7 +220,8 @@ fn file_imports(files: &[Source]) -> BTreeMap<String, Vec<Import>> {
         for (mut path, _, line) in found {
             let location = format!("{}:{line}: {}", file.name, path.join("::"));
             while let Some(origin) = path.get(..=module_of(&path)).and_then(|name| names.get(name)) {
-                path.clone_from(origin);
+                // The name may be that of a module, in which the path continues.
+                path = [origin.as_slice(), &path[module_of(&path) + 1..]].concat();
             }
             let to = &path[..module_of(&path)];
             if !file.module.starts_with(to) {
@@ -322,6 +323,14 @@ fn a_cycle_is_named_with_its_lines() {
     ];
     assert!(cycles(&file_imports(&inside)).concat().contains("a::x → a::y → a::x"));
     assert_eq!(cycles(&file_imports(&inside[..3])), [""; 0]);
+
+    let through_a_module = [
+        file("", ""),
+        file("a", "use crate::b;\nfn f() { b::inner::g() }"),
+        file("b", "pub mod inner;"),
+        file("b::inner", "fn g() { crate::a::f() }"),
+    ];
+    assert!(cycles(&file_imports(&through_a_module)).concat().contains("a → b::inner → a"));
 
     let allowed = cycles_in(&[
         ("a", "use crate::b::X;\nuse super::a::Z;\n#[cfg(test)]\nfn f() { crate::probe::g() }"),

@@ -4,6 +4,7 @@ pub mod amount;
 pub mod bundle;
 pub(crate) mod calendar;
 pub(crate) mod crossing;
+mod declared;
 pub mod decoder;
 pub mod describe;
 pub mod document;

@@ -7,13 +7,14 @@ use alloy::primitives::{B256, keccak256};
 use anyhow::{Context, bail, ensure};
 use ditto_core::config::ConfigError;
 use ditto_core::text;
-use ditto_sandbox_api::{Call, Edition};
+use ditto_sandbox_api::Edition;
 
 use crate::model::bundle::{Bundle, Piece, bundle, check_nesting, libraries};
+pub use crate::model::declared::{Declared, declared};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::payments::expansion;
-use crate::model::{document, funding, schedule};
+use crate::model::{funding, schedule};
 use crate::system;
 
 /// File name of the manifest in a workflow's directory.
@@ -42,15 +43,6 @@ pub struct Project {
     pub unjoined: Option<String>,
     /// The calls that the manifest declares instead of TypeScript.
     pub declared: Option<Declared>,
-}
-
-/// Calls without a script: operators execute them unchanged.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Declared {
-    /// The calls, in order.
-    pub calls: Vec<Call>,
-    /// The code to publish.
-    pub code: Vec<u8>,
 }
 
 impl Project {
@@ -260,30 +252,6 @@ fn read(path: &Path) -> anyhow::Result<String> {
 pub const MAX_CODE: usize = 128 * 1024;
 /// The code that one transaction can store within its gas cap (EIP-7825).
 pub const MAX_UPLOAD: usize = 70 * 1024;
-
-/// The calls that the manifest declares instead of TypeScript; `None` without steps.
-///
-/// # Errors
-/// Names the step's field, or a key that contradicts steps.
-pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> {
-    if manifest.steps.is_empty() {
-        return Ok(None);
-    }
-    if manifest.code.is_some() {
-        return Err(ManifestError::new("code", "there are [[steps]] as well: keep the script or the steps"));
-    }
-    if manifest.state {
-        return Err(ManifestError::new("state", "only a script can use it, and there are [[steps]]: remove the key"));
-    }
-    if !manifest.args.is_empty() {
-        let problem = "the [[steps]] are made as they are written, nothing reads arguments: remove the table";
-        return Err(ManifestError::new("args", problem));
-    }
-    let steps = serde_json::Value::Array(manifest.steps.clone());
-    let (calls, code) = document::declared_steps(&steps, "steps")
-        .map_err(|error| ManifestError { key: error.path, problem: error.problem })?;
-    Ok(Some(Declared { calls, code }))
-}
 
 /// The SDK edition that authors target: the newest. `run` and `publish` report the features that are missing on a
 /// network with an earlier edition.

@@ -5,6 +5,7 @@ use alloy::primitives::{Address, U256, keccak256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits};
 use ditto_sandbox_api::Call;
 
+use crate::model::declared::declared;
 use crate::model::grant::MANAGER;
 use crate::model::limits::encoded::{MAX_RULES, validation_gas};
 use crate::model::manifest::{AllowTable, Manifest, selector};
@@ -18,7 +19,7 @@ const PAYMENTS: [(&str, u16); 3] =
 /// Replaces each rule by one for every different step that it allows, which fixes the arguments that `where` leaves open.
 /// A rule stays as it is if the result would be too large, or take more than `verification_gas`.
 pub(crate) fn fix_arguments(limits: &mut Limits, manifest: &Manifest, verification_gas: u64) {
-    let Ok(Some(declared)) = crate::model::project::declared(manifest) else { return };
+    let Ok(Some(declared)) = declared(manifest) else { return };
     let is_for = |rule: &CallRule, allow: &&AllowTable| {
         allow.target == rule.target && selector(allow).is_ok_and(|selector| selector == rule.selector)
     };
@@ -89,7 +90,7 @@ pub fn are_fixed(limits: &Limits, manifest: &Manifest) -> bool {
             limits.rules.iter().filter(|rule| rule.target == Address::from(call.to) && rule.selector.0 == *selector);
         rules.any(|rule| rule.arguments == arguments_of(data))
     };
-    matches!(crate::model::project::declared(manifest), Ok(Some(declared)) if declared.calls.iter().all(is_fixed))
+    matches!(declared(manifest), Ok(Some(declared)) if declared.calls.iter().all(is_fixed))
 }
 
 /// One line for each token function with which a dishonest quorum could pay anybody.
