@@ -165,8 +165,8 @@ impl Feeds {
     pub(crate) fn repeat(&self, now: Instant) -> Vec<(B256, Bytes)> {
         let state = &mut *self.state.lock();
         let is_unheard = |last| Some(last) < state.repeat_until && last + REPEAT <= now;
-        let values =
-            state.active.iter_mut().flat_map(|(id, feed)| feed.values.iter_mut().map(move |value| (*id, value)));
+        let declared = state.active.iter_mut().filter(|(id, _)| state.declared.contains_key(*id));
+        let values = declared.flat_map(|(id, feed)| feed.values.iter_mut().map(move |value| (*id, value)));
         let mut unheard: Vec<_> = values.filter(|(_, (_, gossiped))| gossiped.is_none_or(is_unheard)).collect();
         unheard.sort_unstable_by_key(|(id, (_, gossiped))| (*gossiped, *id));
         unheard.truncate(self.config.values_per_second.get().div_ceil(4) as usize);
@@ -278,11 +278,15 @@ impl State {
         self.declared.get(&id).and_then(|(_, holder)| *holder)
     }
 
-    /// Drops the values that have ended, and those of feeds that are no longer declared.
+    /// Drops the values that have ended.
+    ///
+    /// Those of a feed that is no longer declared stay, in the share of the unfunded payers. Its workflow may be resumed or
+    /// published again, and an operator sees that late: it may have accepted a value for the new publication before it saw
+    /// the old one end.
     fn prune(&mut self) {
         self.active.retain(|id, feed| {
-            let (before, is_declared) = (feed.values.len(), self.declared.contains_key(id));
-            feed.values.retain(|(value, _)| is_declared && value.until > self.oldest);
+            let before = feed.values.len();
+            feed.values.retain(|(value, _)| value.until > self.oldest);
             self.changed.extend((feed.values.len() < before).then_some(*id));
             !feed.values.is_empty()
         });

@@ -34,7 +34,7 @@ fn store(config: FeedsConfig) -> (Feeds, Instant) {
 }
 
 #[test]
-fn only_current_values_of_declared_feeds_are_kept() {
+fn only_current_values_of_declared_feeds_are_accepted() {
     let (feeds, now) = store(FeedsConfig::default());
     let refusal = |id, bytes: Bytes| feeds.add(feed(id), &bytes, now).err();
     assert_eq!(refusal(3, signed(3, 100, 110, "a")), Some(Refusal::Undeclared));
@@ -45,6 +45,40 @@ fn only_current_values_of_declared_feeds_are_kept() {
     assert_eq!(feeds.held(feed(1)).unwrap().current, [signed(1, 100, 110, "a")]);
     feeds.advance(114, 110);
     assert_eq!(feeds.held(feed(1)).unwrap().last, None);
+}
+
+#[test]
+fn an_accepted_value_outlasts_a_cancellation_until_it_ends() {
+    let (feeds, now) = store(FeedsConfig::default());
+    let value = signed(1, 100, 200, "a");
+    feeds.add(feed(1), &value, now).unwrap();
+    let later = now + Duration::from_secs(40);
+    feeds.peer_connected(later);
+
+    feeds.declare([workflow(2)].iter());
+    assert_eq!(feeds.add(feed(1), &signed(1, 200, 300, "b"), now).err(), Some(Refusal::Undeclared));
+    assert_eq!(feeds.repeat(later), []);
+
+    feeds.declare([workflow(1)].iter());
+    assert_eq!(feeds.inputs(&workflow(1), 150).bytes(), std::slice::from_ref(&value));
+    assert_eq!(feeds.repeat(later), [(feed(1), value)]);
+
+    feeds.declare([workflow(2)].iter());
+    feeds.advance(204, 200);
+    feeds.declare([workflow(1)].iter());
+    assert_eq!(feeds.held(feed(1)).unwrap().last, None);
+}
+
+#[test]
+fn values_of_cancelled_workflows_make_room_for_funded_ones() {
+    let (feeds, now) = store(FeedsConfig { max_values: 4, ..FeedsConfig::default() });
+    let add = |id, from| feeds.add(feed(id), &signed(id, from, from + 1, "a"), now).is_ok();
+    assert!((100..104).all(|from| add(1, from)));
+    feeds.set_funded([(Payer::Account(workflow(2).account), true)].into_iter());
+    feeds.declare([workflow(2)].iter());
+    assert!(add(2, 100) && add(2, 101));
+    let held = |id| (100..104).filter(|time| feeds.inputs(&workflow(id), *time).missing.is_none()).count();
+    assert_eq!([held(1), held(2)], [2, 2]);
 }
 
 #[test]
@@ -120,14 +154,19 @@ async fn values_survive_a_restart_and_are_gossiped_to_returning_peers() {
     assert!(start(500).0.inputs(&workflow(1), 500).missing.is_some(), "an expired value leaves the file");
 }
 
-/// The released file has no values, so the test first stores one as that release would. An operator replaces a file that it cannot
-/// open, which would lose the value.
 #[test]
 fn a_file_of_format_version_1_keeps_its_values() {
+    assert_keeps_a_value(include_bytes!("../../tests/released/f9175a91/state/operator-0/feeds.redb"));
+    assert_keeps_a_value(include_bytes!("../../tests/released/5a7c8152/state/operator-0/feeds.redb"));
+}
+
+/// The released files have no values, so this first stores one as those releases would. An operator replaces a file that it cannot
+/// open, which would lose the value.
+fn assert_keeps_a_value(released: &[u8]) {
     const RELEASED_TABLE: TableDefinition<'static, [u8; 32], Vec<Vec<u8>>> = TableDefinition::new("values");
     let state = tempfile::tempdir().unwrap();
     let path = state.path().join("feeds.redb");
-    std::fs::write(&path, include_bytes!("../../tests/released/f9175a91/state/operator-0/feeds.redb")).unwrap();
+    std::fs::write(&path, released).unwrap();
     let value = signed(1, 100, 900, "a");
     let database = redb::Database::open(&path).unwrap();
     let mut transaction = database.begin_write().unwrap();

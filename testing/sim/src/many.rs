@@ -12,7 +12,7 @@ use crate::plan::Setting;
 
 /// The most processor time for a seed, even on a slow machine. It ends a seed that loops.
 const PROCESSOR_SECONDS: libc::rlim_t = 120;
-/// Ends a seed that is deadlocked. At idle priority, as in `make test`, a seed can wait minutes for the processor.
+/// Ends a seed that is deadlocked. On a busy machine, a seed can wait minutes for the processor.
 const LONGEST: Duration = Duration::from_secs(1_200);
 /// Pause between two checks for ended processes.
 const POLL: Duration = Duration::from_millis(5);

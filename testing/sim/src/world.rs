@@ -215,7 +215,7 @@ impl World {
         if matches!(act, Act::Swap(..)) {
             self.checker.mined(self.chain.latest(), 0);
         }
-        // Operators keep the values only of workflows that can run.
+        // After a restart, operators have the values only of workflows that can run.
         if let Act::Sign(name, ..) | Act::Publish(name, _) | Act::Drain(name, false) | Act::Pause(name, false) = act {
             let (name, wait) = (*name, 2 * self.chain.terms.network.slot_seconds + self.chain.terms.pin_lag);
             self.after(if matches!(act, Act::Sign(..)) { 0 } else { wait * SECOND }, move |world| {

@@ -30,6 +30,14 @@ fn a_workflow_that_has_run_before_takes_five_round_trips_if_the_node_runs_the_ca
     }
 }
 
+/// In this seed, operators accept a value for a new publication before they see the previous one's cancellation.
+#[test]
+fn a_value_survives_a_cancellation_that_operators_see_late() {
+    let text = sim(&["--seed", "6610274", "--log"]);
+    assert!(text.contains("cancel 10000") && text.contains("workflow 10000: "), "{text}");
+    assert!(!text.contains("BROKEN"), "{text}");
+}
+
 #[test]
 fn a_replay_with_its_log_is_the_same_run() {
     let [plain, logged] = [&["--seed", "7"][..], &["--seed", "7", "--log"]].map(sim);
