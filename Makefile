@@ -1,10 +1,15 @@
 # Commands for people and CI. Everything works on a Debian-like AMD64 machine with Rust and apt.
+#
+# Native builds select targets from the whole workspace. With `-p`, dependencies get other features and compile again.
 
 # Not npm's launcher, which ends with success when tests fail.
 FORGE := ../node_modules/@foundry-rs/forge-linux-amd64/bin/forge
-# nextest prints each test and its time. Used if it is installed.
-TEST := $(if $(shell cargo nextest --version 2>/dev/null),nextest run,test)
-IGNORED := $(if $(filter nextest,$(TEST)),--run-ignored only --no-capture,-- --ignored --test-threads=1 --nocapture)
+# With the packages that scenarios/ imports.
+PYTHON := target/scenarios/bin/python
+# The ignored tests start whole networks, so they run one after the other.
+IGNORED := --ignored --test-threads=1 --nocapture
+# The test targets of the first tier. Like the unit tests outside `real_time` modules, they do not depend on the machine's speed.
+FIRST_TIER := --lib --bins --test rules --test frozen --test seeds
 
 # Property tests use the same cases in every run, so that only a change can break them. Another seed finds new cases.
 export PROPTEST_RNG_SEED ?= 7162939
@@ -12,72 +17,115 @@ export PROPTEST_RNG_SEED ?= 7162939
 export MALLOC_CONF ?= thp:always,metadata_thp:always
 # scripts/setup-node.sh installs a Node there if the machine's is too old.
 export PATH := $(CURDIR)/target/node/bin:$(PATH)
+# Otherwise make's job slots would limit cargo's.
+unexport MAKEFLAGS
 
 .PHONY: help
 help:
-	@echo "make demo     a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots"
-	@echo "make check    after a change: lint, the unit tests of the changed crates, and a few seeds"
-	@echo "make test     everything that CI checks, and the time of each step"
-	@echo "make lint     only the linters: Rust, Python, shell, TypeScript and JavaScript"
-	@echo "make e2e      only the end-to-end tests, in a debug build"
-	@echo "make npm      the package @ditto/workflow from its tarball, and the examples on Uniswap and Aave"
-	@echo "make guide    the founders' guide on anvil, from an empty chain to a rotated aggregator"
-	@echo "make jobs     payroll, billing, orders and other jobs at their real size, judged by balances"
-	@echo "make sim      simulated networks from 200 seeds"
-	@echo "make soak     the same from SEEDS=5000 others, starting with FROM=1000"
-	@echo "make chaos    real processes under faults from SEED=1, for MINUTES=20"
-	@echo "make client   a network on ethrex, across Glamsterdam, judged by the reference model"
-	@echo "make bench    what is fast and what it is compared with, into target/bench.json"
-	@echo "make forks    the contracts and publishing, before and after Ethereum's next fork"
-	@echo "make released today's binaries on the contracts of earlier releases"
-	@echo "make paths    that the libraries have no new public paths, and released types no new members"
-	@echo "make coverage the lines of the contracts that their tests reach"
-	@echo "make slither  static analysis of the contracts (needs slither-analyzer from PyPI)"
-	@echo "make prove    symbolic proofs of the validator module's bytecode, with halmos"
-	@echo "make fuzz     every decoder and parser against hostile bytes, for a bounded time"
-	@echo "make mutants  which changes of the evaluator's rules its tests miss; SHARD=0/8 tries an eighth"
-	@echo "make deb      Debian packages of the three binaries, in target/debian"
+	@echo "make demo       a whole network on this machine: 4 operators, 24 workflows, 300 watchers, 8 vaults, 10 slots"
+	@echo "make test       unit and contract tests, frozen hashes, 20 seeds, and one workflow from publication to execution"
+	@echo "make ci         what .ci/run checks after that: $(CI)"
+	@echo "make test-full  all other tests: $(FULL)"
+	@echo "                Each part of these two is a target. docs/contributing.md describes them."
+	@echo "make check      after a change: the linters and the unit tests"
+	@echo "make fmt        format the Rust code"
+	@echo
+	@echo "make jobs       payroll, billing, orders and other jobs at their real size, judged by balances"
+	@echo "make soak       simulated networks from SEEDS=5000 other seeds, starting with FROM=1000"
+	@echo "make chaos      real processes under faults from SEED=1, for MINUTES=20"
+	@echo "make client     a network on ethrex, across Glamsterdam, judged by the reference model"
+	@echo "make bench      what is fast and what it is compared with, into target/bench.json"
+	@echo "make coverage   the lines of the contracts that their tests reach"
+	@echo "make slither    static analysis of the contracts (needs slither-analyzer from PyPI)"
+	@echo "make prove      symbolic proofs of the validator module's bytecode, with halmos"
+	@echo "make fuzz       every decoder and parser against hostile bytes, for a bounded time"
+	@echo "make mutants    which changes of the evaluator's rules its tests miss; SHARD=0/8 tries an eighth"
+	@echo "make audit      licences, sources and security advisories of dependencies, by deny.toml"
+	@echo
+	@echo "make deb        Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades from 0.4, and builds the image"
-	@echo "make release  every test of a release, then its files in target/release-candidate; resumes if interrupted"
-	@echo "make audit    licences, sources and security advisories of dependencies, by deny.toml"
-	@echo "make book     the manual as a web site, in target/book"
-	@echo "make fmt      format the Rust code"
+	@echo "make release    every test of a release, then its files in target/release-candidate; resumes if interrupted"
+	@echo "make book       the manual as a web site, in target/book"
 
 .PHONY: demo
-demo: programs
+demo:
+	@echo "The demo compiles its programs first. A first build takes about 16 minutes on two 2.0 GHz cores; the demo itself takes one."
+	@scripts/setup.sh
+	cargo build --workspace --bin ditto-devnet --bin ditto-operator --bin ditto-aggregator
 	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots
 
-# scripts/test.mk orders the steps, which are targets of this file.
-.PHONY: test
-test:
-	@scripts/step.sh --all make --no-print-directory --jobs --file scripts/test.mk
-
-# BASE is the commit to compare with. By default it is HEAD, or its parent if nothing is uncommitted.
 .PHONY: check
-check: setup setup-rust
-	@scripts/step.sh --all scripts/check.py $(BASE)
+check: lint unit-tests
 
 .PHONY: programs
 programs: setup
 	cargo build --workspace --bins
 
-.PHONY: test-programs
-test-programs: setup
-	cargo test --workspace --no-run
+# The first tier.
+
+# solc uses one core, so it runs beside cargo.
+.PHONY: test
+test: setup
+	@$(MAKE) --no-print-directory --jobs=2 compile-contracts compile-tests
+	@$(MAKE) --no-print-directory unit-tests contracts seeds first-workflow
+
+.PHONY: compile-contracts
+compile-contracts: setup
+	cd contracts && $(FORGE) build
+
+.PHONY: compile-tests
+compile-tests: programs
+	cargo test --workspace $(FIRST_TIER) --test founders --no-run
 
 .PHONY: unit-tests
-unit-tests: setup
-	cargo $(TEST) --workspace
+unit-tests: programs
+	cargo test --workspace $(FIRST_TIER) --quiet -- --skip real_time::
 
 .PHONY: contracts
 contracts: setup
 	cd contracts && $(FORGE) test
 	scripts/abi.sh --check
 
+# Whole networks in one thread each, made from seeds: docs/generated-tests.md.
+.PHONY: seeds
+seeds: programs
+	target/debug/ditto-sim --seeds 20
+
+# The six commands of docs/founders-guide.md, with real nodes.
+.PHONY: first-workflow
+first-workflow: programs
+	cargo test --workspace --test founders -- $(IGNORED) in_six_commands
+
+# The second tier.
+
+CI := lint integration files paths
+.PHONY: ci
+ci: $(CI)
+
+.PHONY: lint
+lint: lint-scripts clippy
+
+.PHONY: clippy
+clippy: setup-lint
+	cargo fmt --all --check
+	cargo clippy --workspace --all-targets --features ditto-fuzz/program -- -D warnings
+
+# Python, shell, TypeScript and JavaScript, except the files in scripts/lint-exempt.txt.
+.PHONY: lint-scripts
+lint-scripts: setup-lint
+	scripts/lint_scripts.py
+	node_modules/.bin/tsc --project workflows
+
+.PHONY: integration
+integration: programs
+	cargo test --workspace --lib --quiet -- real_time::
+	cargo test --workspace --test '*' --quiet
+
 # The programs against the files of earlier releases, the systemd units, the references and the manual's commands.
 # Also tests the scripts of `make release`.
 .PHONY: files
 files: programs
+	@scripts/setup.sh units
 	tests/released/check target/debug
 	systemd/check.sh
 	scripts/metrics.sh --check
@@ -85,48 +133,89 @@ files: programs
 	scripts/docs.py
 	python3 -m unittest discover --quiet --start-directory scripts/release
 
-.PHONY: e2e
-e2e: networks alerts
+# docs/promises.md.
+.PHONY: paths
+paths: setup
+	scripts/test_public_paths.py
+	scripts/public_paths.py --check
 
-# Networks of real processes, under Prometheus.
-.PHONY: networks
-networks: setup-browser programs
-	scripts/monitoring.sh cargo $(TEST) -p ditto-devnet --test end_to_end --test shared_devnet $(IGNORED)
+# The third tier.
 
-# Breaks the nodes of a network, and checks which alerts fire.
-.PHONY: alerts
-alerts: programs
-	scripts/monitoring.sh --faults
+FULL := sim forks guide released small-jobs networks alerts clippy-wasm npm doc-tests
+.PHONY: test-full
+test-full: $(FULL)
 
-# Leaves the tested tarball in target/npm.
-.PHONY: npm
-npm: setup-browser module programs
-	workflows/package-tests/run.sh --packed
-
-# Whole networks in one thread each, made from seeds: docs/generated-tests.md.
 .PHONY: sim
 sim: programs
 	target/debug/ditto-sim --seeds 200
 	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
 
-# The commands of docs/founders-guide.md.
+# forge writes chains and transactions, and revm replays them under a fork that forge does not know.
+.PHONY: forks
+forks: setup
+	cd contracts && $(FORGE) test --match-contract ForksTest
+	cargo test --workspace --lib --test all -- $(IGNORED) hot_paths:: other_paths:: transfer_prices:: fork_tests::
+
+# The commands of docs/founders-guide.md and docs/rehearsal.md.
 .PHONY: guide
 guide: programs
-	cargo test --workspace --test all -- --ignored the_guide_leads_from_an_empty_chain
+	cargo test --workspace --test founders -- --ignored the_guide_leads_from_an_empty_chain
+
+# Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
+.PHONY: released
+released: setup-scenarios programs
+	$(PYTHON) -m scenarios.released target/debug
+	$(PYTHON) -m scenarios.released target/debug 9e081520
+	$(PYTHON) -m scenarios.jobs.successor
+
+.PHONY: small-jobs
+small-jobs: setup-scenarios programs
+	$(PYTHON) -m scenarios.jobs --small
+
+.PHONY: e2e
+e2e: networks alerts
+
+# Networks of real processes, under Prometheus.
+.PHONY: networks
+networks: setup-browser programs
+	@scripts/nats.sh >/dev/null
+	scripts/monitoring.sh cargo test --workspace --test end_to_end --test shared_devnet -- $(IGNORED)
+
+# Breaks the nodes of a network, and checks which alerts fire.
+.PHONY: alerts
+alerts: programs
+	scripts/monitoring.sh --faults
+
+# Clippy on our crates in the npm package's module, for WebAssembly.
+.PHONY: clippy-wasm
+clippy-wasm: setup-lint
+	scripts/module.sh --lint
+
+# Leaves the tested tarball in target/npm.
+.PHONY: npm
+npm: setup-browser module programs
+	workflows/package-tests/run.sh --packed
+
+# The npm package, with its WebAssembly module and that module's fallback.
+.PHONY: module
+module:
+	scripts/pack.sh
+
+.PHONY: doc-tests
+doc-tests: setup
+	cargo test --workspace --doc
+
+# Suites outside the tiers.
 
 # Ordinary jobs at their real size: docs/jobs.md.
 .PHONY: jobs
-jobs: programs
-	tests/jobs/main.py --latency 100
-	tests/jobs/main.py --rollup
-	tests/jobs/round_trips.py
-	tests/jobs/vaults.py
-	tests/jobs/successor.py
-
-.PHONY: small-jobs
-small-jobs: programs
-	tests/jobs/main.py --small
+jobs: setup-scenarios programs
+	$(PYTHON) -m scenarios.jobs --latency 100
+	$(PYTHON) -m scenarios.jobs --rollup
+	$(PYTHON) -m scenarios.jobs.round_trips
+	$(PYTHON) -m scenarios.jobs.vaults
+	$(PYTHON) -m scenarios.jobs.successor
 
 SEEDS ?= 5000
 FROM ?= 1000
@@ -134,18 +223,18 @@ FROM ?= 1000
 soak: programs
 	target/debug/ditto-sim --seeds $(SEEDS) --from $(FROM)
 
-# Not part of `make test`: docs/chaos.md. OLD is a folder with the binaries of the release that is upgraded.
+# docs/chaos.md. OLD is a folder with the binaries of the release that is upgraded.
 SEED ?= 1
 MINUTES ?= 20
 .PHONY: chaos
 chaos:
 	@scripts/setup.sh chaos
-	python3 -m unittest discover --quiet --start-directory scripts/chaos
+	$(PYTHON) -m unittest --quiet scenarios.chaos.test_audit
 	$(if $(OLD),,scripts/chaos/build-release.sh f9175a91)
 	cargo build --workspace --bins
-	scripts/chaos/main.py --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/f9175a91)"
+	$(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/f9175a91)"
 
-# Not part of `make test`: it builds an execution client, and waits five minutes for the fork.
+# Builds an execution client, and waits five minutes for the fork.
 .PHONY: client
 client: setup
 	@scripts/setup.sh client
@@ -157,50 +246,27 @@ client: setup
 bench: setup
 	scripts/bench.sh
 
-# forge writes chains and transactions, and revm replays them under a fork that forge does not know.
-.PHONY: forks
-forks: setup
-	cd contracts && $(FORGE) test --match-contract ForksTest
-	cargo $(TEST) --workspace $(IGNORED) hot_paths:: other_paths:: transfer_prices:: fork_tests::
-
-# Not part of `make test`, because forge compiles everything again.
+# forge compiles everything again.
 .PHONY: coverage
 coverage: setup
 	cd contracts && FOUNDRY_PROFILE=coverage $(FORGE) coverage --report summary --report lcov --report-file cache/lcov.info
-
-# Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
-.PHONY: released
-released: programs
-	tests/released/deployment.py target/debug
-	tests/released/deployment.py target/debug 9e081520
-	tests/jobs/successor.py
-
-# docs/promises.md.
-.PHONY: paths
-paths: setup
-	scripts/public_paths.py --check
-
-# The WebAssembly module of the npm package, with its pages and its fallback. `make npm` needs it.
-.PHONY: module
-module: setup-rust
-	scripts/pack.sh
 
 .PHONY: slither
 slither: setup
 	scripts/slither.sh
 
-# Not part of `make test`, because the bytecode is frozen: docs/audit.md.
+# In no tier, because the bytecode is frozen: docs/audit.md.
 .PHONY: prove
 prove:
 	@scripts/setup.sh prove
 	scripts/prove.py
 
-# Not part of `make test`, which lints the fuzzer and runs every target only on its seeds.
+# `make test` runs every target only on its seeds.
 .PHONY: fuzz
 fuzz: setup
 	scripts/fuzz.sh
 
-# Not part of `make test`: it builds the tests once for each mutant. It changes the sources in place, to reuse target/debug.
+# Builds the tests once for each mutant. It changes the sources in place, to reuse target/debug.
 SHARD ?= 0/1
 .PHONY: mutants
 mutants: setup
@@ -211,7 +277,7 @@ mutants: setup
 deb: setup
 	scripts/deb.sh
 
-# Not part of `make test`, because it needs release builds, which take longer than all tests, root, and on the first run
+# In no tier, because it needs release builds, which take longer than all tests, root, and on the first run
 # a Debian mirror. Run it before a release; after the builds it takes a quarter of an hour.
 .PHONY: packages-test
 packages-test: setup
@@ -223,29 +289,11 @@ packages-test: setup
 release:
 	@scripts/release/main.py
 
-# Not part of `make test`, because cargo-deny takes minutes to build, and its findings change without a change in this
+# In no tier, because cargo-deny takes minutes to build, and its findings change without a change in this
 # repository.
 .PHONY: audit
 audit:
 	scripts/audit.sh
-
-.PHONY: lint
-lint: lint-scripts clippy
-
-# The same lints as `cargo clippy --workspace --all-targets -- -D warnings`, without compiling all dependencies again.
-# Then the same lints for WebAssembly.
-.PHONY: clippy
-clippy: setup-rust
-	cargo fmt --all --check
-	scripts/lint.sh
-	scripts/module.sh --lint
-
-# Python, shell, TypeScript and JavaScript, except the files in scripts/lint-exempt.txt.
-.PHONY: lint-scripts
-lint-scripts:
-	@scripts/setup.sh lint
-	scripts/lint_scripts.py
-	node_modules/.bin/tsc --project workflows
 
 # Uses the mdBook in PATH, or builds a pinned one.
 .PHONY: book
@@ -261,10 +309,14 @@ fmt:
 setup:
 	@scripts/setup.sh
 
+.PHONY: setup-lint
+setup-lint:
+	@scripts/setup.sh lint
+
+.PHONY: setup-scenarios
+setup-scenarios:
+	@scripts/setup.sh scenarios
+
 .PHONY: setup-browser
 setup-browser:
 	@scripts/setup.sh browser
-
-.PHONY: setup-rust
-setup-rust:
-	@scripts/setup-rust.sh

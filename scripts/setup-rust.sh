@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Installs what `make test` needs of Rust besides the compiler: rustfmt, clippy, and the target of the npm package's module.
+# Installs Rust's target for the npm package's module.
 # If rustup cannot add that target, micromamba installs a compiler that has it into target/wasm/rust, for scripts/module.sh.
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
@@ -20,9 +20,6 @@ fail() {
 }
 
 command -v cargo >/dev/null || fail "cargo is missing; install Rust from https://rustup.rs"
-if ! { cargo fmt --version && cargo clippy --version; } >/dev/null 2>&1; then
-  timeout $rustup_seconds rustup component add rustfmt clippy >&2 || fail "install rustfmt and clippy for your compiler"
-fi
 
 if has_target "$prefix/bin/rustc" || has_target rustc; then
   exit 0

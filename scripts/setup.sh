@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
 # Installs what a build needs besides Rust on a Debian-like machine: a C compiler (for the JavaScript engine and
-# cryptography), node and npm (for Solidity dependencies, forge, anvil, TypeScript), and the tools with which `make
-# test` checks units and documentation (systemd's tools, python). Does nothing, silently, if everything is installed.
+# cryptography), node and npm (for Solidity dependencies, forge, anvil, TypeScript), and a few tools that tests call.
+# Does nothing, silently, if everything is installed.
 #
 #   scripts/setup.sh [PURPOSE]        build: only what compiling needs, as in packaging/Dockerfile
-#                                     lint: also shellcheck, ruff and mypy
+#                                     lint: also rustfmt, clippy, shellcheck, ruff and mypy
+#                                     units: also systemd's tools
 #                                     prove: also halmos
-#                                     chaos: also iproute2 and libfaketime
+#                                     scenarios: also the Python packages that scenarios/ imports
+#                                     chaos: those, iproute2 and libfaketime
 #                                     client: also OpenSSL's headers, for ethrex
 #                                     browser: also Chromium, for the tests of the web page
-#                                     test: everything for `make test` that is not Rust: lint, browser, Prometheus and NATS
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 
@@ -21,8 +22,6 @@ if [ "${1:-}" != build ]; then
   # Debian's node package does not include npm; others do.
   command -v node >/dev/null || packages+=(nodejs)
   command -v npm >/dev/null || packages+=(npm)
-  # Only its tools are used; systemd need not run.
-  command -v systemd-analyze >/dev/null || packages+=(systemd)
   command -v python3 >/dev/null || packages+=(python3)
   # For the certificate of the workers' broker.
   command -v openssl >/dev/null || packages+=(openssl)
@@ -32,6 +31,10 @@ if [ "${1:-}" != build ]; then
   type -P kill >/dev/null || packages+=(procps)
   command -v git >/dev/null || packages+=(git)
 fi
+if [ "${1:-}" = units ]; then
+  # Only its tools are used; systemd need not run.
+  command -v systemd-analyze >/dev/null || packages+=(systemd)
+fi
 if [ "${1:-}" = chaos ]; then
   command -v ip >/dev/null || packages+=(iproute2)
   compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || packages+=(libfaketime)
@@ -39,13 +42,13 @@ fi
 if [ "${1:-}" = client ]; then
   pkg-config --exists openssl 2>/dev/null || packages+=(pkg-config libssl-dev)
 fi
-if [[ "${1:-}" =~ ^(browser|test)$ ]]; then
+if [ "${1:-}" = browser ]; then
   command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium fonts-dejavu-core)
 fi
-if [[ "${1:-}" =~ ^(lint|test)$ ]]; then
+if [ "${1:-}" = lint ]; then
   command -v shellcheck >/dev/null || packages+=(shellcheck)
 fi
-if [[ "${1:-}" =~ ^(lint|test|prove)$ ]]; then
+if [[ "${1:-}" =~ ^(lint|prove|scenarios|chaos)$ ]]; then
   python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
 fi
 
@@ -83,9 +86,12 @@ command -v cargo >/dev/null || {
 "$root/scripts/setup-node.sh"
 PATH="$root/target/node/bin:$PATH"
 
-if [ "${1:-}" = test ]; then
-  "$root/scripts/prometheus.sh" >/dev/null
-  "$root/scripts/nats.sh" >/dev/null
+if [ "${1:-}" = lint ] && ! { cargo fmt --version && cargo clippy --version; } >/dev/null 2>&1; then
+  # An unreachable server would otherwise keep rustup waiting for minutes.
+  timeout 120 rustup component add rustfmt clippy || {
+    echo "scripts/setup.sh: install rustfmt and clippy for your compiler" >&2
+    exit 1
+  }
 fi
 
 # python_tools DIRECTORY REQUIREMENTS
@@ -99,9 +105,13 @@ python_tools() {
   cp "$requirements" "$venv/.installed"
 }
 case "${1:-}" in
-  lint | test) python_tools target/venv scripts/lint-requirements.txt ;;
+  lint) python_tools target/venv scripts/lint-requirements.txt ;;
   prove) python_tools target/halmos scripts/prove-requirements.txt ;;
 esac
+# mypy reads these packages' types.
+if [[ "${1:-}" =~ ^(lint|scenarios|chaos)$ ]]; then
+  python_tools target/scenarios scenarios/requirements.txt
+fi
 
 # npm ci first deletes node_modules, so it runs only if the lock file differs from the installed one.
 stamp="$root/node_modules/.installed-lock"

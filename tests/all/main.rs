@@ -3,7 +3,6 @@
 
 mod build;
 mod command_line;
-mod frozen;
 mod imports;
 mod reads;
 mod schemas;

@@ -73,8 +73,7 @@ fn a_safe_founds_a_network_whose_sources_compile_to_its_code() {
     for identifier in column(&index, "contractIdentifier") {
         let (path, name) = identifier.split_once(':').unwrap();
         let input = std::fs::File::open(founder.path(&format!("sources/{name}.json"))).unwrap();
-        let output =
-            succeed(Command::new(format!("{REPOSITORY}/scripts/solc-fast")).arg("--standard-json").stdin(input));
+        let output = succeed(Command::new(format!("{REPOSITORY}/scripts/solc")).arg("--standard-json").stdin(input));
         let compiled = &serde_json::from_str::<Value>(&output).unwrap()["contracts"][path][name];
         let deployed = read_json(format!("{REPOSITORY}/abi/{name}.json"));
         assert!(compiled["evm"]["bytecode"]["object"] == deployed["bytecode"].as_str().unwrap()[2..], "{name}");

@@ -1,4 +1,5 @@
 //! The bytecode of the deployed contracts is frozen. `scripts/abi.sh --check` compares `abi/` with the sources.
+#![allow(clippy::unwrap_used, clippy::expect_used)]
 
 use std::collections::BTreeMap;
 use std::fs;
