@@ -239,6 +239,10 @@ pub(super) fn is_unknown_block(error: &ErrorPayload) -> bool {
 
 /// Whether the error says that the endpoint has received too many requests.
 pub(super) fn is_rate_limit(error: &ErrorPayload) -> bool {
+    // geth puts a revert's reason into the message, and any contract can choose that text.
+    if reverted(error).is_some() {
+        return false;
+    }
     // Infura also answers -32005 when a range has too many logs, and describes a missing block as a limit. Besu
     // uses -32005 for whatever exceeds one of its limits.
     let other = ["results", "range", "header not found", "gas limit", "batch size", "filter"];
@@ -316,6 +320,19 @@ mod tests {
         ] {
             let reply = error(json!({ "code": code, "message": message }));
             assert!(matches!(reply, RpcError::Node { .. }), "{message}: {reply:?}");
+        }
+    }
+
+    #[test]
+    fn a_revert_is_no_rate_limit_whatever_its_reason() {
+        for reason in ["RateLimited: rate limit hit", "too many requests", "request limit"] {
+            let message = format!("execution reverted: {reason}");
+            for json in [
+                json!({ "code": 3, "message": message, "data": "0x08c379a0" }),
+                json!({ "code": -32000, "message": message }),
+            ] {
+                assert!(!is_rate_limit(&serde_json::from_value(json.clone()).unwrap()), "{json}");
+            }
         }
     }
 
