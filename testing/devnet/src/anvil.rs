@@ -6,6 +6,7 @@ use std::time::Duration;
 use alloy::eips::BlockId;
 use alloy::primitives::U64;
 use alloy::providers::{DynProvider, Provider, ProviderBuilder};
+use alloy::transports::TransportError;
 use anyhow::{Context, bail};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::ports::free_port;
@@ -18,6 +19,8 @@ pub const CHAIN_ID: u64 = 31_337;
 pub const NAME: &str = "anvil";
 /// Like mainnet's. With anvil's default of 30 million, creating many accounts would take twice as long.
 pub const BLOCK_GAS: u64 = 60_000_000;
+/// The error code of JSON-RPC 2.0.
+const METHOD_NOT_FOUND: i64 = -32_601;
 
 /// A running chain.
 #[derive(Clone, Debug)]
@@ -47,7 +50,7 @@ pub async fn start_as(
     name: &str,
     chain_id: u64,
 ) -> anyhow::Result<Chain> {
-    launch(children, given, dir, (name, chain_id), None).await
+    launch(children, given, dir, name, chain_id, &[]).await
 }
 
 /// Starts the target chain, optionally this many days in the past.
@@ -60,24 +63,50 @@ pub async fn start_aged(
     dir: &Path,
     days: Option<u64>,
 ) -> anyhow::Result<Chain> {
-    launch(children, given, dir, (NAME, CHAIN_ID), days.map(|days| SystemClock.now_ms() / 1_000 - days * 86_400)).await
+    start_with(children, given, dir, days, &[]).await
+}
+
+/// As [`start_aged`], with further arguments for anvil.
+pub(crate) async fn start_with(
+    children: &mut Children,
+    given: Option<&Path>,
+    dir: &Path,
+    days: Option<u64>,
+    more: &[String],
+) -> anyhow::Result<Chain> {
+    let mut more = more.to_vec();
+    more.extend(days.map(|days| format!("--timestamp={}", SystemClock.now_ms() / 1_000 - days * 86_400)));
+    launch(children, given, dir, NAME, CHAIN_ID, &more).await
+}
+
+/// Connects to a target chain that already runs.
+pub(crate) async fn connect(url: &str) -> anyhow::Result<Chain> {
+    let provider = ProviderBuilder::default().connect_http(url.parse().context("--rpc is not a URL")?).erased();
+    let id = provider.get_chain_id().await.context("the chain of --rpc does not answer")?;
+    anyhow::ensure!(id == CHAIN_ID, "the chain of --rpc has the id {id}, but the devnet needs {CHAIN_ID}");
+    Ok(Chain { url: url.to_owned(), provider })
+}
+
+/// Whether a node does not know the method, as other clients do not know anvil's.
+pub(crate) fn is_unknown_method(error: &TransportError) -> bool {
+    error.as_error_resp().is_some_and(|error| error.code == METHOD_NOT_FOUND)
 }
 
 async fn launch(
     children: &mut Children,
     given: Option<&Path>,
     dir: &Path,
-    (name, chain_id): (&str, u64),
-    timestamp: Option<u64>,
+    name: &str,
+    chain_id: u64,
+    more: &[String],
 ) -> anyhow::Result<Chain> {
     let program = find(given)?;
     let port = free_port()?;
     // First come, first served: the setup's transactions from different senders depend on each other.
     let flags = "--block-time 1 --slots-in-an-epoch 1 --hardfork prague --accounts 1 --order fifo";
-    let timestamp = timestamp.map(|timestamp| format!("--timestamp={timestamp}")).unwrap_or_default();
-    let flags = format!("{flags} --chain-id {chain_id} --gas-limit {BLOCK_GAS} {timestamp}");
+    let flags = format!("{flags} --chain-id {chain_id} --gas-limit {BLOCK_GAS}");
     let args = ditto_support::anvil::arguments(port, &flags);
-    let args: Vec<&str> = args.iter().map(String::as_str).collect();
+    let args: Vec<&str> = args.iter().chain(more).map(String::as_str).collect();
     children.start(name, &program, &args, &dir.join(format!("{name}.log")))?;
     let url = format!("http://127.0.0.1:{port}");
     let parsed = url.parse().context("the chain's own URL does not parse")?;
@@ -115,8 +144,12 @@ impl Chain {
     }
 
     /// Mines each transaction at once while `work` runs, because `ditto-network` waits for one before it sends the next.
+    /// Other clients than anvil keep their own pace.
     pub(crate) async fn automining<T>(&self, work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
-        let () = self.provider.raw_request("evm_setAutomine".into(), [true]).await?;
+        match self.provider.raw_request::<_, ()>("evm_setAutomine".into(), [true]).await {
+            Err(error) if is_unknown_method(&error) => return work.await,
+            result => result?,
+        }
         let result = work.await?;
         self.mine_on_the_second().await?;
         Ok(result)

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use alloy::primitives::U256;
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use anyhow::Context;
 
@@ -29,15 +29,21 @@ pub fn configuration(network: &Network, path: &Path) -> anyhow::Result<()> {
     std::fs::write(path, toml::to_string(&table)?).with_context(|| format!("cannot write {}", path.display()))
 }
 
-/// Provides an account: funds its owner, writes the files, and returns instructions.
-///
-/// # Errors
-/// When there is no account, or a file cannot be written.
-pub async fn introduce(network: &Network, dir: &Path, page: Option<&str>) -> anyhow::Result<String> {
+/// A funded account, and its owner's files.
+pub(crate) struct Author {
+    pub account: Address,
+    pub owner: Address,
+    pub key_file: PathBuf,
+    pub network_file: PathBuf,
+}
+
+/// Funds the last account and its owner, and writes the files.
+pub(crate) async fn prepare(network: &Network, dir: &Path) -> anyhow::Result<Author> {
     let account = network.accounts.last().context("a network without workflows has no accounts")?;
-    let (key, file): (PathBuf, PathBuf) = (dir.join("owner.key"), dir.join("network.toml"));
-    keys::write(&key, &account.owner.to_bytes().0)?;
-    configuration(network, &file)?;
+    let key_file = dir.join("owner.key");
+    keys::write(&key_file, &account.owner.to_bytes().0)?;
+    let network_file = dir.join("network.toml");
+    configuration(network, &network_file)?;
     fund(&network.chain, account.address).await?;
     let token = network.demo.token;
     let mut owner = Sender::funded(&network.chain, account.owner.clone()).await?;
@@ -45,7 +51,19 @@ pub async fn introduce(network: &Network, dir: &Path, page: Option<&str>) -> any
     let mut row = TxGroup::new(&network.chain);
     row.add(owner.call("mint tokens for the author's account", token, U256::ZERO, mint, 120_000).await?).await?;
     row.finish().await?;
-    let (key, file, address) = (key.display(), file.display(), account.address);
+    Ok(Author { account: account.address, owner: account.owner.address(), key_file, network_file })
+}
+
+/// Provides an account: funds its owner, writes the files, and returns instructions.
+///
+/// # Errors
+/// When there is no account, or a file cannot be written.
+pub async fn introduce(network: &Network, dir: &Path, page: Option<&str>) -> anyhow::Result<String> {
+    let author = prepare(network, dir).await?;
+    let key = author.key_file.display();
+    let file = author.network_file.display();
+    let address = author.account;
+    let token = network.demo.token;
     let page = page.map_or_else(String::new, |page| {
         format!(
             "\n\nTheir states, in a browser: {page}/account/{address}\nWhy a run was not executed: --operator {page}"

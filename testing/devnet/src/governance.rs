@@ -109,4 +109,4 @@ impl Governance {
 }
 
 #[cfg(test)]
-mod tests;
+mod real_time;

@@ -40,15 +40,16 @@ pub mod keys;
 pub mod kills;
 pub mod l1;
 pub mod limit;
-mod link;
 pub mod money;
 pub mod new_operator;
+mod no_nodes;
 pub mod nodes;
 pub mod observe;
 pub mod options;
 pub mod overload;
 mod private;
 pub mod process;
+mod proxy;
 pub mod ramp;
 pub mod random;
 mod reaction;
@@ -74,6 +75,8 @@ pub mod wrong_node;
 /// For the binary. Not covered by the compatibility promise.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::no_nodes::{NoNodesOptions, run as run_without_nodes};
+    pub use crate::proxy::{ProxyOptions, run as run_proxy};
     pub use crate::reaction::show as show_reaction;
 }
 

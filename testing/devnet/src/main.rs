@@ -1,8 +1,26 @@
 use std::process::ExitCode;
 
-use clap::Parser;
+use clap::{Parser, Subcommand};
 use ditto_devnet::options::Options;
 use ditto_devnet::{internal, limit, overload, run, workers};
+
+// The description and the version are those of `Options`.
+#[derive(Parser)]
+#[command(args_conflicts_with_subcommands = true, disable_help_subcommand = true)]
+struct CommandLine {
+    #[command(flatten)]
+    options: Options,
+    #[command(flatten)]
+    scripted: internal::NoNodesOptions,
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(Subcommand)]
+enum Command {
+    /// Serve a proxy with faults in front of a node, and print its URLs as a line of JSON.
+    Proxy(internal::ProxyOptions),
+}
 
 // The devnet itself needs few threads: most of the machine is for its child processes.
 #[tokio::main(worker_threads = 2)]
@@ -13,8 +31,12 @@ async fn main() -> ExitCode {
         )
         .with_writer(std::io::stderr)
         .init();
-    let options = Options::parse();
-    let outcome = if options.find_limit {
+    let CommandLine { options, scripted, command } = CommandLine::parse();
+    let outcome = if let Some(Command::Proxy(proxy)) = command {
+        internal::run_proxy(proxy).await.map(|()| true)
+    } else if scripted.no_nodes {
+        internal::run_without_nodes(options, &scripted).await.map(|()| true)
+    } else if options.find_limit {
         limit::find(&options).await
     } else if let Some(scripts) = options.measure_workers {
         workers::measure::show(&options, scripts).await

@@ -63,6 +63,56 @@ impl Nodes {
     }
 }
 
+/// A node's files and listeners.
+pub(crate) struct Files {
+    pub node: Node,
+    pub config_file: PathBuf,
+    pub state_dir: PathBuf,
+    pub key_files: BTreeMap<&'static str, PathBuf>,
+    pub p2p_port: u16,
+}
+
+/// A node that is ready to be started.
+pub(crate) struct Launch {
+    pub files: Files,
+    /// Its submitter or signer.
+    pub address: Address,
+    pub program: PathBuf,
+    pub args: Vec<String>,
+}
+
+impl Launch {
+    fn new(program: &Path, files: Files, address: Address) -> anyhow::Result<Self> {
+        if !program.is_file() {
+            bail!("{} is missing: build it (cargo build --bins), or say where it is with --bin-dir", program.display());
+        }
+        let args = vec!["run".to_owned(), "--config".to_owned(), files.config_file.display().to_string()];
+        Ok(Self { files, address, program: std::path::absolute(program)?, args })
+    }
+}
+
+/// All nodes before their start.
+pub(crate) struct Launches {
+    pub aggregator: Launch,
+    pub standby: Option<Launch>,
+    pub operators: Vec<Launch>,
+}
+
+impl Launches {
+    pub fn aggregators(&self) -> impl Iterator<Item = &Launch> {
+        std::iter::once(&self.aggregator).chain(&self.standby)
+    }
+
+    pub fn nodes(&self) -> Nodes {
+        let node = |launch: &Launch| launch.files.node.clone();
+        Nodes {
+            aggregator: node(&self.aggregator),
+            standby: self.standby.as_ref().map(node),
+            operators: self.operators.iter().map(node).collect(),
+        }
+    }
+}
+
 /// The configuration that all nodes have in common.
 #[derive(Serialize)]
 struct NodeConfig {
@@ -147,6 +197,22 @@ pub fn start(
     network: &Network,
     entry_point: Option<Address>,
 ) -> anyhow::Result<Nodes> {
+    let launches = prepare(options, dir, network, entry_point)?;
+    for launch in launches.aggregators().chain(&launches.operators) {
+        let name = &launch.files.node.name;
+        let args: Vec<&str> = launch.args.iter().map(String::as_str).collect();
+        children.start(name, &launch.program, &args, &dir.join(format!("{name}.log")))?;
+    }
+    Ok(launches.nodes())
+}
+
+/// Writes every node's keys and configuration, and creates the operators' journals.
+pub(crate) fn prepare(
+    options: &Options,
+    dir: &Path,
+    network: &Network,
+    entry_point: Option<Address>,
+) -> anyhow::Result<Launches> {
     let bin_dir = bin_dir(options)?;
     let bootstrap = network.bootstrap;
     let (mute, serves_authors) = (options.mute_aggregator, options.keep);
@@ -156,16 +222,16 @@ pub fn start(
     let honest = options.operators.saturating_sub(options.byzantine + options.dissenting);
     let older = honest.saturating_sub(options.older)..honest;
 
-    let aggregator =
-        written.write(AGGREGATOR, Release::This, bootstrap, None, &[("submitter", network.submitter.to_bytes().0)])?;
-    start_one(children, &bin_dir, "ditto-aggregator", dir, &aggregator, &[])?;
+    let program = bin_dir.join("ditto-aggregator");
+    let keys = [("submitter", network.submitter.to_bytes().0)];
+    let files = written.write(AGGREGATOR, Release::This, bootstrap, None, &keys)?;
+    let aggregator = Launch::new(&program, files, network.submitter.address())?;
     let standby = match network.operators.first().filter(|_| options.standby) {
         Some(operator) => {
             let keys = [("submitter", operator.signer.to_bytes().0)];
             let table = StandbyTable::Process { rank: 1, step_seconds: STEP_SECONDS };
-            let node = written.write(STANDBY, Release::This, free_port()?, Some(table), &keys)?;
-            start_one(children, &bin_dir, "ditto-aggregator", dir, &node, &[])?;
-            Some(node)
+            let files = written.write(STANDBY, Release::This, free_port()?, Some(table), &keys)?;
+            Some(Launch::new(&program, files, operator.signer_address())?)
         }
         None => None,
     };
@@ -178,31 +244,32 @@ pub fn start(
         let table = StandbyTable::Operator { enabled, step_seconds: STEP_SECONDS };
         let release = if older.contains(&operator.index) { Release::First } else { Release::This };
         let bin_dir = options.older_bin_dir.as_ref().filter(|_| release == Release::First).unwrap_or(&bin_dir);
-        let node = written.write(&operator.name(), release, free_port()?, Some(table), &keys)?;
-        let node = Node { byzantine: operator.conduct != Conduct::Honest, ..node };
-        let config = dir.join(format!("{}.toml", node.name));
+        let mut files = written.write(&operator.name(), release, free_port()?, Some(table), &keys)?;
+        files.node.byzantine = operator.conduct != Conduct::Honest;
+        let config = &files.config_file;
         if let Some(workers) = options.workers.get(operators.len()) {
             let table = toml::to_string(&BTreeMap::from([("workers", workers)]))?;
-            std::fs::write(&config, std::fs::read_to_string(&config)? + &table)?;
+            std::fs::write(config, std::fs::read_to_string(config)? + &table)?;
         }
         let made = crate::environment::command(&bin_dir.join("ditto-operator"))
             .args(["journal", "--config"])
-            .arg(&config)
+            .arg(config)
             .arg("init")
             .output()
             .context("cannot run ditto-operator to make a journal")?;
         if !made.status.success() {
-            bail!("no journal for {}: {}", node.name, String::from_utf8_lossy(&made.stderr));
+            bail!("no journal for {}: {}", files.node.name, String::from_utf8_lossy(&made.stderr));
         }
         let (binary, more) = match operator.conduct {
             Conduct::Honest => ("ditto-operator", vec![]),
             Conduct::Lying => ("ditto-byzantine", vec![]),
             Conduct::Dissenting(remainder) => ("ditto-byzantine", vec!["--dissent".to_owned(), remainder.to_string()]),
         };
-        start_one(children, bin_dir, binary, dir, &node, &more)?;
-        operators.push(node);
+        let mut launch = Launch::new(&bin_dir.join(binary), files, operator.signer_address())?;
+        launch.args.extend(more);
+        operators.push(launch);
     }
-    Ok(Nodes { aggregator, standby, operators })
+    Ok(Launches { aggregator, standby, operators })
 }
 
 /// The directory of the binaries.
@@ -217,24 +284,6 @@ pub fn bin_dir(options: &Options) -> anyhow::Result<PathBuf> {
             .and_then(|path| Some(path.parent()?.to_owned()))
             .context("cannot tell where this executable is; give --bin-dir"),
     }
-}
-
-fn start_one(
-    children: &mut Children,
-    bin_dir: &Path,
-    binary: &str,
-    dir: &Path,
-    node: &Node,
-    more: &[String],
-) -> anyhow::Result<()> {
-    let program = bin_dir.join(binary);
-    if !program.is_file() {
-        bail!("{} is missing: build it (cargo build --bins), or say where it is with --bin-dir", program.display());
-    }
-    let config = dir.join(format!("{}.toml", node.name)).display().to_string();
-    let mut args = vec!["run", "--config", &config];
-    args.extend(more.iter().map(String::as_str));
-    children.start(&node.name, &program, &args, &dir.join(format!("{}.log", node.name)))
 }
 
 /// Writes the nodes' files.
@@ -257,7 +306,7 @@ impl Writer<'_> {
         let mut peers: Vec<u16> = Some(self.network.bootstrap).filter(|meet| *meet != port).into_iter().collect();
         if let Some((delay, earlier)) = &self.links {
             peers.clone_from(&earlier.borrow());
-            earlier.borrow_mut().push(crate::link::delayed(port, *delay)?);
+            earlier.borrow_mut().push(ditto_support::proxy::link::delayed(port, *delay)?);
         }
         Ok(P2pConfig {
             listen: vec![address(port)?],
@@ -276,14 +325,14 @@ impl Writer<'_> {
         p2p: u16,
         standby: Option<StandbyTable>,
         secrets: &[(&'static str, [u8; 32])],
-    ) -> anyhow::Result<Node> {
+    ) -> anyhow::Result<Files> {
         let state_dir = self.dir.join(name);
         std::fs::create_dir_all(&state_dir).with_context(|| format!("cannot create {}", state_dir.display()))?;
-        let mut keys = BTreeMap::new();
+        let mut key_files = BTreeMap::new();
         for (key, secret) in secrets {
             let path = self.dir.join(format!("{name}.{key}.key"));
             keys::write(&path, secret)?;
-            keys.insert(*key, SecretSource::file(path));
+            key_files.insert(*key, path);
         }
         let http = free_port()?;
         let mut network = self.network.config.clone();
@@ -305,8 +354,8 @@ impl Writer<'_> {
             executor: self.entry_point.filter(|_| runs_vaults).map(|entry_point| ExecutorTable { entry_point }),
             authors: authors.map(|port| AuthorsTable { listen: ([127, 0, 0, 1], port).into(), page: true }),
             stake: self.network.stake.clone().filter(|_| is_operator && release == Release::This),
-            state_dir,
-            keys,
+            state_dir: state_dir.clone(),
+            keys: key_files.iter().map(|(key, path)| (*key, SecretSource::file(path.clone()))).collect(),
             standby,
             submission: match name {
                 // Less than the base fee of any block, so that certificates wait for ever.
@@ -341,7 +390,8 @@ impl Writer<'_> {
         let text = toml::to_string(&config).context("cannot serialise the configuration as TOML")?;
         std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
         let url = |port| format!("http://127.0.0.1:{port}");
-        Ok(Node { name: name.to_owned(), http: url(http), authors: authors.map(url), byzantine: false })
+        let node = Node { name: name.to_owned(), http: url(http), authors: authors.map(url), byzantine: false };
+        Ok(Files { node, config_file: path, state_dir, key_files, p2p_port: p2p })
     }
 }
 

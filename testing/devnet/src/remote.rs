@@ -1,61 +1,61 @@
 //! `--endpoint-ms` and `--block-delay-ms`: a remote endpoint, whose blocks may come late.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::providers::Provider;
 use anyhow::Context;
 use ditto_chain::Rpc;
-use tokio::sync::watch;
-use tokio_util::sync::CancellationToken;
+use ditto_support::proxy::{Control, Faults, Proxy};
+use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::anvil::CHAIN_ID;
-use crate::endpoint::{self, Endpoint, Faults};
-use crate::link::{self, Route};
 use crate::options::Options;
 use crate::setup::Network;
 
-/// Puts that endpoint between the chain and everything that connects to its URL from now on. The result must be kept.
-pub(crate) async fn move_away(network: &mut Network, options: &Options) -> anyhow::Result<Option<Endpoint>> {
-    let Some(round_trip) = options.endpoint_ms.map(Duration::from_millis) else { return Ok(None) };
-    let one_way = round_trip / 2;
-    let mut requests = Route { port: port_of(&network.chain.url)?, there: one_way, back: one_way };
-    let mut subscriptions = requests;
-    let mut late = None;
-    if let Some(delay) = options.block_delay_ms.map(Duration::from_millis) {
-        let newest = follow_late(network, delay).await?;
-        let endpoint = endpoint::start_behind(&network.chain.url, Faults::default(), Some(newest)).await?;
-        requests.port = port_of(&endpoint.url)?;
-        subscriptions.back += delay;
-        late = Some(endpoint);
-    }
-    // A WebSocket begins with GET, and a request with POST.
-    let port = link::routed(move |first| if first == b'G' { subscriptions } else { requests })?;
-    network.chain.url = format!("http://127.0.0.1:{port}");
-    Ok(late)
+/// The running endpoint. Dropping it stops it.
+pub(crate) struct Remote {
+    _proxy: Proxy,
+    _following: DropGuard,
 }
 
-/// The number of the block that was the chain's head this long ago.
-async fn follow_late(network: &Network, delay: Duration) -> anyhow::Result<watch::Receiver<u64>> {
+/// Puts that endpoint between the chain and everything that connects to its URL from now on.
+pub(crate) async fn move_away(network: &mut Network, options: &Options) -> anyhow::Result<Option<Remote>> {
+    let Some(round_trip_ms) = options.endpoint_ms else { return Ok(None) };
+    let announcement_delay_ms = options.block_delay_ms.unwrap_or(0);
+    let faults = Faults { round_trip_ms, announcement_delay_ms, ..Faults::default() };
+    let proxy = Proxy::with_faults(&network.chain.url, (Ipv4Addr::LOCALHOST, 0).into(), faults);
+    let proxy = proxy.await.context("the endpoint cannot listen")?;
+    let stop = CancellationToken::new();
+    if let Some(delay) = options.block_delay_ms.map(Duration::from_millis) {
+        follow_late(network, proxy.control.clone(), delay, stop.clone()).await?;
+    }
+    network.chain.url.clone_from(&proxy.url);
+    Ok(Some(Remote { _proxy: proxy, _following: stop.drop_guard() }))
+}
+
+/// Keeps the proxy's newest block at the one that was the chain's head this long ago.
+async fn follow_late(
+    network: &Network,
+    proxy: Control,
+    delay: Duration,
+    stop: CancellationToken,
+) -> anyhow::Result<()> {
     let config = network.chain_config()?;
     let rpc = Arc::new(Rpc::new(CHAIN_ID, &config)?);
-    let (newest, receiver) = watch::channel(network.chain.provider.get_block_number().await?);
-    let stop = CancellationToken::new();
-    let mut heads = ditto_chain::internal::subscribe_heads(rpc, &config, stop.clone());
+    let first = network.chain.provider.get_block_number().await?;
+    proxy.change(|faults| faults.newest_block = Some(first));
+    let mut heads = ditto_chain::internal::subscribe_heads(rpc, &config, stop);
     tokio::spawn(async move {
-        let _stop = stop.drop_guard();
-        while heads.changed().await && !newest.is_closed() {
+        while heads.changed().await {
             let Some(head) = heads.latest() else { continue };
-            let newest = newest.clone();
+            let proxy = proxy.clone();
             tokio::spawn(async move {
                 tokio::time::sleep(delay).await;
-                newest.send_modify(|newest| *newest = head.number.max(*newest));
+                proxy.change(|faults| faults.newest_block = faults.newest_block.max(Some(head.number)));
             });
         }
     });
-    Ok(receiver)
-}
-
-fn port_of(url: &str) -> anyhow::Result<u16> {
-    reqwest::Url::parse(url)?.port().context("the chain's URL has no port")
+    Ok(())
 }

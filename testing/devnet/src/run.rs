@@ -339,7 +339,7 @@ async fn stay(
     }
 }
 
-fn window(options: &Options, network: &Network) -> Window {
+pub(crate) fn window(options: &Options, network: &Network) -> Window {
     let clock = SlotClock::new(network.config.schedule(), Arc::new(SystemClock));
     let published = options.workflows + options.vaults;
     let per_second = (options.block_gas / GAS_PER_PUBLISHED).clamp(1, MOST_PUBLISHED_PER_SECOND);

@@ -7,15 +7,15 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, Bytes, TxKind, U256};
 use alloy::providers::Provider;
 use alloy::providers::ext::DebugApi;
-use alloy::rpc::types::TransactionReceipt;
 use alloy::rpc::types::trace::geth::{CallConfig, GethDebugTracingOptions, GethTrace};
+use alloy::rpc::types::{TransactionReceipt, TransactionRequest};
 use alloy::signers::local::PrivateKeySigner;
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_operator::membership::Step;
 use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Poll, Submission, Transmitter};
 
-use crate::anvil::{CHAIN_ID, Chain};
+use crate::anvil::{CHAIN_ID, Chain, is_unknown_method};
 
 /// Far above the fee of an almost empty chain, so no transaction is replaced.
 const FEES: Fees = Fees { max: 50_000_000_000, priority: 1_000_000_000 };
@@ -181,16 +181,25 @@ pub(crate) async fn send_steps(chain: &Chain, key: &PrivateKeySigner, steps: &[S
     Ok(())
 }
 
-/// Funds an address.
+/// Funds an address. On another client than anvil, the node's first unlocked account pays.
 ///
 /// # Errors
-/// When anvil refuses.
+/// When the node refuses.
 pub async fn fund(chain: &Chain, address: Address) -> anyhow::Result<()> {
-    let () = chain
-        .provider
-        .raw_request("anvil_setBalance".into(), (address, U256::from(FUNDS)))
-        .await
-        .with_context(|| format!("anvil does not fund {address}"))?;
+    let set = chain.provider.raw_request::<_, ()>("anvil_setBalance".into(), (address, U256::from(FUNDS)));
+    match set.await {
+        Err(error) if is_unknown_method(&error) => {
+            transfer_funds(chain, address).await.with_context(|| format!("the node does not fund {address}"))
+        }
+        result => result.with_context(|| format!("anvil does not fund {address}")),
+    }
+}
+
+async fn transfer_funds(chain: &Chain, to: Address) -> anyhow::Result<()> {
+    let from = *chain.provider.get_accounts().await?.first().context("it has no unlocked account")?;
+    let transfer = TransactionRequest::default().from(from).to(to).value(U256::from(FUNDS));
+    let receipt = chain.provider.send_transaction(transfer).await?.with_timeout(Some(TIMEOUT)).get_receipt().await?;
+    ensure!(receipt.status(), "the transfer reverted");
     Ok(())
 }
 

@@ -7,6 +7,7 @@
 #![allow(clippy::unwrap_used, clippy::print_stdout)]
 
 mod delegators_guide;
+mod no_nodes;
 mod verification;
 mod workers;
 
@@ -114,6 +115,17 @@ fn one_stake_serves_a_second_chain_and_a_lone_run_pays_its_way() {
     let mut devnet =
         Devnet::start("second-target", &["--second-target", "--operators=3", "--workflows=1", "--slots=2"]);
     devnet.read_until("made a payment on chain 31338");
+    assert_served(&devnet.report());
+    devnet.end();
+}
+
+/// Half of the operators know an announced edition that is not in force yet.
+#[test]
+#[ignore = "needs all binaries: `make e2e`"]
+fn upgraded_and_older_operators_serve_the_first_edition_together() {
+    let arguments = ["--workflows=2", "--slots=2", "--standby", "--edition-2-from=1000000", "--older=2"];
+    let mut devnet = Devnet::start("half-upgraded", &arguments);
+    devnet.read_until("Every due occurrence was executed on the chain exactly once.");
     assert_served(&devnet.report());
     devnet.end();
 }
