@@ -1,29 +1,30 @@
 #!/usr/bin/env python3
 """Breaks one node of a devnet at a time, and checks whom the alerts page: the culprit, and nobody else.
 
-    grafana/faults.py [--bin-dir DIR] [FAULT...]      # needs the built binaries, a C compiler, and Prometheus in PATH
+    scripts/monitoring.sh --faults [--bin-dir DIR] [FAULT...]      # needs the built binaries and a C compiler
 
 Alerts with severity `critical` are pages. Their windows and delays are a twentieth of the real ones, so a fault takes
 about half a minute. Everything listens on loopback, and the script ends only processes that it started."""
 
 import argparse
-import http.server
 import json
-import os
 import pathlib
 import re
 import signal
 import subprocess
 import sys
-import tempfile
-import threading
 import time
-import urllib.request
 
 import check
 import live
 
-ROOT = live.HERE.parent
+from scenarios.network import Network
+from scenarios.processes import ROOT
+from scenarios.proxy import Proxy
+from scenarios.sockets import get
+
+# Half of the operators have been upgraded, and know an announced edition of the protocol that is not in force yet.
+OPTIONS = "--publish --operators 4 --workflows 2 --standby --edition-2-from 1000000 --older 2".split()
 # Real seconds per second of the test.
 SCALE = 20
 # Scrapes are a second apart, and a rate needs several.
@@ -55,109 +56,19 @@ def faster(rules):
     return re.sub(r"(for: )(\d+)([smh])\b", lambda found: f"for: {max(1, round(seconds(found)))}s", rules)
 
 
-class RateLimited(http.server.ThreadingHTTPServer):
-    """An endpoint that works until its provider asks for a minute's pause."""
-
-    def __init__(self, node):
-        self.node, self.limited = node, False
-        super().__init__(("127.0.0.1", 0), Forward)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    @property
-    def url(self):
-        return f"http://127.0.0.1:{self.server_port}"
-
-    def handle_error(self, *_):
-        pass  # the node went away during an answer
+def instance_of(net, name):
+    """The `instance` of a node's metrics."""
+    return net.nodes[name].url().removeprefix("http://")
 
 
-class Forward(http.server.BaseHTTPRequestHandler):
-    protocol_version = "HTTP/1.1"
-
-    def do_POST(self):
-        body = self.rfile.read(int(self.headers["content-length"]))
-        status, answer = 429, b""
-        if not self.server.limited:
-            asked = urllib.request.Request(self.server.node, body, {"content-type": "application/json"})
-            with urllib.request.urlopen(asked, timeout=10) as told:
-                status, answer = 200, told.read()
-        self.send_response(status)
-        self.send_header("content-type", "application/json")
-        self.send_header("content-length", str(len(answer)))
-        if status == 429:
-            self.send_header("retry-after", "60")
-        self.end_headers()
-        self.wfile.write(answer)
-
-    def log_message(self, *_):
-        pass
-
-
-class Devnet:
-    """A network that stays up, whose nodes can be ended and started again with other settings."""
-
-    # Half of the operators have been upgraded, and know an announced edition of the protocol that is not in force yet.
-    OPTIONS = "--keep --operators 4 --workflows 2 --slots 2 --seed 1403 --standby --edition-2-from 1000000 --older 2".split()
-
-    def __init__(self, home, bin_dir, targets):
-        self.dir, self.bin_dir, self.own = home / "net", bin_dir, {}
-        self.log = home / "devnet.log"
-        with self.log.open("w") as log:
-            self.process = subprocess.Popen(
-                [bin_dir / "ditto-devnet", *self.OPTIONS, "--dir", self.dir, "--targets", targets / "devnet.json"],
-                stdout=log, stderr=log, start_new_session=True, preexec_fn=live.die_with_parent)
-        while "The network stays up" not in self.log.read_text():
-            if self.process.poll() is not None:
-                sys.exit(f"the devnet ended:\n{self.log.read_text()}")
-            time.sleep(0.5)
-        said = self.log.read_text()
-        if "Every due occurrence was executed on the chain exactly once." not in said:
-            sys.exit(f"the network does not work:\n{said}")
-        self.rpc = re.search(r"RPC +(\S+)", said)[1]
-
-    def address(self, name):
-        """The `instance` of a node's metrics."""
-        table = (self.dir / f"{name}.toml").read_text().split("[telemetry]")[1]
-        return re.search(r'listen = "([^"]+)"', table)[1]
-
-    def stop(self, name):
-        if started := self.own.pop(name, None):
-            started.kill()
-            started.wait()
-            return
-        config = os.fsencode(self.dir / f"{name}.toml")
-        children = pathlib.Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text().split()
-        found = [int(pid) for pid in children if config in pathlib.Path(f"/proc/{pid}/cmdline").read_bytes()]
-        os.kill(found[0], signal.SIGKILL)
-        # Until then it holds its ports. The devnet, its parent, leaves a zombie.
-        until(lambda: is_dead(found[0]), f"{name} has ended")
-
-    def start(self, name, *more, **environment):
-        program = "ditto-aggregator" if name == "aggregator" else "ditto-operator"
-        with (self.dir / f"{name}.again.log").open("a") as log:
-            self.own[name] = subprocess.Popen(
-                [self.bin_dir / program, "run", "--config", self.dir / f"{name}.toml", *more],
-                env=os.environ | environment, stdout=log, stderr=log, preexec_fn=live.die_with_parent)
-
-    def executed(self, name):
-        """The operations that an aggregator's ledger has as executed, each with its transactions. It must not run."""
-        self.stop(name)
-        read = subprocess.run([self.bin_dir / "ditto-aggregator", "ledger", "--json", "--config", self.dir / f"{name}.toml"],
-                              check=True, capture_output=True, text=True)
-        found = {}
-        for task in map(json.loads, read.stdout.splitlines()):
-            if task["state"] == "executed":
-                found.setdefault(task["user_op_hash"], set()).add(task["tx"])
-        return found
-
-    def end(self):
-        for name in list(self.own):
-            self.stop(name)
-        self.process.send_signal(signal.SIGINT)
-        try:
-            self.process.wait(60)
-        except subprocess.TimeoutExpired:
-            self.process.kill()
+def executed(net, name):
+    """Stops an aggregator. Returns the operations that its ledger has as executed, each with its transactions."""
+    net.stop(name)
+    found = {}
+    for task in map(json.loads, net.run("ditto-aggregator", "ledger", "--json", "--config", net.nodes[name].config).splitlines()):
+        if task["state"] == "executed":
+            found.setdefault(task["user_op_hash"], set()).add(task["tx"])
+    return found
 
 
 # Each fault happens to its own node. It returns what restores the node; without anything, it is started as before.
@@ -167,38 +78,35 @@ def process_dies(net, name):
 
 
 def clock_is_late(net, name):
-    source, library = net.dir / "late.c", net.dir / "late.so"
+    source, library = net.directory / "late.c", net.directory / "late.so"
     source.write_text(LATE)
     subprocess.run(["cc", "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
     net.stop(name)
-    net.start(name, LD_PRELOAD=str(library))
+    net.start_node(name, variables={"LD_PRELOAD": str(library)})
 
 
 def signer_is_another(net, name):
-    key = net.dir / "another.key"
+    key = net.directory / "another.key"
     key.write_text("1" * 64)
     key.chmod(0o600)
     net.stop(name)
-    net.start(name, "--set", f"keys.signer.file={key}")
+    net.start_node(name, overrides={"keys.signer.file": str(key)})
 
 
 def provider_limits(net, name):
-    endpoint = RateLimited(net.rpc)
+    endpoint = Proxy(net, "provider", net.chain, no_subscriptions=True)
     net.stop(name)
-    net.start(name, "--set", f'chains.31337.rpc=["{endpoint.url}"]')
-    until(lambda: is_ready(net.address(name)), f"{name} is ready")
-    endpoint.limited = True
+    net.start_node(name, overrides={"chains.31337.rpc": [endpoint.url]})
+    until(net.nodes[name].is_ready, f"{name} is ready")
+    endpoint.set_faults(no_subscriptions=True, retry_after_seconds=60)
 
 
 def reload_is_refused(net, name):
-    config = net.dir / f"{name}.toml"
-    text, address = config.read_text(), net.address(name)
-    net.stop(name)
-    net.start(name)
-    until(lambda: is_ready(address), f"{name} is ready")
+    config, url = net.nodes[name].config, net.nodes[name].url()
+    text = config.read_text()
     config.write_text("slot = 1\n" + text)
-    net.own[name].send_signal(signal.SIGHUP)
-    until(lambda: "`slot`" in (reason(address, "configuration") or ""), f"{name} tells what it refused")
+    net.processes[name].send_signal(signal.SIGHUP)
+    until(lambda: "`slot`" in (reason(url, "configuration") or ""), f"{name} tells what it refused")
     config.write_text(text)
 
 
@@ -214,26 +122,8 @@ FAULTS = {
 }
 
 
-def is_ready(address):
-    try:
-        with urllib.request.urlopen(f"http://{address}/health/ready", timeout=2) as answer:
-            return answer.status == 200
-    except OSError:
-        return False
-
-
-def is_dead(process):
-    """Whether a killed process has given back its ports and files: its first thread may end before the others do."""
-    at = pathlib.Path(f"/proc/{process}")
-    try:
-        return at.joinpath("stat").read_text().rsplit(")", 1)[1].split()[0] == "Z" and len(list(at.joinpath("task").iterdir())) == 1
-    except OSError:
-        return True
-
-
-def reason(address, check):
-    with urllib.request.urlopen(f"http://{address}/status", timeout=2) as answer:
-        return json.load(answer)["checks"][check].get("reason")
+def reason(url, check):
+    return json.loads(get(f"{url}/status"))["checks"][check].get("reason")
 
 
 def until(holds, what):
@@ -253,7 +143,7 @@ def firing(prometheus):
 
 def tried(net, prometheus, name, problems):
     act, node, pages, warnings = FAULTS[name]
-    address, seen = net.address(node), set()
+    address, seen = instance_of(net, node), set()
     wanted = {(alert, address, True) for alert in pages} | {(alert, address, False) for alert in warnings}
 
     def noticed():
@@ -268,25 +158,29 @@ def tried(net, prometheus, name, problems):
     while time.monotonic() < end:
         noticed()
         time.sleep(1)
-    names = {net.address(one): one for one in ["aggregator", "standby", *(f"operator-{index}" for index in range(4))]}
+    names = {instance_of(net, one): one for one in net.nodes}
     paged = {(alert, names.get(instance, instance)) for alert, instance, page in seen if page}
     for alert, whom in sorted(paged, key=str):
         if whom != node or not pages:
             problems.append(f"{name}: {alert} pages {whom}; {node if pages else 'nobody'} should be paged")
     print(f"{name}: paged {', '.join(f'{whom} ({alert})' for alert, whom in sorted(paged, key=str)) or 'nobody'}")
-    if node in net.own:
+    if node in net.processes:
         net.stop(node)
-    net.start(node)
-    until(lambda: is_ready(address), f"{node} is ready again")
+    net.start_node(node)
+    until(net.nodes[node].is_ready, f"{node} is ready again")
     until(lambda: not any(page for *_, page in firing(prometheus)), f"nobody is paged after {name}")
+
+
+def has_mined(net, prometheus, name):
+    mined = f'ditto_aggregator_submissions_total{{outcome="mined",instance="{instance_of(net, name)}"}} > 0'
+    return prometheus.get("query", query=mined)["result"]
 
 
 def stands_by(net, prometheus, problems):
     """Whether the standby took the dead aggregator's place, and the two of them decided nothing twice."""
-    mined = f'ditto_aggregator_submissions_total{{outcome="mined",instance="{net.address("standby")}"}} > 0'
-    if not prometheus.get("query", query=mined)["result"]:
+    if not has_mined(net, prometheus, "standby"):
         problems.append("aggregator-dies: the standby submitted nothing")
-    own, other = net.executed("aggregator"), net.executed("standby")
+    own, other = executed(net, "aggregator"), executed(net, "standby")
     both = own.keys() & other.keys()
     twice = [operation for operation in both if len(own[operation] | other[operation]) > 1]
     if not both or twice:
@@ -302,15 +196,17 @@ def main():
     if unknown := set(args.faults) - FAULTS.keys():
         parser.error(f"no such fault: {', '.join(sorted(unknown))}")
     problems = []
-    with tempfile.TemporaryDirectory(prefix="ditto-faults-") as home:
-        home = pathlib.Path(home)
-        rules = home / "alerts.yml"
+    with Network.temporary("faults", args.bin_dir) as net:
+        rules = net.directory / "alerts.yml"
         rules.write_text(faster((live.HERE / "prometheus/alerts.yml").read_text()))
-        running = live.Running(home, rules, "1s")
-        net = None
+        running = live.Running(net.directory, rules, "1s")
         try:
             prometheus = check.Prometheus(running.url(), time.time(), time.time())
-            net = Devnet(home, args.bin_dir.resolve(), running.targets)
+            net.start_devnet(*OPTIONS, "--targets", running.targets / "devnet.json")
+            for name in net.nodes:
+                net.start_node(name)
+            net.wait_for("ready nodes", lambda: all(node.is_ready() for node in net.nodes.values()))
+            net.wait_for("an executed workflow", lambda: has_mined(net, prometheus, "aggregator"))
             until(lambda: not any(page for *_, page in firing(prometheus)), "a healthy network pages nobody")
             for name in args.faults or FAULTS:
                 tried(net, prometheus, name, problems)
@@ -319,10 +215,10 @@ def main():
         except TimeoutError as error:
             problems.append(str(error))
         finally:
-            if net:
-                net.end()
             running.end()
-    sys.exit(check.report(problems))
+        # An exit from here keeps the logs.
+        if failed := check.report(problems):
+            sys.exit(failed)
 
 
 if __name__ == "__main__":

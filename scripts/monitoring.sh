@@ -7,7 +7,8 @@ cd "$(dirname "$0")/.."
 tools=$(scripts/prometheus.sh)
 export PATH="$tools:$PATH" PYTHONDONTWRITEBYTECODE=1
 if [ "${1:-}" = --faults ]; then
-  exec grafana/faults.py "${@:2}"
+  # It imports the package `scenarios`.
+  PYTHONPATH=$PWD exec grafana/faults.py "${@:2}"
 fi
 (
   cd grafana/prometheus

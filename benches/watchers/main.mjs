@@ -67,7 +67,7 @@ async function measureAll(operator, loads, released) {
       B: (result.bytes - none.bytes) / load.count,
     });
   }
-  await network.devnet.stop();
+  await network.stop();
   return results;
 }
 

@@ -4,10 +4,10 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { id as hashOf, parseEther } from "ethers";
-import { serve } from "./endpoint.mjs";
 import { SLOT_SECONDS, WATCHED, watchedAbi } from "./network.mjs";
 import { Process } from "./processes.mjs";
-import { BOUND, HEAVY_SCRIPT, script, word } from "./workflows.mjs";
+import { serve } from "./publications.mjs";
+import { BOUND, HEAVY_SCRIPT, PUBLISHED, script, word } from "./workflows.mjs";
 
 /**
  * @typedef {import("./network.mjs").Network} Network
@@ -86,7 +86,7 @@ async function watchersOf(network, load, base) {
  * @param {Network} network
  */
 async function scrape(network) {
-  const text = await fetch(`http://${network.telemetry}/metrics`).then(
+  const text = await fetch(`${network.operator.telemetry}/metrics`).then(
     (answer) => answer.text(),
     () => "",
   );
@@ -119,11 +119,12 @@ export async function measure(network, binaries, load) {
   const base = KEYS * ++loads;
   const watchers = await watchersOf(network, load, base);
   const { server, url } = await serve(network, watchers, load.released ? 7200 : 30 * 86_400);
-  for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.setting("state_dir"), file), { force: true });
+  const endpoint = await network.startProxy({ no_subscriptions: true, more_logs: { topic: PUBLISHED, url } });
+  for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.operator.state_dir, file), { force: true });
   const config = join(network.directory, "measured.toml");
   const tracing = load.released ? "" : `\n[watchers]\ntrace_from = ${load.reloads ? KEYS : 0}\n`;
   const settings = load.atNode ? network.config.replace('calls = "auto"', 'calls = "node"') : network.config;
-  writeFileSync(config, settings.replace(network.url, url) + tracing);
+  writeFileSync(config, settings.replace(network.url, endpoint.url) + tracing);
   // The pin has to reach the new count of workflows.
   await sleep(2000 * SLOT_SECONDS);
   const began = Date.now();
@@ -181,6 +182,7 @@ export async function measure(network, binaries, load) {
   const latencies = (await acted()).map(({ key, time }) => time - (changed.get(key) ?? 0)).sort((a, b) => a - b);
   const peakBytes = operator.peakBytes();
   await operator.stop();
+  await endpoint.proxy.stop();
   server.close();
 
   const slots = (after.at - before.at) / 1000 / SLOT_SECONDS;

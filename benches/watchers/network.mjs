@@ -1,10 +1,10 @@
 // A month-old devnet without its operator, and the contract that the workflows watch.
 
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { AbiCoder, Interface, keccak256, toBeHex, toQuantity, toUtf8Bytes } from "ethers";
-import { Process, processes } from "./processes.mjs";
+import { Process } from "./processes.mjs";
 import { ANVIL, artifact } from "./repository.mjs";
 
 export const CHAIN = 31337;
@@ -33,23 +33,42 @@ const POLICY = coder.encode(
   [[[[WATCHED, watchedAbi.getFunction("act")?.selector, 0]], 0, 500_000, 500e9]],
 );
 
+/**
+ * The parts of the devnet's description that the benchmark uses: docs/test-network.md.
+ * @typedef {{ command: [string, ...string[]], config_file: string, state_dir: string, telemetry: string }} Node
+ * @typedef {object} Description
+ * @property {string} rpc
+ * @property {number} genesis_seconds
+ * @property {Record<"registry" | "entry_point" | "validator_module", string>} contracts
+ * @property {string} account_factory
+ * @property {[Node, Node]} nodes the aggregator and the operator
+ */
+
 export class Network {
   #sending = Promise.resolve("");
 
-  factory = "";
   salts = 0;
 
   /**
+   * Starts the aggregator.
    * @param {Process} devnet
+   * @param {Description} description
+   * @param {string} binaries
    * @param {string} directory
    */
-  constructor(devnet, directory) {
+  constructor(devnet, description, binaries, directory) {
     this.devnet = devnet;
+    this.binaries = binaries;
     this.directory = directory;
-    this.config = readFileSync(join(directory, "operator-0.toml"), "utf8");
-    this.url = this.setting("rpc");
-    this.registry = this.setting("registry");
-    this.telemetry = /\[telemetry\]\nlisten = "(.*)"/.exec(this.config)?.[1];
+    this.url = description.rpc;
+    this.genesisSeconds = description.genesis_seconds;
+    this.contracts = description.contracts;
+    this.registry = description.contracts.registry;
+    this.factory = description.account_factory;
+    this.operator = description.nodes[1];
+    this.config = readFileSync(this.operator.config_file, "utf8");
+    const [program, ...args] = description.nodes[0].command;
+    this.aggregator = new Process(program, args, join(directory, "aggregator.log"));
   }
 
   /**
@@ -59,44 +78,39 @@ export class Network {
    */
   static async start(binaries, directory, flags) {
     mkdirSync(directory, { recursive: true });
-    const [anvil, files] = [join(directory, "anvil"), join(directory, "devnet")];
+    const usual = `--no-nodes --publish --operators 1 --workflows 1 --age-days 31 --log info --block-gas ${BLOCK_GAS}`;
     // Anvil would otherwise keep a copy of its state for each of hundreds of blocks.
-    writeFileSync(anvil, '#!/bin/sh\nexec "$REAL_ANVIL" "$@" --prune-history 24 --no-request-size-limit\n', {
-      mode: 0o755,
-    });
-    const usual = `--operators 1 --workflows 1 --watchers 0 --slots 1 --age-days 31 --keep --log info --block-gas ${BLOCK_GAS}`;
-    const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", files, "--anvil", anvil, ...flags];
-    const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"), {
-      REAL_ANVIL: ANVIL,
-    });
-    if (!(await devnet.until(300, () => devnet.output().includes("The network stays up")))) {
-      throw new Error(`the devnet did not start:\n${devnet.output()}`);
-    }
-    for (const { pid, parent, name } of processes()) {
-      if (parent === devnet.child.pid && name === "ditto-operator") process.kill(pid, "SIGKILL");
-    }
-    const network = new Network(devnet, files);
+    const anvil = ["--anvil", ANVIL, "--anvil-arg=--prune-history=24", "--anvil-arg=--no-request-size-limit"];
+    const args = [...usual.split(" "), "--seed", String(process.pid), "--dir", directory, ...anvil, ...flags];
+    const devnet = new Process(join(binaries, "ditto-devnet"), args, join(directory, "devnet.log"));
+    const network = new Network(devnet, await devnet.description(), binaries, directory);
     await network.deploy();
     return network;
   }
 
-  /** @param {string} key */
-  setting(key) {
-    return new RegExp(`^${key} = \\[?"?([^"\\n]+)`, "m").exec(this.config)?.[1] ?? "";
+  async stop() {
+    await this.aggregator.stop();
+    await this.devnet.stop();
+  }
+
+  /**
+   * Puts a proxy in front of the chain.
+   * @param {object} faults
+   * @returns {Promise<{ proxy: Process, url: string }>}
+   */
+  async startProxy(faults) {
+    const args = ["proxy", "--upstream", this.url, "--faults", JSON.stringify(faults)];
+    const proxy = new Process(join(this.binaries, "ditto-devnet"), args, join(this.directory, "proxy.log"));
+    return { proxy, url: (await proxy.description()).url };
   }
 
   /** @param {number} slot */
   startOf(slot) {
-    return Number(this.setting("genesis_seconds")) + slot * SLOT_SECONDS;
+    return this.genesisSeconds + slot * SLOT_SECONDS;
   }
 
   slot() {
     return Math.floor((Date.now() / 1000 - this.startOf(0)) / SLOT_SECONDS);
-  }
-
-  /** @param {string} body */
-  async post(body) {
-    return (await fetch(this.url, { method: "POST", headers: { "content-type": "application/json" }, body })).text();
   }
 
   /**
@@ -104,7 +118,9 @@ export class Network {
    * @param {unknown[]} params
    */
   async rpc(method, ...params) {
-    const { result, error } = JSON.parse(await this.post(JSON.stringify({ jsonrpc: "2.0", id: 1, method, params })));
+    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
+    const response = await fetch(this.url, { method: "POST", headers: { "content-type": "application/json" }, body });
+    const { result, error } = JSON.parse(await response.text());
     if (error) throw new Error(`${method}: ${error.message}`);
     return result;
   }
@@ -147,9 +163,6 @@ export class Network {
     await this.send(this.registry, registryAbi.encodeFunctionData("publishPolicy", [POLICY]));
     await this.rpc("anvil_setCode", REGISTRY_CODE, await this.rpc("eth_getCode", this.registry, "latest"));
     await this.rpc("anvil_setCode", this.registry, `0x${compiled.RegistryFront.evm.deployedBytecode.object}`);
-    const creation =
-      artifact("DittoAccountFactory").bytecode + factoryAbi.encodeDeploy([this.setting("entry_point")]).slice(2);
-    this.factory = (await this.send(undefined, creation)).contractAddress;
   }
 
   /** @param {string[]} codes */
@@ -169,7 +182,7 @@ export class Network {
     const sessions = [[SESSION, 0, 0, keccak256(POLICY)]];
     const all = Array.from({ length: count }, () => [
       OWNER,
-      this.setting("validator_module"),
+      this.contracts.validator_module,
       sessions,
       toBeHex(++this.salts, 32),
     ]);
@@ -183,7 +196,7 @@ export class Network {
       addresses.push(`0x${(await this.rpc("eth_call", call, "latest")).slice(26)}`);
     }
     const deposits = addresses.map((address) => entryPointAbi.encodeFunctionData("depositTo", [address]));
-    await this.callAll(this.setting("entry_point"), deposits, deposit);
+    await this.callAll(this.contracts.entry_point, deposits, deposit);
     return addresses;
   }
 }

@@ -7,6 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 /** Milliseconds in a clock tick of /proc. */
 const TICK_MS = 10;
+/** Longer than the founding of a network takes on a busy machine. */
+const START_SECONDS = 300;
 
 /** @type {Set<import("node:child_process").ChildProcess>} */
 const running = new Set();
@@ -27,13 +29,13 @@ function proc(path) {
   }
 }
 
-/** The command line, parent and processor time of every process. The time includes that of reaped children. */
-export function processes() {
+/** The parent and processor time of every process. The time includes that of reaped children. */
+function processes() {
   const pids = readdirSync("/proc").map(Number).filter(Boolean);
   return pids.map((pid) => {
     const fields = (proc(`${pid}/stat`).split(") ").at(-1) ?? "").split(" ").map(Number);
     const ticks = fields.slice(11, 15).reduce((sum, one) => sum + one, 0);
-    return { pid, name: proc(`${pid}/comm`).trim(), parent: fields[1], ms: TICK_MS * ticks };
+    return { pid, parent: fields[1], ms: TICK_MS * ticks };
   });
 }
 
@@ -42,12 +44,11 @@ export class Process {
    * @param {string} program
    * @param {string[]} args
    * @param {string} log
-   * @param {Record<string, string>} env
    */
-  constructor(program, args, log, env = {}) {
+  constructor(program, args, log) {
     const file = openSync(log, "w");
     this.log = log;
-    this.child = spawn(program, args, { env: { ...process.env, ...env }, stdio: ["ignore", file, file] });
+    this.child = spawn(program, args, { stdio: ["ignore", file, file] });
     running.add(this.child);
     this.ended = once(this.child, "exit").then(() => running.delete(this.child));
   }
@@ -67,6 +68,13 @@ export class Process {
       if (await holds()) return true;
     }
     return false;
+  }
+
+  /** The line of JSON that `ditto-devnet` prints when it is ready. */
+  async description() {
+    const line = () => /^\{.*\n/m.exec(this.output())?.[0] ?? "";
+    if (!(await this.until(START_SECONDS, () => line() !== ""))) throw new Error(`no description:\n${this.output()}`);
+    return JSON.parse(line());
   }
 
   /** Milliseconds of processor time, with all its descendants. */

@@ -1,4 +1,4 @@
-// The operator's endpoint: anvil, plus scripted publications in old blocks. Anvil cannot hold a million real ones.
+// Scripted publications in old blocks, which the proxy adds to the chain's logs. Anvil cannot hold a million real ones.
 
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -40,52 +40,33 @@ export async function serve(network, watchers, ageSeconds) {
     });
   }
 
-  /** @param {string} body */
-  async function answer(body) {
-    const answered = await network.post(body);
-    if (!body.includes(PUBLISHED)) return answered;
-    const replies = JSON.parse(answered);
-    for (const { id, params } of [JSON.parse(body)].flat()) {
-      const reply = [replies].flat().find((one) => one.id === id);
-      if (!JSON.stringify(params).includes(PUBLISHED) || !Array.isArray(reply.result)) continue;
-      const [from, to] = [Number(params[0].fromBlock), Number(params[0].toBlock)];
-      const [block, other] = blocks.filter(
-        ({ blockNumber }) => from <= Number(blockNumber) && Number(blockNumber) <= to,
-      );
-      if (other) {
-        Object.assign(reply, {
-          result: undefined,
-          error: { code: -32005, message: `query returned more than ${PER_BLOCK} results` },
-        });
-      } else if (block) {
-        const { first, ...position } = block;
-        const common = {
-          ...position,
-          address: registry,
-          blockTimestamp,
-          transactionHash: block.blockHash,
-          transactionIndex: "0x0",
-          removed: false,
-        };
-        watchers.slice(first, first + PER_BLOCK).forEach((watcher, index) => {
-          reply.result.push({
-            ...common,
-            ...publication(real.length + 1 + first + index, watcher),
-            logIndex: `0x${index.toString(16)}`,
-          });
-        });
-      }
-    }
-    return JSON.stringify(replies);
+  /** @param {{ fromBlock: string, toBlock: string }} filter */
+  function answer({ fromBlock, toBlock }) {
+    const [block, other] = blocks.filter(
+      ({ blockNumber }) => Number(fromBlock) <= Number(blockNumber) && Number(blockNumber) <= Number(toBlock),
+    );
+    if (other) return { error: { code: -32005, message: `query returned more than ${PER_BLOCK} results` } };
+    if (!block) return { result: [] };
+    const { first, ...position } = block;
+    const common = {
+      ...position,
+      address: registry,
+      blockTimestamp,
+      transactionHash: block.blockHash,
+      transactionIndex: "0x0",
+      removed: false,
+    };
+    const result = watchers.slice(first, first + PER_BLOCK).map((watcher, index) => ({
+      ...common,
+      ...publication(real.length + 1 + first + index, watcher),
+      logIndex: `0x${index.toString(16)}`,
+    }));
+    return { result };
   }
 
-  const server = createServer((request, response) => {
-    text(request)
-      .then(answer)
-      .then(
-        (body) => response.end(body),
-        () => response.destroy(),
-      );
+  const server = createServer(async (request, response) => {
+    const { id, params } = JSON.parse(await text(request));
+    response.end(JSON.stringify({ jsonrpc: "2.0", id, ...answer(params[0]) }));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return { server, url: `http://127.0.0.1:${/** @type {import("node:net").AddressInfo} */ (server.address()).port}` };
