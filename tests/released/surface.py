@@ -3,7 +3,10 @@
 
 surface.py BIN_DIR            prints every command with its flags, one a line
 surface.py BIN_DIR FILE       says which lines of FILE, an earlier release's list, are gone; exits 1 if any is
+
+BIN_DIR has the workspace's binaries, or is a node_modules/.bin with the npm package's `ditto-workflow`.
 """
+import os
 import re
 import subprocess
 import sys
@@ -14,6 +17,8 @@ def flags(binary: str, path: tuple[str, ...]) -> tuple[list[str], list[str]]:
     text = subprocess.run([binary, *path, "--help"], capture_output=True, text=True).stdout
     commands = re.search(r"^Commands:\n(.*?)(?:\n\n|\Z)", text, re.S | re.M)
     names = re.findall(r"^  ([a-z][\w-]*)  ", commands[1] + "\n", re.M) if commands else []
+    aliases = re.findall(r"\[alias(?:es)?: ([^]]+)\]", commands[1]) if commands else []
+    names += [alias for listed in aliases for alias in listed.split(", ")]
     found = re.findall(r"^ {2,6}(?:-(\w), )?--([\w-]+)", text, re.M)
     return [name for name in names if name != "help"], sorted({f"--{long}" for _, long in found} | {f"-{short}" for short, _ in found if short})
 
@@ -29,8 +34,8 @@ def walk(binary: str, name: str, path: tuple[str, ...] = ()) -> Iterator[str]:
 
 def main() -> int:
     bins = sys.argv[1]
-    names = ("ditto-operator", "ditto-aggregator", "ditto-devnet", "ditto-network", "ditto-othentic")
-    now = [line for name in names for line in walk(f"{bins}/{name}", name)]
+    names = ("ditto-operator", "ditto-aggregator", "ditto-devnet", "ditto-network", "ditto-othentic", "ditto-workflow")
+    now = [line for name in names if os.path.exists(f"{bins}/{name}") for line in walk(f"{bins}/{name}", name)]
     if len(sys.argv) < 3:
         print("\n".join(now))
         return 0

@@ -127,6 +127,14 @@ mod tests {
     }
 
     #[test]
+    fn a_file_of_format_version_1_is_read() {
+        let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/5a7c8152/state/operator-0");
+        let controller: Address = "0x742758BbbFCDE800dB19Aa42f9f4F74FD9934f98".parse().unwrap();
+        let addresses = vec!["/ip4/127.0.0.1/tcp/30838".parse().unwrap()];
+        assert_eq!(load(Path::new(directory)), Addresses::from([(Role::Operator(controller.into_array()), addresses)]));
+    }
+
+    #[test]
     fn a_name_with_a_line_break_is_not_saved() {
         let address = Multiaddr::empty().with(Protocol::Dns4("a\nb".into())).with(Protocol::Tcp(1));
         assert_eq!(encode(&[(Role::Operator([1; 20]), vec![address])].into()), "");

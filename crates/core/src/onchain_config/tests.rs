@@ -70,3 +70,21 @@ fn an_unannounced_rule_is_reported_unless_it_is_the_default() {
         announced().unannounced(&network(json!({ "edition_2_from": 9 })), &ChainConfig::new(Vec::new())).unwrap();
     assert_eq!((later[0].key.as_str(), &later[0].told), ("network.edition_2_from", &Value::Null));
 }
+
+/// An operator ignores a file that it cannot read, and then needs an endpoint that has the logs of all announcements.
+#[test]
+fn a_stored_history_of_format_version_1_is_read() {
+    let directory = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/5a7c8152/state/operator-0");
+    let network = Announcement {
+        contract: "0xa4514c294115c24ed41c3650bce22d63553fc714".parse().unwrap(),
+        schedule: SlotSchedule { genesis_seconds: 1_798_844_164, slot_seconds: 4 },
+        ..announced()
+    };
+    let history = tracker::load(&Path::new(directory).join(tracker::FILE), &network).unwrap();
+    assert_eq!((history.announced_at, history.block, history.time), (Some(1_798_844_174), 35, 1_798_844_178));
+    let [founding, later] = &history.entries[..] else { panic!("expected two texts: {history:?}") };
+    assert_eq!((founding.time, founding.is_founding, founding.unknown_since), (1_798_844_168, true, Some(0)));
+    assert_eq!((later.time, later.is_founding, later.block.unwrap().number), (1_798_844_174, false, 27));
+    assert_eq!(followed(&history.entries).len(), 2);
+    assert!(!history.has_gap());
+}
