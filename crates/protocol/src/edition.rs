@@ -19,6 +19,16 @@ pub enum Edition {
     Five,
 }
 
+/// A module of its own, so that other crates reach the list only through `internal`.
+pub(crate) mod list {
+    use super::Edition;
+
+    /// Every edition, in order. Use this instead of [`Edition::ALL`], which ends with the fifth.
+    pub const EDITIONS: &[Edition] = &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five];
+
+    const _: () = assert!(EDITIONS.len() == Edition::NEWEST as usize + 1, "add the newest edition to `EDITIONS`");
+}
+
 /// The rules that differ between editions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -103,7 +113,10 @@ pub struct Rules {
 impl Edition {
     /// The edition that new networks and tools without a network assume.
     pub const NEWEST: Self = Self::Five;
-    /// All editions, in order.
+    /// The first five editions, in order.
+    ///
+    /// The length is part of this constant's released type, so later editions are not added. [`Self::NEWEST`] names the
+    /// last one.
     pub const ALL: [Self; 5] = [Self::One, Self::Two, Self::Three, Self::Four, Self::Five];
 
     /// The rules of this edition.

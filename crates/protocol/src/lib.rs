@@ -69,6 +69,7 @@ pub mod wire;
 pub mod internal {
     pub use crate::certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
+    pub use crate::edition::list::EDITIONS;
     pub use crate::network::batch_bytes::largest_transaction;
     pub use crate::network::batch_gas::{batched_gas, gas_excess};
     pub use crate::network::changes::{

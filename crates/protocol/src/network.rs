@@ -22,6 +22,7 @@ pub use self::timing::PinTimes;
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;
+use crate::edition::list::EDITIONS;
 #[cfg(not(target_family = "wasm"))]
 use crate::operators::Settling;
 use crate::task::Task;
@@ -141,7 +142,7 @@ impl Later {
     pub fn edition(&self, slot: Slot) -> Edition {
         let starts = [self.edition_2_from, self.edition_3_from, self.edition_4_from, self.edition_5_from];
         let begun = starts.into_iter().take_while(|from| from.is_some_and(|from| slot >= from));
-        Edition::ALL[begun.count()]
+        EDITIONS[begun.count()]
     }
 }
 
@@ -403,7 +404,7 @@ mod tests {
         let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
         let fourth = |from| NetworkConfig { edition_4_from: Some(from), ..third(12) };
         let fifth = NetworkConfig { edition_5_from: Some(16), ..fourth(14) };
-        assert_eq!([8, 11, 12, 14, 16].map(|slot| fifth.edition(slot)), Edition::ALL);
+        assert_eq!([8, 11, 12, 14, 16].map(|slot| fifth.edition(slot)), EDITIONS);
         assert_eq!([11, 12].map(|slot| fourth(0).edition(slot)), [Edition::Two, Edition::Four]);
         assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };

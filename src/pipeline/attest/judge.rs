@@ -16,8 +16,8 @@ use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::BatchSize;
-use ditto_protocol::network::{Edition, NetworkConfig};
+use ditto_protocol::internal::{BatchSize, EDITIONS};
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::task::{Occurrence, Task, TaskHashes};
@@ -386,7 +386,7 @@ impl Judge {
     fn is_of_other_engine(&self, batch: &ProposedBatch) -> bool {
         let ours = self.engines.of(self.network.edition(batch.proposal.slot));
         let other = batch.engine_id != ours;
-        if other && Edition::ALL.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
+        if other && EDITIONS.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
             tracing::warn!(
                 "a proposal by another edition of the protocol: `network.edition_2_from`, or that of a later edition, is not what the \
                  network announced, here or there. `ditto-operator doctor` compares"

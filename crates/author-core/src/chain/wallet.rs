@@ -191,6 +191,8 @@ pub async fn code(rpc: &Rpc, address: Address, block: B256) -> Result<Bytes, Rpc
 
 #[cfg(test)]
 mod tests {
+    use ditto_protocol::internal::EDITIONS;
+
     use super::*;
 
     fn wallet(id: &str) -> Wallet {
@@ -207,10 +209,9 @@ mod tests {
     #[test]
     fn kernel_needs_version_3_1_and_the_third_edition() {
         let works = |id, edition| wallet(id).check(Address::ZERO, edition).is_ok();
-        assert_eq!(
-            Edition::ALL.map(|edition| works("kernel.advanced.v0.3.3", edition)),
-            [false, false, true, true, true]
-        );
+        for &edition in EDITIONS {
+            assert_eq!(works("kernel.advanced.v0.3.3", edition), edition >= Edition::Three, "{edition:?}");
+        }
         assert!(!works("kernel.advanced.v0.3.0-beta", Edition::Three) && !works("kernel.v0.4", Edition::Three));
     }
 }

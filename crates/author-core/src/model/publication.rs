@@ -418,6 +418,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::{U256, hex};
+    use ditto_protocol::internal::EDITIONS;
     use ditto_workflow::registry::triggers::KIND_CRON;
 
     use super::*;
@@ -484,10 +485,9 @@ mod tests {
     fn earlier_editions_refuse_state_crossings_and_calendars() {
         let crossing = format!("{BELOW}\nrearm_at = 1");
         for manifest in [with("state = true", "every = 1"), with("", &crossing), with("", "cron = \"0 9 L * *\"")] {
-            assert_eq!(
-                Edition::ALL.map(|edition| check_edition(&manifest, edition).is_ok()),
-                [false, false, true, true, true]
-            );
+            for &edition in EDITIONS {
+                assert_eq!(check_edition(&manifest, edition).is_ok(), edition >= Edition::Three, "{edition:?}");
+            }
         }
         assert_eq!(check_edition(&load(GOOD).unwrap(), Edition::One), Ok(()));
     }

@@ -7,7 +7,7 @@ use anyhow::{Context, ensure};
 use ditto_chain::ContractsConfig;
 use ditto_chain::internal::{Host, hosted};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::internal::Chain;
+use ditto_protocol::internal::{Chain, EDITIONS};
 use ditto_protocol::network::Edition;
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
@@ -82,7 +82,7 @@ impl Description {
     /// The network at this block. Only a caller that computes costs needs `prices`.
     pub(super) async fn open(&self, block: Block, prices: bool, host: Arc<dyn Host>) -> anyhow::Result<Network> {
         let number = self.newest_edition.or(self.protocol_edition).unwrap_or(self.edition);
-        let edition = Edition::ALL.into_iter().skip(1).find(|edition| *edition as usize + 1 == number);
+        let edition = EDITIONS.iter().copied().skip(1).find(|edition| *edition as usize + 1 == number);
         let edition =
             edition.ok_or_else(|| ManifestError::new("network.edition", "this package does not support it"))?;
         let rpc = Arc::new(hosted(self.chain_id, host)?);

@@ -1,6 +1,7 @@
 #![allow(clippy::unwrap_used)]
 
 use alloy::sol_types::SolValue;
+use ditto_protocol::internal::EDITIONS;
 use ditto_protocol::network::Edition;
 use proptest::prelude::*;
 
@@ -74,7 +75,9 @@ fn an_interval_of_a_day_drops_no_run_when_clocks_change() {
             let due = workflow.due_slots(&pace, Edition::Three, Done::default(), midnight(from) / 12, 5);
             assert_eq!(due.unwrap(), slots(schedule, from, 5), "{schedule} from {from}");
         }
-        assert_eq!(Edition::ALL.map(|edition| workflow.is_known_in(edition)), [false, false, true, true, true]);
+        for &edition in EDITIONS {
+            assert_eq!(workflow.is_known_in(edition), edition >= Edition::Three, "{edition:?}");
+        }
     }
 }
 
