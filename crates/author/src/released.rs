@@ -57,9 +57,10 @@ pub mod workflow {
     }
     pub mod manifest {
         pub use crate::model::manifest::{
-            AllowTable, BudgetTable, EarlierTable, FollowTable, Form, Instant, Manifest, PolicyTable, TriggerTable,
-            session_of,
+            AllowTable, BudgetTable, EarlierTable, FollowTable, Form, Instant, Manifest, OnFailure, PolicyTable,
+            TriggerTable, session_of,
         };
+        pub use crate::model::payments::PaymentsTable;
     }
     pub mod nodes {
         pub use crate::chain::block::Block;

@@ -32,6 +32,7 @@ use crate::system;
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
 
+// Every field must be public, because users write `Manifest { interval, ..other }` (docs/promises.md).
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Manifest {
@@ -47,7 +48,7 @@ pub struct Manifest {
     pub steps: Vec<serde_json::Value>,
     /// Instead of TypeScript: a CSV file with the payments to make whenever the workflow is due.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) payments: Option<PaymentsTable>,
+    pub payments: Option<PaymentsTable>,
     /// Whether to publish the TypeScript as written, or the compiled code.
     #[serde(default)]
     pub publish: Form,
@@ -97,7 +98,7 @@ pub struct Manifest {
     pub late_hours: Option<u64>,
     /// Whether an item or event whose calls fail is skipped, or makes the run wait. Default: `wait`.
     #[serde(default, skip_serializing_if = "OnFailure::is_default")]
-    pub(crate) on_failure: OnFailure,
+    pub on_failure: OnFailure,
     /// Successes in an earlier deployment of the contracts, which count for `count` and `interval`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier: Option<EarlierTable>,
@@ -133,7 +134,8 @@ pub struct Manifest {
 /// Whether an item or event whose calls fail is skipped, or makes the run wait.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum OnFailure {
+#[non_exhaustive]
+pub enum OnFailure {
     /// The run waits until the calls succeed.
     #[default]
     Wait,

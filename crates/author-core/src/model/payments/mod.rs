@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize};
 /// The `[payments]` table.
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct PaymentsTable {
+pub struct PaymentsTable {
     /// The CSV file with addresses and amounts in whole tokens, relative to the manifest. Other columns are not published.
     pub file: PathBuf,
     /// The ERC-20 token that is paid. Required: the chain cannot limit a list of payments in ether.
@@ -30,7 +30,7 @@ pub(crate) struct PaymentsTable {
     pub decimals: Option<u8>,
     /// Known once the file has been read.
     #[serde(skip)]
-    pub summary: Option<Summary>,
+    pub(crate) summary: Option<Summary>,
 }
 
 /// What a run pays.
