@@ -3,6 +3,7 @@
 
     scripts/public_paths.py > testing/released/tests/paths/all_RELEASE.rs        on the commit of a release
     scripts/public_paths.py --members > testing/released/members/RELEASE.txt     on the commit of a release
+    scripts/public_paths.py --types > testing/released/types/RELEASE.txt         on the commit of a release
     scripts/public_paths.py --check
 
 The list of paths is Rust code that compiles only while its paths exist. It has modules, items and enum variants under every path
@@ -10,8 +11,8 @@ that reaches them, and inherent methods and constants under the shortest path of
 generic types and of traits are comments, because naming them needs type arguments. Modules named `internal` are left out.
 
 `--check` fails on a path that is neither in a release's list nor in testing/released/added.txt, unless it is a generated binding
-or a hidden method. It also fails if a released struct or enum gains or loses a member. It does not see the methods of a private
-type that only a type alias makes public.
+or a hidden method. It also fails if a released struct or enum gains or loses a member, or if a released item changes its type.
+It does not see the methods of a private type that only a type alias makes public.
 """
 
 import argparse
@@ -23,9 +24,13 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import released_members
+import released_types
 from rustdoc_json import ROOT, Build, RustPath, Workspace, has_attribute, is_generated, kind
 
 LISTS = Path("testing/released/tests/paths")
+MEMBERS = Path("testing/released/members")
+TYPES = Path("testing/released/types")
+PROMISES = Path("docs/promises.md")
 ADDED = Path("testing/released/added.txt")
 HEADER = """\
 //! The public paths of a release, written by `scripts/public_paths.py`. This file only has to compile.
@@ -95,6 +100,23 @@ def print_list(workspace: Workspace) -> None:
     print("}")
 
 
+def print_members(workspace: Workspace) -> None:
+    print(*released_members.record(workspace, (ROOT / PROMISES).read_text()), sep="\n")
+
+
+def print_types(workspace: Workspace) -> None:
+    print(*released_types.record(workspace, (ROOT / PROMISES).read_text()), sep="\n")
+
+
+def changed_items(workspace: Workspace) -> list[str]:
+    found: set[str] = set()
+    for record in (ROOT / MEMBERS).glob("*.txt"):
+        found.update(released_members.problems(workspace, record.read_text().splitlines()))
+    for record in (ROOT / TYPES).glob("*.txt"):
+        found.update(released_types.problems(workspace, record.read_text().splitlines()))
+    return sorted(found)
+
+
 def released_paths() -> set[RustPath]:
     """Reads what `print_list` wrote. The lists of the first release have another form, and the later lists contain them."""
     paths: set[RustPath] = set()
@@ -123,7 +145,7 @@ def check(workspace: Workspace) -> None:
     released = released_paths()
     members = {(*path, name) for type_ in types for path in type_.paths for name in type_.variants | type_.plain | type_.generic}
     unreleased = (paths | members) - released
-    problems = released_members.problems(workspace)
+    problems = changed_items(workspace)
     added: set[RustPath] = set()
     for number, line in enumerate((ROOT / ADDED).read_text().splitlines(), 1):
         if not line.strip() or line.lstrip().startswith("#"):
@@ -141,15 +163,15 @@ def check(workspace: Workspace) -> None:
         problems += [*(f"new public path: {spelled(path)}" for path in sorted(new)), ADVICE]
     if problems:
         sys.exit("\n".join(problems))
-    print(f"released types keep their members, and every public path is released or among the {len(added)} in {ADDED}")
+    print(f"released items keep their members and types, and every public path is released or among the {len(added)} in {ADDED}")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.set_defaults(action=print_list)
     actions = parser.add_mutually_exclusive_group()
-    record = released_members.print_record
-    actions.add_argument("--members", dest="action", action="store_const", const=record, help="list fields and variants")
+    actions.add_argument("--members", dest="action", action="store_const", const=print_members, help="list fields and variants")
+    actions.add_argument("--types", dest="action", action="store_const", const=print_types, help="list types and signatures")
     actions.add_argument("--check", dest="action", action="store_const", const=check, help="compare with the releases")
     arguments = parser.parse_args()
     # Otherwise reading rustdoc's 300 MB of JSON mostly collects garbage, and finds none.

@@ -1,26 +1,25 @@
 """Records the fields and variants of a release's types, and compares later code with that record, for `public_paths.py`.
 
 A new field breaks a struct literal, and a new variant breaks a `match`. Each line of a record has the path of a struct, an enum
-or a variant, and then its members. `..` stands for private or future members: such a type may grow. The exceptions in
-docs/promises.md are applied when the record is written, so naming a type there later does not let it grow.
+or a variant, and then its members. A last word says how the type may change:
+
+    ..    it has private fields or is `#[non_exhaustive]`, so it may gain any member
+    +     docs/promises.md lets it gain public members. A private field would break `Struct { field, ..other }`
+
+The exceptions in docs/promises.md are applied when the record is written, so naming a type there later does not let it grow.
 """
 
 import re
 import sys
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
-from pathlib import Path
 from typing import Any
 
-from rustdoc_json import ROOT, Item, Workspace, is_generated, kind
+from rustdoc_json import Item, Key, Workspace, is_generated, kind
 
-RECORDS = Path("testing/released/members")
-PROMISES = Path("docs/promises.md")
 OPEN = ".."
-HEADER = "# The members of a release's public types, written by `scripts/public_paths.py --members`. `..` lets a type grow."
-
-# An item's crate, and its id there.
-Key = tuple[str, int]
+GROWING = "+"
+HEADER = "# The members of a release's public types, written by `scripts/public_paths.py --members`."
 
 
 def field_ids(item: Item) -> tuple[list[int | None], bool]:
@@ -92,55 +91,56 @@ class Types:
             waiting += [(target[0], target[1]["id"]) for target in targets if target is not None]
         return reached
 
-    def named_under(self, heading: str) -> set[Key]:
+    def named_under(self, heading: str, promises: str) -> set[Key]:
         """The types that one section of docs/promises.md names."""
-        section = (ROOT / PROMISES).read_text().split(f"### {heading}\n")[1].split("\n#")[0]
+        section = promises.split(f"### {heading}\n")[1].split("\n#")[0]
         named: set[Key] = set()
         for pattern, tables in re.findall(r"`(ditto_\S+?)(\.\*)?`", section):
             matching = {key for path, key in self.by_path.items() if fnmatchcase(path, pattern)}
             if not matching:
-                sys.exit(f"{PROMISES} names {pattern}, which is no public type")
+                sys.exit(f"docs/promises.md names {pattern}, which is no public type")
             for key in matching:
                 named |= self.with_tables(key) if tables else {key}
         return named
 
 
-def print_record(workspace: Workspace) -> None:
+def record(workspace: Workspace, promises: str) -> list[str]:
     types = Types(workspace)
-    growing = types.named_under("Types that grow")
-    internal = types.named_under("Internal types")
+    growing = types.named_under("Types that grow", promises)
+    internal = types.named_under("Internal types", promises)
     shortest: dict[Key, str] = {}
     for path, key in types.by_path.items():
         shortest.setdefault(key, path)
-    print(HEADER)
+    lines = [HEADER]
     for key, path in sorted(shortest.items(), key=lambda entry: entry[1]):
         parent = types.by_path.get(path.rpartition("::")[0])
         if key in internal or parent in internal:
             continue
         members = types.members(key)
         if key in growing and OPEN not in members:
-            members.append(OPEN)
+            members.append(GROWING)
         if members != [OPEN]:
-            print(path, *members)
+            lines.append(" ".join((path, *members)))
+    return lines
 
 
 def differences(path: str, released: set[str], current: set[str]) -> Iterator[str]:
-    for name in sorted(released - current - {OPEN}):
+    for name in sorted(released - current - {OPEN, GROWING}):
         yield f"released type {path} lost `{name}`"
-    if OPEN not in released:
-        for name in sorted(current - released):
-            gain = "a private field or `#[non_exhaustive]`" if name == OPEN else f"`{name}`"
-            yield f"released type {path} gained {gain}, which breaks its users' literals and patterns"
+    if OPEN in released:
+        return
+    if OPEN in current:
+        yield f"released type {path} gained a private field or `#[non_exhaustive]`, which breaks its users' literals or patterns"
+    if GROWING not in released:
+        for name in sorted(current - released - {OPEN}):
+            yield f"released type {path} gained `{name}`, which breaks its users' literals and patterns"
 
 
-def problems(workspace: Workspace) -> list[str]:
+def problems(workspace: Workspace, lines: list[str]) -> Iterator[str]:
     types = Types(workspace)
-    found: set[str] = set()
-    for record in (ROOT / RECORDS).glob("*.txt"):
-        for line in record.read_text().splitlines()[1:]:
-            path, *released = line.split()
-            if path in types.by_path:
-                found.update(differences(path, set(released), set(types.members(types.by_path[path]))))
-            else:
-                found.add(f"released type {path} is gone")
-    return sorted(found)
+    for line in lines[1:]:
+        path, *released = line.split()
+        if path in types.by_path:
+            yield from differences(path, set(released), set(types.members(types.by_path[path])))
+        else:
+            yield f"released type {path} is gone"

@@ -12,6 +12,8 @@ from typing import Any
 
 Item = dict[str, Any]
 RustPath = tuple[str, ...]
+# An item's crate, and its id there.
+Key = tuple[str, int]
 
 ROOT = Path(__file__).resolve().parent.parent
 # The other crates in testing/ are not part of the product.
@@ -39,6 +41,13 @@ def without_trait_impls(crate: Item) -> Item:
                 # The members of a blanket implementation occur in many blocks.
                 index.pop(str(member), None)
     return crate
+
+
+def rustdoc(*arguments: str, **variables: str) -> Item:
+    """The JSON of the library that these arguments describe."""
+    options = ("-Zunstable-options", "--output-format=json", "--out-dir=-", "--document-hidden-items", "--cap-lints=allow")
+    text = output("rustdoc", "--crate-type=lib", *arguments, *options, RUSTC_BOOTSTRAP="1", **variables)
+    return without_trait_impls(json.loads(text))
 
 
 class Build:
@@ -83,16 +92,14 @@ class Build:
             variables = {f"CARGO_PKG_{key.upper()}": package[key] or "" for key in ("name", "version", "description")}
             variables |= {"CARGO_CRATE_NAME": target["name"], "CARGO_MANIFEST_DIR": str(Path(package["manifest_path"]).parent)}
             variables |= {"OUT_DIR": script["out_dir"], **dict(script["env"])} if script else {}
-            text = output(
-                *("rustdoc", "--crate-name", target["name"], "--crate-type=lib", "--edition", target["edition"]),
+            crate = rustdoc(
+                *("--crate-name", target["name"], "--edition", target["edition"]),
                 *(target["src_path"], f"-Ldependency={self.target}/debug/deps", *self.externs(package, library)),
                 *(f"--cfg={cfg}" for cfg in cfgs),
-                *("-Zunstable-options", "--output-format=json", "--out-dir=-", "--document-hidden-items", "--cap-lints=allow"),
-                RUSTC_BOOTSTRAP="1",
                 **variables,
             )
             kept.parent.mkdir(exist_ok=True)
-            kept.with_suffix(".part").write_text(json.dumps(without_trait_impls(json.loads(text))))
+            kept.with_suffix(".part").write_text(json.dumps(crate))
             kept.with_suffix(".part").replace(kept)
         return dict(json.loads(kept.read_text()))
 

@@ -1,9 +1,9 @@
-//! The public paths of each release (docs/promises.md). These files only have to compile.
+//! The public paths of each release (docs/promises.md). The lists only have to compile. The newest one contains those of 0.3 and 0.4.
 
 #![expect(clippy::too_many_lines, reason = "generated lists")]
 
-mod all_9e081520;
-mod all_eb6ccadc;
-mod all_f9175a91;
+mod all_5a7c8152;
 mod core_7162939;
+mod methods_eb6ccadc;
 mod operator_7162939;
+mod programs;
