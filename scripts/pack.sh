@@ -4,16 +4,15 @@ set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
 "$root/scripts/setup.sh" >&2
 PATH="$root/target/node/bin:$PATH"
-module="$("$root/scripts/module.sh")"
+modules="$("$root/scripts/module.sh")"
 mkdir -p "$root/target/npm"
-# Inside the repository, where scripts/engine can run it with viem.
 package="$(mktemp -d -p "$root/target/npm")"
 trap 'rm -rf "$package"' EXIT
 
 # crates/author/build.rs embeds the same directories for `workflow new`.
 cp -r "$root/workflows/sdk/." "$root"/LICENSE-* "$package"
 cp -r "$root/crates/sandbox/src/sdk" "$package/runtime"
-node "$root/scripts/engine/build.js" "$module" "$package" >&2
+node "$root/scripts/engine/build.js" "$modules" "$package" >&2
 # The Debian package includes every tarball there.
 rm -f "$root"/target/npm/*.tgz
 name="$(npm pack --silent --pack-destination "$root/target/npm" "$package")"

@@ -1,7 +1,8 @@
 // What lies between a dapp and the command line's code: JavaScript's values, wallets' endpoints, and both forms of the engine.
 import * as actions from "@ditto/workflow/actions";
 import { type Hex, concat, createWalletClient, custom, decodeFunctionData, encodeAbiParameters, encodeEventTopics, encodeFunctionResult, parseAbi, parseAbiItem, toFunctionSelector, toHex, zeroAddress, zeroHash } from "viem";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { Endpoint } from "../node_modules/@ditto/workflow/engine/endpoint.js";
 import { directory, removeBuiltEngine, workflow } from "./support/commands";
 import { type Devnet, type User, connect, copyChain } from "./support/devnet";
 
@@ -125,6 +126,38 @@ test("a wallet that knows only the usual methods, and wraps errors, gets the pla
   // Other tests publish workflows with the same payment.
   const warnings = plan.warnings.filter((warning) => !warning.startsWith("Workflow "));
   expect(warnings).toEqual([expect.stringContaining("It triggers itself"), expect.stringContaining("could not try the whole operation")]);
+});
+
+const wrapped = (data: object) => ({ code: -32603, message: "Internal JSON-RPC error.", data });
+
+test.each([
+  ["a revert", wrapped({ code: 3, message: "execution reverted" }), 1],
+  ["an unknown method", wrapped({ code: -32601, message: "not supported" }), 1],
+  ["invalid parameters", wrapped({ code: -32602, message: "too many arguments" }), 1],
+  ["a refused range", { code: -32005, message: "the range is too large" }, 1],
+  ["a rate limit", { code: -32005, message: "too many requests" }, 3],
+  ["a node that is behind", wrapped({ code: -32000, message: "header not found" }), 3],
+  ["a range that the node does not have yet", wrapped({ code: -32000, message: "block range extends beyond current head block" }), 3],
+  ["a lost connection", new TypeError("Failed to fetch"), 3],
+])("a client's retries apply only to errors that can pass: %s", async (_, error, attempts) => {
+  const request = vi.fn().mockRejectedValue(error);
+  const client = createWalletClient({ transport: custom({ request }, { retryCount: 2, retryDelay: 1 }) });
+  const endpoint = new Endpoint(client, { number: "0x1", hash: zeroHash });
+  const batch = [{ id: 1, method: "eth_call", params: [{ to: token }, "0x1"] }];
+  expect(await endpoint.answer(batch)).toEqual([expect.objectContaining({ error: expect.anything() })]);
+  expect(request).toHaveBeenCalledTimes(attempts);
+});
+
+test("a plan survives an endpoint that fails each request once", async () => {
+  const failed = new Set<string>();
+  async function request(asked: { method: string }) {
+    const key = JSON.stringify(asked);
+    if (failed.has(key)) return user.client.request(asked as never);
+    failed.add(key);
+    throw { code: -32005, message: "too many requests" };
+  }
+  const client = createWalletClient({ transport: custom({ request }, { retryDelay: 1 }) });
+  expect(await prepare({}, client)).toEqual(await prepare({}));
 });
 
 test("a new project's copy of the package plans the same, in the command line", async () => {

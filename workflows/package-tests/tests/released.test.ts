@@ -1,10 +1,10 @@
 // Programs for released packages, with today's package, in each environment in which the package of 0.3 worked.
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { gzipSync } from "node:zlib";
 import { EdgeVM } from "@edge-runtime/vm";
 import { afterAll, beforeEach, expect, onTestFinished, test } from "vitest";
-import { directory, exec, workflow } from "./support/commands";
+import { directory, exec, removeBuiltEngine, root, workflow } from "./support/commands";
 import { connect, copyChain } from "./support/devnet";
 import { buildSite } from "./support/site";
 
@@ -35,7 +35,21 @@ beforeEach(saveChain);
 const restore = await saveChain();
 const onReleased = readFileSync("tests/programs/0.3.js", "utf8").replace("@ditto/workflow/actions", resolve("released/9e081520/actions/index.js"));
 const third = await import(`${directory({ "main.js": onReleased })}/main.js`);
-const expected = [await third.run(client, network, account), { sent: [5, 1, 1, 1], name: "tip", state: "revoked", failing: false }];
+const payee = `0x${"5".repeat(40)}`;
+const expected = [
+  await third.run(client, network, account),
+  { sent: [5, 1, 1, 1], name: "tip", state: "revoked", failing: false },
+  {
+    next: Date.parse("2090-01-31T08:00:00Z") / 1000,
+    payments: [`8 to ${payee}`],
+    history: [],
+    sending: [`20 to ${payee}`],
+    ending: 0,
+    deposit: "11",
+    remaining: [],
+    state: "cancelled",
+  },
+];
 await restore();
 const expectSame = (output: string) => expect(JSON.parse(output)).toEqual(expected);
 
@@ -75,6 +89,14 @@ test("a new project's sdk/, in an engine with neither WebAssembly nor Node's mod
   expectSame(await exec(directory({ "dapp.js": code, "start.js": start }), "node", "start.js"));
 });
 
+test("the sdk/ that 1.0.0-rc.1 wrote without its engine, with today's ditto-operator", async () => {
+  const dir = directory();
+  cpSync(`${root}/tests/released/5a7c8152/state/workflow/sdk`, `${dir}/sdk`, { recursive: true });
+  removeBuiltEngine(dir);
+  const code = await bundle(`${IMPORT} ${NODE_POST} console.log(await ${RUN});`, "--platform=node", `--alias:@ditto/workflow/actions=${dir}/sdk/actions/index.js`);
+  expectSame(await exec(directory({ "dapp.js": code }), "node", "dapp.js"));
+});
+
 const UNIT_TEST = `${IMPORT} ${NODE_POST} test("dapp", async () => expect(JSON.parse(await ${RUN})).toEqual(${JSON.stringify(expected)}), 280000);`;
 
 test("Vitest with jsdom", async () => {
@@ -89,8 +111,16 @@ test("Jest with Babel and jsdom", async () => {
     setupFiles: ["./for-viem.js"],
     transform: { "\\.js$": ["babel-jest", { presets: [["@babel/preset-env", { targets: { node: "current" } }]] }] },
     transformIgnorePatterns: ["node_modules/(?!@ditto)"],
+    // Jest must get the WebAssembly module, because Babel is slow to transform the fallback.
+    moduleNameMapper: { "^\\./fallback\\.js$": "<rootDir>/no-fallback.js" },
   };
   const forViem = 'const { TextDecoder, TextEncoder } = require("node:util"); Object.assign(globalThis, { TextDecoder, TextEncoder });';
   const dir = directory({ "dapp.test.js": UNIT_TEST, "for-viem.js": forViem, "package.json": JSON.stringify({ jest }) });
   expect(JSON.parse(await exec(dir, tool("jest"), "--json")).numPassedTests).toBe(1);
+});
+
+test("ditto-workflow keeps the commands and flags of 1.0.0-rc.1", async () => {
+  const record = `${root}/tests/released/5a7c8152/package-command-lines.txt`;
+  const output = await exec(".", `${root}/tests/released/surface.py`, resolve("node_modules/.bin"), record);
+  expect(output).toContain("commands and flags of the release are there");
 });

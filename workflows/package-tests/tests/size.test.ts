@@ -1,13 +1,14 @@
-// What a page downloads, with viem. Most manifests differ from those of recordings.test.ts, so they also need pages on demand.
+// What a page downloads, with viem.
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { root } from "./support/commands";
 import { connect, copyChain } from "./support/devnet";
 import { deployMetaMask, metaMask } from "./support/metamask";
 import { buildSite } from "./support/site";
 
-const MAX_BYTES = 500_000;
+/** Far above what a page needs. It catches accidents, such as a module that is not optimised or is loaded twice. */
+const MAX_BYTES = 2_500_000;
 const chain = await copyChain();
 afterAll(chain.stop);
 const devnet = await connect(chain.file);
@@ -35,16 +36,16 @@ const inTokens = { steps: [{ target: token, abi: call, args: [payee, "1200000000
 const inEther = { triggers: [{ cron: "@monthly" }], steps: [{ target: payee, abi: "", value: 5 }], policy: { max_fee_per_gas: "1 gwei", max_value: 5, allow: [{ target: payee, max_value: 5 }] } };
 const { chainId } = network;
 
-async function downloadsOf(name: string, manifests: object[]) {
+/** A new visitor's page, and a function that publishes from it with a new wallet. */
+async function visitor(name: string) {
   const key = await devnet.wallet(name);
   const wallet = await metaMask(key);
   const post = (body: string) => wallet.request(JSON.parse(body)).then((result) => ({ result }), ({ code, details, data }) => ({ error: { code, message: details, data } })).then(JSON.stringify);
   const { page, downloads } = await site.visit(post);
-  for (const fields of manifests) expect(await page.evaluate(`publish(${JSON.stringify({ network, owner: key.account.address, ...fields })})`)).toBeGreaterThan(0);
-  await page.close();
-  const bytes = [...downloads.values()].reduce((sum, size) => sum + size);
-  console.log(`${name}: ${bytes} bytes in ${downloads.size} files`);
-  return { bytes, names: [...downloads.keys()].join() };
+  onTestFinished(() => page.close());
+  const publish = (fields: object) => page.evaluate(`publish(${JSON.stringify({ network, owner: key.account.address, ...fields })})`);
+  const engineFiles = () => [...downloads.keys()].filter((path) => !path.includes("index"));
+  return { page, downloads, publish, engineFiles };
 }
 
 test.each([
@@ -53,14 +54,27 @@ test.each([
   ["a monthly payment from a grant", [{ ...inTokens, ...actions.monthly(new Date(Date.now() + 86_400_000), "Australia/Sydney"), allowance: { token, amount: "1200000000", periodSeconds: 30 * 86_400 } }]],
   ["an event", [{ ...inTokens, triggers: [{ event: { signature: "Approval(address indexed owner, address indexed spender, uint256 value)", contractAddress: token, chainId } }] }]],
   ["a condition", [{ ...inEther, triggers: [{ onchain: { target: token, abi: "totalSupply() returns (uint256)", chainId, onchainCondition: { condition: "GREATER_THAN", value: "1000" } } }], interval: 3600 }]],
-])("a page that publishes steps stays small: %s", async (name, manifests) => {
-  const { bytes, names } = await downloadsOf(name, manifests);
-  expect(names).not.toMatch(/compiler|fallback/);
-  expect(bytes, "record the profile again: docs/package-engine.md").toBeLessThanOrEqual(MAX_BYTES);
+  ["a script", [{ ...inEther, steps: undefined, code: "export default { run() {} };" }]],
+])("a page downloads only the module to publish %s", async (name, manifests) => {
+  const { downloads, publish, engineFiles } = await visitor(name);
+  expect(engineFiles()).toEqual([]);
+  for (const fields of manifests) expect(await publish(fields)).toBeGreaterThan(0);
+  expect(engineFiles()).toEqual([expect.stringContaining("module")]);
+  const bytes = [...downloads.values()].reduce((sum, size) => sum + size);
+  console.log(`${name}: ${bytes} bytes`);
+  expect(bytes).toBeLessThanOrEqual(MAX_BYTES);
 });
 
-test("a script also loads the compiler", async () => {
-  const { names } = await downloadsOf("a script", [{ ...inEther, steps: undefined, code: "export default { run() {} };" }]);
-  expect(names).toContain("compiler");
-  expect(names).not.toContain("fallback");
+test("a browser that cannot decompress downloads only the fallback", async () => {
+  const { page, publish, engineFiles } = await visitor("old browser");
+  await page.evaluate("delete window.DecompressionStream");
+  expect(await publish(inEther)).toBeGreaterThan(0);
+  expect(engineFiles()).toEqual([expect.stringContaining("fallback")]);
+});
+
+test("a failed download tells the user to reload the page", async () => {
+  const { page, publish, engineFiles } = await visitor("offline");
+  await page.route("**/module-*.js", (route) => route.abort());
+  await expect(publish(inEther)).rejects.toThrow("could not be downloaded: reload it");
+  expect(engineFiles()).toEqual([]);
 });

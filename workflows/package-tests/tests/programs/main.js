@@ -2,6 +2,7 @@
 import { createWalletClient, custom } from "viem";
 import * as third from "./0.3.js";
 import * as fourth from "./0.4.js";
+import * as candidate from "./1.0.0-rc.1.js";
 
 export async function main({ network, owner, account }, post) {
   async function request(asked) {
@@ -10,5 +11,5 @@ export async function main({ network, owner, account }, post) {
     return result;
   }
   const client = createWalletClient({ account: owner, transport: custom({ request }), pollingInterval: 50 });
-  return JSON.stringify([await third.run(client, network, account), await fourth.run(client, network)]);
+  return JSON.stringify([await third.run(client, network, account), await fourth.run(client, network), await candidate.run(client, network)]);
 }

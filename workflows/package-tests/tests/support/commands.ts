@@ -50,7 +50,7 @@ export function serve(program: string, args: string[], ready: RegExp) {
 
 /** Makes a project's `sdk/` what a program without the built engine beside it writes. */
 export function removeBuiltEngine(project: string) {
-  rmSync(`${project}/sdk/engine/built`, { recursive: true });
+  rmSync(`${project}/sdk/engine/built`, { recursive: true, force: true });
   cpSync(`${root}/workflows/sdk/engine/built`, `${project}/sdk/engine/built`, { recursive: true });
   writeFileSync(`${project}/sdk/engine/.program`, `${root}/target/debug/ditto-operator`);
 }

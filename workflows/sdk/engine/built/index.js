@@ -1,2 +1,2 @@
-// `scripts/pack.sh` replaces this file, and adds the module's pages. A copy without them runs `ditto-operator`.
+// `scripts/pack.sh` replaces this file, and adds the module. A copy without it runs `ditto-operator`.
 export { startProgram as start } from "../program.js";
