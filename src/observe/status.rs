@@ -365,9 +365,11 @@ mod tests {
     }
 
     #[tokio::test]
+    #[test_fork::fork]
     async fn known_values_are_reported_and_unknown_ones_are_omitted() {
         use ditto_core::telemetry::measured;
         use ditto_protocol::clock::SystemClock;
+        use ditto_testing::{PATIENCE, PATIENCE_MS};
         let url = node("0x16345785d8a0000").await;
         let text = format!(
             r#"
@@ -379,6 +381,7 @@ mod tests {
             aggregator = "0x0000000000000000000000000000000000000001"
             [chains.31337]
             rpc = ["{url}"]
+            timeout_ms = {PATIENCE_MS}
             "#
         );
         let table: toml::Table = text.parse().unwrap();
@@ -402,7 +405,7 @@ mod tests {
         check.ready();
         let stop = CancellationToken::new();
         status.follow_balance(rpc, stop.clone());
-        let patience = Instant::now() + Duration::from_secs(60);
+        let patience = Instant::now() + PATIENCE;
         while status.show().balance.is_none() {
             assert!(Instant::now() < patience, "the balance is not read");
             tokio::time::sleep(Duration::from_millis(5)).await;

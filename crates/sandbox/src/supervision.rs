@@ -114,6 +114,9 @@ mod tests {
         fd_passing,
     };
 
+    /// Only ends a test that would hang.
+    const PATIENCE_MS: i64 = 240_000;
+
     /// A process that is confined like a template, and then calls `act`; with the host's ends.
     fn template(act: impl FnOnce()) -> (Pid, OwnedFd, Supervisor) {
         let (ours, theirs) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None).unwrap();
@@ -156,7 +159,7 @@ mod tests {
         for _ in 0..5 {
             // The test allows the template's own forks, like a host, but not those of its children.
             let waiting = loop {
-                assert!(waits(&supervisor, 10_000));
+                assert!(waits(&supervisor, PATIENCE_MS));
                 let waiting = supervisor.waiting().unwrap();
                 if waiting.pid == pid.as_raw_nonzero().get() as u32 {
                     break waiting;
@@ -164,7 +167,7 @@ mod tests {
             };
             let before = children();
             supervisor.allow(waiting).unwrap();
-            let looks = (0..10_000).map(|_| {
+            let looks = (0..PATIENCE_MS).map(|_| {
                 std::thread::sleep(std::time::Duration::from_millis(1));
                 children().into_iter().find(|child| !before.contains(child))
             });

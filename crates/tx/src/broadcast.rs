@@ -121,8 +121,9 @@ impl Private for Broadcast {
     }
 }
 
+/// These tests need real time, because a relay's timeout is fixed.
 #[cfg(test)]
-mod tests {
+mod real_time {
     use super::*;
     use crate::testing::{CHAIN, Node, key};
     use crate::{Call, Fees};

@@ -93,7 +93,7 @@ mod tests {
                 rests.performances.judged(controller(performer), slot, &verdicts);
             }
         }
-        let (chain, script) = node(1, Handler(Some(vec![(controller(0), 9)]))).await;
+        let (chain, script) = node(1, Handler(Some(vec![(controller(0), 9)])));
         let domain = Domain { chain_id: 1, handler: Address::repeat_byte(7) };
         let wanted = async |set: &OperatorSet| {
             let messages = rests.messages(&chain, &domain, B256::ZERO, set, 1_000).await?;

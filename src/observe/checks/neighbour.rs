@@ -202,8 +202,17 @@ mod tests {
         SecretKey::derive(&nonce().0).unwrap()
     }
 
-    #[tokio::test]
+    /// Keeps the paused clock from advancing until the result is dropped, so that no handshake times out. tokio does
+    /// not advance it while a blocking task runs.
+    fn hold_clock() -> std::sync::mpsc::Sender<()> {
+        let (guard, dropped) = std::sync::mpsc::channel();
+        tokio::task::spawn_blocking(move || dropped.recv_timeout(ditto_testing::PATIENCE));
+        guard
+    }
+
+    #[tokio::test(start_paused = true)]
     async fn two_processes_with_one_key_detect_each_other_until_one_ends() {
+        let _held = hold_clock();
         let (key, other) = (key(), key());
         let stops = [CancellationToken::new(), CancellationToken::new(), CancellationToken::new()];
         let mut first = watch(&key, stops[0].clone()).await;
@@ -218,8 +227,9 @@ mod tests {
         second.wait_for(|met| *met == Neighbour::None).await.unwrap();
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_process_that_holds_the_name_without_the_key_does_not_stop_signing() {
+        let _held = hold_clock();
         let key = key();
         let squatter = bind(&Secret::of(&key.to_bytes()).address().unwrap()).unwrap();
         tokio::spawn(async move {

@@ -19,6 +19,16 @@ fn in_dir(dir: &Path, max_bytes: u64) -> Files {
     Files { dir: directory(dir), file: None, written: 0, max_bytes }
 }
 
+/// Waits for the writer's thread.
+#[track_caller]
+fn wait_until(holds: impl Fn() -> bool) {
+    let limit = std::time::Instant::now() + ditto_testing::PATIENCE;
+    while !holds() {
+        assert!(std::time::Instant::now() < limit, "the condition never holds");
+        std::thread::sleep(Duration::from_millis(10));
+    }
+}
+
 #[test]
 fn recorded_events_are_found_after_the_last_handle_is_dropped() {
     let dir = tempfile::tempdir().unwrap();
@@ -31,12 +41,7 @@ fn recorded_events_are_found_after_the_last_handle_is_dropped() {
     drop(history);
     let found = |slot| trace(dir.path(), 3, slot).unwrap().iter().map(|line| line.attempt).collect::<Vec<_>>();
     // The writer ends by itself, some time later.
-    for _ in 0..600 {
-        if found(Some(10)).len() == 2 {
-            break;
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    }
+    wait_until(|| found(Some(10)).len() == 2);
     assert_eq!(found(Some(10)), [10, 12]);
     assert_eq!(found(None), [11], "without a slot, the latest occurrence is shown");
     assert!(found(Some(13)).is_empty());
@@ -107,7 +112,7 @@ fn torn_and_foreign_lines_are_skipped() {
     assert_eq!(trace(dir.path(), 1, Some(9)).unwrap().len(), 2);
 }
 
-#[test]
+#[test_fork::test]
 fn write_failures_are_counted_and_not_fatal() {
     let dropped = || ditto_core::telemetry::measured("ditto_operator_history_dropped_total", &[]);
     let before = dropped();
@@ -116,11 +121,5 @@ fn write_failures_are_counted_and_not_fatal() {
     fs::remove_dir(directory(dir.path())).unwrap();
     fs::write(directory(dir.path()), b"in the way").unwrap();
     history.record(Occurrence { workflow: 3, slot: 10 }, 10, || due(10));
-    for _ in 0..600 {
-        if dropped() > before {
-            break;
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    assert!(dropped() > before);
+    wait_until(|| dropped() > before);
 }

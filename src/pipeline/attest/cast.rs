@@ -180,7 +180,7 @@ pub(super) mod tests {
         (outcome, gossiped, everybody)
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_vote_is_sent_directly_and_gossiped_if_the_aggregator_is_gone_silent_or_busy() {
         use SendError::{NotConnected, Refused, Silent};
         let (taken, soon) = (VoteReceipt::Accepted, Deadline::after(Duration::from_secs(600)));
@@ -200,7 +200,8 @@ pub(super) mod tests {
         );
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
+    #[test_fork::fork]
     async fn a_vote_that_is_refused_or_reaches_nobody_in_time_is_missed() {
         let missed = |reason| measured("ditto_operator_votes_missed_total", &[("reason", reason)]);
         let before = [missed("refused"), missed("undelivered")];

@@ -312,7 +312,7 @@ mod tests {
         }
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn an_overloaded_operator_gossips_only_votes_that_no_standby_accepts() {
         let accepts = || Ok(VoteReceipt::Duplicate);
         let refuses = || Err(SendError::Refused(VoteRefusal::Unwanted));

@@ -164,6 +164,7 @@ mod tests {
     }
 
     #[tokio::test]
+    #[test_fork::fork]
     async fn a_connecting_collector_gets_the_open_votes_up_to_the_limit() {
         let resent = || ditto_core::telemetry::measured("ditto_operator_votes_resent_total", &[]);
         let before = resent();
@@ -195,7 +196,7 @@ mod tests {
         arrived.send([7; 20]).await.unwrap();
         let serving = tokio::spawn(resend(sent, heard.clone(), arrivals, stop.clone()));
         let served = || heard.0.lock().iter().filter(|(to, _)| *to != MUTE).count();
-        let patience = Instant::now() + Duration::from_secs(60);
+        let patience = Instant::now() + ditto_testing::PATIENCE;
         while served() < 3 {
             assert!(Instant::now() < patience, "{} votes reached the second", served());
             tokio::task::yield_now().await;

@@ -71,8 +71,7 @@ async fn a_node_that_never_answers_does_not_hold_up_the_next_slot() {
         abstain: AbstainConfig::default(),
         finish: Finish { in_flight: Arc::default(), stats: Arc::default(), propose, judge: judge.clone() },
     };
-    let patience = Duration::from_secs(60);
-    let handled = tokio::time::timeout(patience, build.handle(simulated(), Deadline::none())).await;
+    let handled = tokio::time::timeout(ditto_testing::PATIENCE, build.handle(simulated(), Deadline::none())).await;
     assert_eq!(handled, Ok("trouble"));
     assert_eq!(judge.depth(), 1, "the judge stage gets the finding");
 }

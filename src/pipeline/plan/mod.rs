@@ -123,10 +123,11 @@ mod tests {
         }
     }
 
-    /// The first slot that the source emits with these clock readings.
+    /// The first slot that the source emits with these clock readings. A slot has 2,000 seconds, so that it does not
+    /// end in the queue.
     async fn first(times: &[u64]) -> Option<Slot> {
         let clock = Arc::new(Read(Mutex::new(times.iter().copied().collect())));
-        let clock = SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2 }, clock);
+        let clock = SlotClock::new(SlotSchedule { genesis_seconds: 0, slot_seconds: 2_000 }, clock);
         let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
         let (plan, inbox) = pipeline.queue("first", &StageConfig::waiting(2, 1));
         let (sender, mut received) = mpsc::unbounded_channel();
@@ -137,20 +138,21 @@ mod tests {
         first
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
+    #[test_fork::fork]
     async fn a_machine_that_slept_counts_the_missed_slots_and_replays_none() {
         let missed = || measured("ditto_operator_slots_missed_total", &[]);
         assert!(missed() < 0.5);
         // Slot 3 at the first reading, then slot 9.
-        assert_eq!(first(&[6_500, 18_500]).await, Some(9), "slots 4 to 8 are missed");
+        assert_eq!(first(&[6_500_000, 18_500_000]).await, Some(9), "slots 4 to 8 are missed");
         assert!((missed() - 5.0).abs() < 0.5, "{} missed", missed());
         drop(QueuedSlot::from(10));
         assert!((missed() - 6.0).abs() < 0.5, "a slot that ends in the queue is missed, too");
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_clock_that_was_ahead_is_followed_back() {
         // A thousand slots ahead at the start, then corrected.
-        assert_eq!(first(&[2_018_000, 18_500, 20_100]).await, Some(10));
+        assert_eq!(first(&[2_018_000_000, 18_500_000, 20_100_000]).await, Some(10));
     }
 }

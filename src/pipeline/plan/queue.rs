@@ -297,7 +297,7 @@ mod tests {
 
     use super::*;
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn finished_checks_do_not_wait_for_a_slow_one() {
         let (finish, finished) = tokio::sync::oneshot::channel();
         let slow = async { finished.await.unwrap() }.boxed();

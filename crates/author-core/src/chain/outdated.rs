@@ -134,7 +134,10 @@ mod tests {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}", listener.local_addr().unwrap());
         tokio::spawn(axum::serve(listener, Router::new().route("/", routing::post(answer))).into_future());
-        let rpc = Rpc::new(1, &ChainConfig::new(vec![url.into()])).unwrap();
+        let mut config = ChainConfig::new(vec![url.into()]);
+        // Only ends a test that would hang.
+        config.timeout_ms = 240_000;
+        let rpc = Rpc::new(1, &config).unwrap();
         let declaring = async |signer_set| {
             let pyth = Pyth { id: B256::ZERO, signers: KEYS.into(), threshold: 1, signer_set, every_seconds: 10 };
             let options = Options { feeds: [("btc".to_owned(), Source::Pyth(pyth))].into(), ..Options::default() };

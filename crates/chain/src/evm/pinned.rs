@@ -268,7 +268,7 @@ mod tests {
         Pinned::new(B256::ZERO, 1, Arc::new(Recent::new(1)))
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_load_fetches_the_missing_state_of_all_waiting_calls() {
         let (pinned, loads) = (pinned(), &AtomicUsize::new(0));
         let load_missing = |number: u8| {
@@ -287,7 +287,7 @@ mod tests {
         assert_eq!(known, 50);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_call_that_a_load_has_served_does_not_wait_for_the_next_one() {
         let pinned = pinned();
         let lack = |number: u8| vec![StateKey::Account(Address::repeat_byte(number))];
@@ -329,7 +329,7 @@ mod tests {
         assert!(all.into_iter().eq((0..1_000).map(U256::from)));
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_failed_load_ends_the_wait() {
         let pinned = pinned();
         assert!(!pinned.load_missing(vec![StateKey::BlockHash(1)], |_| async { None }).await);

@@ -16,14 +16,6 @@ use crate::behaviour::Requests;
 use crate::codec::FrameCodec;
 use ditto_protocol::wire::{MAX_SPLIT_BYTES, MAX_VOTE_BYTES};
 
-/// An admitted peer of this node that the test still drives by hand.
-async fn member(target: &Node) -> Swarm<Behaviour> {
-    let (mut swarm, id) = (unknown_peer(target).await, target.network.local_peer_id());
-    let local = *swarm.local_peer_id();
-    assert_eq!(claim(&mut swarm, id, claimed(3, &local, &id)).await, Ok(()));
-    swarm
-}
-
 #[tokio::test]
 async fn reads_from_an_unadmitted_peer_are_limited_to_the_size_of_a_vote() {
     let target = node(config(), 1, vec![]).await;
@@ -32,7 +24,7 @@ async fn reads_from_an_unadmitted_peer_are_limited_to_the_size_of_a_vote() {
     let requests = |_: &Keypair| {
         let protocols = [(StreamProtocol::new("/ditto/vote/1"), ProtocolSupport::Full)];
         let codec = FrameCodec { max_request: 1 << 20, max_response: 1 };
-        Requests::with_codec(codec, protocols, request_response::Config::default())
+        Requests::with_codec(codec, protocols, request_response::Config::default().with_request_timeout(2 * TIMEOUT))
     };
     let mut swarm = SwarmBuilder::with_new_identity()
         .with_tokio()
@@ -94,6 +86,7 @@ async fn a_connection_with_too_many_streams_is_ended() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn gossip_longer_than_its_topic_allows_does_not_reach_the_application() {
     let mut target = node(config(), 1, vec![]).await;
     let mut swarm = member(&target).await;
@@ -114,6 +107,7 @@ async fn gossip_longer_than_its_topic_allows_does_not_reach_the_application() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn one_peer_cannot_fill_the_validation_queue() {
     let dropped = || measured("ditto_p2p_dropped_total", &[("what", "gossip"), ("reason", "too_many_pending")]);
     let before = dropped();
@@ -141,36 +135,4 @@ async fn one_peer_cannot_fill_the_validation_queue() {
     let gossip = waiting.iter().filter(|event| matches!(event, Event::Gossip { .. })).count();
     assert_eq!(gossip, 64);
     driven.abort();
-}
-
-/// Peers count forwarded votes as this node's own, and ban it when there are too many. A third peer must not be able
-/// to cause that.
-#[tokio::test]
-async fn votes_are_not_passed_on_as_fast_as_one_peer_may_send_them() {
-    let held_back = || measured("ditto_p2p_dropped_total", &[("what", "vote_passed_on")]);
-    let before = held_back();
-    // The node accepts a burst of 40, and 20 per second.
-    let mut target = node(P2pConfig { gossip_rate_per_second: 20, ..config() }, 1, vec![]).await;
-    let mut swarm = member(&target).await;
-    let flood = async {
-        let mut sent = 0u32;
-        while held_back() <= before {
-            shout(&mut swarm, Topic::Votes, &sent.to_be_bytes()).await;
-            sent += 1;
-            let token = loop {
-                tokio::select! {
-                    event = target.events.recv() => {
-                        if let Some(Event::Gossip { token, .. }) = event {
-                            break token;
-                        }
-                    }
-                    _ = swarm.select_next_some() => {}
-                }
-            };
-            target.network.report(token, Acceptance::Accept);
-        }
-        sent
-    };
-    let sent = tokio::time::timeout(TIMEOUT, flood).await.expect("the node holds back some votes");
-    assert!(sent > 20, "{sent}: an honest node sends its votes that fast");
 }

@@ -114,6 +114,13 @@ mod tests {
 
     use super::*;
 
+    /// Also the end of the stream may come late, because the forks of other tests inherit the sender's socket.
+    fn wait_until_readable(socket: &OwnedFd) {
+        let mut readable = [rustix::event::PollFd::new(socket, rustix::event::PollFlags::IN)];
+        let patience = rustix::event::Timespec { tv_sec: 240, tv_nsec: 0 };
+        assert_eq!(rustix::event::poll(&mut readable, Some(&patience)).unwrap(), 1);
+    }
+
     #[test]
     fn the_kernel_identifies_the_sender() {
         let (ours, theirs) = socketpair(AddressFamily::UNIX, SocketType::STREAM, SocketFlags::CLOEXEC, None).unwrap();
@@ -130,9 +137,7 @@ mod tests {
             }
         }
         drop(theirs);
-        let mut readable = [rustix::event::PollFd::new(&ours, rustix::event::PollFlags::IN)];
-        let patience = rustix::event::Timespec { tv_sec: 10, tv_nsec: 0 };
-        assert_eq!(rustix::event::poll(&mut readable, Some(&patience)).unwrap(), 1);
+        wait_until_readable(&ours);
         let greeting = receive(&ours, std::process::id()).unwrap().unwrap();
         assert_eq!(greeting.pid, child as u32);
         // Also by pid, for older kernels; but not when it is another process's child.
@@ -140,6 +145,7 @@ mod tests {
         assert_eq!(open_child(child, 1).err(), Some(Errno::SRCH));
         pidfd_send_signal(greeting.pidfd.unwrap(), Signal::KILL).unwrap();
         waitpid(Pid::from_raw(child), WaitOptions::empty()).unwrap();
+        wait_until_readable(&ours);
         assert!(receive(&ours, 0).unwrap().is_none());
     }
 
@@ -159,6 +165,7 @@ mod tests {
         waitpid(Pid::from_raw(child), WaitOptions::empty()).unwrap();
         let greeting = receive(&ours, std::process::id()).unwrap().unwrap();
         assert_eq!((greeting.pid, greeting.pidfd.is_none()), (child as u32, true));
+        wait_until_readable(&ours);
         assert!(receive(&ours, 0).unwrap().is_none());
     }
 }

@@ -5,6 +5,7 @@ use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 
 use alloy::primitives::Bytes;
+use ditto_testing::PATIENCE;
 
 use super::*;
 use crate::testing::{CHAIN, GWEI, Node, PAYEE, key, until};
@@ -20,7 +21,7 @@ fn deposit() -> Intent {
 
 async fn sender(node: &Node) -> Sender {
     let sender = Sender::new(node.rpc.clone(), key(), u128::from(GWEI)).await.unwrap();
-    let timing = Timing { poll: Duration::from_millis(10), stuck: Duration::ZERO, timeout: Duration::from_secs(60) };
+    let timing = Timing { poll: Duration::from_millis(10), stuck: Duration::ZERO, timeout: PATIENCE };
     Sender { timing, ..sender }
 }
 

@@ -12,7 +12,8 @@ const CURVE_ORDER: U256 = uint!(0xfffffffffffffffffffffffffffffffebaaedce6af48a0
 fn start() -> (MockWeb3Signer, Config) {
     let mock = MockWeb3Signer::start(&[B256::repeat_byte(9), key().to_bytes()]);
     let url = mock.url().replace("://", "://user:SECRET@") + "/";
-    (mock, serde_json::from_value(json!({ "url": url, "address": key().address(), "timeout_ms": 60_000 })).unwrap())
+    let config = json!({ "url": url, "address": key().address(), "timeout_ms": ditto_testing::PATIENCE_MS });
+    (mock, serde_json::from_value(config).unwrap())
 }
 
 #[tokio::test]

@@ -214,17 +214,17 @@ mod tests {
         })
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn each_caller_gets_its_own_answer() {
         let log = Arc::new(Mutex::new(Vec::new()));
         let together = doubling(log.clone());
         let answers = join_all((1..=7).map(|number| together.ask(B256::ZERO, number))).await;
         assert_eq!(answers.into_iter().map(Result::unwrap).collect::<Vec<_>>(), [2, 4, 6, 8, 10, 12, 14]);
-        // Fewer requests than questions, even if the machine pauses.
+        // Fewer requests than questions.
         assert!(log.lock().unwrap().len() < 7);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_busy_node_gets_one_request_for_all_waiting_queries() {
         let (begin, mut begun) = mpsc::unbounded_channel();
         let (free, busy) = tokio::sync::watch::channel(false);
@@ -254,7 +254,7 @@ mod tests {
         assert_eq!(join_all(asked).await.into_iter().map(Result::unwrap).collect::<Vec<_>>(), [0, 1, 10, 11, 12, 13]);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_node_that_does_not_answer_stops_no_other_question() {
         let (begin, mut begun) = mpsc::unbounded_channel();
         let together: Coalescer<u64, u64> = Coalescer::start(1, SOON, move |_, numbers: Vec<u64>| {
@@ -270,7 +270,7 @@ mod tests {
         assert_eq!(together.ask(B256::ZERO, 7).await.unwrap(), 7);
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_failing_query_does_not_fail_others() {
         let together = doubling(Arc::default());
         let answers = join_all([5, 13, 0, 6].map(|number| together.ask(B256::ZERO, number))).await;
@@ -279,7 +279,7 @@ mod tests {
         assert!(matches!(thirteen, Err(RpcError::Reverted(_))) && zero.is_err());
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn a_large_question_goes_alone() {
         let log = Arc::new(Mutex::new(Vec::new()));
         let together = doubling(log.clone());
@@ -288,7 +288,7 @@ mod tests {
         assert!(log.lock().unwrap().iter().all(|numbers| !numbers.contains(&999) || numbers.len() == 1));
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn abandoned_queries_are_dropped() {
         let (begin, mut begun) = mpsc::channel(1);
         let together: Coalescer<u64, u64> = Coalescer::start(1, SOON, move |_, _| {
@@ -305,7 +305,7 @@ mod tests {
         assert!(tokio::time::timeout(Duration::from_secs(60), gone).await.unwrap().is_err());
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn blocks_are_not_mixed() {
         let log = Arc::new(Mutex::new(Vec::new()));
         let together = doubling(log.clone());

@@ -4,16 +4,16 @@
 use std::collections::{HashMap, HashSet};
 
 use alloy::primitives::{Address, Bytes, U256, keccak256};
-use axum::Json;
-use axum::extract::State;
-use ditto_chain::{Batcher, ChainConfig, Rpc};
+use alloy::transports::http::reqwest::Url;
+use ditto_chain::{Batcher, ChainConfig, MockTransport, Rpc};
+use futures::future::BoxFuture;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
 use super::*;
 
 /// Computes balances by a rule, so that tests can check them; fails the first time for some accounts.
-#[derive(Default)]
+#[derive(Debug, Default)]
 struct Node {
     asked: HashMap<String, usize>,
     fails_first: HashSet<u8>,
@@ -41,25 +41,30 @@ impl Node {
     }
 }
 
+/// Answers at once. Over HTTP, a slow answer would make the client probe the endpoint with further requests.
+#[derive(Debug)]
+struct Transport(Arc<Mutex<Node>>);
+
+impl MockTransport for Transport {
+    fn answer<'a>(&'a self, _: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let mut node = self.0.lock();
+        let requests: Vec<Value> = serde_json::from_str(&body).unwrap();
+        let answers: Value = requests.iter().map(|request| node.answer(request)).collect();
+        Box::pin(std::future::ready(Ok(answers.to_string().into_bytes())))
+    }
+}
+
 struct Stack {
     node: Arc<Mutex<Node>>,
     cache: Arc<ReadCache>,
 }
 
-async fn stack(fails_first: HashSet<u8>, config: &ReadsConfig) -> Stack {
+fn stack(fails_first: HashSet<u8>, config: &ReadsConfig) -> Stack {
     let node = Arc::new(Mutex::new(Node { fails_first, ..Node::default() }));
-    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-    let url = format!("http://{}", listener.local_addr().unwrap());
-    let answers = |State(node): State<Arc<Mutex<Node>>>, Json(body): Json<Vec<Value>>| async move {
-        let mut node = node.lock();
-        Json(body.iter().map(|request| node.answer(request)).collect::<Vec<_>>())
-    };
-    let router = axum::Router::new().fallback(answers).with_state(node.clone());
-    tokio::spawn(async move { axum::serve(listener, router).await });
-    let mut chain = ChainConfig::new(vec![url.into()]);
-    chain.timeout_ms = 30_000;
+    let mut chain = ChainConfig::new(vec!["http://node.test".into()]);
     chain.limits.batch_wait_us = 100;
-    let batcher = Batcher::start(Arc::new(Rpc::new(1, &chain).unwrap()), 50);
+    let rpc = Rpc::playing(1, &chain, Arc::new(Transport(node.clone()))).unwrap();
+    let batcher = Batcher::start(Arc::new(rpc), 50);
     Stack { node, cache: ReadCache::new(Arc::new(BTreeMap::from([(1, batcher)])), config) }
 }
 
@@ -81,7 +86,7 @@ proptest! {
     ) {
         let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
         runtime.block_on(async {
-            let stack = stack(fails_first.clone(), &ReadsConfig::default()).await;
+            let stack = stack(fails_first.clone(), &ReadsConfig::default());
             let block = |slot: u64| pin(u8::try_from(slot / 2).unwrap());
             let slots: Vec<_> = (0..4).map(|slot| Arc::new(stack.cache.slot(slot, &[block(slot)]))).collect();
             let mut failed: HashMap<(Pin, u8), usize> = HashMap::new();
@@ -124,7 +129,7 @@ async fn the_cache_is_bounded_in_bytes_and_in_entries() {
         (ReadsConfig { cache_bytes: 1 << 30, cache_entries: 7, prefetch: 0 }, 7),
         (ReadsConfig { cache_bytes: 0, cache_entries: 0, prefetch: 0 }, 0),
     ] {
-        let stack = stack(HashSet::new(), &config).await;
+        let stack = stack(HashSet::new(), &config);
         let reads = stack.cache.slot(1, &[pin(1)]);
         for account in 0..200 {
             let right = format!("\"{:#x}\"", rule(pin(1).hash, Address::repeat_byte(account)));
@@ -156,7 +161,7 @@ async fn a_large_answer_is_weighed_by_its_size() {
 
 #[tokio::test]
 async fn only_the_last_slots_reads_are_prefetched() {
-    let stack = stack(HashSet::new(), &ReadsConfig { prefetch: 3, ..ReadsConfig::default() }).await;
+    let stack = stack(HashSet::new(), &ReadsConfig { prefetch: 3, ..ReadsConfig::default() });
     let asked = || stack.node.lock().asked.values().sum::<usize>();
     let first = stack.cache.slot(1, &[pin(1)]);
     for account in [7, 8] {
@@ -190,10 +195,11 @@ async fn only_the_last_slots_reads_are_prefetched() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn reads_outside_a_runs_scope_fail() {
     let refused = || ditto_core::telemetry::measured("ditto_reads_failed_total", &[("reason", "refused")]);
     let before = refused();
-    let stack = stack(HashSet::new(), &ReadsConfig::default()).await;
+    let stack = stack(HashSet::new(), &ReadsConfig::default());
     let reads = stack.cache.slot(1, &[pin(1)]);
     assert_eq!(reads.read(2, balance(1)).await, ReadAnswer::Failed, "the chain has no pin");
     for (method, params) in [("eth_sendRawTransaction", "[\"0x\"]"), ("eth_call", "[]"), ("eth_getBalance", "{")] {

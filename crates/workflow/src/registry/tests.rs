@@ -17,18 +17,18 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Bytes, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
-use axum::Json;
-use axum::extract::State;
+use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::curators::Curators;
-use ditto_chain::{CallsAt, ChainConfig, Head, Rpc};
+use ditto_chain::{CallsAt, ChainConfig, Head, MockTransport, Rpc};
 use ditto_protocol::network::Edition;
 use ditto_protocol::proposal::Pin;
+use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
 mod stored;
 
 /// A simulated chain.
-#[derive(Default)]
+#[derive(Debug, Default)]
 struct Chain {
     head: u64,
     /// Blocks from this number on belong to this fork.
@@ -168,36 +168,51 @@ impl Chain {
     }
 }
 
-/// An endpoint of a simulated chain, over HTTP.
+/// An endpoint for each chain, at the port with the chain's index. They answer at once: over HTTP, a slow answer
+/// would make the client probe the endpoint with further requests.
+#[derive(Debug)]
+struct Endpoints(Vec<Arc<Mutex<Chain>>>);
+
+impl Endpoints {
+    fn connect(self, log_blocks: u64) -> Batcher {
+        let urls = (0..self.0.len()).map(|index| format!("http://node.test:{index}").into());
+        let mut config = ChainConfig::new(urls.collect());
+        config.limits.log_blocks = log_blocks;
+        config.evm.calls = CallsAt::Node;
+        Batcher::start(Arc::new(Rpc::playing(1, &config, Arc::new(self)).unwrap()), 100)
+    }
+}
+
+impl MockTransport for Endpoints {
+    fn answer<'a>(&'a self, url: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let mut chain = self.0[usize::from(url.port().unwrap())].lock().unwrap();
+        let answer: Value = match serde_json::from_str(&body).unwrap() {
+            Value::Array(requests) => requests.iter().map(|request| chain.answer(request)).collect(),
+            request => chain.answer(&request),
+        };
+        Box::pin(std::future::ready(Ok(answer.to_string().into_bytes())))
+    }
+}
+
+/// The default limit on the range of a request.
+const LOG_BLOCKS: u64 = 2_000;
+
+/// A simulated chain, and a client of its endpoint.
 struct Node {
     chain: Arc<Mutex<Chain>>,
-    url: String,
     batcher: Batcher,
 }
 
 impl Node {
-    async fn start(head: u64) -> Self {
-        Self::limited(head, 2_000).await
+    fn start(head: u64) -> Self {
+        Self::limited(head, LOG_BLOCKS)
     }
 
     /// An endpoint with this limit on the range of a request.
-    async fn limited(head: u64, log_blocks: u64) -> Self {
+    fn limited(head: u64, log_blocks: u64) -> Self {
         let chain = Arc::new(Mutex::new(Chain { head, ..Chain::default() }));
-        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let url = format!("http://{}", listener.local_addr().unwrap());
-        let answers = |State(chain): State<Arc<Mutex<Chain>>>, Json(body): Json<Value>| async move {
-            let mut chain = chain.lock().unwrap();
-            Json(match body {
-                Value::Array(requests) => requests.iter().map(|request| chain.answer(request)).collect(),
-                request => chain.answer(&request),
-            })
-        };
-        let router = axum::Router::new().route("/", axum::routing::post(answers)).with_state(chain.clone());
-        tokio::spawn(async move { axum::serve(listener, router).await });
-        let mut config = ChainConfig::new(vec![url.clone().into()]);
-        config.limits.log_blocks = log_blocks;
-        config.evm.calls = CallsAt::Node;
-        Self { chain, url, batcher: Batcher::start(Arc::new(Rpc::new(1, &config).unwrap()), 100) }
+        let batcher = Endpoints(vec![chain.clone()]).connect(log_blocks);
+        Self { chain, batcher }
     }
 
     fn chain(&self) -> MutexGuard<'_, Chain> {
@@ -215,7 +230,7 @@ impl Node {
 
 #[tokio::test]
 async fn ranges_that_were_read_are_kept_when_a_later_one_fails() {
-    let node = Node::start(5_000).await;
+    let node = Node::start(5_000);
     let mut registry = Registry::new(Address::ZERO, 10);
     node.chain().published = vec![(20, 1), (2_500, 2), (4_500, 3)];
     node.chain().broken_from = Some(5_000);
@@ -235,7 +250,7 @@ async fn ranges_that_were_read_are_kept_when_a_later_one_fails() {
 
 #[tokio::test]
 async fn a_log_of_time_zero_has_its_block_s_time() {
-    let node = Node::start(50).await;
+    let node = Node::start(50);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().published = vec![(20, 1)];
     node.chain().timeless = true;
@@ -249,7 +264,7 @@ async fn a_log_of_time_zero_has_its_block_s_time() {
 
 #[tokio::test]
 async fn more_publications_than_a_node_gives_at_once_are_read_in_parts() {
-    let node = Node::start(10_000).await;
+    let node = Node::start(10_000);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().published = (1..=40).map(|id| (1_000 + id, id)).collect();
     node.chain().most = Some(3);
@@ -263,7 +278,7 @@ async fn more_publications_than_a_node_gives_at_once_are_read_in_parts() {
 
 #[tokio::test]
 async fn a_node_is_asked_for_no_more_blocks_than_the_configuration_says() {
-    let node = Node::limited(1_000, 400).await;
+    let node = Node::limited(1_000, 400);
     let mut registry = Registry::new(Address::ZERO, 0);
     let (_, asked) = node.sync(&mut registry, 1_000).await.unwrap();
     assert_eq!(asked, [(0, 399), (400, 799), (800, 1_000)]);
@@ -271,7 +286,7 @@ async fn a_node_is_asked_for_no_more_blocks_than_the_configuration_says() {
 
 #[tokio::test]
 async fn a_long_sync_reports_progress() {
-    let node = Node::start(5_000).await;
+    let node = Node::start(5_000);
     let mut registry = Registry::new(Address::ZERO, 0);
     let (pin, reports) = (node.chain().pin(5_000), Mutex::new(Vec::new()));
     registry.sync(&node.batcher, pin, |block| reports.lock().unwrap().push(block)).await.unwrap();
@@ -280,7 +295,7 @@ async fn a_long_sync_reports_progress() {
 
 #[tokio::test]
 async fn a_node_that_lags_or_is_on_another_fork_is_not_believed() {
-    let node = Node::start(100).await;
+    let node = Node::start(100);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.sync(&mut registry, 90).await.unwrap();
     node.chain().published = vec![(105, 1)];
@@ -298,7 +313,7 @@ async fn a_node_that_lags_or_is_on_another_fork_is_not_believed() {
 
 #[tokio::test]
 async fn a_reorganisation_of_a_few_blocks_reads_a_few_blocks() {
-    let node = Node::start(20_000).await;
+    let node = Node::start(20_000);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().published = vec![(50, 1), (60, 2), (10_190, 3)];
     node.chain().cancelled = vec![(10_195, 1)];
@@ -329,7 +344,7 @@ async fn a_reorganisation_of_a_few_blocks_reads_a_few_blocks() {
 
 #[tokio::test]
 async fn an_edit_with_late_logs_fails_the_sync_until_they_arrive() {
-    let node = Node::start(200).await;
+    let node = Node::start(200);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().published = vec![(20, 1), (105, 2), (115, 3)];
     node.chain().cancelled = vec![(105, 1)];
@@ -346,7 +361,7 @@ async fn an_edit_with_late_logs_fails_the_sync_until_they_arrive() {
 
 #[tokio::test]
 async fn missing_cancellations_are_found_at_a_fixed_cost_per_sync() {
-    let node = Node::start(200).await;
+    let node = Node::start(200);
     let mut registry = Registry::new(Address::ZERO, 0);
     let count = 4 * audit::SAMPLE as u64;
     node.chain().published = (1..=count).map(|id| (10, id)).collect();
@@ -368,7 +383,7 @@ async fn missing_cancellations_are_found_at_a_fixed_cost_per_sync() {
 
 #[tokio::test]
 async fn silently_pruned_history_is_named_and_read_when_it_is_back() {
-    let node = Node::limited(1_100, 100).await;
+    let node = Node::limited(1_100, 100);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().published = vec![(20, 1), (30, 2), (950, 3)];
     node.chain().cancelled = vec![(960, 2)];
@@ -384,14 +399,12 @@ async fn silently_pruned_history_is_named_and_read_when_it_is_back() {
 
 #[tokio::test]
 async fn another_endpoint_fills_the_gap_of_a_pruned_one() {
-    let (pruned, whole) = (Node::start(100).await, Node::start(100).await);
+    let (pruned, whole) = (Node::start(100), Node::start(100));
     for node in [&pruned, &whole] {
         node.chain().published = vec![(20, 1), (90, 2)];
     }
     pruned.chain().silent = 0..50;
-    let mut config = ChainConfig::new(vec![pruned.url.clone().into(), whole.url.clone().into()]);
-    config.evm.calls = CallsAt::Node;
-    let both = Batcher::start(Arc::new(Rpc::new(1, &config).unwrap()), 100);
+    let both = Endpoints(vec![pruned.chain.clone(), whole.chain.clone()]).connect(LOG_BLOCKS);
     let (mut registry, pin) = (Registry::new(Address::ZERO, 0), whole.chain().pin(100));
     registry.sync(&both, pin, |_| ()).await.unwrap();
     assert_eq!(registry.workflows().count(), 2);
@@ -399,7 +412,7 @@ async fn another_endpoint_fills_the_gap_of_a_pruned_one() {
 
 #[tokio::test]
 async fn a_wrong_first_block_is_named() {
-    let node = Node::start(100).await;
+    let node = Node::start(100);
     node.chain().published = vec![(50, 1), (70, 2)];
     node.chain().pruned_before = 40;
     let head = BlockNumHash { number: 100, hash: node.chain().hash(100) };
@@ -418,7 +431,7 @@ async fn a_wrong_first_block_is_named() {
 
 #[tokio::test]
 async fn the_probe_is_bounded_and_accepts_an_empty_registry() {
-    let node = Node::limited(1_000, 10).await;
+    let node = Node::limited(1_000, 10);
     let head = BlockNumHash { number: 1_000, hash: node.chain().hash(1_000) };
     let probe = || Registry::new(Address::ZERO, 0).probe(&node.batcher, head);
     assert_eq!(probe().await.unwrap(), FirstEvents::Present);
@@ -428,7 +441,7 @@ async fn the_probe_is_bounded_and_accepts_an_empty_registry() {
 
 #[tokio::test]
 async fn unavailable_code_does_not_fail_other_code() {
-    let node = Node::start(10).await;
+    let node = Node::start(10);
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().codes = vec![b"code".to_vec()];
     let (good, bad, pin) = (keccak256(b"code"), keccak256(b"lost"), node.chain().pin(10).hash);
@@ -442,7 +455,7 @@ async fn unavailable_code_does_not_fail_other_code() {
 
 #[tokio::test]
 async fn a_follower_runs_the_version_in_force_at_the_pin() {
-    let node = Node::start(10).await;
+    let node = Node::start(10);
     let mut registry = Registry::new(Address::ZERO, 0);
     let within = Policy { rules: Vec::new(), maxValuePerOp: U256::ZERO, maxCallGas: 0, maxFeePerGas: 0 };
     let (curator, name) = (Address::ZERO, B256::repeat_byte(1));

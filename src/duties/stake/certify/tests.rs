@@ -14,8 +14,9 @@ use futures::future::BoxFuture;
 use super::*;
 use crate::duties::stake::COMMIT;
 
-const ROUND: Duration = Duration::from_secs(300);
-const STEP: Duration = Duration::from_secs(30);
+const ROUND: Duration = Duration::from_secs(36_000);
+/// Far longer than a test takes, so that the time of sending shows whose turn it is.
+const STEP: Duration = Duration::from_secs(3_600);
 const DOMAIN: Domain = Domain { chain_id: 1, handler: Address::ZERO };
 
 /// Records an operator's gossip, and its verdicts on received gossip.
@@ -89,7 +90,7 @@ fn planned(round: u64, messages: Vec<Message>) -> Input {
 impl Operator {
     fn new(seed: u8) -> Self {
         let (wire, due) = (Arc::new(Wire::default()), Arc::<Mutex<Vec<Due>>>::default());
-        let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+        let mut pipeline = Pipeline::new("test", ditto_testing::PATIENCE);
         let (commit, to_commit) = pipeline.queue("commit", &COMMIT);
         pipeline.actor(to_commit, Keep(due.clone()));
         let keys = (key(seed), Address::with_last_byte(seed));
@@ -120,6 +121,7 @@ impl Operator {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn members_certify_together_and_take_turns_to_send() {
     let certified = || measured("ditto_operator_stake_rounds_total", &[("outcome", "certified")]);
     let mut operators: Vec<Operator> = (1..=4).map(Operator::new).collect();
@@ -195,6 +197,7 @@ async fn a_forged_vote_is_rejected_and_a_vote_of_another_set_is_ignored() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn votes_are_sent_again_until_there_is_a_quorum_and_then_no_more() {
     let no_quorum = || measured("ditto_operator_stake_rounds_total", &[("outcome", "no_quorum")]);
     let mut operator = Operator::new(1);

@@ -50,8 +50,8 @@ impl Script for Chain {
     }
 }
 
-async fn start(chain: Chain) -> (Commit, Arc<Mutex<Chain>>) {
-    let (rpc, chain) = node(CHAIN, chain).await;
+fn start(chain: Chain) -> (Commit, Arc<Mutex<Chain>>) {
+    let (rpc, chain) = node(CHAIN, chain);
     let signer = PrivateKeySigner::from_bytes(&B256::repeat_byte(7)).unwrap();
     (Commit::new([rpc.clone(), rpc], signer, None, Report::new()), chain)
 }
@@ -64,9 +64,10 @@ fn due(l1_block: u64, at: Instant) -> Due {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_message_already_on_chain_is_not_sent_again() {
     let counted = |outcome| measured("ditto_operator_stake_transactions_total", &[("outcome", outcome)]);
-    let (mut commit, chain) = start(Chain::default()).await;
+    let (mut commit, chain) = start(Chain::default());
     let (mined, others) = (counted("mined"), counted("sent_by_others"));
     let now = Instant::now();
     // The same list was certified in two rounds. The contract would take both.
@@ -84,9 +85,10 @@ async fn a_message_already_on_chain_is_not_sent_again() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_message_that_the_contract_would_refuse_is_not_sent() {
     let counted = |outcome| measured("ditto_operator_stake_transactions_total", &[("outcome", outcome)]);
-    let (mut commit, chain) = start(Chain { refuses: true, ..Chain::default() }).await;
+    let (mut commit, chain) = start(Chain { refuses: true, ..Chain::default() });
     let failed = counted("failed");
     commit.handle(due(1, Instant::now()), Deadline::none()).await;
     commit.tick().await;
@@ -96,8 +98,8 @@ async fn a_message_that_the_contract_would_refuse_is_not_sent() {
 
 #[tokio::test]
 async fn messages_for_l1_are_sent_to_l1() {
-    let (target, on_target) = node(CHAIN, Chain::default()).await;
-    let (l1, on_l1) = node(1, Chain::default()).await;
+    let (target, on_target) = node(CHAIN, Chain::default());
+    let (l1, on_l1) = node(1, Chain::default());
     let signer = PrivateKeySigner::from_bytes(&B256::repeat_byte(7)).unwrap();
     let mut commit = Commit::new([target, l1], signer, None, Report::new());
     let mut due = due(1, Instant::now());

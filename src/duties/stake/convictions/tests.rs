@@ -96,11 +96,12 @@ impl Script for Chain {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn convictions_are_followed_until_l1_has_slashed() {
     let gauge = |state| measured("ditto_operator_convictions", &[("state", state)]);
     assert!(gauge("final") >= 0.0, "the recorder begins here");
-    let (l1, _) = node(1, Chain::default()).await;
-    let (target, on_target) = node(TARGET, Chain::default()).await;
+    let (l1, _) = node(1, Chain::default());
+    let (target, on_target) = node(TARGET, Chain::default());
     let governance = Address::repeat_byte(6);
     let report = Report::new();
     // This operator is the third one, whose conviction can still be refused.
@@ -143,7 +144,7 @@ async fn convictions_are_followed_until_l1_has_slashed() {
 #[tokio::test]
 async fn powers_on_l1_follow_in_good_time() {
     for (settles, ready) in [(3_600, "clearing of slashed tokens"), (18 * 86_400, Message::Sync.name())] {
-        let (l1, _) = node(1, Chain { settles, ..Chain::default() }).await;
+        let (l1, _) = node(1, Chain { settles, ..Chain::default() });
         let block = L1Block { number: 1, hash: B256::repeat_byte(1), timestamp: FINAL };
         let found = OnL1::of(Vec::new(), &l1, Address::repeat_byte(6), block).await.unwrap();
         assert_eq!(found.ready.unwrap().message.name(), ready);

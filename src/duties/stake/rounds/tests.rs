@@ -57,10 +57,10 @@ impl Script for Chain {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_operator_that_cannot_read_a_round_reports_why() {
-    let (l1, on_l1) = node(1, Chain { newest: 10_000, finalized: 9_000, has_governance: true }).await;
-    let (target, _) = node(2, Chain { newest: 9_930, finalized: 9_000, has_governance: false }).await;
+    let (l1, on_l1) = node(1, Chain { newest: 10_000, finalized: 9_000, has_governance: true });
+    let (target, _) = node(2, Chain { newest: 9_930, finalized: 9_000, has_governance: false });
     let stop = CancellationToken::new();
     let heads = Heads::follow(target.clone(), Duration::from_millis(5), stop.clone());
     let config = StakeConfig {

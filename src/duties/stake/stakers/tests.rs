@@ -93,11 +93,12 @@ impl Script for Chains {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn l1_is_asked_to_pay_stakers_when_it_is_due_and_there_is_money() {
     let funded = || measured("ditto_operator_funded_staker_payments", &[]);
     funded(); // The recorder begins here.
-    let (l1, on_l1) = node(1, Chains { due: 0, cost: 0 }).await;
-    let (target, _) = node(TARGET, Chains { due: 0, cost: 0 }).await;
+    let (l1, on_l1) = node(1, Chains { due: 0, cost: 0 });
+    let (target, _) = node(TARGET, Chains { due: 0, cost: 0 });
     let obls = Address::repeat_byte(8);
     let books = Books {
         chain: Batcher::start(target.clone(), 1),

@@ -19,7 +19,7 @@ use ditto_runtime::stage::{Pipeline, StageConfig, Work};
 use ditto_runtime::store::{Store, StoreIdentity, TableDefinition, Writer, WriterConfig};
 use ditto_settlement::config::EvidenceConfig;
 use ditto_settlement::evidence;
-use ditto_testing::ManualClock;
+use ditto_testing::{ManualClock, PATIENCE};
 
 use super::*;
 use crate::observe::history::History;
@@ -91,7 +91,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         })
         .collect();
     let pins = vec![Pin { chain_id: 1, number: 5, hash: B256::repeat_byte(5) }];
-    let later = || Deadline::after(Duration::from_secs(60));
+    let later = || Deadline::after(PATIENCE);
     Arc::new(SlotContext {
         slot,
         edition: ditto_protocol::network::Edition::One,
@@ -137,7 +137,7 @@ impl Bench {
             entry_point: Address::repeat_byte(2),
         };
         let signers: Vec<_> = (1..=5).map(|n| PrivateKeySigner::from_bytes(&B256::repeat_byte(n)).unwrap()).collect();
-        let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+        let mut pipeline = Pipeline::new("test", PATIENCE);
         let (sign, to_sign) = pipeline.queue("sign", &StageConfig::waiting(16, 1));
         let (propose, to_propose) = pipeline.queue("propose", &StageConfig::waiting(16, 1));
         let judged = Arc::new(Mutex::new(Vec::new()));
@@ -232,6 +232,7 @@ impl Bench {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn listed_abstentions_are_counted_apart_from_failures() {
     let counted = || ditto_core::telemetry::measured("ditto_operator_listed_abstentions_total", &[]) as u64;
     let before = counted();
@@ -348,6 +349,7 @@ async fn a_forged_proposal_is_malformed() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_flood_uses_up_only_its_authors_allowance() {
     let seen = || measured("ditto_operator_equivocations_total", &[]);
     let before = seen();
@@ -367,7 +369,7 @@ async fn a_flood_uses_up_only_its_authors_allowance() {
     assert!(seen() > before, "the second proposal for a slot is counted");
     let honest = bench.batch(1, vec![task(1)], |_| {});
     assert_eq!(bench.hear(honest).await, "taken", "the second rank's proposal still has room");
-    let patience = Instant::now() + Duration::from_secs(60);
+    let patience = Instant::now() + PATIENCE;
     let kept = loop {
         assert!(Instant::now() < patience, "the proof is not kept");
         match evidence::list(dir.path()).unwrap().pop() {
@@ -379,6 +381,7 @@ async fn a_flood_uses_up_only_its_authors_allowance() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn before_the_plan_only_members_proposals_wait_and_none_is_displaced() {
     let mut bench = Bench::new().await;
     let next = SLOT + 1;
@@ -438,6 +441,7 @@ async fn the_proposer_is_notified_of_proposed_tasks_before_they_are_judged() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn without_a_journal_nothing_is_signed_and_it_is_counted() {
     const OTHERS: TableDefinition<'static, u64, u64> = TableDefinition::new("verdicts");
     let failures = || measured("ditto_operator_journal_failures_total", &[]);
@@ -463,7 +467,7 @@ async fn without_a_journal_nothing_is_signed_and_it_is_counted() {
         .unwrap();
     let journal =
         Journal::over(Writer::start("broken", Arc::new(store), &WriterConfig::default()).unwrap(), 0).unwrap();
-    let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+    let mut pipeline = Pipeline::new("test", PATIENCE);
     let (cast, inbox) = pipeline.queue("cast", &StageConfig::waiting(2, 1));
     let cast_to = cast.clone();
     let key = SecretKey::derive(&[3; 32]).unwrap();

@@ -1,13 +1,12 @@
 #![allow(clippy::unwrap_used)]
 use std::sync::Mutex;
-use std::time::Duration;
 
 use alloy::primitives::B256;
 use ditto_protocol::proposal::BatchId;
 use ditto_protocol::verdict::VerdictVector;
 use ditto_runtime::stage::{Actor, Pipeline, StageConfig};
 use ditto_runtime::store::WriterConfig;
-use ditto_testing::{domain, propose, signer_key, task};
+use ditto_testing::{PATIENCE, domain, propose, signer_key, task};
 
 use super::*;
 use crate::observe::history::History;
@@ -27,7 +26,7 @@ impl Actor for Collector {
 }
 
 fn judged(own_eligibility: Eligibility, operation: u8) -> Judged {
-    let later = || Deadline::after(Duration::from_secs(60));
+    let later = || Deadline::after(PATIENCE);
     let context = SlotContext {
         own_index: Some(2),
         own_eligibility,
@@ -58,7 +57,7 @@ async fn an_ineligible_operator_signs_nothing_and_journals_nothing() {
     let journal = Journal::open(state.path(), &identity, &WriterConfig::default(), 0).unwrap();
     let domain = domain();
     let votes = Arc::new(Mutex::new(Vec::new()));
-    let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
+    let mut pipeline = Pipeline::new("test", PATIENCE);
     let (cast, to_cast) = pipeline.queue("cast", &StageConfig::waiting(16, 1));
     pipeline.actor(to_cast, Collector(votes.clone()));
     let stats = Arc::new(SlotStats::new(History::default()));

@@ -1,5 +1,7 @@
 //! Checks which occurrences are due, on a chain that each test defines: a block every two seconds, a slot every
 //! four.
+//!
+//! The clock is paused, because a check waits for the indexes only for a part of a slot.
 #![allow(clippy::unwrap_used)]
 use std::cell::RefCell;
 use std::collections::HashMap;
@@ -185,7 +187,8 @@ impl Operator {
         let pins = vec![pin];
         let timestamp = GENESIS + pin.number * BLOCK_SECONDS;
         let reads: SlotReads = self.reads.slot(slot, &pins);
-        let later = || Deadline::after(Duration::from_secs(60));
+        // The paused clock runs ahead of the real one, on which deadlines are based.
+        let later = || Deadline::after(Duration::from_secs(86_400));
         SlotContext {
             start_seconds: GENESIS + slot * SLOT_SECONDS,
             head: Head { number: pin.number, hash: pin.hash, parent: B256::ZERO, timestamp, base_fee: 1 },
@@ -257,7 +260,7 @@ fn window(slot: Slot) -> [u64; 2] {
     [slot * 2 - 2, slot * 2 - 1]
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_is_due_in_the_slot_in_whose_window_it_was_emitted() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -278,7 +281,7 @@ async fn an_event_is_due_in_the_slot_in_whose_window_it_was_emitted() {
     assert_eq!(due, [(50, Ok(vec![(0, first); 4]))], "many events make one occurrence, with four of them as evidence");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn all_operators_catch_up_on_the_same_missed_slots_within_the_bound() {
     let bench = Bench::new();
     let old = bench.operator();
@@ -294,7 +297,7 @@ async fn all_operators_catch_up_on_the_same_missed_slots_within_the_bound() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_that_a_reorganisation_removed_is_withdrawn() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -314,7 +317,7 @@ async fn an_event_that_a_reorganisation_removed_is_withdrawn() {
     assert_eq!(operator.due(60, vec![event(None)]).await, []);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_condition_must_hold_at_the_pin_and_at_a_later_attempt() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -330,7 +333,8 @@ async fn a_condition_must_hold_at_the_pin_and_at_a_later_attempt() {
     assert_eq!(operator.due(60, vec![above(10), above(20)]).await, []);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
+#[test_fork::fork]
 async fn an_unanswered_check_is_unknown_unless_another_trigger_did_not_fire() {
     let counted = || ditto_core::telemetry::measured("ditto_operator_triggers_unknown_total", &[]);
     let before = counted();
@@ -362,7 +366,7 @@ proptest! {
         oracle in proptest::collection::vec((80u64..140, 0u64..3), 0..6),
         forked in 90u64..130,
     ) {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build().unwrap();
         runtime.block_on(async {
             let bench = Bench::new();
             let old = bench.operator();

@@ -7,6 +7,7 @@ use ditto_chain::Rpc;
 use ditto_core::telemetry::measured;
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::operators::Member;
+use ditto_testing::{PATIENCE, PATIENCE_MS};
 use serde_json::{Value, json};
 use std::time::Duration;
 
@@ -40,7 +41,9 @@ async fn stalled_at(last: u64) -> String {
 #[tokio::test]
 async fn a_stalled_node_is_replaced_by_one_with_new_blocks() {
     let nodes = vec![stalled_at(5).await.into(), stalled_at(9).await.into()];
-    let rpc = Arc::new(Rpc::new(1, &ChainConfig::new(nodes)).unwrap());
+    let mut config = ChainConfig::new(nodes);
+    config.timeout_ms = PATIENCE_MS;
+    let rpc = Arc::new(Rpc::new(1, &config).unwrap());
     let stop = CancellationToken::new();
     let mut heads = Heads::follow(rpc.clone(), Duration::from_millis(10), stop.clone());
     let number = |heads: &Heads| heads.latest().map(|head| head.number);
@@ -48,12 +51,12 @@ async fn a_stalled_node_is_replaced_by_one_with_new_blocks() {
     assert_eq!(number(&heads), Some(5));
     assert!(!fail_over_if_behind(&rpc, &heads, 4), "the node has a later block than this pin");
     assert!(fail_over_if_behind(&rpc, &heads, 5));
-    assert_eq!(tokio::time::timeout(Duration::from_secs(60), heads.changed()).await, Ok(true));
+    assert_eq!(tokio::time::timeout(PATIENCE, heads.changed()).await, Ok(true));
     assert_eq!(number(&heads), Some(9));
     stop.cancel();
 }
 
-#[test]
+#[test_fork::test]
 fn own_power_is_exported_and_is_zero_outside_the_set() {
     let member = |n: u8, power| Member {
         controller: Address::repeat_byte(n),

@@ -7,7 +7,7 @@ use ditto_workflow::registry::triggers::Trigger;
 
 use super::*;
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_fails_for_a_moment_costs_no_slot() {
     let failed = || NoPlan::Rpc(RpcError::NoBlock { chain: 1, block: B256::ZERO });
     let mut outcomes = vec![Ok(()), Err(failed())];
@@ -26,7 +26,7 @@ async fn a_node_that_fails_for_a_moment_costs_no_slot() {
     assert_eq!(tries, 1, "a missing pin is not tried again, because it was already waited for");
 }
 
-#[test]
+#[test_fork::test]
 fn an_operator_without_a_rank_or_a_counted_vote_sits_out() {
     let context = |own_rank, own_eligibility| SlotContext {
         own_rank,

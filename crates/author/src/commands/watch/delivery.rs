@@ -96,9 +96,10 @@ pub(super) fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
     ditto_core::keystore::replace(path, &serde_json::to_vec(kept)?).context("--state")
 }
 
+/// This test needs real time, because a webhook's timeout is fixed.
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
-mod tests {
+mod real_time {
     use axum::http::StatusCode;
     use axum::{Json, Router, routing};
     use serde_json::Value;

@@ -153,7 +153,7 @@ async fn search(rpc: &Rpc, anchor: BlockNumHash) -> Result<Vec<(u64, u64)>, RpcE
     Ok(rpc.logs(anchor, &filter()).await?.iter().map(position).collect())
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_false_positive_costs_one_request_for_all_searches() {
     let node = Node::new(1, Habits { no_receipts: true, ..Habits::default() });
     let (rpc, anchor) = node.connect().await;
@@ -163,7 +163,7 @@ async fn a_false_positive_costs_one_request_for_all_searches() {
     assert_eq!((node.asked("eth_getLogs"), node.asked("eth_getBlockReceipts")), (3 + 1, 0));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_way_to_read_recovers_late_logs_from_receipts() {
     for (chain, indexed) in [(1, (7, 0)), (1, (9, 0)), (10, (7, 0))] {
         let (rpc, anchor) = Node::new(chain, Habits { indexed: Some(indexed), ..Habits::default() }).connect().await;
@@ -178,14 +178,14 @@ async fn every_way_to_read_recovers_late_logs_from_receipts() {
     assert_eq!(Batcher::start(Arc::new(rpc), 10).logs(anchor, &filter()).await.unwrap().len(), ALL.len());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn without_receipts_late_logs_are_requested_again() {
     let habits = Habits { indexed: Some((7, 0)), late_answers: Some(5), no_receipts: true, ..Habits::default() };
     let (rpc, anchor) = Node::new(1, habits).connect().await;
     assert_eq!(search(&rpc, anchor).await.unwrap(), ALL);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_search_fails_while_logs_are_missing_and_succeeds_afterwards() {
     let node = Node::new(1, Habits { indexed: Some((8, 0)), no_receipts: true, ..Habits::default() });
     let (rpc, anchor) = node.connect().await;
@@ -195,7 +195,7 @@ async fn a_search_fails_while_logs_are_missing_and_succeeds_afterwards() {
     assert_eq!(search(&rpc, anchor).await.unwrap(), ALL);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn another_endpoint_supplies_logs_that_the_first_one_never_has() {
     #[derive(Debug)]
     struct Two([Arc<Node>; 2]);
@@ -211,7 +211,7 @@ async fn another_endpoint_supplies_logs_that_the_first_one_never_has() {
     assert_eq!(search(&rpc, rpc.log_anchor(HEAD).await.unwrap()).await.unwrap(), ALL);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_node_that_refuses_to_list_a_block_s_logs_still_works() {
     let node = Node::new(1, Habits { no_receipts: true, needs_address: true, ..Habits::default() });
     let (rpc, anchor) = node.connect().await;
@@ -221,7 +221,7 @@ async fn a_node_that_refuses_to_list_a_block_s_logs_still_works() {
     assert_eq!(node.asked("eth_getBlockReceipts"), 1, "the refusal is remembered");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_lagging_backend_costs_a_retry() {
     let node = Node::new(1, Habits { lagging_batches: 3, ..Habits::default() });
     let (rpc, anchor) = node.connect().await;
@@ -236,7 +236,7 @@ async fn a_lagging_backend_costs_a_retry() {
     assert!(matches!(search(&rpc, anchor).await, Err(RpcError::NoBlock { .. })));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_newest_pages_cover_the_end_of_the_range() {
     #[derive(Debug)]
     struct ShortRanges(Arc<Node>);
@@ -257,6 +257,7 @@ async fn the_newest_pages_cover_the_end_of_the_range() {
     rpc.newest_logs(anchor, &filter, 0).await.unwrap_err();
 }
 
+/// The clock runs, because a paused one does not advance while the test yields.
 #[tokio::test]
 async fn a_lagging_backend_does_not_move_the_head_back() {
     let node = Node::new(1, Habits::default());
@@ -277,10 +278,10 @@ async fn a_lagging_backend_does_not_move_the_head_back() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(60), rewound).await.unwrap();
+    tokio::time::timeout(Duration::from_secs(240), rewound).await.unwrap();
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn logs_that_only_an_old_block_lacks_count_as_pruned() {
     for (habits, is_pruned) in [
         (Habits { pruned_before: 5, ..Habits::default() }, true),

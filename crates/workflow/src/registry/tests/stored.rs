@@ -14,7 +14,7 @@ fn restarted(directory: &Path) -> Registry {
 
 #[tokio::test]
 async fn a_restart_needs_no_old_logs() {
-    let (node, directory) = (Node::start(21_000).await, tempfile::tempdir().unwrap());
+    let (node, directory) = (Node::start(21_000), tempfile::tempdir().unwrap());
     node.chain().published = vec![(20, 1), (2_500, 2), (4_500, 3), (20_950, 4)];
     node.chain().cancelled = vec![(9_000, 2), (20_800, 1)];
     assert_eq!(node.sync(&mut restarted(directory.path()), 20_900).await.unwrap().0, [3]);
@@ -26,7 +26,7 @@ async fn a_restart_needs_no_old_logs() {
 
 #[tokio::test]
 async fn stored_events_of_another_fork_are_deleted() {
-    let (node, directory) = (Node::start(5_000).await, tempfile::tempdir().unwrap());
+    let (node, directory) = (Node::start(5_000), tempfile::tempdir().unwrap());
     node.chain().published = vec![(20, 1), (2_500, 2)];
     node.chain().cancelled = vec![(3_000, 1)];
     assert_eq!(node.sync(&mut restarted(directory.path()), 5_000).await.unwrap().0, [2]);

@@ -1,6 +1,7 @@
 //! The judge together with the feeds stage: proposals with values that this operator lacks, or that it must not use.
 
 use alloy::primitives::{Bytes, keccak256};
+use ditto_protocol::network::Edition;
 use ditto_protocol::wire::{decode_batch, encode_batch};
 use ditto_testing::pyth;
 use ditto_workflow::registry::Workflow;

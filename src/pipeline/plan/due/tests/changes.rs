@@ -14,7 +14,7 @@ fn changing(network: NetworkConfig) -> NetworkConfig {
     network
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_serial_workflow_gets_each_event_once() {
     let (bench, blocks) = (Bench::new(), 604..680);
     bench.chain().logs = blocks.clone().map(|block| (block, 1)).collect();
@@ -34,7 +34,7 @@ async fn a_serial_workflow_gets_each_event_once() {
     assert_eq!(seen, blocks.collect::<Vec<_>>());
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_overlapping_workflow_with_a_limit_serves_a_due_time_once() {
     for due_slot in 303..340 {
         let bench = Bench::new();

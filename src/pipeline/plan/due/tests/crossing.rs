@@ -44,7 +44,7 @@ async fn operations(workflow: &Arc<Workflow>, values: &[u64], mut reverts: u64, 
     made
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_crossing_fires_again_only_after_the_value_has_returned() {
     let values = [80, 101, 91, 120, 90, 80, 100, 101];
     for (others, hides_logs) in [(vec![], false), (vec![], true), (vec![every(STEP)], false)] {
@@ -52,7 +52,7 @@ async fn a_crossing_fires_again_only_after_the_value_has_returned() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn reverts_and_rearming_count_towards_no_limit() {
     let values = [101, 80, 101, 80, 101];
     assert_eq!(operations(&crossing(vec![limit(2, 0)]), &values, 2, false).await, ["xxf", "r", "f", "", ""]);
@@ -60,7 +60,7 @@ async fn reverts_and_rearming_count_towards_no_limit() {
     assert_eq!(operations(&slow, &values, 0, false).await, ["f", "r", "", "", "f"]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn saving_state_serves_its_due_time_and_uses_up_no_limit() {
     let options = Ok(Options { state: true, ..Options::default() });
     let workflow = Arc::new(Workflow { options, ..workflow(vec![every(20), limit(1, 3_600)]) });
@@ -75,7 +75,7 @@ async fn saving_state_serves_its_due_time_and_uses_up_no_limit() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_second_edition_runs_no_crossing_state_or_time_zone() {
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 101)];
@@ -89,7 +89,7 @@ async fn the_second_edition_runs_no_crossing_state_or_time_zone() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_idle_crossing_sleeps_until_a_late_execution_wakes_it() {
     let (bench, workflows) = (Bench::new(), [crossing(vec![])]);
     // The operation of slot 10 executes when the value is already back.

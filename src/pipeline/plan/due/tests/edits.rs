@@ -35,7 +35,7 @@ async fn first_due(operator: &Operator, workflow: &Arc<Workflow>) -> Option<Cand
     None
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_correction_makes_the_failed_payment_at_its_first_turn() {
     let (bench, new) = (Bench::new(), corrected(&monthly()));
     bench.chain().executed =
@@ -46,7 +46,7 @@ async fn a_correction_makes_the_failed_payment_at_its_first_turn() {
     assert!(first_due(&bench.operator_of(second(), 1), &new).await.is_none(), "released operators refuse the option");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_correction_repeats_nothing_that_the_old_version_finished() {
     let (bench, new) = (Bench::new(), corrected(&monthly()));
     let operator = bench.operator_of(third_edition(), 1);
@@ -59,7 +59,7 @@ async fn a_correction_repeats_nothing_that_the_old_version_finished() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_correction_gets_the_events_that_were_waiting() {
     let bench = Bench::new();
     bench.chain().logs = vec![(500, 1), (605, 1), (700, 1)];
@@ -74,7 +74,7 @@ async fn a_correction_gets_the_events_that_were_waiting() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_late_run_does_not_swallow_the_next() {
     let bench = Bench::new();
     // Minutes begin in slots 305, 320 and 335.
@@ -88,7 +88,7 @@ async fn a_late_run_does_not_swallow_the_next() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn discarded_events_do_not_return_and_use_up_no_limit() {
     // From the events, and from the bitmap.
     for hidden in [vec![], vec![607]] {

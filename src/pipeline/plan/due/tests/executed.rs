@@ -10,7 +10,7 @@ fn carried(count: usize) -> Vec<Candidate> {
     vec![Candidate { occurrence, workflow, due_slot, evidence: Ok(Arc::from([])), events, in_flight }; count]
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_workflow_with_a_count_executes_exactly_that_often() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -38,7 +38,7 @@ async fn a_workflow_with_a_count_executes_exactly_that_often() {
     );
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_finished_workflow_causes_no_more_requests() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -59,7 +59,7 @@ async fn a_finished_workflow_causes_no_more_requests() {
     assert_eq!(bench.chain().words_read, words_read);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_old_workflow_s_history_is_read_over_several_slots() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -76,7 +76,7 @@ async fn an_old_workflow_s_history_is_read_over_several_slots() {
     assert_eq!(operator.due(now + 15, vec![every(1), limit(2, 0)]).await, [], "both executions were counted");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failed_read_of_earlier_occurrences_affects_only_those() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -86,7 +86,8 @@ async fn a_failed_read_of_earlier_occurrences_affects_only_those() {
     assert!(open.iter().all(|candidate| candidate.evidence == Err(Unknown)));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
+#[test_fork::fork]
 async fn executions_are_not_requested_once_the_slot_is_over() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -100,7 +101,7 @@ async fn executions_are_not_requested_once_the_slot_is_over() {
     assert_eq!(counted() - before, 2, "the first occurrence was counted when its triggers were checked");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn executions_keep_their_interval() {
     let bench = Bench::new();
     let operator = bench.operator();
@@ -115,7 +116,7 @@ async fn executions_keep_their_interval() {
     assert_eq!(executed, [301, 316, 331, 346]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_trigger_that_fires_within_a_period_is_served_once_at_its_end() {
     let bench = Bench::new();
     let operator = bench.operator();

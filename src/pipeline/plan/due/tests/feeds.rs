@@ -32,7 +32,7 @@ async fn slots(operator: &Operator, is_trigger: bool) -> [Vec<Slot>; 2] {
     found
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_value_triggers_until_a_run_succeeds_or_has_nothing_to_do() {
     for (success, expected) in [(true, vec![302, 305, 306]), (false, vec![302, 303, 304, 305, 306])] {
         let bench = Bench::new();
@@ -44,7 +44,7 @@ async fn a_value_triggers_until_a_run_succeeds_or_has_nothing_to_do() {
     assert_eq!(slots(&operator, true).await, [vec![305, 306], vec![]]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_schedule_is_deferred_without_a_value_and_never_due_in_the_second_edition() {
     let bench = Bench::new();
     assert_eq!(slots(&operator(&bench, third_edition()), false).await, [vec![302, 303, 304, 305, 306], vec![301, 307]]);

@@ -47,14 +47,18 @@ async fn a_restart_costs_the_same_at_any_age() {
         tokio::task::yield_now().await;
         bench.chain().blocks_searched = 0;
         bench.chain().executed.push((now + 3, 2 * now + 7, true));
+        // Not earlier: a paused clock would skip ahead while the store's thread writes.
+        tokio::time::pause();
         let restarted = bench.operator_in(third_edition(), 1, Some(state.path()));
         assert!(restarted.is_due(now + 10, &counted(4)).await && !restarted.is_due(now + 10, &counted(3)).await);
+        tokio::time::resume();
         let chain = bench.chain();
         costs.push((chain.blocks_searched, chain.words_read));
     }
     assert_eq!(costs, [(84, 0); 2]);
 }
 
+/// The clock runs, because a paused one would end the wait for the index while the store's thread writes.
 #[tokio::test]
 async fn a_damaged_index_is_rebuilt() {
     let (bench, state) = (Bench::new(), tempfile::tempdir().unwrap());
@@ -63,7 +67,7 @@ async fn a_damaged_index_is_rebuilt() {
     assert!(!bench.operator_in(third_edition(), 1, Some(state.path())).is_due(300, &counted(1)).await);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn executions_without_events_are_read_from_the_bitmap_once() {
     let upgraded = NetworkConfig { edition_2_from: Some(150), ..network() };
     for (network, hidden) in [(third_edition(), vec![401]), (upgraded, vec![])] {
@@ -80,7 +84,7 @@ async fn executions_without_events_are_read_from_the_bitmap_once() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_answer_from_a_later_block_does_not_hide_or_repeat_an_execution() {
     for (ahead, hidden) in [((5, 0), vec![]), ((5, 0), vec![401]), ((0, 5), vec![401])] {
         let bench = Bench::new();
@@ -98,7 +102,7 @@ async fn an_answer_from_a_later_block_does_not_hide_or_repeat_an_execution() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reorganisation_can_change_a_result_without_changing_the_nonce() {
     // Within the recent blocks, and deeper.
     for now in [305, 500] {
@@ -118,7 +122,7 @@ fn watchers(count: u8) -> Vec<Arc<Workflow>> {
         .collect()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn idle_event_triggers_share_one_search_and_read_no_history() {
     let (bench, workflows) = (Bench::new(), watchers(100));
     bench.chain().logs = vec![(609, 7), (611, 200)];
@@ -137,7 +141,7 @@ async fn idle_event_triggers_share_one_search_and_read_no_history() {
     assert_eq!(bench.chain().event_searches, 5);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn unknown_triggers_fail_readiness_with_their_cause_and_lose_no_event() {
     let (bench, workflows) = (Bench::new(), watchers(2));
     let operator = bench.operator_of(third_edition(), 1);
@@ -154,7 +158,7 @@ async fn unknown_triggers_fail_readiness_with_their_cause_and_lose_no_event() {
     assert!(operator.occurrences.failures.line(307).starts_with("ready"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_running_operator_finds_what_a_new_one_finds() {
     let summary = |due: Vec<Candidate>| -> Vec<_> {
         due.into_iter().map(|due| (due.occurrence, due.evidence.unwrap(), due.events.owed.logs.len())).collect()
@@ -186,7 +190,7 @@ async fn a_running_operator_finds_what_a_new_one_finds() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_late_log_that_no_header_reveals_is_found() {
     for slots_late in [1, 6] {
         let (bench, workflows) = (Bench::new(), watchers(1));

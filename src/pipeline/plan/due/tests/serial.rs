@@ -112,7 +112,7 @@ fn scenarios() -> impl Iterator<Item = (u64, bool, u64)> {
     [(1, false, 0), (1, true, 1), (6, false, 2), (8, true, 5)].into_iter()
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_wallet_is_filled_once_each_time_it_runs_low() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -133,7 +133,7 @@ async fn a_wallet_is_filled_once_each_time_it_runs_low() {
 }
 
 /// The slots predicted for authors are those in which operators evaluate the workflow, also right after an edit.
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_predicted_slots_are_those_of_operators() {
     let bench = Bench::new();
     let limited = [every(4), limit(0, 40)];
@@ -165,7 +165,7 @@ async fn the_predicted_slots_are_those_of_operators() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_count_is_of_successes_and_is_never_exceeded() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -181,7 +181,7 @@ async fn a_count_is_of_successes_and_is_never_exceeded() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn successes_keep_their_interval() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -193,7 +193,7 @@ async fn successes_keep_their_interval() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_failing_workflow_stops_after_a_few_reverts() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -203,7 +203,7 @@ async fn a_failing_workflow_stops_after_a_few_reverts() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn due_times_missed_in_an_outage_execute_once_and_late() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -223,7 +223,7 @@ async fn due_times_missed_in_an_outage_execute_once_and_late() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn every_event_is_in_one_successful_run() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -242,7 +242,7 @@ async fn every_event_is_in_one_successful_run() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn events_that_exceed_a_run_go_to_the_next() {
     for (lag, forgets, seed) in scenarios() {
         let bench = Bench::new();
@@ -267,7 +267,7 @@ async fn events_that_exceed_a_run_go_to_the_next() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_old_backlog_is_dropped_and_no_event_is_handled_twice() {
     let bench = Bench::new();
     bench.chain().logs = vec![(605, 1); 1_200];
@@ -287,7 +287,7 @@ async fn an_old_backlog_is_dropped_and_no_event_is_handled_twice() {
     assert_eq!((fresh[0].events.owed.logs.len(), fresh[0].events.owed.part), (2, false));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn operators_that_approved_in_different_slots_come_together_again() {
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 11)];
@@ -309,7 +309,7 @@ async fn operators_that_approved_in_different_slots_come_together_again() {
     assert!(together, "they wait for each other for ever");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_edited_workflow_goes_on_counting() {
     let bench = Bench::new();
     // The replaced publication has another number. This chain knows only one, so it continues itself.
@@ -329,7 +329,7 @@ async fn an_edited_workflow_goes_on_counting() {
     assert_eq!(operator.candidates(FIRST, &Arc::new(other)).await.len(), 1);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_due_time_without_an_operation_is_not_retried() {
     let bench = Bench::new();
     let operator = Simulation::new(&bench, 1, false, 0).operator();

@@ -24,7 +24,7 @@ fn random_workflow(id: u64, random: &mut StdRng) -> Arc<Workflow> {
     Arc::new(Workflow { id, options, valid_after, valid_until, ..workflow(triggers.into_iter().flatten().collect()) })
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn skipping_never_changes_what_is_due() {
     let summary = |due: Vec<Candidate>| -> Vec<_> {
         due.into_iter().map(|due| (due.occurrence, due.due_slot, due.evidence.unwrap())).collect()
@@ -65,7 +65,7 @@ async fn skipping_never_changes_what_is_due() {
     assert!(found > 300 && 3 * (selected - found) < all - found, "{selected} of {all} checks, {found} due");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_condition_runs_without_a_session_and_funds() {
     for overlap in [false, true] {
         let options = Ok(Options { overlap, ..Options::default() });
@@ -80,7 +80,7 @@ async fn no_condition_runs_without_a_session_and_funds() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_paused_workflow_sleeps_until_its_pause_ends_or_it_is_resumed() {
     for (until, resumed_in) in [(305, Slot::MAX), (1 << 40, 305)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
@@ -93,7 +93,7 @@ async fn a_paused_workflow_sleeps_until_its_pause_ends_or_it_is_resumed() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_reorganisation_wakes_only_the_sleepers_that_executed() {
     let bench = Bench::new();
     *bench.chain() = Chain { logs: vec![(300, 0)], executed: vec![(295, 591, true)], ..Chain::default() };
@@ -108,7 +108,7 @@ async fn a_reorganisation_wakes_only_the_sleepers_that_executed() {
     assert_eq!(awake.iter().map(|check| check.workflow.id).collect::<Vec<_>>(), [ID]);
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn the_logs_of_an_expired_or_cancelled_trigger_are_no_longer_requested() {
     for (valid_until, cancelled_in) in [(GENESIS + 303 * SLOT_SECONDS, Slot::MAX), (0, 302)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { valid_until, ..workflow(vec![event(None)]) })]);
@@ -121,7 +121,7 @@ async fn the_logs_of_an_expired_or_cancelled_trigger_are_no_longer_requested() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_event_trigger_with_overlap_sleeps_except_while_an_event_is_attempted() {
     let options = Ok(Options { overlap: true, ..Options::default() });
     let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
@@ -138,7 +138,7 @@ async fn an_event_trigger_with_overlap_sleeps_except_while_an_event_is_attempted
     assert!(awake.starts_with(&[300, 305]) && awake.last() < Some(&340), "{awake:?}");
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn no_event_is_lost_when_the_index_cannot_read_logs_or_blocks() {
     let (logs, blocks) = (&["eth_getLogs"][..], &["eth_getBlockByNumber", "eth_getBlockByHash"][..]);
     // Only a serial workflow can wait for the index to catch up.
@@ -164,7 +164,7 @@ async fn no_event_is_lost_when_the_index_cannot_read_logs_or_blocks() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn a_condition_that_needs_much_gas_at_the_node_counts_as_heavy_and_is_still_due() {
     for (oracle_gas, is_heavy) in [(300_000, false), (300_001, true), (25_000_000, true)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![above(0)]))]);
@@ -184,7 +184,7 @@ fn idle_at(value: u64) -> Hint {
     Hint::IdleScript(vec![(ReadRequest { chain_id: CHAIN, method: "eth_call".to_owned(), params }, answer.0)])
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn an_idle_script_runs_again_at_the_first_due_time_with_another_answer() {
     for (interval, expected) in [(1, 322), (20, 340)] {
         let (bench, workflows) = (Bench::new(), [Arc::new(workflow(vec![every(interval)]))]);
@@ -202,7 +202,8 @@ async fn an_idle_script_runs_again_at_the_first_due_time_with_another_answer() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
+#[test_fork::fork]
 async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
     let differences = || measured("ditto_operator_sleep_differences_total", &[("kind", "script")]);
     assert!(differences() < 0.5);
@@ -222,7 +223,7 @@ async fn a_sleeper_that_a_recheck_contradicts_is_counted_and_stays_awake() {
     assert_eq!((shown.awake, shown.asleep, shown.changes[&CHAIN].as_str()), (1, 3, "polling"));
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn too_many_awake_workflows_take_turns_and_delay_no_slow_schedule() {
     let operator = Bench::new().operator_of(third_edition(), 1);
     let most = WatchersConfig::default().awake_per_second.get() * SLOT_SECONDS as usize;
