@@ -1,5 +1,5 @@
 //! A run is a pure function: every example workflow, and every script written to show the opposite, returns the
-//! same bytes again and again, on several zygotes at once, in whatever order its reads are answered.
+//! same bytes again and again, on every SDK, on several zygotes at once, in whatever order its reads are answered.
 //!
 //! `DITTO_DETERMINISM_RUNS=1000` sets the number of runs of each script.
 
@@ -29,8 +29,6 @@ const ARGS: &str = include_str!("../corpus/determinism/args.json");
 const RUNS: usize = 40;
 /// Runs in flight at once.
 const FLIGHT: usize = 24;
-/// Longer than any run takes on any machine.
-const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The answer depends only on the request, but the order of answers changes from run to run: a thread collects
 /// requests that arrive at about the same time, and answers them in random order.
@@ -127,32 +125,32 @@ fn difference(a: &str, b: &str) -> String {
 }
 
 struct Bench {
-    edition: Edition,
+    sdk: Sdk,
     sandboxes: Vec<Sandbox>,
     reads: Arc<Shuffled>,
 }
 
 impl Bench {
     /// Two workers that share a queue, and another sandbox with a different memory limit.
-    fn start(edition: Edition) -> Bench {
+    fn start(sdk: Sdk) -> Bench {
         let other = SandboxConfig {
             limits: Limits { memory_bytes: 96 << 20, ..Limits::default() },
             running_per_worker: 5,
             ..config(1)
         };
-        let sandboxes = [config(2), other].map(|config| Sandbox::start_with(edition, config).unwrap()).into();
-        Bench { edition, sandboxes, reads: Shuffled::start() }
+        let sandboxes = [config(2), other].map(|config| Sandbox::start_with(sdk.edition, config).unwrap()).into();
+        Bench { sdk, sandboxes, reads: Shuffled::start() }
     }
 
     fn check(&self, path: &Path, args: &str, runs: usize) -> Report {
-        let name = path.file_name().unwrap().to_string_lossy().into_owned();
+        let name = format!("{:?}, {}", self.sdk, path.file_name().unwrap().display());
         let start = std::time::Instant::now();
         let (sender, reports) = channel();
         let code: Arc<[u8]> = std::fs::read(path).unwrap().into();
         let submit = |index: usize| {
             // Performers and attesters differ only in their deadline.
             let limits = Limits { wall_ms: 20_000, ..Limits::default() }.times(1 + index as u32 % 3);
-            let input = Input { edition: self.edition, events: vec![deposit(1), deposit(2)], ..input(args) };
+            let input = self.sdk.input(Input { events: vec![deposit(1), deposit(2)], ..input(args) });
             let job = Job { code: code.clone(), input, limits, until: None };
             let sender = sender.clone();
             let done = Box::new(move |report: Report| sender.send(report).unwrap_or_default());
@@ -184,40 +182,38 @@ fn runs() -> usize {
 
 #[test]
 fn examples_give_the_same_bytes() {
-    let bench = Bench::start(Edition::Two);
     let examples = scripts(EXAMPLES);
     assert!(examples.len() >= 2);
-    for path in &examples {
-        let first = bench.check(path, ARGS, runs());
-        // An example that throws tests nothing: add its arguments to corpus/determinism/args.json.
-        assert!(matches!(first.outcome, Outcome::Calls(_)), "{}: {first:?}", path.display());
+    // The examples use names that the first edition lacks.
+    for sdk in Sdk::all().into_iter().filter(|sdk| sdk.edition != Edition::One) {
+        let bench = Bench::start(sdk);
+        for path in &examples {
+            let first = bench.check(path, ARGS, runs());
+            // An example that throws tests nothing: add its arguments to corpus/determinism/args.json.
+            assert!(matches!(first.outcome, Outcome::Calls(_)), "{sdk:?}, {}: {first:?}", path.display());
+        }
     }
 }
 
 #[test]
 fn probes_give_the_same_bytes() {
-    probes(Edition::One);
+    Sdk::all().into_iter().for_each(probes);
 }
 
-#[test]
-fn probes_give_the_same_bytes_in_the_second_edition() {
-    probes(Edition::Two);
-}
-
-fn probes(edition: Edition) {
-    let bench = Bench::start(edition);
+fn probes(sdk: Sdk) {
+    let bench = Bench::start(sdk);
     let probes = scripts(PROBES);
     assert!(probes.len() >= 10);
     for path in &probes {
         let first = bench.check(path, "{}", runs());
         // Nothing that depends on the stack may become a verdict.
         let deep = path.ends_with("depth.ts");
-        assert_eq!(first.outcome.trouble(), deep, "{}: {first:?}", path.display());
+        assert_eq!(first.outcome.trouble(), deep, "{sdk:?}, {}: {first:?}", path.display());
         match &first.outcome {
             Outcome::Threw { message, line } if path.ends_with("errors.ts") => {
-                assert_eq!((message.as_str(), *line), ("TypeError: last", Some(53)));
+                assert_eq!((message.as_str(), *line), ("TypeError: last", Some(53)), "{sdk:?}");
             }
-            outcome => assert!(!matches!(outcome, Outcome::Threw { .. }), "{}: {outcome:?}", path.display()),
+            outcome => assert!(!matches!(outcome, Outcome::Threw { .. }), "{sdk:?}, {}: {outcome:?}", path.display()),
         }
     }
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use ditto_sandbox::{Edition, Input, Job, Limits, Sandbox, SandboxConfig, compile_module_of};
+use ditto_sandbox::{Edition, Job, Limits, Sandbox, SandboxConfig, compile_module_of};
 use serde::Deserialize;
 
 use crate::support::*;
@@ -53,25 +53,22 @@ const FIRST: &str = include_str!("../../src/sdk/1/viem.js");
 const SECOND: &str = include_str!("../../src/sdk/2/viem.js");
 const TYPES: &str = include_str!("../../../../workflows/sdk/viem.d.ts");
 
-/// The names that an edition's viem.js lists.
+/// The names that an edition's viem.js lists. Later editions have the second one's.
 fn names(edition: Edition) -> Vec<&'static str> {
     let source = if edition == Edition::One { FIRST } else { SECOND };
     source.lines().filter_map(|line| line.strip_prefix("  ")?.strip_suffix(',')).collect()
 }
 
+/// The first edition keeps its own results where they differ.
 #[test]
 fn every_row_of_the_table_is_answered_as_viem_does() {
-    every_row(Edition::Two);
+    Sdk::all().into_iter().for_each(every_row);
 }
 
-#[test]
-fn the_first_edition_keeps_its_results() {
-    every_row(Edition::One);
-}
-
-fn every_row(edition: Edition) {
+fn every_row(sdk: Sdk) {
+    let edition = sdk.edition;
     let table: Table = serde_json::from_str(include_str!("../viem/table.json")).unwrap();
-    let rows: Vec<&Row> = table.rows.iter().filter(|row| edition == Edition::Two || !row.second).collect();
+    let rows: Vec<&Row> = table.rows.iter().filter(|row| edition != Edition::One || !row.second).collect();
     assert!(rows.len() > 3_000);
     let limits = Limits { wall_ms: 30_000, log_lines: 2 * ROWS as u32, log_line_bytes: 64 << 10, ..Limits::default() };
     let sandbox = Sandbox::start_with(edition, SandboxConfig { limits: limits.clone(), ..config(1) }).unwrap();
@@ -83,9 +80,9 @@ fn every_row(edition: Edition) {
         let code = format!(
             "import {{ {imports} }} from 'viem';\n{encode}\nconst rows: any[] = [\n{lines}];\nexport default {{ run(ctx: any) {{\n  for (const row of rows) {{\n    let line;\n    try {{ line = '=' + encode(row()); }} catch (error) {{ line = error instanceof Error ? '!' + error.message : '?'; }}\n    ctx.log(line);\n  }}\n}} }};"
         );
-        let input = Input { edition, ..input("{}") };
+        let input = sdk.input(input("{}"));
         let report = sandbox.run_blocking(Job { limits: limits.clone(), input, ..job(&code) }, none());
-        assert_eq!(report.logs.len(), rows.len(), "{:?}", report.outcome);
+        assert_eq!(report.logs.len(), rows.len(), "{sdk:?}: {:?}", report.outcome);
         for (row, log) in rows.iter().zip(&report.logs) {
             assert!(row.throws != row.result.is_some(), "{}", row.code);
             let expected = row.expected(edition).map(|result| format!("={result}"));
@@ -97,7 +94,7 @@ fn every_row(edition: Edition) {
             }
         }
     }
-    assert!(wrong.is_empty(), "{} of {} rows:\n{}", wrong.len(), rows.len(), wrong.join("\n"));
+    assert!(wrong.is_empty(), "{sdk:?}, {} of {} rows:\n{}", wrong.len(), rows.len(), wrong.join("\n"));
 }
 
 #[test]
@@ -156,7 +153,7 @@ fn wrong_arguments_are_named() {
 #[test]
 fn an_import_outside_the_subset_fails_before_the_run() {
     let nesting = Limits::default().code_nesting;
-    for edition in [Edition::One, Edition::Two] {
+    for edition in editions() {
         let all: String = names(edition).iter().map(|name| format!("v.{name};")).collect();
         assert!(compile_module_of(edition, &format!("import * as v from 'viem';\n{all}"), nesting).is_ok());
     }
