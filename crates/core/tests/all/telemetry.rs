@@ -27,6 +27,7 @@ async fn fetch(address: SocketAddr, path: &str) -> (u16, String) {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn metrics_are_scraped_with_buckets_help_build_and_process() {
     let serving = start(Readiness::new()).await;
     metrics::describe_histogram!("ditto_test_seconds", "How long a test takes.");
@@ -61,6 +62,7 @@ async fn metrics_are_scraped_with_buckets_help_build_and_process() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn health_gives_reasons_and_status_is_the_binarys() {
     let readiness = Readiness::new();
     let serving = start(readiness.clone()).await;
@@ -84,6 +86,7 @@ async fn health_gives_reasons_and_status_is_the_binarys() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn an_address_in_use_names_the_field() {
     let serving = start(Readiness::new()).await;
     let config = TelemetryConfig { listen: serving.address(), ..TelemetryConfig::default() };
@@ -96,6 +99,7 @@ async fn an_address_in_use_names_the_field() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn shutdown_ends_although_a_scraper_keeps_its_connection() {
     let serving = start(Readiness::new()).await;
     let address = serving.address();
@@ -103,6 +107,7 @@ async fn shutdown_ends_although_a_scraper_keeps_its_connection() {
     idle.write_all(b"GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n").await.unwrap();
     let mut some = [0; 16];
     idle.read_exact(&mut some).await.unwrap();
-    tokio::time::timeout(Duration::from_secs(5), serving.shutdown()).await.unwrap();
+    // The limit only ends a test that would hang.
+    tokio::time::timeout(Duration::from_secs(240), serving.shutdown()).await.unwrap();
     assert!(TcpStream::connect(address).await.is_err());
 }

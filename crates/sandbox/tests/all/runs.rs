@@ -10,7 +10,7 @@ use alloy::{
     sol,
     sol_types::SolCall,
 };
-use ditto_sandbox::{Job, Limits, Outcome, ReadAnswer, ReadRequest};
+use ditto_sandbox::{Job, Limits, Outcome, ReadAnswer, ReadRequest, Report, Sandbox, SandboxConfig};
 
 use crate::support::*;
 
@@ -186,20 +186,23 @@ fn every_limit_has_its_outcome() {
     assert_eq!((output(105).kind(), output(104)), ("calls", Outcome::OutputTooLarge));
 }
 
+const HOUR_MS: u64 = 3_600_000;
+
 #[test]
 fn a_job_past_its_deadline_is_not_run() {
-    let sandbox = sandbox(1);
+    let sandbox = Sandbox::start(SandboxConfig { longest_wall_ms: HOUR_MS, ..config(1) }).unwrap();
     let run = |until| sandbox.run_blocking(Job { until, ..body("ctx.log('ran');") }, none());
     let late = run(Some(Instant::now()));
     assert_eq!((late.outcome, late.logs.len(), late.cpu), (Outcome::TimedOut, 0, Duration::ZERO));
     let in_time = run(Some(Instant::now() + Duration::from_secs(60)));
     assert_eq!((in_time.outcome, in_time.logs.len()), (Outcome::NothingToDo, 1));
-    // A run that has started then ends by its deadline, and not by its limit.
-    let limits = Limits { wall_ms: 30_000, ..Limits::default() };
+    // A run that has started then ends by its deadline. Its limit is far longer than the test waits.
+    let limits = Limits { wall_ms: HOUR_MS, ..Limits::default() };
     let until = Some(Instant::now() + Duration::from_millis(200));
-    let report = sandbox.run_blocking(Job { limits, until, ..body("for (;;) {}") }, none());
-    assert_eq!(report.outcome, Outcome::TimedOut);
-    assert!(report.wall < Duration::from_secs(30), "{:?}", report.wall);
+    let (sender, receiver) = std::sync::mpsc::channel();
+    let done = Box::new(move |report: Report| sender.send(report.outcome).unwrap());
+    sandbox.submit(Job { limits, until, ..body("for (;;) {}") }, none(), done).unwrap();
+    assert_eq!(receiver.recv_timeout(TIMEOUT), Ok(Outcome::TimedOut));
 }
 
 #[test]
@@ -288,21 +291,15 @@ fn a_pending_read_blocks_no_other_run() {
     let sandbox = sandbox(1);
     let held = Arc::new(Held::default());
     let (sender, receiver) = std::sync::mpsc::channel();
+    let patient = |code| Job { limits: Limits { wall_ms: 30_000, ..Limits::default() }, ..body(code) };
     for _ in 0..20 {
         let sender = sender.clone();
-        sandbox
-            .submit(
-                body("await ctx.chain(31337).getBlockNumber();"),
-                held.clone(),
-                Box::new(move |report| sender.send(report.outcome).unwrap()),
-            )
-            .unwrap();
+        let done = Box::new(move |report: Report| sender.send(report.outcome).unwrap());
+        sandbox.submit(patient("await ctx.chain(31337).getBlockNumber();"), held.clone(), done).unwrap();
     }
     wait_until(|| held.0.lock().unwrap().len() == 20);
-    // All twenty runs wait, while others run.
-    let start = Instant::now();
-    assert_eq!(sandbox.run_blocking(body("return;"), none()).outcome, Outcome::NothingToDo);
-    assert!(start.elapsed() < Duration::from_millis(500));
+    assert_eq!(sandbox.run_blocking(patient("return;"), none()).outcome, Outcome::NothingToDo);
+    assert!(receiver.try_recv().is_err(), "all twenty runs still wait");
     for (_, reply) in std::mem::take(&mut *held.0.lock().unwrap()) {
         reply.answer(ReadAnswer::Ok("\"0x1\"".into()));
     }

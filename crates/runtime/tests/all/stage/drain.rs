@@ -1,14 +1,17 @@
 //! Shutdown with items in flight.
 
-use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::time::{Duration, Instant};
+use std::sync::{Arc, Barrier};
+use std::time::Duration;
 
-use ditto_runtime::stage::{DONE, Deadline, Handler, LeftBehind, Outbox, Outcome, Pipeline, Refused, StageConfig};
+use ditto_runtime::stage::{
+    DONE, Deadline, Handler, LeftBehind, Outbox, Outcome, Pipeline, Refused, StageConfig, Work,
+};
 
 use super::scrape::{Compute, Gated, Keep, Pass, assert_conserved, drops, eventually, items, metrics, value};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn draining_flows_down_and_loses_nothing() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(20));
@@ -27,13 +30,12 @@ async fn draining_flows_down_and_loses_nothing() {
     pipeline.io(to_io, Pass(cpu));
     pipeline.cpu(to_cpu, Compute::new(Some(actor), Duration::from_micros(200))).unwrap();
     pipeline.actor(to_actor, keep);
-    tokio::time::sleep(Duration::from_millis(200)).await;
+    eventually("items are in flight", || sent.load(Ordering::SeqCst) > 1050).await;
     let drained_well = pipeline.shutdown().await;
     assert!(drained_well.is_clean(), "{drained_well:?}");
     let mut kept = kept.lock().unwrap().clone();
     kept.sort_unstable();
     let sent = sent.load(Ordering::SeqCst);
-    assert!(sent > 1050, "the test needs items in flight");
     assert_eq!(kept, (1000..sent).collect::<Vec<_>>());
     assert_eq!(drained.load(Ordering::SeqCst), 1);
     for stage in ["flow_io", "flow_cpu", "flow_actor"] {
@@ -42,7 +44,8 @@ async fn draining_flows_down_and_loses_nothing() {
     }
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
+#[test_fork::fork]
 async fn a_stage_that_hangs_is_named_and_its_items_are_counted() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_millis(100));
@@ -55,30 +58,46 @@ async fn a_stage_that_hangs_is_named_and_its_items_are_counted() {
     eventually("two are in service", || outbox.depth() == 3).await;
     let feedback = outbox.feedback();
     drop(outbox);
-    let began = Instant::now();
-    let drained = pipeline.shutdown().await;
-    assert!(began.elapsed() < Duration::from_secs(2));
+    let drained = tokio::time::timeout(Duration::from_millis(110), pipeline.shutdown()).await.unwrap();
     assert_eq!(drained.left_behind, [LeftBehind { stage: "hangs", items: 5 }]);
     eventually("the held items are counted", || drops("hangs", "abandoned") > 4.5).await;
     assert!(matches!(feedback.send(6, Deadline::none()).await, Err(Refused::Closed(6))));
     assert_conserved("hangs");
 }
 
+/// Holds item 0 until the test reaches the barrier too.
+struct HoldsFirst(Arc<Barrier>);
+
+impl Work for HoldsFirst {
+    type Item = u64;
+
+    fn work(&self, item: u64, _deadline: Deadline) -> Outcome {
+        if item == 0 {
+            self.0.wait();
+        }
+        DONE
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn a_cpu_stage_that_is_stopped_takes_no_more_items() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_millis(50));
     let (outbox, inbox) = pipeline.queue("stopped", &StageConfig::waiting(100, 1));
-    pipeline.cpu(inbox, Compute::new(None, Duration::from_millis(30))).unwrap();
-    for n in 100..200 {
+    let release = Arc::new(Barrier::new(2));
+    pipeline.cpu(inbox, HoldsFirst(release.clone())).unwrap();
+    for n in 0..100 {
         outbox.send(n, Deadline::none()).await.unwrap();
     }
+    eventually("the first is in service", || value("ditto_stage_busy_workers", "stopped", "") > 0.5).await;
     drop(outbox);
     let drained = pipeline.shutdown().await;
-    assert!(drained.left_behind[0].items > 90, "{drained:?}");
-    eventually("the rest is counted", || drops("stopped", "abandoned") > 90.0).await;
-    assert!(items("stopped", "done") < 9.0);
+    release.wait();
+    assert_eq!(drained.left_behind, [LeftBehind { stage: "stopped", items: 100 }]);
+    eventually("the rest is counted", || drops("stopped", "abandoned") > 98.5).await;
     eventually("all is accounted for", || value("ditto_stage_busy_workers", "stopped", "").abs() < 0.5).await;
+    assert!((items("stopped", "done") - 1.0).abs() < 0.5);
     assert_conserved("stopped");
 }
 
@@ -99,6 +118,7 @@ impl Handler for Retry {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn feedback_does_not_keep_a_pipeline_from_draining() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -113,6 +133,7 @@ async fn feedback_does_not_keep_a_pipeline_from_draining() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_task_that_ends_early_is_named_and_an_ended_stage_refuses_items() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -132,6 +153,7 @@ async fn a_task_that_ends_early_is_named_and_an_ended_stage_refuses_items() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_pipeline_drains_despite_a_stuck_source_and_an_external_outbox() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(4));

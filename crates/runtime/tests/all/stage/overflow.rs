@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use ditto_runtime::stage::{Deadline, Handler, Outcome, Pipeline, Refused, StageConfig};
+use futures::FutureExt;
 
 use super::scrape::{Compute, Gated, assert_conserved, drops, eventually, items, metrics, value};
 
@@ -13,6 +14,7 @@ fn soon() -> Deadline {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_dropping_stage_drops_at_once_and_counts() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -21,22 +23,17 @@ async fn a_dropping_stage_drops_at_once_and_counts() {
     pipeline.io(inbox, gated);
     outbox.send(0, Deadline::none()).await.unwrap();
     eventually("the first is in service", || outbox.depth() == 0).await;
-    let began = Instant::now();
-    let refused = {
-        let mut refused = 0;
-        for n in 1..=10 {
-            match outbox.send(n, Deadline::none()).await {
-                Ok(()) => {}
-                Err(Refused::Full(item)) => {
-                    assert_eq!(item, n);
-                    refused += 1;
-                }
-                Err(other) => panic!("{other:?}"),
+    let mut refused = 0;
+    for n in 1..=10 {
+        match outbox.send(n, Deadline::none()).now_or_never().expect("the sender does not wait") {
+            Ok(()) => {}
+            Err(Refused::Full(item)) => {
+                assert_eq!(item, n);
+                refused += 1;
             }
+            Err(other) => panic!("{other:?}"),
         }
-        refused
-    };
-    assert!(began.elapsed() < Duration::from_secs(1));
+    }
     assert_eq!((refused, outbox.depth()), (8, 2));
     assert!((drops("dropping", "full") - 8.0).abs() < 0.5);
     let gauges = [
@@ -87,6 +84,7 @@ impl Handler for Slow {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn back_pressure_bounds_live_items_and_loses_none() {
     metrics();
     let (alive, most) = (Arc::new(AtomicUsize::new(0)), AtomicUsize::new(0));
@@ -106,6 +104,7 @@ async fn back_pressure_bounds_live_items_and_loses_none() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_sender_waits_until_the_deadline_and_no_longer() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -115,9 +114,11 @@ async fn a_sender_waits_until_the_deadline_and_no_longer() {
     outbox.send(0, Deadline::none()).await.unwrap();
     eventually("the first is in service", || outbox.depth() == 0).await;
     outbox.send(1, Deadline::none()).await.unwrap();
-    let began = Instant::now();
-    assert!(matches!(outbox.send(2, soon()).await, Err(Refused::Expired(2))));
-    assert!(began.elapsed() >= Duration::from_millis(50) && began.elapsed() < Duration::from_secs(2));
+    let deadline = soon();
+    // Timers fire in order, and a timeout polls its future first. So this holds however late they fire.
+    let just_after = deadline.instant().unwrap() + Duration::from_millis(10);
+    let sent = tokio::time::timeout_at(just_after.into(), outbox.send(2, deadline)).await;
+    assert!(matches!(sent, Ok(Err(Refused::Expired(2)))) && deadline.expired());
     let blocking = outbox.clone();
     let refused = tokio::task::spawn_blocking(move || blocking.send_blocking(3, soon())).await.unwrap();
     assert!(matches!(refused, Err(Refused::Expired(3))));
@@ -137,6 +138,7 @@ async fn a_sender_waits_until_the_deadline_and_no_longer() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn an_expired_item_is_not_handled() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -159,6 +161,7 @@ async fn an_expired_item_is_not_handled() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn a_cpu_stage_passes_back_pressure_on_and_never_works_on_more_than_its_workers() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(20));
