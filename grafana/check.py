@@ -240,7 +240,7 @@ def check_movers(problems):
             case ("test", path, function):
                 file = ROOT / path
                 source = file.read_text() if file.is_file() else ""
-                test = re.search(rf"^( *)#\[(?:tokio::)?test\b[^\n]*\n(?: *#\[[^\n]*\n)*\1(?:async )?fn {function}\(.*?^\1\}}$", source, re.S | re.M)
+                test = re.search(rf"^( *)#\[(?:tokio::|test_fork::)?test\b[^\n]*\n(?: *#\[[^\n]*\n)*\1(?:async )?fn {function}\(.*?^\1\}}$", source, re.S | re.M)
                 if not test:
                     problems.append(f"movers.txt: {name}: {path} has no test {function}")
                 elif name not in test[0]:

@@ -221,7 +221,7 @@ mod tests {
         assert_eq!(supply(30, &[99], 0), 1);
     }
 
-    #[test]
+    #[test_fork::test]
     fn a_burst_may_use_the_room_of_the_next_slot_once() {
         assert_eq!(measured("ditto_operator_chain_room_gas", &[]) as u64, 0);
         let mut previous = Room::default();

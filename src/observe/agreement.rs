@@ -179,7 +179,7 @@ mod tests {
         assert_eq!(agreement.lacking(), None);
     }
 
-    #[test]
+    #[test_fork::test]
     fn outvoted_verdicts_are_counted_and_reported_until_a_quorum_agrees() {
         let outvoted = || measured("ditto_operator_outvoted_total", &[("verdict", "reject")]);
         let before = outvoted();

@@ -123,7 +123,7 @@ mod tests {
 
     use super::*;
 
-    #[test]
+    #[test_fork::test]
     fn each_used_power_has_its_own_series() {
         let exported = || {
             ["handler_changed", "set_withdrawn", "slasher_changed"]
@@ -138,7 +138,7 @@ mod tests {
         assert_eq!(exported(), [false; 3]);
     }
 
-    #[test]
+    #[test_fork::test]
     fn changes_are_exported_until_they_are_over() {
         let exported = || {
             ["hook", "power_source"]

@@ -188,7 +188,7 @@ mod tests {
         Standing { epoch, last_block: epoch, sums }
     }
 
-    #[test]
+    #[test_fork::test]
     fn an_operator_that_earns_nothing_while_others_do_is_noticed() {
         assert!(!measured("ditto_operator_unpaid_epochs", &[]).is_nan(), "another test has installed its own recorder");
         let mut certified = Certified::default();

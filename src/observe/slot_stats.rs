@@ -409,7 +409,7 @@ mod tests {
         assert_eq!(over(&clock(1_000_000), 9).await, 1, "the clock was set back");
     }
 
-    #[test]
+    #[test_fork::test]
     fn a_full_chain_is_reported_with_its_backlog_and_is_no_overload() {
         let waiting = || ditto_core::telemetry::measured("ditto_operator_waiting_for_room", &[]) as u64;
         let stats = SlotStats::default();
@@ -446,7 +446,7 @@ mod tests {
         assert_eq!(stats.role(1), "attester", "its part in the slot is the same");
     }
 
-    #[test]
+    #[test_fork::test]
     fn the_alert_and_the_check_count_the_same_occurrences() {
         let count = |name| ditto_core::telemetry::measured(name, &[]) as u64;
         let counts = || [count("ditto_operator_put_off_total"), count("ditto_operator_due_total")];

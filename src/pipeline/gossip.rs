@@ -172,6 +172,7 @@ mod tests {
     }
 
     #[tokio::test]
+    #[test_fork::fork]
     async fn an_undecodable_message_is_rejected_and_counted() {
         let undecodable = || measured("ditto_operator_undecodable_total", &[]);
         let before = undecodable();

@@ -41,6 +41,7 @@ fn ends(chain: &Chain, state: &Path) -> BTreeMap<(u64, String), usize> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+#[test_fork::fork]
 async fn jailed_signers_and_a_full_disk_cost_no_task() {
     let chain = Chain::start_with(4, 4, Rules { validity_slots: 60, ..Rules::default() }).await;
     lost_power::other_signers_certify_again(&chain).await;
@@ -49,6 +50,7 @@ async fn jailed_signers_and_a_full_disk_cost_no_task() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 #[expect(clippy::too_many_lines, reason = "the scenarios share one chain, and each counts on the ones before it")]
+#[test_fork::fork]
 async fn proposals_become_executed_operations_and_every_task_ends_once() {
     let chain = Chain::start(4, 4).await;
     let state = tempfile::tempdir().unwrap();
@@ -201,6 +203,7 @@ async fn proposed(chain: &Chain, set: &OperatorSet, account: usize, by: &Network
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
+#[test_fork::fork]
 async fn votes_under_the_previous_set_count_until_the_grace_period_ends() {
     // Votes are held back here until a set takes over, which takes seconds.
     let chain = Chain::start_with(4, 4, Rules { validity_slots: 30, ..Rules::default() }).await;

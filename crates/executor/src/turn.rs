@@ -379,7 +379,7 @@ mod tests {
         assert!(ready.is_ready() && ready.line().contains("the last turn was missed"), "{}", ready.line());
     }
 
-    #[test]
+    #[test_fork::test]
     fn skip_reasons_are_reported_before_a_turn_and_after_a_missed_one() {
         let (ready, signer) = (Readiness::new(), Address::repeat_byte(5));
         let shown = |name| measured("ditto_executor_hindered", &[("reason", name), ("signer", &signer.to_string())]);

@@ -237,7 +237,7 @@ mod tests {
         assert!(readiness.is_ready());
     }
 
-    #[test]
+    #[test_fork::test]
     fn a_warning_is_reported_and_the_component_stays_ready() {
         let warned = || ditto_core::telemetry::measured("ditto_warning", &[("check", "attended")]);
         assert!(warned() == 0.0);

@@ -228,7 +228,7 @@ mod tests {
     use crate::testing::{SLOT, operator_set};
     use ditto_core::telemetry::measured;
 
-    #[test]
+    #[test_fork::test]
     fn an_electorate_is_cached_until_the_set_or_rule_changes() {
         let (sets, set) = (AcceptedSets::new(), operator_set(&[1; 9]));
         let governance = Governance::new(sets.clone());

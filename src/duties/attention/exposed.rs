@@ -92,7 +92,7 @@ mod tests {
     use super::super::{Attention, Rule};
     use super::*;
 
-    #[test]
+    #[test_fork::test]
     fn only_a_signer_that_had_to_be_silent_is_exposed_and_only_by_matching_runs() {
         let (task, run) = ran(1, B256::repeat_byte(9));
         let attention = Attention::default();

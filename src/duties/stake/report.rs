@@ -193,7 +193,7 @@ mod tests {
 
     use super::*;
 
-    #[test]
+    #[test_fork::test]
     fn an_abstaining_operator_reports_the_reason_until_it_takes_part_again() {
         let counted = || measured("ditto_operator_stake_abstentions_total", &[("reason", "no_pin")]);
         let (before, report) = (counted(), Report::new());

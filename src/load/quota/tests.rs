@@ -252,6 +252,7 @@ fn near_the_limit_an_operator_does_all_again_in_the_third_slot_after_a_stall() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
     let shown = || ditto_core::telemetry::measured("ditto_operator_quota", &[]) as usize;
     assert_eq!(shown(), 0);

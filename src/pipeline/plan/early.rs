@@ -132,6 +132,7 @@ mod tests {
     }
 
     #[tokio::test]
+    #[test_fork::fork]
     async fn an_early_plan_counts_only_when_its_slot_begins_with_its_pins() {
         let counted = |outcome| measured("ditto_operator_early_plans_total", &[("outcome", outcome)]) as u64;
         let before = ["used", "other_pins"].map(counted);

@@ -50,7 +50,7 @@ fn say(journal: &Journal, operation: u8, verdict: Verdict) -> Verdict {
     journal.record(9, vec![entry]).unwrap().0[0]
 }
 
-#[test]
+#[test_fork::test]
 fn signed_verdicts_bind_after_a_restart() {
     let avoided = || ditto_core::telemetry::measured("ditto_operator_conflicts_avoided_total", &[]);
     let before = avoided();

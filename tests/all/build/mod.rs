@@ -28,6 +28,7 @@ async fn a_slot_s_dry_runs_take_few_calls_and_a_policy_is_read_once() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn calls_that_fail_with_their_gas_limit_are_refused_wherever_they_run() {
     let own_calls = || ditto_core::telemetry::measured("ditto_evm_calls_total", &[]) as u64;
     let before = own_calls();

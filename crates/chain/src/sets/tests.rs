@@ -114,6 +114,7 @@ async fn a_lookup_without_changes_takes_one_request() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn only_the_wait_for_the_first_set_is_exported() {
     let settling = || ditto_core::telemetry::measured("ditto_chain_first_set_settling", &[]) > 0.0;
     assert!(!settling());

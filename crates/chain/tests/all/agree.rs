@@ -27,6 +27,7 @@ fn stop() -> (CancellationToken, tokio_util::sync::DropGuard) {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn the_majority_block_is_the_pin_and_no_other_is_read() {
     let outvoted = || measured("ditto_rpc_pins_outvoted_total", &[("chain", "31337")]);
     let aside = || measured("ditto_rpc_set_aside_total", &[("reason", "contradicts")]);
@@ -122,6 +123,7 @@ async fn without_a_vote_another_fork_still_gives_no_answers() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn an_endpoint_may_come_up_later() {
     let anvil = Anvil::start(0).await;
     let port = ditto_runtime::ports::free_port().unwrap();

@@ -148,6 +148,7 @@ async fn calls_at_new_heads_and_reads_of_state_need_no_requests_of_their_own() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn the_entries_of_new_accounts_come_with_the_first_load() {
     /// Returns `SLOAD(KECCAK256(CALLDATALOAD(0), 5))`: the entry of a mapping.
     const MAPPING: &str = "0x600035600052600560205260406000205460005260206000f3";
@@ -197,6 +198,7 @@ async fn the_node_runs_calls_if_configured() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn after_a_difference_the_node_runs_all_calls() {
     let different = || measured("ditto_evm_compared_total", &[("chain", "31337"), ("result", "different")]);
     let before = different();
@@ -214,6 +216,7 @@ async fn after_a_difference_the_node_runs_all_calls() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn state_that_was_wrong_for_a_moment_costs_only_its_block() {
     // A chain of its own: its metrics belong to no other test.
     const OWN: u64 = 31_339;
@@ -265,6 +268,7 @@ async fn a_node_that_delivers_no_state_runs_the_calls() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_fork_that_is_not_known_here_leaves_calls_to_the_node_until_its_rules_are() {
     const OF_PROBE: &str = r#""to":"0xd177000000000000000000000000000000000005""#;
     const OTHER: &str = "0x1111111111111111111111111111111111111111111111111111111111111111";
@@ -306,6 +310,7 @@ async fn proved_chain(chain: u64, start: u64) -> (Anvil, Proxy, Arc<Rpc>) {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_node_whose_state_the_header_contradicts_delivers_none_any_more() {
     const NOW: u64 = 1_800_000_000;
     // The first read installs the recorder, so it must precede everything that is counted.
@@ -376,6 +381,7 @@ async fn nonces_from_storage_equal_those_that_the_entry_point_returns() {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_refused_proof_is_counted() {
     const NOW: u64 = 1_800_000_000;
     let refused = || measured("ditto_evm_proofs_refused_total", &[("chain", "11155111")]);

@@ -10,6 +10,7 @@ use crate::proxy::{Anvil, CHAIN, Mischief, Proxy};
 use crate::{LONG, balance, config, number_at, rpc};
 
 #[tokio::test]
+#[test_fork::fork]
 async fn batches_are_cut_by_number_by_bytes_and_by_rate() {
     let anvil = Anvil::start(0).await;
     let proxy = Proxy::start(&anvil).await;

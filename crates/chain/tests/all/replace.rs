@@ -9,6 +9,7 @@ use crate::proxy::{Anvil, Mischief, Proxy};
 use crate::{LONG, balance, config, rpc};
 
 #[tokio::test]
+#[test_fork::fork]
 async fn requests_in_flight_finish_on_the_old_endpoints_and_others_use_the_new_ones() {
     Metrics::install("test", "0").unwrap();
     let anvil = Anvil::start(0).await;

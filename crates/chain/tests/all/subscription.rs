@@ -14,6 +14,7 @@ async fn mine(rpc: &Rpc, time: u64) {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn blocks_arrive_without_polling_also_after_a_restart_of_the_node() {
     let subscribed = || ditto_core::telemetry::measured("ditto_chain_subscribed", &[("chain", "31337")]);
     assert!(subscribed() >= 0.0, "this installs the recorder");

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
     use crate::telemetry::measured;
 
-    #[test]
+    #[test_fork::test]
     fn the_free_space_of_the_state_disk_is_exported() {
         watch(Path::new("/"));
         assert!(measured("ditto_disk_free_bytes", &[]) > 0.0);

@@ -62,7 +62,7 @@ mod tests {
         }
     }
 
-    #[test]
+    #[test_fork::test]
     fn the_metrics_match_the_kernel_clock_state() {
         use crate::telemetry::measured;
         let Ok(before) = KernelClock::read() else { return };

@@ -95,7 +95,7 @@ mod tests {
     use super::*;
     use crate::telemetry::measured;
 
-    #[test]
+    #[test_fork::test]
     fn a_closed_full_or_stalled_output_drops_and_counts_lines() {
         let dropped = || measured("ditto_log_dropped_total", &[]) as usize;
         assert_eq!(dropped(), 0);

@@ -72,7 +72,7 @@ mod tests {
         assert_eq!(cpu_seconds("42 (a) b (c) S 1 2 3 4 5 6 7 8 9 10 250 153 0 0"), Some(4.03));
     }
 
-    #[test]
+    #[test_fork::test]
     fn resource_usage_is_updated_at_each_scrape() {
         let used = |name| crate::telemetry::measured(name, &[]);
         let before = used("process_cpu_seconds_total");

@@ -38,6 +38,8 @@ static INSTALLED: Mutex<Option<Metrics>> = Mutex::new(None);
 
 /// For tests: the sum of those series of a metric that have all `labels` (name and value). For a histogram, add
 /// `_count` or `_sum` to the name. Call it once before the measured code starts, because it installs the recorder.
+///
+/// All tests of a process would share that recorder, so the calling test needs `#[test_fork::test]`.
 #[must_use]
 pub fn measured(name: &str, labels: &[(&str, &str)]) -> f64 {
     // Only another recorder causes an error, and tests have none.

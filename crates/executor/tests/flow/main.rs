@@ -27,6 +27,7 @@ async fn on_duty(fixture: &Fixture) -> support::Running {
 /// Starts on a chain without an epoch: the executor arranges one, proves the header of a real block, and runs only the
 /// workflows that would succeed. Its pay matches the contract's terms.
 #[tokio::test(flavor = "multi_thread")]
+#[test_fork::fork]
 async fn due_workflows_run_once_and_pay() {
     assert!(measured("ditto_executor_runs_total", &[]) >= 0.0, "this installs the recorder");
     let fixture = Fixture::new(1).await;
@@ -298,6 +299,7 @@ async fn nothing_is_sent_while_a_copy_runs() {
 
 /// Executors must start the next epoch. A metric shows when high fees prevent that.
 #[tokio::test(flavor = "multi_thread")]
+#[test_fork::fork]
 async fn an_epoch_that_nobody_ends_is_noticed() {
     let overdue = || measured("ditto_executor_epoch_overdue_slots", &[]);
     assert!(!overdue().is_nan(), "this installs the recorder");

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 use crate::{LATER, PAYEE};
 
 #[tokio::test(flavor = "multi_thread")]
+#[test_fork::fork]
 async fn an_unused_turn_is_taken_over_and_its_executor_is_not_judged_idle() {
     let takeovers = || measured("ditto_executor_takeovers_total", &[]);
     let before = takeovers();

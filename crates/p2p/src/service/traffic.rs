@@ -326,7 +326,7 @@ mod tests {
     use super::*;
     use ditto_core::telemetry::measured;
 
-    #[test]
+    #[test_fork::test]
     fn a_slow_gossip_peer_is_counted() {
         let counted = || measured("ditto_p2p_slow_peers_total", &[]);
         let before = counted();

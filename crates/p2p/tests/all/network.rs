@@ -428,6 +428,7 @@ async fn a_bootstrap_node_that_is_down_is_found_when_it_comes_up_and_when_it_com
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn a_banned_operator_is_out_under_every_peer_id_until_the_ban_ends() {
     let set = Set::of(&[1, 2]);
     let nodes = whole_network(&[1, 2], &set).await;
@@ -465,6 +466,7 @@ async fn one_operator_cannot_take_all_peer_slots() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn an_application_that_does_not_keep_up_costs_messages_and_nothing_else() {
     let dropped = || measured("ditto_p2p_dropped_total", &[("what", "vote")]);
     let before = dropped();

@@ -317,7 +317,7 @@ async fn damage_is_an_error_and_never_a_panic_or_an_older_state() {
     damage(dir.path(), &crashed);
 }
 
-#[test]
+#[test_fork::test]
 fn queued_changes_are_measured() {
     let waiting = || ditto_core::telemetry::measured("ditto_store_queue_depth", &[("store", "waiting")]);
     assert!(waiting() < 0.5);

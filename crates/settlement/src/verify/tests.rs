@@ -49,7 +49,7 @@ fn seat_thresholds_are_exact_at_the_thirds() {
     assert!(sim.refused.iter().all(|why| *why == VoteRejection::NotInCommittee));
 }
 
-#[test]
+#[test_fork::test]
 fn a_poisonous_task_costs_its_neighbours_one_round() {
     let asked = || ditto_core::telemetry::measured("ditto_aggregator_splits_total", &[]);
     let before = asked();
@@ -77,7 +77,7 @@ fn no_split_is_requested_when_a_vector_decides_or_no_task_has_a_quorum() {
     assert_eq!((split.outcome(), split.requests.len()), (vec![255], 0), "two of four approve, one of four rejects");
 }
 
-#[test]
+#[test_fork::test]
 fn one_liar_and_one_honest_abstainer_among_four() {
     let searched = || ditto_core::telemetry::measured("ditto_aggregator_bisections_total", &[]);
     for behaviour in [Behaviour::Deserter, Behaviour::Forger, Behaviour::Bad] {

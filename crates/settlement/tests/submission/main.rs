@@ -128,6 +128,7 @@ fn notes(rig: &Rig, certified: &Certified) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn nonces_fees_and_funds_heal_without_a_restart() {
     let mut fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
     at_once::several_submissions_are_in_flight(&mut fixture).await;
@@ -319,12 +320,14 @@ async fn seconds_of(chain: &Chain, block: &str) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn a_submission_that_settles_nothing_is_not_sent() {
     useless_submissions_are_not_sent(false).await;
 }
 
 /// Its `submit` also succeeds when every operation failed.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn a_submission_that_settles_nothing_is_not_sent_to_the_first_deployment() {
     useless_submissions_are_not_sent(true).await;
 }
@@ -339,6 +342,7 @@ async fn useless_submissions_are_not_sent(first_deployment: bool) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn reorganisations_are_recovered_from() {
     let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline: 3, ..Rules::default() }).await;
     reorganised::a_transaction_is_resent_after_a_shallow_reorganisation(&mut fixture).await;
@@ -347,6 +351,7 @@ async fn reorganisations_are_recovered_from() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn reverting_submissions_are_dropped_and_a_standby_submits_only_missing_ones() {
     let deadline = 3;
     let mut fixture = Fixture::new(Rules { validity_slots: 60, deadline, ..Rules::default() }).await;

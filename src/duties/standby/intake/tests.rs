@@ -81,7 +81,7 @@ fn expired_batches_are_forgotten_and_memory_is_bounded() {
     assert!(intake.wanted.len() <= WANTED);
 }
 
-#[test]
+#[test_fork::test]
 fn votes_are_refused_without_a_standby_and_a_full_queue_answers_busy() {
     let (reply, mut answer) = VoteReply::detached();
     Feed::none().direct(vec![1], PeerId::random(), Role::Operator([1; 20]), reply);

@@ -11,6 +11,7 @@ use tracing::{Instrument, Span, info_span};
 use super::scrape::{Compute, Gated, Keep, Pass, assert_conserved, eventually, items, metrics, series, value};
 
 #[tokio::test]
+#[test_fork::fork]
 async fn every_kind_exports_the_same_series_from_the_start_and_with_help() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -43,6 +44,7 @@ async fn every_kind_exports_the_same_series_from_the_start_and_with_help() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[test_fork::fork]
 async fn a_panic_costs_one_item_and_is_counted() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));
@@ -99,6 +101,7 @@ impl Actor for Ticking {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn a_timer_runs_under_load_and_a_broken_one_does_not_stop_the_items() {
     metrics();
     for (stage, broken) in [("ticking", false), ("ticking_broken", true)] {
@@ -131,6 +134,7 @@ impl Work for Halves {
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn idle_workers_take_part_of_an_item_that_is_split() {
     metrics();
     let mut pipeline = Pipeline::new("test", Duration::from_secs(5));

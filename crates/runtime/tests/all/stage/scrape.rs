@@ -1,4 +1,4 @@
-//! The recorder that all tests of this binary share (each test uses its own stage names), and stages to attack.
+//! Reads the stages' metrics, and provides stages to attack.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -70,7 +70,7 @@ fn two_proposals_for_one_slot_are_a_fault_and_two_batches_of_one_are_none() {
     assert_eq!(forged.verify(), Err(Unproven::Signature));
 }
 
-#[test]
+#[test_fork::test]
 fn evidence_survives_is_listed_once_and_has_bounds() {
     let counted = || ditto_core::telemetry::measured("ditto_aggregator_equivocations_total", &[("fault", "votes")]);
     let before = counted();
