@@ -1,9 +1,10 @@
 """An endpoint between a node and its chain. docs/test-network.md lists its faults."""
 
 import json
+from urllib.error import HTTPError
 
 from scenarios.chain import Chain
-from scenarios.processes import Processes
+from scenarios.processes import Failure, Processes
 from scenarios.sockets import send_json
 
 
@@ -16,7 +17,10 @@ class Proxy:
 
     def set_faults(self, **faults: object) -> None:
         """Ends all other faults."""
-        send_json("PUT", f"{self.control}/faults", faults)
+        try:
+            send_json("PUT", f"{self.control}/faults", faults)
+        except HTTPError as error:
+            raise Failure(f"the proxy refuses {faults}: {error.read().decode()}") from error
 
     def release(self) -> list[str]:
         """Lets the requests pass that `hold` has held so far, and returns their methods."""

@@ -53,7 +53,7 @@ def rustdoc(*arguments: str, **variables: str) -> Item:
 class Build:
     """Runs rustdoc on the libraries of `cargo build`, with the features, dependencies and variables that rustc had.
 
-    `cargo doc` would compile all dependencies a second time. A wrapper in rustc's place, as in lint.sh, would still compile the
+    `cargo doc` would compile all dependencies a second time. A wrapper in rustc's place would still compile the
     JavaScript engine again, because its build script uses a crate of the workspace.
     """
 

@@ -13,10 +13,13 @@ use crate::keys::{self, Role, Seed};
 use crate::nodes::{self, Launch, Launches};
 use crate::options::Options;
 use crate::process::Children;
+use crate::proxy::parse_endpoint;
 use crate::run::{interrupted, window};
 use crate::setup::{self, Network};
 use crate::targets::Targets;
 use crate::{age, directory};
+
+const GOVERNANCE_KEY: &str = "governance.key";
 
 /// Flags that need the devnet's own run of counted slots.
 const FLAGS_OF_A_RUN: &[&str] = &[
@@ -66,7 +69,7 @@ pub struct NoNodesOptions {
     #[arg(long, value_name = "ARG", requires = "no_nodes", allow_hyphen_values = true)]
     anvil_arg: Vec<String>,
     /// Use this running chain, whose id must be 31337. Unless it is anvil, its first unlocked account pays.
-    #[arg(long, value_name = "URL", requires = "no_nodes")]
+    #[arg(long, value_name = "URL", requires = "no_nodes", value_parser = parse_endpoint)]
     #[arg(conflicts_with_all = ["age_days", "anvil", "anvil_arg", "block_gas"])]
     rpc: Option<String>,
 }
@@ -80,6 +83,7 @@ pub async fn run(options: Options, scripted: &NoNodesOptions) -> anyhow::Result<
     // As on a network that is kept, workflows have no end, and an operator serves authors.
     let options = Options { workflows, keep: true, ..options };
     let (dir, _) = directory::prepare(&options)?;
+    ensure_nothing_is_replaced(&dir)?;
     let mut children = Children::default();
     let result = tokio::select! {
         result = keep(&options, scripted, &dir, &mut children) => result,
@@ -87,6 +91,15 @@ pub async fn run(options: Options, scripted: &NoNodesOptions) -> anyhow::Result<
     };
     children.end().await;
     result
+}
+
+/// An author's or a founder's directory has files of these names too.
+fn ensure_nothing_is_replaced(dir: &Path) -> anyhow::Result<()> {
+    for name in ["owner.key", GOVERNANCE_KEY, "network.toml"] {
+        let file = dir.join(name);
+        anyhow::ensure!(!file.exists(), "{} would be replaced: name another directory with --dir", file.display());
+    }
+    Ok(())
 }
 
 async fn keep(options: &Options, scripted: &NoNodesOptions, dir: &Path, children: &mut Children) -> anyhow::Result<()> {
@@ -103,7 +116,7 @@ async fn keep(options: &Options, scripted: &NoNodesOptions, dir: &Path, children
     if options.age_days.is_some() && !scripted.stay_in_past {
         age::catch_up(&network.chain).await?;
     }
-    let governance_file = dir.join("governance.key");
+    let governance_file = dir.join(GOVERNANCE_KEY);
     keys::write(&governance_file, &Seed::new(&options.seed).ecdsa(Role::Governance, 0)?.to_bytes().0)?;
     let launches = nodes::prepare(options, dir, &network, None)?;
     let _scraped = options.targets.as_deref().map(|path| Targets::write(path, &launches.nodes())).transpose()?;

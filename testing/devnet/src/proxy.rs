@@ -13,14 +13,24 @@ use crate::run::interrupted;
 #[derive(Args, Debug)]
 pub struct ProxyOptions {
     /// The node's HTTP endpoint. WebSockets go to the same address.
-    #[arg(long, value_name = "URL")]
-    upstream: Url,
+    #[arg(long, value_name = "URL", value_parser = parse_endpoint)]
+    upstream: String,
     /// The proxy's address. Its control routes are always on loopback.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:0")]
     listen: SocketAddr,
     /// The first faults, such as '{"round_trip_ms": 100}'. docs/test-network.md lists them.
     #[arg(long, value_name = "JSON", default_value = "{}", value_parser = parse_faults)]
     faults: Faults,
+}
+
+/// Without the check of the scheme, `localhost:8545` would be a URL, and every request to it would fail.
+pub(crate) fn parse_endpoint(text: &str) -> anyhow::Result<String> {
+    anyhow::ensure!(
+        text.starts_with("http://") || text.starts_with("https://"),
+        "it must start with http:// or https://"
+    );
+    Url::parse(text)?;
+    Ok(text.to_owned())
 }
 
 fn parse_faults(text: &str) -> serde_json::Result<Faults> {
@@ -41,7 +51,7 @@ pub async fn run(options: ProxyOptions) -> anyhow::Result<()> {
 }
 
 async fn serve(options: ProxyOptions) -> anyhow::Result<()> {
-    let proxy = Proxy::with_faults(options.upstream.as_str(), options.listen, options.faults);
+    let proxy = Proxy::with_faults(&options.upstream, options.listen, options.faults);
     let mut proxy = proxy.await.with_context(|| format!("cannot listen on {}", options.listen))?;
     let control = proxy.serve_control().await.context("cannot listen for control requests")?;
     println!("{}", json!({ "url": proxy.url, "control": control }));

@@ -127,3 +127,27 @@ async fn a_network_is_founded_on_a_running_chain_without_anvils_methods() {
     assert_eq!(publications(&network).await, 2);
     assert!(client.control.counts().methods["eth_sendTransaction"] > 0);
 }
+
+fn refusal(arguments: &[&str]) -> String {
+    let output = Command::new(env!("CARGO_BIN_EXE_ditto-devnet")).args(arguments).output().unwrap();
+    assert_eq!(output.status.code(), Some(2));
+    String::from_utf8(output.stderr).unwrap()
+}
+
+#[test]
+fn a_key_in_the_directory_is_not_replaced() {
+    let dir = tempfile::tempdir().unwrap();
+    let key = dir.path().join("owner.key");
+    std::fs::write(&key, "mine").unwrap();
+    let message = refusal(&["--no-nodes", "--dir", dir.path().to_str().unwrap()]);
+    assert!(message.contains("owner.key would be replaced"), "{message}");
+    assert_eq!(std::fs::read_to_string(key).unwrap(), "mine");
+}
+
+#[test]
+fn an_upstream_needs_an_http_scheme() {
+    for upstream in ["localhost:8545", "127.0.0.1:8545", "ws://127.0.0.1:8545"] {
+        let message = refusal(&["proxy", "--upstream", upstream]);
+        assert!(message.contains("must start with http://"), "{message}");
+    }
+}
