@@ -294,15 +294,18 @@ impl State {
         self.shares.recount(feeds.into_iter());
     }
 
-    /// Drops a value if a feed's new one exceeds a limit: of that feed, or of the largest holder's largest. It is the
-    /// latest, because anybody can deliver values that were signed in advance.
+    /// Drops a value if a feed's new one exceeds a limit: of that feed, or of the largest holder. That holder loses one
+    /// of an undeclared feed, or else of its largest. It is the latest, because anybody can deliver values that were signed
+    /// in advance.
     fn make_room(&mut self, added: B256, max_values: usize) {
         let from = if self.values(added).count() > MOST_VALUES {
             Some(added)
         } else if self.shares.total() > max_values {
             let largest = self.shares.largest();
             let feeds = self.active.iter().filter(|(id, _)| self.holder(**id) == largest);
-            feeds.map(|(id, feed)| (feed.values.len(), *id == added, *id)).max().map(|(.., id)| id)
+            let is_undeclared = |id: &B256| !self.declared.contains_key(id);
+            let ranked = feeds.map(|(id, feed)| (is_undeclared(id), feed.values.len(), *id == added, *id));
+            ranked.max().map(|(.., id)| id)
         } else {
             None
         };

@@ -82,6 +82,16 @@ fn values_of_cancelled_workflows_make_room_for_funded_ones() {
 }
 
 #[test]
+fn among_unfunded_payers_a_cancelled_workflow_loses_its_values_first() {
+    let (feeds, now) = store(FeedsConfig { max_values: 4, ..FeedsConfig::default() });
+    let add = |id, from| feeds.add(feed(id), &signed(id, from, from + 1, "a"), now).is_ok();
+    assert!(add(1, 100));
+    feeds.declare([workflow(2)].iter());
+    assert!((100..104).all(|from| add(2, from)));
+    assert!(feeds.inputs(&workflow(1), 100).missing.is_some());
+}
+
+#[test]
 fn conflicting_values_are_gossiped_and_neither_applies_where_they_overlap() {
     let (feeds, now) = store(FeedsConfig::default());
     let (first, second) = (signed(1, 100, 110, "a"), signed(1, 105, 120, "b"));
