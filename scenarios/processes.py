@@ -74,6 +74,9 @@ class Processes:
     ) -> subprocess.Popen[bytes]:
         """Starts a program that must run until it is stopped. Without `output`, its standard output goes to its log."""
         command = [str(part) for part in (self.binaries / program, *arguments)]
+        # Ends the program even if this process is killed. The signal follows the starting thread, so only the main one may ask.
+        if threading.current_thread() is threading.main_thread():
+            command = ["setpriv", "--pdeathsig", "KILL", "--", *command]
         environment = {**self.variables, **(variables or {})}
         log = self.directory / f"{name}.log"
         with log.open("a") as stderr, (output or log).open("a") as stdout:
