@@ -10,6 +10,8 @@ PYTHON := target/scenarios/bin/python
 IGNORED := --ignored --test-threads=1 --nocapture
 # The test targets of the first tier. Like the unit tests outside `real_time` modules, they do not depend on the machine's speed.
 FIRST_TIER := --lib --bins --test rules --test frozen --test seeds
+# `frozen` depends on all crates. In a smaller graph of targets, cargo would build some macros differently, and all their users again.
+FOUNDERS := --test founders --test frozen
 
 # Property tests use the same cases in every run, so that only a change can break them. Another seed finds new cases.
 export PROPTEST_RNG_SEED ?= 7162939
@@ -49,7 +51,7 @@ help:
 
 .PHONY: demo
 demo:
-	@echo "The demo compiles its programs first. A first build takes about 16 minutes on two 2.0 GHz cores; the demo itself takes one."
+	@echo "The demo compiles its programs first. A first build takes about 14 minutes on two 2.0 GHz cores; the demo itself takes one."
 	@scripts/setup.sh
 	cargo build --workspace --bin ditto-devnet --bin ditto-operator --bin ditto-aggregator
 	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots
@@ -94,11 +96,11 @@ seeds: programs
 # The six commands of docs/founders-guide.md, with real nodes.
 .PHONY: first-workflow
 first-workflow: programs
-	cargo test --workspace --test founders -- $(IGNORED) in_six_commands
+	cargo test --workspace $(FOUNDERS) -- $(IGNORED) in_six_commands
 
 # The second tier.
 
-CI := lint integration files paths
+CI := lint integration files paths released
 .PHONY: ci
 ci: $(CI)
 
@@ -139,9 +141,16 @@ paths: setup
 	scripts/test_public_paths.py
 	scripts/public_paths.py --check
 
+# Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
+.PHONY: released
+released: setup-scenarios programs
+	$(PYTHON) -m scenarios.released target/debug
+	$(PYTHON) -m scenarios.released target/debug 9e081520
+	$(PYTHON) -m scenarios.jobs.successor
+
 # The third tier.
 
-FULL := sim forks guide released small-jobs networks alerts clippy-wasm npm doc-tests
+FULL := sim forks guide small-jobs networks alerts clippy-wasm npm doc-tests
 .PHONY: test-full
 test-full: $(FULL)
 
@@ -160,14 +169,7 @@ forks: setup
 # The commands of docs/founders-guide.md and docs/rehearsal.md.
 .PHONY: guide
 guide: programs
-	cargo test --workspace --test founders -- --ignored the_guide_leads_from_an_empty_chain
-
-# Today's binaries on the contracts of earlier releases, and accounts' moves to new contracts.
-.PHONY: released
-released: setup-scenarios programs
-	$(PYTHON) -m scenarios.released target/debug
-	$(PYTHON) -m scenarios.released target/debug 9e081520
-	$(PYTHON) -m scenarios.jobs.successor
+	cargo test --workspace $(FOUNDERS) -- --ignored the_guide_leads_from_an_empty_chain
 
 .PHONY: small-jobs
 small-jobs: setup-scenarios programs

@@ -27,7 +27,7 @@ bounded set of values: stages, outcomes, chains, and endpoints by host and port.
 An operator exports the `ditto_aggregator_*` metrics because it is also a standby for the aggregator.
 `ditto_network_info` names a node's target chain; join it on `job` and `instance` to group other metrics by chain.
 
-`scripts/metrics.sh` writes this page from the descriptions in the code, and `make test` fails if it is stale.
+`scripts/metrics.sh` writes this page from the descriptions in the code, and `.ci/run` fails if it is stale.
 HEAD
   section "Both binaries" operator aggregator 1
   section "Only ditto-operator" operator aggregator 0

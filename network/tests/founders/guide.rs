@@ -214,7 +214,7 @@ fn register_a_safe_as_executor(mut shell: Shell) {
 }
 
 #[test]
-#[ignore = "needs all binaries: `make guide`"]
+#[ignore = "needs all binaries: `make first-workflow`"]
 fn the_guide_leads_from_an_empty_chain_to_an_execution_in_six_commands() {
     execute_in_six_commands(&Founder::new(31_337), 0);
 }
