@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-const PATIENCE: Duration = Duration::from_secs(240);
+use ditto_testing::PATIENCE;
 
 /// The pause before the next poll. It grows, so that short waits end soon and long ones cost little.
 fn pause(start: Instant) -> Option<Duration> {
