@@ -23,8 +23,8 @@ SLOT_SECONDS = 2
 OTHER_CHAIN_ID = 31338
 OTHER_PIN_LAG_SECONDS = 3
 OTHER_FINALITY_SECONDS = 30
-# A change of the rules is announced this far ahead.
-NOTICE_SLOTS = 10
+# Nodes need ten slots of notice, and the chain moves on while the command runs.
+NOTICE_SLOTS = 300
 # A chain's time passes in blocks of this distance. The nodes verify logs by the newest headers, and search for older ones.
 PAST_BLOCK_SECONDS = 1500
 NICE = "/usr/bin/nice"
@@ -88,6 +88,7 @@ class JobNetwork(Network):
         text += f"\n#: changes.{slot}.chains.{OTHER_CHAIN_ID}.pin_lag_seconds = {OTHER_PIN_LAG_SECONDS}\n"
         governance = ("--node-url", self.chain.url, "--contract-addr", center, "--key", founding.governance_key)
         self.run("ditto-network", "call", "AttestationCenter.announce", text, *governance, "--yes")
+        self.pass_time(int(founding.slots.start(slot)))
 
     def other_chain_table(self) -> str:
         return f'\n[chains.{OTHER_CHAIN_ID}]\nrpc = ["{self.other_chain.url}"]\npin_lag_seconds = {OTHER_PIN_LAG_SECONDS}\n'
