@@ -7,7 +7,6 @@ use anyhow::Context;
 use clap::{CommandFactory, Parser, Subcommand};
 use clap_complete::Shell;
 use ditto_author::internal::AuthorCommand;
-use ditto_core::config::show;
 use ditto_core::console::{self, display_error};
 use ditto_core::hardening::forbid_dumps;
 use ditto_core::internal::with_priority;
@@ -291,12 +290,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
             return check::run(source.loaded()?, offline);
         }
         Command::Config { what: ConfigCommand::Show { source, json } } => {
-            let shown = source.loaded()?.shown()?;
-            if json {
-                println!("{}", serde_json::to_string_pretty(&show::as_json(&shown))?);
-            } else {
-                print!("{}", show::as_toml(&shown));
-            }
+            print!("{}", source.show(json)?);
         }
         Command::Top { source, flags } => {
             top::run(&flags, || source.listens())?;

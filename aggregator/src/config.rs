@@ -9,7 +9,7 @@ use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded, OPERATOR_FLAG_VARIABLES};
-use ditto_core::internal::{Role, locate_files};
+use ditto_core::internal::{Role, locate_files, read_with_state};
 use ditto_core::keystore::KeyKind;
 use ditto_core::onchain_config::Announcement;
 use ditto_core::secret::{SecretError, SecretSource};
@@ -143,6 +143,33 @@ pub fn with_pipeline(filter: &str) -> String {
 }
 
 impl AggregatorConfig {
+    /// The values from this machine.
+    fn own_layers(file: Option<&Path>, set: &[(String, String)]) -> Result<Layers, ConfigError> {
+        let mut layers = Layers::new();
+        layers.ignore(&OPERATOR_FLAG_VARIABLES);
+        if let Some(file) = file {
+            layers.file(file)?;
+        }
+        layers.overrides(set)?;
+        layers.environment(ENV_PREFIX, std::env::vars_os())?;
+        locate_files(&mut layers, Role::Aggregator, file)?;
+        Ok(layers)
+    }
+
+    /// The state directory, before the announcement is read. `None` after a mistake, which [`Self::load`] reports.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn find_state_dir(file: Option<&Path>, set: &[(String, String)]) -> Option<PathBuf> {
+        #[derive(Deserialize)]
+        struct Own {
+            #[serde(default = "AggregatorConfig::default_state_dir")]
+            state_dir: PathBuf,
+        }
+        // A pipe can be read only once.
+        let file = file.filter(|file| file.is_file());
+        Some(Self::own_layers(file, set).ok()?.load::<Own>().ok()?.value.state_dir)
+    }
+
     fn default_state_dir() -> PathBuf {
         "/var/lib/ditto-aggregator".into()
     }
@@ -172,14 +199,7 @@ impl AggregatorConfig {
         set: &[(String, String)],
         announcement: Option<&Announcement>,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = Layers::new();
-        layers.ignore(&OPERATOR_FLAG_VARIABLES);
-        if let Some(file) = file {
-            layers.file(file)?;
-        }
-        layers.overrides(set)?;
-        layers.environment(ENV_PREFIX, std::env::vars_os())?;
-        locate_files(&mut layers, Role::Aggregator, file)?;
+        let mut layers = Self::own_layers(file, set)?;
         if let Some(announcement) = announcement {
             ditto_core::internal::with_any_registry(announcement).lay(&mut layers)?;
             // The aggregator reads neither the registry nor other chains.
@@ -268,7 +288,7 @@ impl AggregatorConfig {
     pub async fn adopt_announcement(&self) {
         let Some((chain, contracts)) = self.target() else { return };
         for node in &chain.rpc {
-            match Announcement::read(node, contracts.attestation_center).await {
+            match read_with_state(node, contracts.attestation_center, &self.state_dir).await {
                 Ok(announcement) if announcement.chain == self.network.target_chain => {
                     return announcement.adopt(&self.network);
                 }

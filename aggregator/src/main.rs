@@ -10,7 +10,7 @@ use clap_complete::Shell;
 use ditto_aggregator::config::{AggregatorConfig, with_pipeline};
 use ditto_aggregator::{doctor, node};
 use ditto_chain::{Rpc, RpcUrl};
-use ditto_core::config::{ConfigError, Loaded, show};
+use ditto_core::config::{ConfigError, Loaded};
 use ditto_core::console;
 use ditto_core::doctor::network::{Shared, ask};
 use ditto_core::doctor::show as show_findings;
@@ -165,7 +165,11 @@ impl Source {
     fn loaded(&self) -> Result<Loaded<AggregatorConfig>, ConfigError> {
         let preset = self.preset.iter().map(|name| ("preset".to_owned(), name.clone()));
         let mut overrides: Vec<_> = self.set.iter().cloned().chain(preset).collect();
-        let announcement = self.contract.read(&mut overrides)?;
+        let state_dir = self
+            .contract
+            .contract_addr
+            .and_then(|_| AggregatorConfig::find_state_dir(self.config.as_deref(), &overrides));
+        let announcement = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
         AggregatorConfig::loaded_with(self.config.as_deref(), &overrides, announcement)
     }
 }
@@ -183,7 +187,7 @@ fn main() -> ExitCode {
             done.map(|()| ExitCode::SUCCESS)
         }
         Command::Doctor { source, json } => run_doctor(&source, json),
-        Command::Config { what: ConfigCommand::Show { source, json } } => show(&source, json),
+        Command::Config { what: ConfigCommand::Show { source, json } } => show(source, json),
         Command::Top { source, url, once, every } => watch(&source, url, once, every),
         Command::Metrics => {
             print!("{}", table(&catalog(report::describe_all)));
@@ -289,13 +293,9 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn show(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
-    let shown = source.loaded()?.shown()?;
-    if json {
-        println!("{}", serde_json::to_string_pretty(&show::as_json(&shown))?);
-    } else {
-        print!("{}", show::as_toml(&shown));
-    }
+fn show(mut source: Source, json: bool) -> anyhow::Result<ExitCode> {
+    source.contract.only_for_show();
+    print!("{}", source.contract.render(source.loaded()?.shown()?, json));
     Ok(ExitCode::SUCCESS)
 }
 

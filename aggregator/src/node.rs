@@ -221,9 +221,8 @@ fn start_checks(
         contract: contracts.attestation_center,
         check: readiness.check("announcement"),
     };
-    // Not awaited: health and metrics must answer while the endpoint is down. Transactions wait for the builders.
-    ditto_protocol::internal::await_route(&config.network.adopted);
-    tokio::spawn(follower.start(|_| (), around.clone()));
+    // Health and metrics must answer while the endpoint is down, so only transactions wait for the announced builders.
+    ditto_core::internal::follow_for_submitting(follower, &config.state_dir, around.clone());
     let max_age = config.submission.max_head_age_seconds;
     let head = crate::head_check::watch(heads.clone(), clock.clone(), max_age, readiness.check("head"));
     tokio::spawn(around.clone().run_until_cancelled_owned(head));

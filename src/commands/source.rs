@@ -76,6 +76,16 @@ impl Source {
         Ok(OperatorConfig::load(file, &overrides, network)?)
     }
 
+    /// The output of `config show`.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    #[doc(hidden)]
+    pub fn show(mut self, is_json: bool) -> anyhow::Result<String> {
+        self.contract.only_for_show();
+        Ok(self.contract.render(self.loaded()?.shown()?, is_json))
+    }
+
     /// The `DittoEntryPoint`, if that is the given contract: asks the contract itself. Otherwise `None`.
     ///
     /// # Errors

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::jsonrpc::Reply;
-use super::request::is_unknown_block;
+use super::node_error::Kind;
 
 /// The pauses before a request is repeated because the endpoint did not have its block. One URL may have backends of
 /// different heights, and the next request usually reaches another one. Together the pauses leave a run most of its
@@ -16,7 +16,7 @@ pub(super) fn lag_pauses() -> impl Iterator<Item = Duration> {
 pub(super) fn is_behind(reply: &Reply) -> bool {
     match reply {
         Reply::Result(result) => result.get() == "null",
-        Reply::Error(error) => is_unknown_block(error),
+        Reply::Error(error) => error.kind == Kind::UnknownBlock,
         Reply::None => false,
     }
 }

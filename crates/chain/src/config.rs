@@ -104,17 +104,17 @@ pub struct RpcLimits {
     pub batch_wait_us: u64,
     /// Most requests that wait for a batch; further callers wait for capacity.
     pub queue: usize,
-    /// Milliseconds after which a request that still waits for its batch fails.
+    /// Milliseconds after which a request that still waits for its batch, or is still rate-limited, fails.
     pub patience_ms: u64,
     /// Most batches in flight. Nodes process a batch serially, so a few keep one busy.
     pub concurrency: usize,
-    /// Most requests per second, counting each request in a batch. 0: unlimited.
+    /// Most requests per second, counting each request in a batch. 0: as many as the endpoint accepts.
     pub requests_per_second: u32,
     /// Most bytes of one HTTP response. A batch with a longer response is sent again in halves.
     pub response_bytes: usize,
-    /// Most blocks in one `eth_getLogs`; longer ranges are split.
+    /// Most blocks in one `eth_getLogs`. Below this bound, each endpoint's limit is learned from its refusals.
     pub log_blocks: u64,
-    /// How often a rate-limited request is retried.
+    /// How often a rate-limited request is retried, within `patience_ms`.
     pub retries: usize,
     /// First pause of an endpoint that failed or rate-limited us, in milliseconds. The pause doubles with every
     /// consecutive failure, up to `backoff_max_ms`; random jitter lengthens it to at most twice that.
@@ -135,8 +135,10 @@ impl Default for RpcLimits {
             concurrency: 8,
             requests_per_second: 0,
             response_bytes: 32 << 20,
-            log_blocks: 2_000,
-            retries: 3,
+            // More than any chain has.
+            log_blocks: 1_000_000_000,
+            // So many that `patience_ms` ends the wait.
+            retries: 100,
             backoff_ms: 100,
             backoff_max_ms: 10_000,
             agree_ms: 500,

@@ -10,6 +10,8 @@ use ditto_protocol::contracts::ContractsConfig;
 
 use crate::bindings::obls::OBLS;
 use crate::bindings::registry::WorkflowRegistry::{WorkflowPublished, countCall};
+use crate::old_state::call_at;
+use crate::pager::Pager;
 use crate::{LogFilter, Rpc, RpcError};
 
 /// The first block to read the registry from: `configured`, unless that is 0. Otherwise the block of the first operator
@@ -41,7 +43,7 @@ pub async fn first_block(
         0 => head.number,
         _ => rpc.call(contracts.obls, &OBLS::setOfCall { setId: 1 }, head.hash).await?.createdAtBlock,
     };
-    if workflows == 0 {
+    if workflows == 0 || call_at(rpc, contracts.registry, &countCall {}, &[founded]).await? == [Some(0)] {
         return Ok(founded);
     }
     match first_publication(rpc, contracts, founded, head).await {
@@ -63,17 +65,13 @@ async fn first_publication(
     };
     let topics = vec![vec![WorkflowPublished::SIGNATURE_HASH]];
     let mut filter = LogFilter { address: vec![contracts.registry], topics, from: start, to: head.number };
-    #[cfg(not(target_family = "wasm"))]
-    let mut pager = crate::LogPager::default();
+    let mut pager = Pager::default();
     while filter.from <= filter.to {
-        let (last, logs) = cfg_select! {
-            not(target_family = "wasm") => pager.page(rpc, head, &filter).await.map(|page| (page.last.number, page.logs))?,
-            _ => rpc.first_page(head, &filter).await?,
-        };
-        match logs.first().map(of_first) {
+        let page = pager.first(rpc, head, &filter).await?;
+        match page.logs.first().map(of_first) {
             Some(Some(block)) => return Ok(Some(block)),
             Some(None) => break,
-            None => filter.from = last + 1,
+            None => filter.from = page.to + 1,
         }
     }
     rpc.find_last_log(head, &LogFilter { from: 0, to: start, ..filter }, usize::MAX, of_first).await

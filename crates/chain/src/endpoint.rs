@@ -2,8 +2,10 @@
 
 mod fault;
 mod merging;
+mod pace;
 mod round_trips;
 mod selection;
+mod waiting;
 
 use std::num::NonZeroU32;
 use std::sync::Arc;
@@ -12,12 +14,12 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, U64};
 use alloy::transports::http::reqwest::{self, StatusCode, header};
-use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
 pub(super) use self::fault::Fault;
 use self::merging::Queue;
+use self::pace::Pace;
 use self::round_trips::RoundTrips;
 pub(super) use self::selection::{batches, next};
 use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
@@ -25,9 +27,10 @@ use super::health::{Aside, Health, PauseReason};
 use super::jsonrpc::{self, Refusal, Reply};
 use super::meters::Meters;
 use super::mock_transport::MockTransport;
+use super::node_error::Kind;
 use super::obstacle::Obstacle;
+use super::page_size::Learned;
 use super::refused::InParts;
-use super::request::is_rate_limit;
 use super::slow::Slow;
 use super::{Anchor, Request, RpcConfigError, RpcLimits, RpcUrl, at, http};
 
@@ -41,8 +44,6 @@ const PROMPT: Duration = Duration::from_millis(250);
 /// From this round trip on, waiting batches are merged. A nearer endpoint answers a slot's batches one by one, which
 /// keeps slow calls apart from the others.
 const MERGING_FROM: Duration = Duration::from_millis(200);
-/// For this long, a wait for the configured rate may explain a delay: about a slot on Ethereum.
-const THROTTLED: Duration = Duration::from_secs(12);
 /// The address whose balance is requested then.
 const PROBE_ADDRESS: Address = Address::repeat_byte(0xff);
 
@@ -51,6 +52,19 @@ pub(super) const LEFT_OUT: &str = "Until then it is left out: nothing is read fr
 
 /// If a connection is closed on fewer requests than this, the batch size is not the reason.
 const LEAST_GUESSED: usize = 50;
+
+/// How a batch is sent.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sending {
+    /// It is cancelled when newer requests are answered first.
+    pub yields: bool,
+    /// It waits at a rate limit, instead of leaving the requests to another endpoint.
+    pub waits: bool,
+}
+
+impl Sending {
+    pub(super) const PATIENT: Self = Self { yields: false, waits: true };
+}
 
 /// The connection to an endpoint.
 enum Transport {
@@ -65,17 +79,19 @@ pub(super) struct Endpoint {
     pub(super) name: String,
     pub(super) url: reqwest::Url,
     transport: Transport,
-    response_bytes: usize,
+    limits: RpcLimits,
     permits: Semaphore,
     /// One permit fewer, for requests about a block: untrusted calls may be slow, and must not delay head requests.
     of_blocks: Semaphore,
     /// The batches that wait for one of those, and may share it.
     queue: Queue,
     round_trips: RoundTrips,
-    /// Most requests per second, and the limiter that counts them.
-    pace: Option<(NonZeroU32, DefaultDirectRateLimiter)>,
+    pace: Mutex<Pace>,
+    /// Held by the batch that waits for the pace.
+    turn: tokio::sync::Mutex<()>,
     /// When a batch last waited for it.
-    paced: Mutex<Option<Instant>>,
+    paced: Mutex<Option<tokio::time::Instant>>,
+    pub(super) page_size: Learned,
     health: Mutex<Health>,
     /// The last fault since the endpoint last answered.
     trouble: Mutex<Option<(String, Option<Obstacle>)>>,
@@ -163,13 +179,14 @@ impl Endpoint {
             name,
             url,
             transport,
-            response_bytes: limits.response_bytes,
+            limits: *limits,
             permits: Semaphore::new(limits.concurrency),
             of_blocks: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
             queue: Queue::new(limits.batch_bytes),
             round_trips: RoundTrips::default(),
-            pace: NonZeroU32::new(limits.requests_per_second)
-                .map(|requests| (requests, RateLimiter::direct(Quota::per_second(requests)))),
+            pace: Mutex::new(Pace::new(NonZeroU32::new(limits.requests_per_second), waiting::now())),
+            turn: tokio::sync::Mutex::default(),
+            page_size: Learned::default(),
             paced: Mutex::default(),
             health: Mutex::new(Health::new(limits)),
             trouble: Mutex::default(),
@@ -199,12 +216,6 @@ impl Endpoint {
     /// The cause of that, if it is a known one.
     pub(super) fn obstacle(&self) -> Option<Obstacle> {
         self.trouble.lock().as_ref()?.1
-    }
-
-    /// The configured limit of requests in a second, if batches wait for it.
-    pub(super) fn throttle(&self) -> Option<NonZeroU32> {
-        let paced = (*self.paced.lock())?;
-        self.pace.as_ref().map(|(most, _)| *most).filter(|_| paced.elapsed() < THROTTLED)
     }
 
     pub(super) fn has_false_state(&self) -> bool {
@@ -247,28 +258,28 @@ impl Endpoint {
     }
 
     /// Sends requests as soon as the limits allow, and records how the endpoint performs. The replies are in the
-    /// order of the requests. A batch that `yields` is cancelled when newer requests are answered first.
-    pub(super) async fn send(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
+    /// order of the requests.
+    pub(super) async fn send(&self, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
         if requests.iter().all(|request| request.anchor == Anchor::None) {
-            return self.send_batch(requests, yields).await;
+            return self.send_batch(requests, sending).await;
         }
         // Behind a distant endpoint, a batch holds its permit mostly while it travels.
         let may_merge = self.of_blocks.available_permits() == 0
             && self.round_trip() >= MERGING_FROM
             && !requests.iter().any(|request| self.slow.knows(request));
-        if may_merge && let Some(replies) = Box::pin(self.send_merged(requests)).await {
+        if may_merge && let Some(replies) = Box::pin(self.send_merged(requests, sending)).await {
             return Ok(replies);
         }
         // The semaphores are never closed.
         let _permit = self.of_blocks.acquire().await;
-        self.send_batch(requests, yields).await
+        self.send_batch(requests, sending).await
     }
 
     /// Sends requests together with others that wait. After `None`, each caller sends its own.
-    async fn send_merged(&self, requests: &[&Request]) -> Option<Vec<Reply>> {
+    async fn send_merged(&self, requests: &[&Request], sending: Sending) -> Option<Vec<Reply>> {
         let send = |merged: Vec<Request>| async move {
             let merged: Vec<&Request> = merged.iter().collect();
-            self.send_batch(&merged, false).await.ok()
+            self.send_batch(&merged, Sending { yields: false, ..sending }).await.ok()
         };
         self.queue.send(requests, &self.of_blocks, self.most(), send).await
     }
@@ -278,7 +289,8 @@ impl Endpoint {
         self.round_trips.shortest()
     }
 
-    async fn send_batch(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
+    /// Sends a batch once.
+    async fn attempt(&self, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
         let chain_id = Request { method: "eth_chainId", params: "[]".into(), anchor: Default::default() };
         let mut asked = requests.to_vec();
         let is_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
@@ -293,7 +305,6 @@ impl Endpoint {
         if beside {
             asked.push(&chain_id);
         }
-        let _permit = self.permits.acquire().await;
         self.keep_pace(asked.len() + usize::from(check && !beside)).await;
         let began = Instant::now();
         let first = if check && !beside {
@@ -309,17 +320,20 @@ impl Endpoint {
             if beside {
                 self.check_chain(replies.pop())?;
             }
-            // A single refused request may just be expensive. If the whole batch is refused, the endpoint has too
-            // many requests.
-            let limited = |reply: &Reply| matches!(reply, Reply::Error(error) if is_rate_limit(error));
-            if !replies.is_empty() && replies.iter().all(limited) { Err(Fault::Limited(None)) } else { Ok(replies) }
+            let is_refused = !replies.is_empty() && replies.iter().all(Reply::is_rate_limit);
+            if is_refused { Err(Fault::Limited(None)) } else { Ok(replies) }
         });
         self.meters.seconds.record(began.elapsed().as_secs_f64());
         self.meters.count(self.chain, &asked);
         match &outcome {
-            Ok(_) => {
+            Ok(replies) => {
                 self.round_trips.record(began.elapsed(), Instant::now());
                 self.answered();
+                let served = replies.iter().filter(|reply| !reply.is_rate_limit()).count();
+                self.pace.lock().answered(served, waiting::now());
+                if served < replies.len() {
+                    self.fault(&Fault::Limited(None));
+                }
             }
             Err(fault) => self.fault(fault),
         }
@@ -388,6 +402,12 @@ impl Endpoint {
             self.note_trouble(Some(fault));
         }
         let was_healthy = self.health().failed(reason, asked, Instant::now());
+        if reason == PauseReason::Limited {
+            if self.pace.lock().refused(waiting::now()) {
+                tracing::warn!(chain = self.chain, endpoint = self.name, %fault, "slowing down requests to an endpoint");
+            }
+            return;
+        }
         // An endpoint on another chain has a message of its own.
         if was_healthy && !matches!(fault, Fault::WrongChain(_)) {
             tracing::warn!(chain = self.chain, endpoint = self.name, %fault, "an endpoint failed; pausing requests to it");
@@ -458,20 +478,6 @@ impl Endpoint {
         if found == self.chain { Ok(()) } else { Err(Fault::WrongChain(found)) }
     }
 
-    async fn keep_pace(&self, requests: usize) {
-        let Some((most, pace)) = &self.pace else { return };
-        let Some(count) = u32::try_from(requests).ok().and_then(NonZeroU32::new) else { return };
-        // Batches are limited to a second's requests, but the checks of chain and block are added.
-        let mut has_waited = false;
-        while let Ok(Err(early)) = pace.check_n(count.min(*most)) {
-            self.meters.paced.increment(u64::from(!has_waited));
-            has_waited = true;
-            *self.paced.lock() = Some(Instant::now());
-            let now = governor::clock::Clock::now(&governor::clock::DefaultClock::default());
-            tokio::time::sleep(early.wait_time_from(now)).await;
-        }
-    }
-
     /// Sends requests and returns the replies. If there are more than the endpoint accepts at once, which the
     /// checks around a single request may cause, it sends several batches.
     async fn exchange(&self, requests: &[&Request]) -> Result<Vec<Reply>, Fault> {
@@ -514,7 +520,7 @@ impl Endpoint {
             }
             Err(Refusal::Garbled(_)) if answer.trim_ascii_start().starts_with(b"<") => Err(Fault::WebPage),
             Err(Refusal::Garbled(cause)) => Err(Fault::Garbled(cause.chars().take(200).collect())),
-            Err(Refusal::Error(error)) if is_rate_limit(&error) => Err(Fault::Limited(None)),
+            Err(Refusal::Error(error)) if error.kind == Kind::RateLimit => Err(Fault::Limited(None)),
             Err(Refusal::Error(error)) => {
                 Err(Fault::Refused(format!("{} {}", error.code, error.message).chars().take(200).collect()))
             }
@@ -552,7 +558,7 @@ impl Endpoint {
         }
         let mut answer = Vec::new();
         while let Some(chunk) = response.chunk().await.map_err(Fault::unreachable)? {
-            if answer.len() + chunk.len() > self.response_bytes {
+            if answer.len() + chunk.len() > self.limits.response_bytes {
                 return Err(Fault::TooLarge);
             }
             answer.extend_from_slice(&chunk);

@@ -80,10 +80,11 @@ impl Health {
         well
     }
 
-    /// Records an answer. Returns whether the endpoint had failed before.
+    /// Records an answer. Returns whether the endpoint had failed before. A pause for a rate limit continues, because
+    /// this request may have been sent before it.
     pub(super) fn answered(&mut self) -> bool {
-        self.paused = None;
-        self.pauses.take().is_some()
+        self.pauses = None;
+        self.paused.take_if(|(why, _)| *why == PauseReason::Failed).is_some()
     }
 
     /// Why the endpoint is paused, and until when.

@@ -25,7 +25,7 @@ pub fn hosted(chain: u64, host: Arc<dyn Host>) -> Result<Rpc, RpcConfigError> {
             config.limits.concurrency = 256;
             Rpc::with_transport(chain, &config, Arc::new(Transport(host)))
         }
-        _ => Ok(Rpc { chain, host, limits: crate::RpcLimits::default() }),
+        _ => Ok(Rpc { chain, host, limits: crate::RpcLimits::default(), page_size: Default::default() }),
     }
 }
 

@@ -6,12 +6,13 @@
 use std::collections::HashMap;
 
 use alloy::primitives::B256;
-use alloy::rpc::json_rpc::{ErrorPayload, Id, ResponsePacket, ResponsePayload};
+use alloy::rpc::json_rpc::{Id, ResponsePacket, ResponsePayload};
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
 use super::Request;
-use super::refused::{InParts, in_parts, of_whole_batch};
+use super::node_error::{Kind, NodeError};
+use super::refused::InParts;
 
 /// An endpoint's response to one request.
 #[derive(Clone, Debug)]
@@ -19,16 +20,20 @@ pub(super) enum Reply {
     /// A result.
     Result(Box<RawValue>),
     /// An error.
-    Error(ErrorPayload),
+    Error(NodeError),
     /// No response, or contradictory ones.
     None,
 }
 
 impl Reply {
+    pub(super) fn is_rate_limit(&self) -> bool {
+        matches!(self, Self::Error(NodeError { kind: Kind::RateLimit, .. }))
+    }
+
     fn same(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Result(one), Self::Result(two)) => one.get() == two.get(),
-            (Self::Error(one), Self::Error(two)) => one.code == two.code && one.message == two.message,
+            (Self::Error(one), Self::Error(two)) => one == two,
             _ => false,
         }
     }
@@ -59,26 +64,20 @@ pub(super) fn replies(body: &[u8], first: u64, count: usize) -> Result<Vec<Reply
         ResponsePacket::Single(response) => vec![response],
         ResponsePacket::Batch(responses) => responses,
     };
+    let unless_in_parts = |error: NodeError| match error.kind {
+        Kind::InParts(in_parts) if count > 1 => Err(Refusal::InParts(in_parts)),
+        _ => Ok(error),
+    };
     for response in responses {
-        let id = match response.id {
-            Id::Number(id) => id,
-            other => match response.payload {
-                ResponsePayload::Failure(error) => {
-                    let in_parts = of_whole_batch(&error).filter(|_| count > 1);
-                    return Err(in_parts.map_or(Refusal::Error(error), Refusal::InParts));
-                }
-                ResponsePayload::Success(_) => return Err(Refusal::Garbled(format!("a result with id {other}"))),
-            },
-        };
-        if count > 1
-            && let ResponsePayload::Failure(error) = &response.payload
-            && let Some(in_parts) = in_parts(error)
-        {
-            return Err(Refusal::InParts(in_parts));
-        }
-        let reply = match response.payload {
-            ResponsePayload::Success(result) => Reply::Result(result),
-            ResponsePayload::Failure(error) => Reply::Error(error),
+        let (id, reply) = match (response.id, response.payload) {
+            (Id::Number(id), ResponsePayload::Success(result)) => (id, Reply::Result(result)),
+            (Id::Number(id), ResponsePayload::Failure(error)) => {
+                (id, Reply::Error(unless_in_parts(NodeError::new(&error))?))
+            }
+            (id, ResponsePayload::Success(_)) => return Err(Refusal::Garbled(format!("a result with id {id}"))),
+            (_, ResponsePayload::Failure(error)) => {
+                return Err(Refusal::Error(unless_in_parts(NodeError::of_batch(&error))?));
+            }
         };
         by_id
             .entry(id)
@@ -108,7 +107,7 @@ pub(super) enum Refusal {
     /// It is not JSON-RPC.
     Garbled(String),
     /// An error that concerns the whole batch.
-    Error(ErrorPayload),
+    Error(NodeError),
     /// The batch must be split.
     InParts(InParts),
 }

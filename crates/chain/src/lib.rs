@@ -15,6 +15,7 @@ mod batcher;
 #[cfg(not(target_family = "wasm"))]
 mod behind;
 pub mod bindings;
+mod block_time;
 #[cfg(not(target_family = "wasm"))]
 mod cadence;
 #[cfg(not(target_family = "wasm"))]
@@ -49,9 +50,9 @@ mod hosted;
 pub mod http;
 mod intent;
 mod jsonrpc;
-mod last_log;
 #[cfg(not(target_family = "wasm"))]
 mod log_reader;
+mod log_search;
 mod logs;
 #[cfg(not(target_family = "wasm"))]
 mod meters;
@@ -59,10 +60,15 @@ mod meters;
 mod metrics;
 #[cfg(not(target_family = "wasm"))]
 mod mock_transport;
-mod newest_logs;
+mod node_error;
 #[cfg(not(target_family = "wasm"))]
 mod obstacle;
+mod old_state;
+#[cfg(not(target_family = "wasm"))]
+mod outage;
 mod outcomes;
+mod page_size;
+mod pager;
 #[cfg(not(target_family = "wasm"))]
 mod priority_queues;
 #[cfg(not(target_family = "wasm"))]
@@ -112,7 +118,7 @@ pub use {
     evm::{OwnCalls, Sender, mirror},
     gathering::Gathering,
     heads::{Head, Heads, stall},
-    log_reader::{LogPage, LogPager},
+    log_search::{LogPage, LogPager},
     metrics::describe,
     mock_transport::MockTransport,
     rpc::Rpc,
@@ -124,9 +130,11 @@ pub use {
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::block_time::{DatedBlock, block_at, last_at};
     pub use crate::hosted::{Host, hosted};
     pub use crate::intent::Intent;
-    pub use crate::last_log::{LastLog, last_log};
+    pub use crate::old_state::call_at;
+    pub use crate::pager::{Page, Pager, page_blocks};
     pub use crate::refusals::{exceeded_budget, in_words as refusal_in_words, of_module as refusal_of_module};
     pub use crate::released_code::released;
     pub use crate::url::optional_list as optional_urls;
@@ -136,9 +144,10 @@ pub mod internal {
     pub use crate::{
         heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
         obstacle::Obstacle,
+        outage::is_filters_fault,
         pruning::{has_pruned_logs, require_logs},
         registration::registration,
-        rpc::{obstacle, round_trip},
+        rpc::{obstacle, round_trip, yield_to_due_work},
     };
 }
 

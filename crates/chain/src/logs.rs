@@ -3,7 +3,7 @@
 //! A node takes a range by number, so a node that lags or is on another fork gives a wrong answer without an error.
 //! So every request is anchored ([`Anchor::Chain`]), and every log is checked: it is in range, matches the filter,
 //! and no position occurs twice. Answers about recent blocks are verified against their headers, and long
-//! ranges are read in pages (`log_reader`). A [`Batcher`](crate::Batcher) also leaves out blocks whose headers show that they have no such
+//! ranges are read in pages (`pager`). A [`Batcher`](crate::Batcher) also leaves out blocks whose headers show that they have no such
 //! logs, and lets searches that begin together share requests.
 
 #[cfg(not(target_family = "wasm"))]
@@ -15,9 +15,6 @@ use alloy::rpc::types::Log;
 use serde::{Deserialize, Serialize};
 
 use super::{Anchor, Request, RpcError};
-
-/// Pages that are requested concurrently.
-pub(super) const AT_ONCE: usize = 8;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogFilter {
@@ -109,16 +106,6 @@ impl LogFilter {
         let by_one = |topic: &Vec<B256>| topic.is_empty() || topic.iter().any(|value| has(value.as_slice()));
         let of_one = self.address.is_empty() || self.address.iter().any(|address| has(address.as_slice()));
         of_one && self.topics.iter().all(by_one)
-    }
-
-    /// Splits the range into parts of at most `blocks` blocks.
-    pub(super) fn parts(&self, blocks: u64) -> impl Iterator<Item = Self> {
-        let blocks = blocks.max(1);
-        (self.from..=self.to).step_by(usize::try_from(blocks).unwrap_or(usize::MAX)).map(move |from| Self {
-            from,
-            to: self.to.min(from.saturating_add(blocks - 1)),
-            ..self.clone()
-        })
     }
 
     /// Reads, sorts and checks a node's response.

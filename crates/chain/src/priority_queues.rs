@@ -102,11 +102,23 @@ async fn gather(lane: Arc<Lane>, mut queue: mpsc::Receiver<Waiting>) {
 
 impl Lane {
     /// Sends a batch. The requests of a cancelled batch go to the next lane; a single request is never cancelled.
-    async fn ask(&self, together: Vec<Waiting>) {
+    async fn ask(&self, mut together: Vec<Waiting>) {
         metrics::histogram!("ditto_rpc_batch_requests").record(together.len() as f64);
         let answers = {
-            let requests: Vec<&Request> = together.iter().map(|waiting| &waiting.request).collect();
-            self.rpc.ask_each(&requests, true).await
+            let (requests, closed): (Vec<&Request>, Vec<_>) =
+                together.iter_mut().map(|waiting| (&waiting.request, waiting.asker.closed())).unzip();
+            let abandoned = async {
+                for closed in closed {
+                    closed.await;
+                }
+                // Without a rate limit, the batch has been sent, and its answer shows which calls are slow.
+                self.rpc.endpoints().iter().any(|endpoint| endpoint.is_throttled())
+            };
+            tokio::select! {
+                biased;
+                true = abandoned => return,
+                answers = self.rpc.ask_each(&requests, true) => answers,
+            }
         };
         if let Some(answers) = answers {
             together.into_iter().zip(answers).for_each(|(waiting, answer)| waiting.respond(answer));

@@ -10,7 +10,8 @@ use serde::de::IgnoredAny;
 use serde_json::json;
 
 use crate::logs::cache::RECENT;
-use crate::request::{PRUNED, decode};
+use crate::node_error::PRUNED;
+use crate::request::decode;
 use crate::{Request, Rpc, RpcError};
 
 /// On a chain that is in use, one of so many consecutive blocks has logs. After them the distance doubles.

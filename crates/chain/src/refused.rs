@@ -11,8 +11,6 @@
 
 use alloy::rpc::json_rpc::ErrorPayload;
 
-use super::request::reverted;
-
 /// Why a batch must be split.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InParts {
@@ -22,13 +20,10 @@ pub(super) enum InParts {
     TooLong,
 }
 
-/// Whether an error concerns the batch. A contract's revert message never does, whatever its text.
+/// Whether an error concerns the batch.
 pub(super) fn in_parts(error: &ErrorPayload) -> Option<InParts> {
     let message = error.message.to_lowercase();
     if !message.contains("batch") && !message.contains("response too large") {
-        return None;
-    }
-    if message.contains("revert") || message.starts_with("vm execution error") || reverted(error).is_some() {
         return None;
     }
     if message.contains("response") {
@@ -48,7 +43,11 @@ pub(super) fn in_parts(error: &ErrorPayload) -> Option<InParts> {
 /// The same for an error that belongs to no single request. Whatever it says about a batch, smaller ones may work.
 pub(super) fn of_whole_batch(error: &ErrorPayload) -> Option<InParts> {
     let message = error.message.to_lowercase();
-    in_parts(error).or_else(|| message.contains("batch").then(|| InParts::TooMany(number(&message))))
+    if message.contains("batch") {
+        return Some(InParts::TooMany(number(&message)));
+    }
+    // The parts separate the refused search from the other requests.
+    message.contains("range").then_some(InParts::TooLong)
 }
 
 fn number(text: &str) -> Option<usize> {
@@ -63,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn client_batch_errors_are_recognised_and_reverts_are_not() {
+    fn client_batch_errors_are_recognised() {
         let many = |most| Some(InParts::TooMany(most));
         for (error, meant) in [
             (json!({ "code": -32600, "message": "batch too large" }), many(None)),
@@ -89,8 +88,6 @@ mod tests {
                 json!({ "code": -32005, "message": "MaxBatchResponseBodySize of 32768KB exceeded" }),
                 Some(InParts::TooLong),
             ),
-            (json!({ "code": 3, "message": "execution reverted: batch limit 1 exceeded", "data": "0x08c379a0" }), None),
-            (json!({ "code": -32015, "message": "VM execution error: batch limit 1 exceeded" }), None),
             (json!({ "code": -32005, "message": "query returned more than 10000 results" }), None),
         ] {
             assert_eq!(in_parts(&serde_json::from_value(error.clone()).unwrap()), meant, "{error}");

@@ -6,9 +6,10 @@
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes};
-use alloy::rpc::json_rpc::ErrorPayload;
 use serde_json::Value;
 use serde_json::value::RawValue;
+
+use crate::node_error::{Kind, NodeError, is_pruned};
 
 /// The gas limit of every call: one block's worth, below the limit of common nodes.
 pub const CALL_GAS: &str = "0x1c9c380";
@@ -18,43 +19,8 @@ pub type Answer = Result<Box<RawValue>, RpcError>;
 
 /// Most characters that are kept of an endpoint's error text.
 const TEXT: usize = 200;
-/// JSON-RPC code of "pruned history unavailable" (EIP-4444).
-pub(crate) const PRUNED: i64 = 4_444;
-/// How clients report a block that they do not have.
-const UNKNOWN_BLOCK: [&str; 6] = [
-    "header not found",
-    "header for hash not found",
-    "block not found",
-    "unknown block",
-    "resource not found",
-    "beyond current head",
-];
-/// What clients put before the reason of a failed execution: Nethermind, ethrex and Besu. Their codes prove nothing, because
-/// they also use them for failures of the node.
-const PREFACES: [&str; 3] = [
-    "vm execution error",
-    "execution halted: reason=",
-    "transaction processing could not be completed due to an exception",
-];
-/// The first letters of their reasons, and of geth's and Erigon's, for an exceptional halt other than lack of gas.
-const HALTS: [&str; 16] = [
-    "invalidopcode",
-    "badinstruction",
-    "invalidjump",
-    "badjumpdestination",
-    "stackunderflow",
-    "stackoverflow",
-    "stacklimitreached",
-    "outofstack",
-    "writeprotection",
-    "illegalstatechange",
-    "staticcallviolation",
-    "opcodenotallowedinstaticcontext",
-    "returndataoutofbounds",
-    "offsetoutofbounds",
-    "outofbounds",
-    "accessviolation",
-];
+/// The cause in [`RpcError::Transport`] after a rate limit has outlasted the wait. The released enum cannot gain a variant.
+pub(crate) const RATE_LIMITED: &str = "its rate limit is reached";
 
 /// The block that an answer depends on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -180,14 +146,18 @@ impl RpcError {
     /// Whether the endpoint reports that it has dropped the requested history.
     #[must_use]
     pub fn is_pruned(&self) -> bool {
-        matches!(self, Self::Node { code, message, .. } if *code == PRUNED || message.to_lowercase().contains("pruned"))
+        matches!(self, Self::Node { code, message, .. } if is_pruned(*code, message))
+    }
+
+    pub(crate) fn is_rate_limit(&self) -> bool {
+        matches!(self, Self::Transport { cause, .. } if cause == RATE_LIMITED)
     }
 
     /// Converts an endpoint's error.
-    pub(super) fn of(chain: u64, error: &ErrorPayload) -> Self {
-        match reverted(error) {
-            Some(data) => Self::Reverted(data),
-            None => Self::Node { chain, code: error.code, message: cut(&error.message) },
+    pub(super) fn of(chain: u64, error: &NodeError) -> Self {
+        match &error.kind {
+            Kind::Reverted(data) => Self::Reverted(data.clone()),
+            _ => Self::Node { chain, code: error.code, message: cut(&error.message) },
         }
     }
 }
@@ -201,52 +171,9 @@ fn cut(text: &str) -> String {
     text.chars().take(TEXT).collect()
 }
 
-/// The revert data, if the error says that the execution failed because of the chain's state. Lack of gas does not
-/// count, because clients may give a call less gas than requested.
-pub(super) fn reverted(error: &ErrorPayload) -> Option<Bytes> {
-    if let Some(data) = error.as_revert_data() {
-        return Some(data);
-    }
-    let message = error.message.to_lowercase();
-    let data = error.data.as_ref().and_then(|data| serde_json::from_str::<String>(data.get()).ok()).unwrap_or_default();
-    let bytes = || data.trim_start_matches("Reverted ").parse::<Bytes>().unwrap_or_default();
-    // reth and anvil name revm's reason.
-    if let Some(reason) = message.strip_prefix("evm error") {
-        return (!["gas", "oog", "fatal", "database"].iter().any(|word| reason.contains(word))).then(Bytes::new);
-    }
-    let letters = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_ascii_lowercase(), "");
-    let reason = match PREFACES.iter().find_map(|preface| message.strip_prefix(preface)).map(letters) {
-        Some(rest) if rest.is_empty() && data.starts_with("0x") => return Some(bytes()),
-        Some(rest) if rest.is_empty() => letters(&data),
-        rest => rest.unwrap_or_else(|| letters(&message)),
-    };
-    if reason.starts_with("executionreverted") || reason.starts_with("revert") {
-        return Some(bytes());
-    }
-    HALTS.iter().any(|halt| reason.starts_with(halt)).then(Bytes::new)
-}
-
 /// Whether an error's text says "out of gas", as geth and Besu do, or "OutOfGas" or "MemoryOOG", as anvil does.
 pub(super) fn is_out_of_gas(error: &str) -> bool {
     error.to_lowercase().replace(' ', "").contains("outofgas") || error.contains("OOG")
-}
-
-/// Whether the error says that the endpoint does not have a block.
-pub(super) fn is_unknown_block(error: &ErrorPayload) -> bool {
-    let message = error.message.to_lowercase();
-    reverted(error).is_none() && UNKNOWN_BLOCK.iter().any(|words| message.contains(words))
-}
-
-/// Whether the error says that the endpoint has received too many requests.
-pub(super) fn is_rate_limit(error: &ErrorPayload) -> bool {
-    // geth puts a revert's reason into the message, and any contract can choose that text.
-    if reverted(error).is_some() {
-        return false;
-    }
-    // Infura also answers -32005 when a range has too many logs, and describes a missing block as a limit. Besu
-    // uses -32005 for whatever exceeds one of its limits.
-    let other = ["results", "range", "header not found", "gas limit", "batch size", "filter"];
-    error.is_retry_err() && !other.iter().any(|word| error.message.contains(word))
 }
 
 #[cfg(test)]
@@ -257,7 +184,7 @@ mod tests {
     use super::*;
 
     fn error(json: Value) -> RpcError {
-        RpcError::of(1, &serde_json::from_value(json).unwrap())
+        RpcError::of(1, &NodeError::new(&serde_json::from_value(json).unwrap()))
     }
 
     /// Besu's answer to a call that halted (`MainnetTransactionProcessor.java`, `ExceptionalHaltReason.java`).
@@ -320,33 +247,6 @@ mod tests {
         ] {
             let reply = error(json!({ "code": code, "message": message }));
             assert!(matches!(reply, RpcError::Node { .. }), "{message}: {reply:?}");
-        }
-    }
-
-    #[test]
-    fn a_revert_is_no_rate_limit_whatever_its_reason() {
-        for reason in ["RateLimited: rate limit hit", "too many requests", "request limit"] {
-            let message = format!("execution reverted: {reason}");
-            for json in [
-                json!({ "code": 3, "message": message, "data": "0x08c379a0" }),
-                json!({ "code": -32000, "message": message }),
-            ] {
-                assert!(!is_rate_limit(&serde_json::from_value(json.clone()).unwrap()), "{json}");
-            }
-        }
-    }
-
-    #[test]
-    fn rate_limits_are_distinguished_from_similar_errors() {
-        let limit = |code: i64, message: &str| {
-            is_rate_limit(&serde_json::from_value(json!({ "code": code, "message": message })).unwrap())
-        };
-        assert!(limit(-32005, "daily request count exceeded, request rate limited") && limit(429, "slow down"));
-        assert!(!limit(-32005, "query returned more than 10000 results") && !limit(-32000, "header not found"));
-        assert!(!limit(-32000, "out of gas"));
-        for besu in ["Transaction gas limit exceeds block gas limit", "Requested range exceeds maximum RPC range limit"]
-        {
-            assert!(!limit(-32005, besu), "{besu}");
         }
     }
 

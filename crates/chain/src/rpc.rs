@@ -4,33 +4,36 @@
 //! in question. If one does not answer, the next one is tried. For requests about no particular block, an
 //! endpoint's error is final. For others, the endpoint may lack the block, so the next ones are tried too, and
 //! all of them again if one reports that. Requests about no particular block that were sent together are answered by
-//! one endpoint.
+//! one endpoint. A rate limit is waited for once no other endpoint is left.
 
 mod pin_agreement;
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U256};
-use backon::{BackoffBuilder, ExponentialBuilder};
 use ditto_evm::{Call, GasProfile, Override, StateKey};
 use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
 use self::pin_agreement::Agreed;
 use crate::behind::{is_behind, lag_pauses};
-use crate::endpoint::{Endpoint, Fault, batches, guards, next};
+use crate::endpoint::{Endpoint, Fault, Sending, batches, guards, next};
 use crate::evm::mirror::Mirror;
 use crate::evm::{Evm, OwnCalls};
 use crate::headers::Headers;
-use crate::health::{Aside, PauseReason};
+use crate::health::Aside;
 use crate::jsonrpc::{Reply, block_hash};
 use crate::logs::cache::BlockLogs;
 use crate::obstacle::Obstacle;
-use crate::request::is_rate_limit;
+use crate::page_size::Learned;
 use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
+
+/// How long history waits for due work, and how often. So it gets a page every five seconds under any load.
+const YIELD: Duration = Duration::from_millis(50);
+const MOST_YIELDS: usize = 100;
 
 /// A chain's endpoints.
 #[derive(Debug)]
@@ -62,6 +65,16 @@ pub fn round_trip(rpc: &Rpc) -> Duration {
 #[must_use]
 pub fn obstacle(rpc: &Rpc) -> Option<Obstacle> {
     rpc.endpoints().first()?.obstacle()
+}
+
+/// Waits until other requests leave a part of the endpoint's rate unused. Searches of history call it before each page.
+pub async fn yield_to_due_work(rpc: &Rpc) {
+    for _ in 0..MOST_YIELDS {
+        if next(&rpc.endpoints(), None, &[]).is_none_or(|(endpoint, _)| endpoint.has_spare_rate()) {
+            return;
+        }
+        tokio::time::sleep(YIELD).await;
+    }
 }
 
 impl Rpc {
@@ -217,8 +230,8 @@ impl Rpc {
         let mut answers: Vec<Option<Answer>> = requests.iter().map(|_| None).collect();
         let mut open: Vec<usize> = (0..requests.len()).collect();
         let mut tried = vec![false; endpoints.len()];
-        let mut pauses = self.pauses();
-        let latest = Instant::now() + Duration::from_millis(self.limits.patience_ms);
+        let mut limited = vec![false; endpoints.len()];
+        let mut sending = Sending { yields, waits: endpoints.len() == 1 };
         let mut last = None;
         let (mut lag_pauses, mut lags) = (lag_pauses(), false);
         while !open.is_empty() {
@@ -228,19 +241,11 @@ impl Rpc {
                     tried.fill(false);
                     continue;
                 }
-                // All endpoints were tried. A rate-limited one is tried again later.
-                let spared = endpoints.iter().filter_map(|endpoint| endpoint.health().paused(Instant::now()));
-                let until = spared.filter(|(why, _)| *why == PauseReason::Limited).map(|(_, until)| until).min();
-                // On a busy machine, a short pause may be over already.
-                let until = until.or_else(|| matches!(last, Some(Fault::Limited(_))).then(Instant::now));
-                if until.is_some() && last.is_none() {
-                    last = Some(Fault::Limited(None));
+                if sending.waits || !limited.contains(&true) {
+                    break;
                 }
-                // An endpoint may ask for a minute's pause. The caller learns the reason earlier.
-                let until = until.filter(|until| *until < latest);
-                let (Some(until), Some(pause)) = (until, pauses.next()) else { break };
-                tokio::time::sleep_until(until.max(Instant::now() + pause).into()).await;
-                tried.fill(false);
+                sending.waits = true;
+                tried = limited.iter().map(|is_limited| !is_limited).collect();
                 continue;
             };
             if let Some(tried) = tried.get_mut(at) {
@@ -248,7 +253,8 @@ impl Rpc {
             }
             let asked: Vec<_> = open.iter().filter_map(|index| requests.get(*index).copied()).collect();
             let fits = asked.len() <= endpoint.capacity(&asked);
-            let asking = async { if fits { self.ask_of(endpoint, &asked, yields).await } else { Err(Fault::TooMany) } };
+            let asking =
+                async { if fits { self.ask_of(endpoint, &asked, sending).await } else { Err(Fault::TooMany) } };
             match asking.await {
                 Ok(replies) => {
                     let mut left = Vec::new();
@@ -299,7 +305,10 @@ impl Rpc {
                 // The batch would delay the next endpoint as well. That one gets the parts first, because this one
                 // pauses.
                 Err(Fault::Overtaken) => return None,
-                Err(fault) => last = Some(fault),
+                Err(fault) => {
+                    limited[at] = matches!(fault, Fault::Limited(_));
+                    last = Some(fault);
+                }
             }
         }
         let missing = self.failure(&endpoints, block, last);
@@ -308,21 +317,21 @@ impl Rpc {
 
     /// Sends requests to one endpoint. If some are by number, the endpoint must show before and after them that it
     /// has the anchored block.
-    async fn ask_of(&self, endpoint: &Endpoint, requests: &[&Request], yields: bool) -> Result<Vec<Reply>, Fault> {
+    async fn ask_of(&self, endpoint: &Endpoint, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
         let anchor = requests.iter().find_map(|request| match request.anchor {
             Anchor::Chain(block) => Some(block),
             _ => None,
         });
         let together = requests.iter().all(|request| request.anchor == Anchor::None);
-        let mut replies = match anchor {
-            None => endpoint.send(requests, yields).await?,
+        let replies = match anchor {
+            None => endpoint.send(requests, sending).await?,
             Some(block) => {
                 let guard = Request::block(block.number);
                 let mut asked = Vec::with_capacity(requests.len() + 2);
                 asked.push(&guard);
                 asked.extend(requests);
                 asked.push(&guard);
-                let mut replies = endpoint.send(&asked, yields).await?;
+                let mut replies = endpoint.send(&asked, sending).await?;
                 let (after, before) = (replies.pop(), (!replies.is_empty()).then(|| replies.remove(0)));
                 for shown in [before, after] {
                     let hash = match &shown {
@@ -349,25 +358,12 @@ impl Rpc {
                 return Err(Fault::Incomplete);
             }
         }
-        let limited = |reply: &&mut Reply| matches!(reply, Reply::Error(error) if is_rate_limit(error));
-        let mut spared = replies.iter_mut().filter(limited).peekable();
-        if spared.peek().is_some() {
-            endpoint.fault(&Fault::Limited(None));
-            if together {
-                return Err(Fault::Limited(None));
-            }
-            spared.for_each(|reply| *reply = Reply::None);
-        }
         Ok(replies)
     }
 
-    fn pauses(&self) -> impl Iterator<Item = Duration> + use<> {
-        ExponentialBuilder::new()
-            .with_min_delay(Duration::from_millis(self.limits.backoff_ms))
-            .with_max_delay(Duration::from_millis(self.limits.backoff_max_ms))
-            .with_max_times(self.limits.retries)
-            .with_jitter()
-            .build()
+    /// What is known about the range limit of the endpoint that is asked first.
+    pub(super) fn page_size(&self) -> Learned {
+        next(&self.endpoints(), None, &[]).map(|(endpoint, _)| endpoint.page_size.clone()).unwrap_or_default()
     }
 
     /// Why a request has no answer from any endpoint.

@@ -7,7 +7,8 @@ use alloy::rpc::types::Log;
 
 use crate::hosted::Host;
 use crate::jsonrpc::{self, Reply, block_hash};
-use crate::{Answer, ChainConfig, LogEntry, LogFilter, Request, RpcConfigError, RpcError, RpcLimits, RpcUrl};
+use crate::page_size::Learned;
+use crate::{Answer, ChainConfig, LogFilter, Request, RpcConfigError, RpcError, RpcLimits, RpcUrl};
 
 type Connect = Box<dyn Fn(&[RpcUrl]) -> Arc<dyn Host> + Send + Sync>;
 static CONNECT: OnceLock<Connect> = OnceLock::new();
@@ -22,30 +23,18 @@ pub struct Rpc {
     pub(super) chain: u64,
     pub(super) host: Arc<dyn Host>,
     pub(super) limits: RpcLimits,
+    pub(super) page_size: Learned,
 }
 
 impl Rpc {
     pub fn new(chain: u64, config: &ChainConfig) -> Result<Self, RpcConfigError> {
         let unable = || RpcConfigError::Client { chain, index: 0, cause: "the host connects to no URLs".into() };
         let connect = CONNECT.get().ok_or_else(unable)?;
-        Ok(Self { chain, host: connect(&config.rpc), limits: config.limits })
+        Ok(Self { chain, host: connect(&config.rpc), limits: config.limits, page_size: Learned::default() })
     }
 
-    /// The last block of a filter's first page that the endpoint accepts, and the page's logs.
-    pub(super) async fn first_page(
-        &self,
-        anchor: BlockNumHash,
-        filter: &LogFilter,
-    ) -> Result<(u64, Vec<Log>), RpcError> {
-        let mut to = filter.to.min(filter.from.saturating_add(self.limits.log_blocks.saturating_sub(1)));
-        loop {
-            match self.read_logs(anchor, LogFilter { to, ..filter.clone() }).await {
-                Err(error @ RpcError::Node { .. }) if to > filter.from && !error.is_pruned() => {
-                    to = filter.from.midpoint(to)
-                }
-                logs => return Ok((to, logs?)),
-            }
-        }
+    pub(super) fn page_size(&self) -> Learned {
+        self.page_size.clone()
     }
 
     pub fn chain(&self) -> u64 {
@@ -79,9 +68,24 @@ impl Rpc {
         let hash = block_hash(&self.ask(Request::block(number)).await?);
         Ok(BlockNumHash { number, hash: hash.ok_or_else(|| self.shape(&format!("it does not have block {number}")))? })
     }
+}
 
-    pub(super) async fn read_logs(&self, anchor: BlockNumHash, filter: LogFilter) -> Result<Vec<Log>, RpcError> {
-        filter.read(self.chain, anchor, self.ask(filter.request(anchor)).await?.get())
+/// Reads logs on the chain that ends in one block.
+pub(super) struct Reader<'a> {
+    pub(super) rpc: &'a Rpc,
+    anchor: BlockNumHash,
+}
+
+impl<'a> Reader<'a> {
+    pub(super) fn new(rpc: &'a Rpc, anchor: BlockNumHash) -> Self {
+        Self { rpc, anchor }
+    }
+
+    /// The logs of each filter, with one request each.
+    pub(super) async fn read(&self, filters: &[LogFilter]) -> Vec<Result<Vec<Log>, RpcError>> {
+        let answers = self.rpc.ask_all(filters.iter().map(|filter| filter.request(self.anchor)).collect()).await;
+        let check = |(filter, answer): (&LogFilter, Answer)| filter.read(self.rpc.chain, self.anchor, answer?.get());
+        filters.iter().zip(answers).map(check).collect()
     }
 }
 
@@ -95,16 +99,5 @@ impl Batcher {
 
     pub async fn ask(&self, request: Request) -> Answer {
         self.0.ask(request).await
-    }
-
-    pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
-        let mut rest = filter.clone();
-        let mut found = Vec::new();
-        while rest.from <= rest.to {
-            let (last, logs) = self.0.first_page(anchor, &rest).await?;
-            found.extend(logs.into_iter().filter_map(LogEntry::from_log));
-            rest.from = last + 1;
-        }
-        Ok(found)
     }
 }

@@ -42,7 +42,7 @@ pub mod internal {
     pub use crate::journald::with_priority;
     pub use crate::onchain_config::extensions::announced_changes;
     #[cfg(not(target_family = "wasm"))]
-    pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing};
+    pub use crate::onchain_config::follow::{follow_announced_editions, follow_for_signing, follow_for_submitting};
     pub use crate::onchain_config::guarded::{NOTICE_SECONDS, needs_notice};
     pub use crate::onchain_config::origin::{Deployer, FOUNDER_PREFIX, Review, founder};
     pub use crate::onchain_config::pending::{

@@ -8,6 +8,8 @@
 
 pub(crate) mod extensions;
 #[cfg(not(target_family = "wasm"))]
+mod files;
+#[cfg(not(target_family = "wasm"))]
 mod flags;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod follow;
@@ -15,14 +17,19 @@ pub(crate) mod guarded;
 mod history;
 mod notice;
 pub(crate) mod origin;
+mod pages;
 mod past;
 pub(crate) mod pending;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod powers;
+#[cfg(not(target_family = "wasm"))]
+mod progress;
 #[cfg(test)]
 mod properties;
 mod reads;
 mod search;
+#[cfg(not(target_family = "wasm"))]
+mod show;
 #[cfg(not(target_family = "wasm"))]
 mod tracker;
 mod validation;
@@ -164,7 +171,7 @@ impl Announcement {
 
     /// Adds what follows from earlier texts, and checks the registry. It continues the history in `state_dir`, if any.
     async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth, state_dir: Option<&Path>) -> Result<Self, RpcError> {
-        let search = Search::at(&self, rpc, block).await?;
+        let search = Search::at(&self, rpc, block, state_dir).await?;
         #[cfg(not(target_family = "wasm"))]
         let history = match state_dir.and_then(|directory| tracker::load(&directory.join(tracker::FILE), &self)) {
             Some(known) => search.resume(&known).await?,
@@ -172,14 +179,19 @@ impl Announcement {
         };
         #[cfg(target_family = "wasm")]
         let history = search.read(depth).await?;
-        let mut announcement = Self { is_for_report: depth == Depth::Report, ..self.clone() }.with_history(&history);
+        let is_for_report = matches!(depth, Depth::Report | Depth::Show);
+        let mut announcement = Self { is_for_report, ..self.clone() }.with_history(&history);
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
         let Some(registry) = registry else { return Ok(announcement) };
+        let is_unconfirmed = depth == Depth::Show && announcement.lacks_history();
         if released(rpc, "WorkflowRegistry", registry, block).await?.is_none() {
             announcement.foreign_registry = Some((registry, RegistryFault::Code));
-        } else if depth != Depth::Report && !announcement.is_trusted_registry(rpc, registry, block).await? {
+        } else if depth != Depth::Report
+            && !is_unconfirmed
+            && !announcement.is_trusted_registry(rpc, registry, block).await?
+        {
             // It may be the first one of a network that was deployed by other means.
-            let history = Search::at(&self, rpc, block).await?.read(Depth::Whole).await?;
+            let history = Search::at(&self, rpc, block, state_dir).await?.read(Depth::Whole).await?;
             // On earlier contracts, governance can become the quorum sooner than it could replace the registry.
             let is_first = self
                 .with_history(&history)
@@ -335,6 +347,11 @@ impl Announcement {
         let has_gap = self.entries.iter().any(|entry| entry.unknown_since.is_some());
         let lacks_text = self.text.is_none() && self.gives_notice() && has_gap;
         lacks_text || self.notice.is_some_and(|notice| notice.settled == Settled::Unknown)
+    }
+
+    /// What identifies the network in a stored file: the chain, the AttestationCenter and its genesis time.
+    fn network(&self) -> (u64, Address, u64) {
+        (self.chain, self.contract, self.schedule.genesis_seconds)
     }
 
     fn registry_key(&self) -> String {

@@ -12,6 +12,7 @@ use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
+use crate::outage::is_filters_fault;
 use crate::{Batcher, LogEntry, LogFilter, RpcError};
 
 /// How long the first search waits for others, and how often at most. Waiting ends when no new search arrives.
@@ -93,7 +94,7 @@ fn groups(waiting: Vec<Search>) -> Vec<Group> {
 }
 
 impl Group {
-    /// Gives each caller its part of the logs. If the merged request fails, each search is retried alone, so that one
+    /// Gives each caller its part of the logs. If the merged filter is refused, each search is retried alone, so that one
     /// cannot fail the others.
     async fn settle(mut self, node: &Batcher) {
         let Some(anchor) = self.searches.first().map(|search| search.anchor) else { return };
@@ -102,7 +103,9 @@ impl Group {
             _ = join_all(self.searches.iter_mut().map(|search| search.asker.closed())) => return,
         };
         match found {
-            Err(_) if self.searches.len() > 1 => {
+            Err(ref error)
+                if self.searches.len() > 1 && is_filters_fault(node.rpc(), anchor, self.filter.to, error).await =>
+            {
                 let alone = self.searches.into_iter().map(|search| async move {
                     let found = node.search(search.anchor, &search.filter).await;
                     drop(search.asker.send(found));

@@ -6,6 +6,7 @@ use alloy::transports::http::reqwest::{self, StatusCode};
 
 use crate::http;
 use crate::obstacle::Obstacle;
+use crate::request::RATE_LIMITED;
 
 /// Why an endpoint gave no answers.
 #[derive(Debug, thiserror::Error)]
@@ -23,7 +24,7 @@ pub(crate) enum Fault {
     Refused(String),
     #[error("some requests have no answer, or several")]
     Incomplete,
-    #[error("its rate limit is reached")]
+    #[error("{RATE_LIMITED}")]
     Limited(Option<Duration>),
     #[error("its answer is too long")]
     TooLarge,

@@ -5,7 +5,6 @@ use std::time::Instant;
 use alloy::primitives::B256;
 
 use super::Endpoint;
-use crate::health::PauseReason;
 
 /// Splits items into batches of at most `most` items and about `bytes` bytes.
 pub(crate) fn batches<T>(mut all: &[T], most: usize, bytes: usize, length_of: impl Fn(&T) -> usize) -> Vec<&[T]> {
@@ -23,7 +22,7 @@ pub(crate) fn batches<T>(mut all: &[T], most: usize, bytes: usize, length_of: im
     batches
 }
 
-/// The endpoint to try next: the first that works, otherwise the failed one that has paused longest.
+/// The endpoint to try next: the first that works, otherwise the one whose pause ends first.
 pub(crate) fn next<'e>(
     endpoints: &'e [Endpoint],
     block: Option<B256>,
@@ -39,15 +38,7 @@ pub(crate) fn next<'e>(
     let well = untried().find(|(_, endpoint)| endpoint.health().paused(now).is_none() && usable(endpoint));
     let failed = || {
         let resting = untried().filter(|(_, endpoint)| block.is_none() || usable(endpoint));
-        let resting = resting.filter_map(|(at, endpoint)| {
-            let rest = endpoint.health().paused(now);
-            match rest {
-                Some((PauseReason::Limited, _)) => None,
-                Some((PauseReason::Failed, until)) => Some((until, at, endpoint)),
-                None => Some((now, at, endpoint)),
-            }
-        });
-        resting.min_by_key(|(until, ..)| *until).map(|(_, at, endpoint)| (at, endpoint))
+        resting.min_by_key(|(_, endpoint)| endpoint.health().paused(now).map_or(now, |(_, until)| until))
     };
     well.or_else(failed).map(|(at, endpoint)| (endpoint, at))
 }

@@ -18,6 +18,7 @@ use super::pinned::Pinned;
 use super::rounds::Rounds;
 use super::source::Source;
 use super::{Evm, LEARNING_ROUNDS, ROUNDS, Returned};
+use crate::endpoint::Sending;
 use crate::endpoint::{Endpoint, next};
 use crate::jsonrpc::Reply;
 use crate::{Request, RpcError};
@@ -143,7 +144,7 @@ impl Evm {
 
     /// The call's result at an endpoint; `None` if the endpoint itself fails.
     async fn run_at(&self, endpoint: &Endpoint, request: &Request) -> Option<Returned> {
-        match endpoint.send(&[request], false).await.ok()?.pop()? {
+        match endpoint.send(&[request], Sending::PATIENT).await.ok()?.pop()? {
             Reply::Result(result) => serde_json::from_str::<Bytes>(result.get()).ok().map(Ok),
             Reply::Error(error) => match RpcError::of(self.chain, &error) {
                 RpcError::Reverted(data) => Some(Err(data)),

@@ -54,10 +54,10 @@ use self::reads::as_call;
 use self::rounds::{Answered, Ended, Rounds};
 use self::source::Source;
 use super::endpoint::Endpoint;
+use super::endpoint::Sending;
 use super::endpoint::next;
 use super::headers::Headers;
 use super::jsonrpc::Reply;
-use super::request::is_rate_limit;
 use super::slow::Slow;
 use super::{Anchor, Answer, Request, RpcError};
 
@@ -270,6 +270,8 @@ impl Evm {
                     Err(data) => Some(Err(RpcError::Reverted(data))),
                 }
             }
+            // Single calls would need more requests than the load that was refused.
+            Err(AtNode::State) if let Some(error) = source.rate_limit(self.chain) => Some(Err(error)),
             Err(reason) => {
                 at_node(self.chain, reason).increment(1);
                 None
@@ -415,7 +417,10 @@ impl Evm {
     }
 
     /// Records whether a state load succeeded.
-    fn note_load(&self, succeeded: bool) {
+    fn note_load(&self, source: &Source, succeeded: bool) {
+        if !succeeded && source.rate_limit(self.chain).is_some() {
+            return;
+        }
         if let Some(backoff) = self.backoff.note(succeeded, Instant::now()) {
             let seconds = backoff.as_secs();
             tracing::info!(
@@ -428,11 +433,15 @@ impl Evm {
 
     /// Prefetches, once, the state that recent calls read. Fails if calls cannot run on this block.
     async fn base(self: &Arc<Self>, source: &Source, pinned: &Arc<Pinned>) -> Result<(), AtNode> {
+        let is_throttled = || source.endpoints.iter().any(Endpoint::is_throttled);
         if !pinned.base.initialized() {
             let (evm, source, of) = (self.clone(), source.clone(), pinned.clone());
             // Spawned, so that it continues when all callers are gone.
-            let loading = tokio::spawn(async move { _ = of.base.get_or_init(|| evm.begin(&source, &of)).await });
-            drop(tokio::time::timeout(PATIENCE, loading).await);
+            let mut loading = tokio::spawn(async move { _ = of.base.get_or_init(|| evm.begin(&source, &of)).await });
+            // At a rate limit, a call at the node would only queue behind the load.
+            if tokio::time::timeout(PATIENCE, &mut loading).await.is_err() && is_throttled() {
+                drop(loading.await);
+            }
         }
         pinned.base.get().ok_or(AtNode::State)?.as_ref().map_err(|reason| *reason)?;
         if pinned.is_false() { Err(AtNode::State) } else { Ok(()) }
@@ -455,7 +464,7 @@ impl Evm {
             let shown = answer.map(|answer| serde_json::from_str::<B256>(answer.get())).transpose().ok()?;
             Some((loaded, shown))
         });
-        self.note_load(loaded.is_some());
+        self.note_load(source, loaded.is_some());
         let (loaded, shown) = loaded.ok_or(AtNode::State)?;
         if let Some(answer) = loaded.others.first() {
             self.headers.note(answer);
@@ -532,9 +541,9 @@ async fn client(source: &Source, block: B256) -> Result<Client, ()> {
     let ask = async |method| {
         let (endpoint, _) = next(&source.endpoints, Some(block), &[]).ok_or(())?;
         source.asked.increment(1);
-        match endpoint.send(&[&Request::new(method, &json!([]))], false).await.map_err(drop)?.pop() {
+        match endpoint.send(&[&Request::new(method, &json!([]))], Sending::PATIENT).await.map_err(drop)?.pop() {
             Some(Reply::Result(answer)) => Ok(Some(answer)),
-            Some(Reply::Error(error)) if !is_rate_limit(&error) => Ok(None),
+            Some(Reply::Error(_)) => Ok(None),
             _ => Err(()),
         }
     };

@@ -119,7 +119,7 @@ impl Evm {
     pub(super) async fn load_missing(&self, source: &Source, pinned: &Pinned, keys: Vec<StateKey>) -> bool {
         let load = |keys| async move {
             let loaded = load(source, pinned.hash, &keys, Vec::new(), &self.codes).await;
-            self.note_load(loaded.is_some());
+            self.note_load(source, loaded.is_some());
             loaded.map(|loaded| loaded.layer)
         };
         pinned.load_missing(keys, load).await && !pinned.is_false()

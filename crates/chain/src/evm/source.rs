@@ -6,10 +6,12 @@ use alloy::primitives::B256;
 use metrics::Counter;
 use serde_json::value::RawValue;
 
-use crate::Request;
 use crate::behind::{is_behind, lag_pauses};
-use crate::endpoint::{Endpoint, Fault, batches, next};
+use crate::endpoint::{Endpoint, Fault, Sending, batches, next};
 use crate::jsonrpc::Reply;
+use crate::obstacle::Obstacle;
+use crate::request::RATE_LIMITED;
+use crate::{Request, RpcError};
 
 /// A chain's present endpoints. Cheap to clone.
 #[derive(Clone)]
@@ -22,6 +24,13 @@ pub(super) struct Source {
 }
 
 impl Source {
+    /// The error, if no endpoint has answered its last request, and a rate limit is among the reasons.
+    pub(crate) fn rate_limit(&self, chain: u64) -> Option<RpcError> {
+        let limited = self.endpoints.iter().find(|endpoint| endpoint.obstacle() == Some(Obstacle::RateLimit))?;
+        let have_all_failed = self.endpoints.iter().all(|endpoint| endpoint.trouble().is_some());
+        have_all_failed.then(|| RpcError::Transport { chain, urls: limited.name.clone(), cause: RATE_LIMITED.into() })
+    }
+
     /// Results in the order of the requests, all of the endpoint with this index. `None` when no endpoint gives them all.
     pub(crate) async fn ask_one(&self, block: B256, requests: &[Request]) -> Option<(usize, Vec<Box<RawValue>>)> {
         let mut tried: Vec<bool> = self.endpoints.iter().map(Endpoint::has_false_state).collect();
@@ -43,7 +52,9 @@ impl Source {
         let requests: Vec<&Request> = requests.iter().collect();
         let batches =
             batches(&requests, endpoint.capacity(&requests), self.batch_bytes, |request| request.params.len());
-        let sent = batches.into_iter().map(|batch| send(endpoint, batch));
+        let mut others = self.endpoints.iter().filter(|other| !std::ptr::eq(*other, endpoint));
+        let waits = others.all(|other| other.trouble().is_some() || other.has_false_state());
+        let sent = batches.into_iter().map(|batch| send(endpoint, batch, Sending { yields: false, waits }));
         let replies = futures::future::try_join_all(sent).await.ok()?;
         let results = replies.into_iter().flatten().map(|reply| match reply {
             Reply::Result(result) if result.get() != "null" => Some(result),
@@ -54,10 +65,10 @@ impl Source {
 }
 
 /// Sends a batch, and repeats it while it reaches a backend that does not have the block.
-async fn send(endpoint: &Endpoint, batch: &[&Request]) -> Result<Vec<Reply>, Fault> {
+async fn send(endpoint: &Endpoint, batch: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
     let mut pauses = lag_pauses();
     loop {
-        let replies = endpoint.send(batch, false).await?;
+        let replies = endpoint.send(batch, sending).await?;
         match pauses.next().filter(|_| replies.iter().any(is_behind)) {
             Some(pause) => tokio::time::sleep(pause).await,
             None => return Ok(replies),

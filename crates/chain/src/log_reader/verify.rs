@@ -18,7 +18,7 @@ use serde::de::IgnoredAny;
 use super::{LogFilter, Reader};
 use crate::headers::BlockBloom;
 use crate::logs::cache::{AllLogs, Cached, RECENT};
-use crate::request::PRUNED;
+use crate::node_error::PRUNED;
 use crate::{Anchor, Request, RpcError};
 
 /// Blocks that one search fetches concurrently. Each may have a megabyte of logs.

@@ -79,18 +79,6 @@ fn unrequested_logs_are_rejected() {
 
 proptest! {
     #[test]
-    fn parts_cover_the_range_once(from in 0u64..5_000, length in 0u64..5_000, blocks in 1u64..3_000) {
-        let whole = LogFilter { from, to: from + length, ..filter() };
-        let mut next = from;
-        for part in whole.parts(blocks) {
-            prop_assert_eq!(part.from, next);
-            prop_assert!(part.from <= part.to && part.to - part.from < blocks);
-            next = part.to + 1;
-        }
-        prop_assert_eq!(next, whole.to + 1);
-    }
-
-    #[test]
     fn any_text_is_read_or_refused(text in "[\\[{\"a-zA-Z0-9:,}\\]]{0,200}") {
         drop(filter().read(1, ANCHOR, &text));
     }

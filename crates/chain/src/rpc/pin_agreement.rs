@@ -15,6 +15,7 @@ use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 
 use crate::endpoint::Endpoint;
+use crate::endpoint::Sending;
 use crate::health::Aside;
 use crate::jsonrpc::{Reply, block_hash};
 use crate::{Request, Rpc};
@@ -110,7 +111,7 @@ impl Rpc {
                 let endpoints = endpoints.clone();
                 // A separate task, so that a late answer still marks its endpoint as available.
                 let answer = tokio::spawn(async move {
-                    let replies = endpoints.get(at)?.send(&[&Request::block(number)], false).await.ok()?;
+                    let replies = endpoints.get(at)?.send(&[&Request::block(number)], Sending::PATIENT).await.ok()?;
                     match replies.into_iter().next()? {
                         Reply::Result(block) => Some(block_hash(&block).map_or(BlockAt::Lacks, BlockAt::Has)),
                         Reply::Error(_) | Reply::None => None,

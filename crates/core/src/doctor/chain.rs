@@ -216,10 +216,7 @@ async fn methods(findings: &mut Findings, rpc: &Rpc, what: &str, head: &Head, co
         Ok((blocks, None)) => Some(format!("eth_getLogs over {blocks} blocks")),
         Ok((blocks, Some(refusal))) => {
             let detail = format!("eth_getLogs over {wanted} blocks: {refusal}. Over {blocks} blocks it works");
-            let fix = format!(
-                "Write `chains.{}.limits.log_blocks = {blocks}`. A node that allows {LOG_RANGE} needs fewer requests.",
-                rpc.chain()
-            );
+            let fix = format!("Searches adapt to this limit. A node that allows {LOG_RANGE} needs fewer requests.");
             findings.warn(SECTION, what, detail, fix);
             None
         }

@@ -14,6 +14,7 @@ use serde_json::json;
 use super::Announcement;
 use super::search::Depth;
 use crate::config::ConfigError;
+use crate::config::show::Shown;
 
 #[derive(Args)]
 pub struct ContractFlags {
@@ -28,6 +29,8 @@ pub struct ContractFlags {
     /// Read once: a reload does not need a node.
     #[arg(skip)]
     announcement: OnceLock<Announcement>,
+    #[arg(skip)]
+    is_for_show: bool,
 }
 
 fn url(text: &str) -> Result<RpcUrl, std::convert::Infallible> {
@@ -77,6 +80,19 @@ fn unread(error: impl ToString) -> ConfigError {
 }
 
 impl ContractFlags {
+    /// Bounds the search for earlier announcements. The configuration may then only be passed to [`Self::render`].
+    #[doc(hidden)]
+    pub fn only_for_show(&mut self) {
+        self.is_for_show = true;
+    }
+
+    /// The output of `config show`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn render(&self, shown: Vec<Shown>, is_json: bool) -> String {
+        super::show::render(shown, self.announcement.get(), is_json)
+    }
+
     /// Reads the announcement if the flags name a contract, and adds their endpoint to `overrides`. The first call must
     /// be outside a runtime.
     ///
@@ -86,7 +102,7 @@ impl ContractFlags {
         self.read_with_state(overrides, None)
     }
 
-    /// As [`Self::read`], with the history of announcements that an operator has stored.
+    /// As [`Self::read`], with the history of announcements that a node has stored.
     #[doc(hidden)]
     pub fn read_with_state(
         &self,
@@ -103,8 +119,8 @@ impl ContractFlags {
             Some(announcement) => announcement,
             None => {
                 let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(unread)?;
-                let read =
-                    runtime.block_on(Announcement::latest(node, contract, Depth::Node, state_dir)).map_err(unread)?;
+                let depth = if self.is_for_show { Depth::Show } else { Depth::Node };
+                let read = runtime.block_on(Announcement::latest(node, contract, depth, state_dir)).map_err(unread)?;
                 self.announcement.get_or_init(|| read)
             }
         };

@@ -13,6 +13,7 @@ use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
 
 use super::extensions::Extensions;
+use super::search::Depth;
 use super::tracker::{FILE, Tracker};
 use super::validation::NOTICE_SLOTS;
 use super::with_state::missing_history;
@@ -55,8 +56,14 @@ pub async fn follow_for_signing(
 ) {
     follower.check.not_ready("reading the network's announcements");
     set_rules_unknown_from(&follower.network, Some(0));
-    let has_rules = follower.spawn(Some(state_dir.join(FILE)), on_change, stop.clone());
+    let has_rules = follower.spawn(Some(state_dir.join(FILE)), Depth::Whole, on_change, stop.clone());
     stop.run_until_cancelled(has_rules.cancelled()).await;
+}
+
+/// As [`Follower::start`], for a node that only submits. It stores the texts, and returns at once.
+pub fn follow_for_submitting(follower: Follower, state_dir: &Path, stop: CancellationToken) {
+    follower.check.ready();
+    follower.spawn(Some(state_dir.join(FILE)), Depth::Node, |_| (), stop);
 }
 
 /// Turns the editions that a configuration took from the announcement into adopted ones. As configured values, they
@@ -85,23 +92,28 @@ impl Follower {
         stop: CancellationToken,
     ) {
         self.check.ready();
-        let has_rules = self.spawn(None, on_change, stop.clone());
+        let has_rules = self.spawn(None, Depth::Node, on_change, stop.clone());
         if tokio::time::timeout(TIMEOUT, stop.run_until_cancelled(has_rules.cancelled())).await.is_err() {
             tracing::warn!("the network's announcement cannot be read; the configured rules apply until then");
         }
     }
 
-    /// The returned token is cancelled once the node has rules. One that signs votes has a `file`.
+    /// The returned token is cancelled once the node has rules. One that signs votes reads the whole history.
     fn spawn(
         self,
         file: Option<PathBuf>,
+        depth: Depth,
         on_change: impl Fn(Result<&Announcement, &AnnouncementError>) + Send + Sync + 'static,
         stop: CancellationToken,
     ) -> CancellationToken {
         await_route(&self.network.adopted);
         let has_rules = CancellationToken::new();
-        let mut state =
-            Polling { signs: file.is_some(), tracker: Tracker::new(file), last: None, has_rules: has_rules.clone() };
+        let mut state = Polling {
+            signs: depth == Depth::Whole,
+            tracker: Tracker::new(file, depth),
+            last: None,
+            has_rules: has_rules.clone(),
+        };
         tokio::spawn(stop.run_until_cancelled_owned(async move {
             if self.heads.latest().is_none() {
                 tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();

@@ -3,6 +3,7 @@
 //! An endpoint may have pruned logs without saying so. So a history is complete only if it reaches a text from before the
 //! first operator set, the log of the contract's creation, or a history that the node has stored.
 
+use std::path::Path;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
@@ -13,22 +14,28 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, Ow
 use ditto_chain::bindings::obls::OBLS;
 #[cfg(not(target_family = "wasm"))]
 use ditto_chain::internal::has_pruned_logs;
-use ditto_chain::internal::{LastLog, last_log};
-use ditto_chain::{LogFilter, Rpc, RpcError};
+use ditto_chain::{Rpc, RpcError};
 
 use super::Announcement;
 use super::guarded::NOTICE_SECONDS;
 use super::history::{Content, Entry, History, followed};
 use super::notice::{self, Settled};
+use super::pages::{Pages, Scope, Step};
+#[cfg(not(target_family = "wasm"))]
+use super::progress::Progress;
 use super::reads::{Block, optional, time_of};
 use super::validation::parse;
 
-/// Requests of a search on which a node depends: in pages of 2,000 blocks, 15 years of Ethereum or three months of Base.
-const LONG_SEARCH: usize = 20_000;
-/// Requests of any other search. Pages double in size, so they cover every chain at an endpoint without a limit.
+/// Pages of a search on which a node depends. It ends at the network's founding.
+const LONG_SEARCH: usize = usize::MAX;
+/// Pages of a search for which a person waits: fewer than 300 requests.
+const BOUNDED_SEARCH: usize = 160;
+/// Pages of any other search. They cover eight texts where state locates them, and any chain where pages can grow.
 const QUICK_SEARCH: usize = 32;
-/// Requests behind an incomplete text. That is normal in a network whose nodes all have files, so it must be cheap.
+/// Pages behind an incomplete text. That is normal in a network whose nodes all have files, so it must be cheap.
 const SHORT_SEARCH: usize = 8;
+/// Consecutive errors after which a long search is left to its caller, which resumes it.
+const MAX_ERRORS: usize = 3;
 /// Most texts that are read at a time. Governance can only stop new nodes by announcing more within a notice.
 const MAX_TEXTS: usize = 256;
 /// The first step back in the search for a block from before the notice: two days of Ethereum.
@@ -41,6 +48,8 @@ const REORG_BLOCKS: u64 = 32;
 pub(super) enum Depth {
     /// To the text before a running notice, with few requests. For commands that only report.
     Report,
+    /// As [`Self::Node`], but within a bounded number of requests. For `config show`.
+    Show,
     /// To that text with many requests, and beyond it with few.
     Node,
     /// To the founding, with many requests.
@@ -55,7 +64,7 @@ enum End {
     Creation,
     /// It has reached the first block of its range.
     Range,
-    /// The endpoint refused, or the requests ran out.
+    /// The endpoint refused, or the pages ran out.
     Abandoned,
 }
 
@@ -72,6 +81,8 @@ pub(super) struct Search<'a> {
     found: Vec<Entry>,
     /// The block and log index of the oldest.
     before: (u64, u64),
+    /// Where a long search keeps its progress.
+    state_dir: Option<&'a Path>,
 }
 
 impl Announcement {
@@ -82,7 +93,12 @@ impl Announcement {
 
 impl<'a> Search<'a> {
     /// `of` is the contract's state at this block.
-    pub(super) async fn at(of: &'a Announcement, rpc: &'a Rpc, hash: B256) -> Result<Self, RpcError> {
+    pub(super) async fn at(
+        of: &'a Announcement,
+        rpc: &'a Rpc,
+        hash: B256,
+        state_dir: Option<&'a Path>,
+    ) -> Result<Self, RpcError> {
         let (settle_seconds, first_set, head) = futures::try_join!(
             optional(rpc, of.obls, OBLS::settleSecondsCall {}, hash),
             first_set_block(of, rpc, hash),
@@ -99,6 +115,7 @@ impl<'a> Search<'a> {
             founded: first_set.unwrap_or(u64::MAX),
             found: Vec::new(),
             before: (number, u64::MAX),
+            state_dir,
         })
     }
 
@@ -110,13 +127,13 @@ impl<'a> Search<'a> {
         }
         // Earlier contracts do not store the time, and their last text may be years old.
         if self.of.announced_at.is_none() && self.needs_notice {
-            let requests = if depth == Depth::Report { QUICK_SEARCH } else { LONG_SEARCH };
-            self.extend(self.block_before_notice().await?, requests, 1).await?;
+            let pages = if depth == Depth::Report { QUICK_SEARCH } else { LONG_SEARCH };
+            self.extend(self.block_before_notice().await?, pages, 1).await?;
         }
         let mut end = End::Enough;
         while end == End::Enough && self.found.len() < MAX_TEXTS {
-            let Some((requests, texts)) = self.next_step(&self.entries(&stored, Some(0)), depth) else { break };
-            end = self.extend(0, requests, texts).await?;
+            let Some((pages, texts)) = self.next_step(&self.entries(&stored, Some(0)), depth) else { break };
+            end = self.extend(0, pages, texts).await?;
         }
         let mut entries = self.entries(&stored, (end != End::Creation).then_some(0));
         if end == End::Creation && !entries[0].is_founding {
@@ -169,7 +186,7 @@ impl<'a> Search<'a> {
         Ok(is_kept && !self.rpc.is_ancestor(block, self.head).await?)
     }
 
-    /// The requests and the texts of the next search; `None` if these entries suffice.
+    /// The pages and the texts of the next search; `None` if these entries suffice.
     fn next_step(&self, entries: &[Entry], depth: Depth) -> Option<(usize, usize)> {
         let texts = followed(entries);
         let Some(newest) = texts.last() else { return Some((LONG_SEARCH, 1)) };
@@ -178,15 +195,16 @@ impl<'a> Search<'a> {
             _ if texts[0].entry.is_founding && newest.content.is_complete => None,
             Depth::Whole if !texts[0].entry.is_founding => Some((LONG_SEARCH, MAX_TEXTS)),
             Depth::Node if is_unexplained => Some((LONG_SEARCH, 1)),
+            Depth::Show if is_unexplained => Some((BOUNDED_SEARCH, 1)),
             Depth::Report if is_unexplained => Some((QUICK_SEARCH, 1)),
             _ if !newest.content.is_complete => Some((SHORT_SEARCH, 1)),
             Depth::Report => None,
-            Depth::Node | Depth::Whole => Some((QUICK_SEARCH, MAX_TEXTS)),
+            Depth::Show | Depth::Node | Depth::Whole => Some((QUICK_SEARCH, MAX_TEXTS)),
         }
     }
 
     /// Adds up to so many earlier texts from block `first` on. It stops at one from before the first operator set.
-    async fn extend(&mut self, first: u64, requests: usize, texts: usize) -> Result<End, RpcError> {
+    async fn extend(&mut self, first: u64, pages: usize, texts: usize) -> Result<End, RpcError> {
         if first > self.before.0 {
             return Ok(End::Range);
         }
@@ -205,15 +223,7 @@ impl<'a> Search<'a> {
             logged.push((position, Entry { block: Some(block), is_founding, ..self.entry(&text) }));
             (logged.len() >= texts || is_founding).then_some(End::Enough)
         };
-        let topics = vec![vec![Announced::SIGNATURE_HASH, OwnershipTransferred::SIGNATURE_HASH]];
-        let filter = LogFilter { address: vec![self.of.contract], topics, from: first, to: self.before.0 };
-        let end = match last_log(self.rpc, self.head, &filter, self.limited(requests), select).await {
-            Ok(LastLog::Found(end)) => end,
-            Ok(LastLog::NotReturned) => End::Range,
-            Ok(LastLog::Abandoned) | Err(RpcError::Node { .. } | RpcError::TooLarge { .. }) => End::Abandoned,
-            Err(_) if requests < LONG_SEARCH => End::Abandoned,
-            Err(error) => return Err(error),
-        };
+        let end = self.find(first, pages, select).await?;
         for (position, entry) in logged {
             let Some(time) = time_of(self.rpc, position.0).await? else { return Ok(End::Abandoned) };
             self.found.insert(0, Entry { time, ..entry });
@@ -222,12 +232,34 @@ impl<'a> Search<'a> {
         Ok(end)
     }
 
-    /// No text is much older than the first operator set, so an endpoint that omits old logs is not searched to block 0.
-    fn limited(&self, requests: usize) -> usize {
-        /// The smallest pages that providers allow.
-        const LEAST_PAGE_BLOCKS: u64 = 10;
-        let pages = self.before.0.saturating_sub(self.founded) / LEAST_PAGE_BLOCKS;
-        requests.min(usize::try_from(pages).unwrap_or(usize::MAX).saturating_add(8 * QUICK_SEARCH))
+    /// Offers the logs to `select`, the newest first, until it ends the search.
+    async fn find(
+        &self,
+        first: u64,
+        most_pages: usize,
+        mut select: impl FnMut(&Log) -> Option<End>,
+    ) -> Result<End, RpcError> {
+        let Self { of, rpc, head, founded, .. } = *self;
+        let mut pages = Pages::new(Scope { of, rpc, head, founded, first, last: self.before.0 }, most_pages);
+        #[cfg(not(target_family = "wasm"))]
+        if most_pages >= BOUNDED_SEARCH {
+            pages.progress = Some(Progress::load(self.state_dir, of, first.max(founded)..head.number));
+        }
+        let mut errors = 0;
+        loop {
+            match Box::pin(pages.next()).await {
+                Ok(Step::Logs(logs)) => match logs.iter().rev().find_map(&mut select) {
+                    Some(end) => return Ok(end),
+                    None => errors = 0,
+                },
+                Ok(Step::Done) => return Ok(End::Range),
+                Ok(Step::Abandoned) => return Ok(End::Abandoned),
+                Err(error) if most_pages < LONG_SEARCH || error.is_pruned() => return Ok(End::Abandoned),
+                Err(_) if errors < MAX_ERRORS => errors += 1,
+                Err(RpcError::Node { .. } | RpcError::TooLarge { .. }) => return Ok(End::Abandoned),
+                Err(error) => return Err(error),
+            }
+        }
     }
 
     fn entry(&self, text: &str) -> Entry {

@@ -8,13 +8,12 @@ use ditto_chain::{Rpc, RpcError};
 use ditto_protocol::clock::Slot;
 use serde::{Deserialize, Serialize};
 
-use super::Announcement;
 use super::history::History;
 use super::past::DELAY_SLOTS;
 use super::search::{Depth, Search};
-use crate::keystore;
+use super::{Announcement, files};
 
-/// An operator's file in `state_dir`.
+/// A node's file in `state_dir`.
 pub(super) const FILE: &str = "announcements.json";
 const VERSION: u32 = 1;
 /// An unchanged history is written this often. After a restart, the logs since then are needed only if the text is new.
@@ -29,16 +28,17 @@ struct File {
 }
 
 pub(super) struct Tracker {
-    /// `None` for a node that signs no votes.
     file: Option<PathBuf>,
+    /// How far it reads without a stored history.
+    depth: Depth,
     established: Option<History>,
     /// The time of the history in the file.
     saved: u64,
 }
 
 impl Tracker {
-    pub(super) fn new(file: Option<PathBuf>) -> Self {
-        Self { file, established: None, saved: 0 }
+    pub(super) fn new(file: Option<PathBuf>, depth: Depth) -> Self {
+        Self { file, depth, established: None, saved: 0 }
     }
 
     /// Reads the texts up to `stored`, the contract's state at this block. It stores them unless the result lacks history.
@@ -48,7 +48,8 @@ impl Tracker {
         stored: &Announcement,
         block: B256,
     ) -> Result<Announcement, RpcError> {
-        let search = || Search::at(stored, rpc, block);
+        let state_dir = self.file.as_deref().and_then(Path::parent);
+        let search = || Search::at(stored, rpc, block, state_dir);
         if self.established.is_none()
             && let Some(mut history) = self.file.as_ref().and_then(|file| load(file, stored))
         {
@@ -61,7 +62,7 @@ impl Tracker {
         }
         let history = match &self.established {
             Some(known) => search().await?.resume(known).await?,
-            None => search().await?.read(if self.file.is_some() { Depth::Whole } else { Depth::Node }).await?,
+            None => search().await?.read(self.depth).await?,
         };
         let announcement = stored.clone().with_history(&history);
         if !announcement.lacks_history() {
@@ -89,11 +90,7 @@ impl Tracker {
     async fn save(&mut self, of: &Announcement) {
         let Some((path, history)) = self.file.clone().zip(self.established.clone()) else { return };
         self.saved = history.time;
-        let content = serde_json::json!(File { version: VERSION, network: network(of), history }).to_string();
-        let written = tokio::task::spawn_blocking(move || keystore::replace(&path, content.as_bytes())).await;
-        if let Ok(Err(error)) = written {
-            tracing::warn!(%error, "cannot store the announcements; a restart needs an endpoint with their logs");
-        }
+        files::save(path, &File { version: VERSION, network: of.network(), history }).await;
     }
 }
 
@@ -103,7 +100,7 @@ pub(super) fn load(path: &Path, of: &Announcement) -> Option<History> {
         Err(error) if error.kind() == ErrorKind::NotFound => return None,
         read => read.ok().and_then(|bytes| serde_json::from_slice::<File>(&bytes).ok()),
     };
-    let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == network(of)) else {
+    let Some(mut file) = file.filter(|file| file.version == VERSION && file.network == of.network()) else {
         tracing::warn!(file = %path.display(), "the stored announcements are damaged or another network's; reading the logs");
         return None;
     };
@@ -111,8 +108,4 @@ pub(super) fn load(path: &Path, of: &Announcement) -> Option<History> {
         entry.content = of.content_of(&entry.text);
     }
     Some(file.history)
-}
-
-fn network(of: &Announcement) -> (u64, Address, u64) {
-    (of.chain, of.contract, of.schedule.genesis_seconds)
 }

@@ -1,4 +1,4 @@
-//! Reads the announcement as an operator knows it: with the history in its state directory. Nothing here writes there.
+//! Reads the announcement as a node knows it: with the history in its state directory, which it leaves unchanged.
 
 use std::path::Path;
 

@@ -12,6 +12,9 @@ use super::Readiness;
 
 /// How often the status line is updated.
 const STATUS_INTERVAL: Duration = Duration::from_secs(2);
+/// The time that each report of progress adds to a start: the units' `TimeoutStartSec`.
+const START_EXTENSION_US: u32 = 120_000_000;
+
 /// Whether [`up`] was called: a reload before that must not report readiness.
 static UP: AtomicBool = AtomicBool::new(false);
 
@@ -46,6 +49,13 @@ pub fn up(readiness: Readiness, stop: CancellationToken) {
             }
         }
     });
+}
+
+/// Reports progress before [`up`], so that systemd does not end a long start.
+pub(crate) fn still_starting(status: &str) {
+    if !UP.load(Ordering::Relaxed) {
+        notify(&[NotifyState::ExtendTimeoutUsec(START_EXTENSION_US), NotifyState::Status(status)]);
+    }
 }
 
 /// Reports that the process drains, so that systemd does not take its silence for a hang.

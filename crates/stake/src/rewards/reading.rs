@@ -21,9 +21,10 @@ use crate::rewards::certified::event;
 use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission, Tree};
 use crate::{ReadError, finalized_at};
 
-/// Requests for logs at once, each of as many blocks as endpoints give
-/// ([`ditto_chain::RpcLimits::log_blocks`]).
-const RANGES: u64 = 8;
+/// Blocks whose logs are held at once.
+const STEP_BLOCKS: u64 = 16_000;
+/// A small `log_blocks` shortens that step to this many pages.
+const STEP_PAGES: u64 = 8;
 /// Transactions that are requested at once. Each has up to 128 KiB, and is not kept.
 const TRANSACTIONS: usize = 16;
 
@@ -54,7 +55,7 @@ impl Reading<'_> {
         let mut exposed: BTreeMap<(B256, u16), Vec<Exposed>> = BTreeMap::new();
         // The contract of release eb6ccadc has no such limit.
         let max_gas = known(self.books.chain.rpc().call(self.books.rewards, &maxGasRewardedCall {}, self.now).await)?;
-        let step = RANGES * self.books.chain.rpc().limits().log_blocks.max(1);
+        let step = STEP_BLOCKS.min(self.books.chain.rpc().limits().log_blocks.saturating_mul(STEP_PAGES));
         let mut from = first;
         while from <= self.end.number {
             let to = self.end.number.min(from.saturating_add(step - 1));

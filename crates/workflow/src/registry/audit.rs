@@ -18,6 +18,8 @@ use super::published::Change;
 
 /// Workflows that one sync checks for cancellation. With `count`, they fit into one batch.
 pub(super) const SAMPLE: usize = 32;
+/// The newest blocks, in which a missing publication is searched first. Most endpoints serve them in one page.
+const RECENT_BLOCKS: u64 = 2_000;
 /// Most blocks between two searches of the history for a missing publication.
 const LONGEST_BACKOFF: u64 = 256;
 
@@ -87,14 +89,17 @@ impl Sample {
 }
 
 /// Those of these workflows that the contract shows as cancelled.
-async fn cancelled(
+pub(super) async fn cancelled(
     node: &Batcher,
     registry: Address,
     ids: &[WorkflowId],
     pin: BlockNumHash,
 ) -> Result<Vec<WorkflowId>, RpcError> {
-    let calls: Vec<isCancelledCall> = ids.iter().map(|id| isCancelledCall { id: *id }).collect();
-    let answers = try_join_all(calls.iter().map(|call| node.call(registry, call, pin.hash, None))).await?;
+    let mut answers = Vec::with_capacity(ids.len());
+    for some in ids.chunks(node.rpc().batch().max(SAMPLE)) {
+        let calls: Vec<isCancelledCall> = some.iter().map(|id| isCancelledCall { id: *id }).collect();
+        answers.extend(try_join_all(calls.iter().map(|call| node.call(registry, call, pin.hash, None))).await?);
+    }
     Ok(ids.iter().zip(answers).filter_map(|(id, is_cancelled)| is_cancelled.then_some(*id)).collect())
 }
 
@@ -129,10 +134,7 @@ impl Registry {
         if sample.has_cancelled {
             // One missing event suggests more, so check all workflows now.
             let all: Vec<WorkflowId> = self.published.ids_after(0).collect();
-            let mut missed = Vec::new();
-            for some in all.chunks(node.rpc().batch()) {
-                missed.extend(cancelled(node, self.address, some, pin).await?);
-            }
+            let missed = cancelled(node, self.address, &all, pin).await?;
             tracing::warn!(workflows = missed.len(), "the endpoint's logs left out cancellations; applying them");
             missed.into_iter().for_each(|id| self.apply(pin.number, Change::Cancelled(id), &Bytes::new()));
         }
@@ -144,7 +146,7 @@ impl Registry {
 
     /// Searches for missing publications: in the newest blocks, and then in all since the last known publication.
     async fn match_count(&mut self, rpc: &Rpc, count: u64, pin: BlockNumHash) -> Result<(), RpcError> {
-        let page = rpc.limits().log_blocks;
+        let page = RECENT_BLOCKS.min(rpc.limits().log_blocks);
         let oldest = self.published.last_published_in().max(self.first_block);
         let recent = oldest.max(pin.number.saturating_sub(page - 1));
         if self.published.count() < count {

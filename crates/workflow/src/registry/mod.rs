@@ -14,6 +14,8 @@ mod crossing_option;
 pub mod declared;
 pub mod due_slots;
 mod feeds;
+#[cfg(not(target_family = "wasm"))]
+mod history;
 pub mod options;
 #[cfg(not(target_family = "wasm"))]
 mod probe;
@@ -30,7 +32,7 @@ pub mod triggers;
 
 #[cfg(not(target_family = "wasm"))]
 use {
-    alloy::primitives::Address, audit::Audit, ditto_chain::LogPager, ditto_protocol::task::WorkflowId,
+    alloy::primitives::Address, audit::Audit, ditto_chain::internal::Pager, ditto_protocol::task::WorkflowId,
     published::Published, std::sync::Arc,
 };
 
@@ -50,7 +52,9 @@ pub const REVERTS: usize = 5;
 pub struct Registry {
     address: Address,
     first_block: u64,
-    pager: LogPager,
+    pager: Pager,
+    /// The rest of a long history, after an error.
+    history: Option<history::History>,
     audit: Audit,
     published: Published,
     store: Option<store::EventStore>,
@@ -65,7 +69,8 @@ impl Registry {
         Self {
             address,
             first_block,
-            pager: LogPager::default(),
+            pager: Pager::default().greedy(),
+            history: None,
             audit: Audit::default(),
             published: Published::default(),
             store: None,

@@ -4,6 +4,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowPublished;
+use ditto_chain::internal::Pager;
 use ditto_chain::{Batcher, LogFilter, RpcError};
 
 use super::Registry;
@@ -28,20 +29,18 @@ impl Registry {
     ///
     /// # Errors
     /// When the endpoint does not return them.
-    pub async fn probe(mut self, node: &Batcher, head: BlockNumHash) -> Result<FirstEvents, RpcError> {
+    pub async fn probe(self, node: &Batcher, head: BlockNumHash) -> Result<FirstEvents, RpcError> {
         let is_empty = published_count(node, self.address, head.hash).await? == 0;
         let topics = vec![vec![WorkflowPublished::SIGNATURE_HASH]];
         let mut filter = LogFilter { address: vec![self.address], topics, from: self.first_block, to: head.number };
-        for _ in 0..PAGES {
-            if filter.from > head.number {
-                break;
-            }
-            let page = self.pager.page(node.rpc(), head, &filter).await?;
+        let mut pager = Pager::limited(PAGES);
+        while pager.pages() < PAGES && filter.from <= head.number {
+            let page = pager.first(node.rpc(), head, &filter).await?;
             match page.logs.first().and_then(|log| log.topics().get(1)) {
                 Some(id) if *id == B256::with_last_byte(1) => return Ok(FirstEvents::Present),
                 Some(_) => return Ok(FirstEvents::Missing),
                 None if is_empty => break,
-                None => filter.from = page.last.number + 1,
+                None => filter.from = page.to + 1,
             }
         }
         Ok(match filter.from > head.number {

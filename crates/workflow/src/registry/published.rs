@@ -23,7 +23,7 @@ use crate::registry::triggers::calendar::declared_rules;
 use crate::registry::triggers::{Calendar, Condition, EventFilter, Limit, Span, Trigger, TriggerError};
 
 /// Depth of a reorganisation that needs no complete reread.
-const DEPTH: u64 = 64;
+pub(super) const DEPTH: u64 = 64;
 
 #[derive(Clone, Debug)]
 pub struct Workflow {

@@ -7,6 +7,7 @@ use alloy::primitives::B256;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
+use ditto_chain::internal::{Page, page_blocks};
 use ditto_chain::{Anchor, Batcher, LogFilter, Request, Rpc, RpcError};
 use ditto_protocol::proposal::Pin;
 use futures::future::{OptionFuture, join};
@@ -34,12 +35,14 @@ impl Registry {
         let pin = BlockNumHash { number: pin.number, hash: pin.hash };
         let rpc = node.rpc();
         self.rewind_to_ancestor(rpc, pin).await?;
-        let mut from = self.published.synced().map_or(self.first_block, |(number, _)| number + 1);
+        self.continue_history(rpc, pin, &on_progress).await?;
+        let mut from = self.next_block();
         if from > pin.number && self.published.synced().is_none() {
             // `first_block` may be wrong.
             self.audit.schedule();
         }
         let mut early = None;
+        let mut is_first_page = true;
         while from <= pin.number {
             let last = if rpc.headers_exclude(pin, &self.filter(from, pin)) && self.published.synced().is_some() {
                 pin
@@ -54,12 +57,39 @@ impl Registry {
             };
             self.published.reached(last.number, last.hash);
             self.save().await;
-            if pin.number - last.number > rpc.limits().log_blocks {
+            if pin.number - last.number > page_blocks(rpc) {
                 on_progress(last.number);
             }
-            from = last.number + 1;
+            // That page has shown the endpoint's limit.
+            if std::mem::take(&mut is_first_page) && last != pin {
+                self.history = Box::pin(self.locate(node, last.number + 1, pin)).await?;
+                self.continue_history(rpc, pin, &on_progress).await?;
+            }
+            from = self.next_block();
         }
         self.verify(node, pin, early).await
+    }
+
+    fn next_block(&self) -> u64 {
+        self.published.synced().map_or(self.first_block, |(number, _)| number + 1)
+    }
+
+    async fn continue_history(
+        &mut self,
+        rpc: &Rpc,
+        pin: BlockNumHash,
+        on_progress: &impl Fn(u64),
+    ) -> Result<(), RpcError> {
+        let Some(end) = self.history.as_ref().map(|history| history.end) else { return Ok(()) };
+        let is_on_chain = rpc.is_ancestor(end, pin).await?;
+        let Some(mut history) = self.history.take().filter(|_| is_on_chain) else {
+            // The state may have cancellations that this pin's chain lacks.
+            self.rewind(0);
+            return Ok(());
+        };
+        let applied = Box::pin(self.apply_history(rpc, &mut history, on_progress)).await;
+        self.history = applied.is_err().then_some(history);
+        applied
     }
 
     /// Rewinds until the last applied block is on the pin's chain.
@@ -90,8 +120,22 @@ impl Registry {
         from: u64,
         pin: BlockNumHash,
     ) -> Result<BlockNumHash, RpcError> {
-        let filter = self.filter(from, pin);
-        let page = self.pager.page(rpc, pin, &filter).await.map_err(|error| self.explain(rpc, from, error))?;
+        let page = self.read_page(rpc, &self.filter(from, pin), pin).await?;
+        let last = rpc.ancestor(pin, page.to).await?;
+        self.apply_logs(rpc, &page).await?;
+        Ok(last)
+    }
+
+    pub(super) async fn read_page(
+        &mut self,
+        rpc: &Rpc,
+        filter: &LogFilter,
+        pin: BlockNumHash,
+    ) -> Result<Page, RpcError> {
+        self.pager.first(rpc, pin, filter).await.map_err(|error| self.explain(rpc, filter.from, error))
+    }
+
+    pub(super) async fn apply_logs(&mut self, rpc: &Rpc, page: &Page) -> Result<(), RpcError> {
         let times = block_times(rpc, &page.logs).await?;
         for log in &page.logs {
             // The reader returns only logs with a block.
@@ -111,10 +155,10 @@ impl Registry {
                 None => {}
             }
         }
-        Ok(page.last)
+        Ok(())
     }
 
-    fn filter(&self, from: u64, pin: BlockNumHash) -> LogFilter {
+    pub(super) fn filter(&self, from: u64, pin: BlockNumHash) -> LogFilter {
         LogFilter { address: vec![self.address], topics: vec![EVENTS.to_vec()], from, to: pin.number }
     }
 

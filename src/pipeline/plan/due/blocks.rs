@@ -8,12 +8,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::B256;
-use alloy::serde::quantity;
+use ditto_chain::internal::{DatedBlock as Block, last_at};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{Read, ReadAnswer};
 use parking_lot::Mutex;
-use serde::Deserialize;
 
 use super::Unknown;
 use crate::cache::Cache;
@@ -29,61 +27,6 @@ const MAX_CACHED_BLOCKS: usize = 100_000;
 const MAX_PINS: usize = 1_024;
 /// Most blocks that searches remember as starting points. A search adds at most a few dozen.
 const MAX_SEEN_BLOCKS: usize = 4_096;
-
-#[derive(Clone, Copy, Deserialize)]
-struct Block {
-    #[serde(with = "quantity")]
-    number: u64,
-    hash: B256,
-    #[serde(with = "quantity")]
-    timestamp: u64,
-}
-
-/// Searches for the last ancestor of a block at or before `seconds`, or that block itself. Each request is a round
-/// trip, so the search interpolates: a few requests find any block of a chain with an even block time.
-///
-/// `before` is an ancestor at or before that time, if one is known.
-async fn last_at<F>(
-    top: Block,
-    before: Option<Block>,
-    seconds: u64,
-    block: impl Fn(u64) -> F,
-) -> Result<Option<Block>, Unknown>
-where
-    F: Future<Output = Result<Block, Unknown>>,
-{
-    let mut early = before.filter(|_| top.timestamp > seconds).unwrap_or(top);
-    let mut late = top;
-    let mut step = 1u64;
-    while early.timestamp > seconds {
-        late = early;
-        if late.number == 0 {
-            return Ok(None);
-        }
-        early = block(late.number.saturating_sub(step)).await?;
-        let (blocks, passed) = (top.number - early.number, top.timestamp.saturating_sub(early.timestamp));
-        let missing = early.timestamp.saturating_sub(seconds);
-        // After a halt of the chain the block time is misleading: go back at least twice as far as before.
-        step = step.saturating_mul(2).max(missing.saturating_mul(blocks).div_ceil(passed.max(1)));
-    }
-    let mut by_pace = true;
-    while early.number + 1 < late.number {
-        let blocks = late.number - early.number;
-        let ahead = match by_pace {
-            true => (seconds - early.timestamp).saturating_mul(blocks) / (late.timestamp - early.timestamp),
-            false => blocks / 2,
-        };
-        let middle = block(early.number + ahead.clamp(1, blocks - 1)).await?;
-        if middle.timestamp <= seconds {
-            early = middle;
-        } else {
-            late = middle;
-        }
-        // Every second request halves the range, in case the block time varies.
-        by_pace = 2 * (late.number - early.number) <= blocks + 1;
-    }
-    Ok(Some(early))
-}
 
 pub(super) struct Blocks {
     reads: Arc<ReadCache>,
@@ -219,56 +162,6 @@ impl Blocks {
                 (block.number == number).then_some(block).ok_or(Unknown)
             }
             ReadAnswer::Reverted(_) | ReadAnswer::Failed => Err(Unknown),
-        }
-    }
-}
-
-#[cfg(test)]
-#[allow(clippy::unwrap_used)]
-mod tests {
-    use std::cell::Cell;
-
-    use futures::FutureExt;
-    use proptest::prelude::*;
-
-    use super::*;
-
-    /// The number of the last block at a time, on a chain with these block times, and the number of requests made.
-    fn found(times: &[u64], seconds: u64) -> (Option<u64>, u32) {
-        let asked = Cell::new(0);
-        let block =
-            |number: u64| Block { number, hash: B256::ZERO, timestamp: times[usize::try_from(number).unwrap()] };
-        let ask = |number| {
-            asked.set(asked.get() + 1);
-            std::future::ready(Ok(block(number)))
-        };
-        let found = last_at(block(times.len() as u64 - 1), None, seconds, ask).now_or_never().unwrap().unwrap();
-        (found.map(|block| block.number), asked.get())
-    }
-
-    #[test]
-    fn a_few_requests_find_any_block_of_a_chain_with_an_even_block_time() {
-        for pace in [1, 2, 12] {
-            let times: Vec<u64> = (0..50_000).map(|number| 1_000 + number * pace).collect();
-            for number in [0, 1, 40_000, 49_990, 49_998, 49_999] {
-                let (last, asked) = found(&times, times[number] + pace - 1);
-                assert!(last == Some(number as u64) && asked <= 4, "{last:?} for {number}, asked {asked} times");
-            }
-        }
-    }
-
-    proptest! {
-        #[test]
-        fn the_last_block_is_found_with_any_block_times(
-            pauses in prop::collection::vec(prop_oneof![8 => 0u64..3, 1 => 0u64..5_000], 1..400),
-            seconds in 0u64..50_000,
-        ) {
-            let times: Vec<u64> = pauses.iter().scan(1_000, |time, pause| { *time += pause; Some(*time) }).collect();
-            let (last, asked) = found(&times, seconds);
-            let expected = times.iter().rposition(|time| *time <= seconds).map(|number| number as u64);
-            prop_assert_eq!(last, expected);
-            // Twice the logarithm of the distance for each of the two phases.
-            prop_assert!(asked <= 36, "{} questions", asked);
         }
     }
 }

@@ -331,6 +331,6 @@ async fn fetch(evm: &Evm, source: &Source, pin: BlockNumHash, keys: &BTreeSet<St
         return Some(Layer::default());
     }
     let loaded = load(source, pin.hash, keys, Vec::new(), &evm.codes).await;
-    evm.note_load(loaded.is_some());
+    evm.note_load(source, loaded.is_some());
     Some(loaded?.layer)
 }

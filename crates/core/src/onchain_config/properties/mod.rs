@@ -205,9 +205,9 @@ async fn run(steps: Vec<Step>, has_file: bool, watched_at: Endpoint) {
     let file = Config::load(&chain, endpoint).await.unwrap();
     // This one runs from the founding on, and has every log.
     let veteran = Config::load(&chain, endpoint).await.unwrap();
-    let mut veteran_tracker = Tracker::new(None);
+    let mut veteran_tracker = Tracker::new(None, Depth::Node);
     let mut config = Some(file.clone());
-    let mut tracker = Tracker::new(Some(state.clone()));
+    let mut tracker = Tracker::new(Some(state.clone()), Depth::Whole);
     // Whether the operator had to read a text whose predecessor its endpoint may have pruned.
     let mut may_lack_texts = false;
     let mut watch = Watch::default();
@@ -232,7 +232,7 @@ async fn run(steps: Vec<Step>, has_file: bool, watched_at: Endpoint) {
                 std::fs::remove_file(&state).ok();
             }
             may_lack_texts |= endpoint.kept_blocks.is_some() && !(keeps_state && signed);
-            tracker = Tracker::new(Some(state.clone()));
+            tracker = Tracker::new(Some(state.clone()), Depth::Whole);
             config = if has_file {
                 Some(file.clone())
             } else {
@@ -283,7 +283,7 @@ proptest! {
 async fn an_operator_that_missed_pruned_texts_signs_nothing_for_seven_days() {
     let directory = tempfile::tempdir().unwrap();
     let state = directory.path().join("announcements.json");
-    let restarted = || Tracker::new(Some(state.clone()));
+    let restarted = || Tracker::new(Some(state.clone()), Depth::Whole);
     let mut chain = founded();
     let config = Config::load(&chain, Endpoint::default()).await.unwrap();
     assert!(config.poll(&mut restarted(), &chain, Endpoint::default()).await);
@@ -329,7 +329,7 @@ async fn a_chain_that_returns_with_another_lag_waits_for_its_notice() {
     chain.texts.push((FOUNDED + 1, render(&lines)));
     chain.head += 8 * BLOCKS_PER_DAY;
     announce(&mut chain, &mut lines, Edit::Set(LAG.into(), "600".into()));
-    assert!(config.poll(&mut Tracker::new(None), &chain, Endpoint::default()).await);
+    assert!(config.poll(&mut Tracker::new(None, Depth::Node), &chain, Endpoint::default()).await);
     let lag_on = |day| config.network.pin_times(OTHER_CHAIN, 5).announced_lag(day * SLOTS_PER_DAY);
     assert_eq!([15, 16].map(lag_on), [5, 600]);
     let mut watch = Watch::default();
@@ -341,7 +341,7 @@ async fn a_chain_that_returns_with_another_lag_waits_for_its_notice() {
 async fn a_text_that_a_reorganisation_removes_is_forgotten() {
     let mut chain = founded();
     let config = Config::load(&chain, Endpoint::default()).await.unwrap();
-    let mut tracker = Tracker::new(None);
+    let mut tracker = Tracker::new(None, Depth::Node);
     chain.head += 100;
     let slot = slot_of(chain.head) + 10;
     announce(&mut chain, &mut founding(), Edit::Set(format!("#: changes.{slot}.ranks"), "9".into()));

@@ -1,0 +1,111 @@
+//! Waits at an endpoint's rate limit, and repeats the requests that it has refused.
+
+use std::num::NonZeroU32;
+use std::time::Duration;
+
+use tokio::time::Instant;
+
+use super::{Endpoint, Fault, Sending, guards};
+use crate::Request;
+use crate::health::PauseReason;
+use crate::jsonrpc::Reply;
+
+/// For this long, a wait for the rate may explain a delay: about a slot on Ethereum.
+const THROTTLED: Duration = Duration::from_secs(12);
+
+/// The time of the timers that enforce the pace.
+pub(super) fn now() -> std::time::Instant {
+    Instant::now().into_std()
+}
+
+impl Endpoint {
+    /// Sends a batch until each request has a reply other than a rate limit. It keeps its permit meanwhile, so later batches
+    /// queue behind it.
+    pub(super) async fn send_batch(&self, requests: &[&Request], sending: Sending) -> Result<Vec<Reply>, Fault> {
+        // The semaphore is never closed.
+        let _permit = self.permits.acquire().await;
+        let patience = Duration::from_millis(if sending.waits { self.limits.patience_ms } else { 0 });
+        let mut replies = vec![Reply::None; requests.len()];
+        let mut open: Vec<usize> = (0..requests.len()).collect();
+        let mut most = requests.len();
+        // Both count from the last answer.
+        let mut refusals = 0;
+        let mut deadline = Instant::now() + patience;
+        while !open.is_empty() {
+            self.wait_out_pause(deadline).await?;
+            let per_second = self.pace.lock().rate(now()).map_or(usize::MAX, |rate| rate as usize);
+            let count = open.len().min(most).min(per_second.max(guards(requests) + 1));
+            let part: Vec<&Request> = open[..count].iter().map(|index| requests[*index]).collect();
+            let mut answers = match self.attempt(&part, sending.yields).await {
+                Err(Fault::Limited(_)) if sending.waits => Vec::new(),
+                answers => answers?,
+            };
+            // Guards prove something only if they are answered before and after their requests.
+            if guards(requests) > 0 {
+                answers.truncate(answers.iter().take_while(|reply| !reply.is_rate_limit()).count());
+            }
+            let before = open.len();
+            let mut answers = answers.into_iter();
+            open.retain(|index| {
+                let Some(reply) = answers.next().filter(|reply| !reply.is_rate_limit()) else { return true };
+                replies[*index] = reply;
+                false
+            });
+            if open.len() < before {
+                refusals = 0;
+                deadline = Instant::now() + patience;
+                most = most.saturating_mul(2);
+                continue;
+            }
+            refusals += 1;
+            if refusals > self.limits.retries || Instant::now() >= deadline {
+                return Err(Fault::Limited(None));
+            }
+            // A batch that exceeds the limit by itself would never pass.
+            if refusals > 1 {
+                most = count.div_ceil(2);
+            }
+        }
+        Ok(replies)
+    }
+
+    /// Fails at once if a pause for the rate limit ends too late.
+    async fn wait_out_pause(&self, deadline: Instant) -> Result<(), Fault> {
+        let now = std::time::Instant::now();
+        let Some((PauseReason::Limited, until)) = self.health().paused(now) else { return Ok(()) };
+        let end = Instant::now() + (until - now);
+        if end > deadline {
+            return Err(Fault::Limited(None));
+        }
+        tokio::time::sleep_until(end).await;
+        Ok(())
+    }
+
+    /// Returns when this many requests may be sent. Batches take turns, so small ones cannot starve a large one.
+    pub(super) async fn keep_pace(&self, requests: usize) {
+        let _turn = self.turn.lock().await;
+        let mut has_waited = false;
+        loop {
+            let Err(wait) = self.pace.lock().take(requests, now()) else { return };
+            self.meters.paced.increment(u64::from(!has_waited));
+            has_waited = true;
+            *self.paced.lock() = Some(Instant::now());
+            tokio::time::sleep(wait).await;
+        }
+    }
+
+    /// Whether batches have recently waited for the rate.
+    pub(crate) fn is_throttled(&self) -> bool {
+        self.paced.lock().is_some_and(|paced| paced.elapsed() < THROTTLED)
+    }
+
+    /// The configured limit of requests in a second, if batches wait for it.
+    pub(crate) fn throttle(&self) -> Option<NonZeroU32> {
+        NonZeroU32::new(self.limits.requests_per_second).filter(|_| self.is_throttled())
+    }
+
+    /// Whether a further batch would delay no other one.
+    pub(crate) fn has_spare_rate(&self) -> bool {
+        self.turn.try_lock().is_ok() && self.pace.lock().has_spare(now())
+    }
+}

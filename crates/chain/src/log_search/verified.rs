@@ -1,0 +1,85 @@
+//! The searches of nodes, which know the hashes of the blocks that they have read.
+
+use std::sync::atomic::Ordering;
+
+use alloy::eips::BlockNumHash;
+use alloy::rpc::types::Log;
+
+use crate::log_reader::Reader;
+use crate::pager::{End, Pager};
+use crate::{Batcher, LogEntry, LogFilter, Rpc, RpcError};
+
+/// The logs from a filter's first block up to `last`.
+#[derive(Debug)]
+pub struct LogPage {
+    /// By block and index.
+    pub logs: Vec<Log>,
+    /// The last block that was searched.
+    pub last: BlockNumHash,
+}
+
+/// Reads a long range from its beginning, for callers that keep their progress.
+#[derive(Debug, Default)]
+pub struct LogPager {
+    pager: Pager,
+}
+
+impl LogPager {
+    /// The first page of the filter's range, of at most [`RpcLimits::log_blocks`](crate::RpcLimits::log_blocks).
+    ///
+    /// # Errors
+    /// As [`Rpc::logs`], but [`RpcError::TooLarge`] only for a single block: anybody can fill a range with logs.
+    pub async fn page(&mut self, rpc: &Rpc, anchor: BlockNumHash, filter: &LogFilter) -> Result<LogPage, RpcError> {
+        let to = filter.to.min(filter.from.saturating_add(rpc.limits().log_blocks - 1));
+        let page = self.pager.first(rpc, anchor, &LogFilter { to, ..filter.clone() }).await?;
+        Ok(LogPage { logs: page.logs, last: rpc.ancestor(anchor, page.to).await? })
+    }
+}
+
+/// All logs of a filter. Together they are no larger than one response may be.
+async fn all(reader: Reader<'_>, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
+    let limit = reader.rpc.limits().response_bytes;
+    let mut pager = Pager::default();
+    let mut rest = filter.clone();
+    let mut logs = Vec::new();
+    while rest.from <= rest.to {
+        let page = pager.read(&reader, &rest, End::First).await?;
+        if reader.bytes.load(Ordering::Relaxed) > limit {
+            return Err(RpcError::TooLarge { chain: reader.rpc.chain(), limit });
+        }
+        logs.extend(page.logs);
+        let Some(next) = page.to.checked_add(1) else { break };
+        rest.from = next;
+    }
+    Ok(logs)
+}
+
+impl Rpc {
+    /// The logs of a filter on the chain that ends in `anchor`, by block and index.
+    ///
+    /// # Errors
+    /// As [`Self::ask`]; [`RpcError::NoBlock`] when no endpoint has the anchor; [`RpcError::TooLarge`] when the logs
+    /// have more bytes than one answer may have; [`RpcError::Shape`] when a recent block's logs do not arrive.
+    pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
+        all(Reader::new(self, anchor), filter).await
+    }
+}
+
+impl Batcher {
+    /// The logs of a filter on the chain that ends in `anchor`, by block and index.
+    ///
+    /// # Errors
+    /// As [`Rpc::logs`].
+    pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
+        match self.rpc().headers.narrow(anchor, filter) {
+            Some(filter) => self.searches.find(self, anchor, filter).await,
+            None => Ok(Vec::new()),
+        }
+    }
+
+    /// Runs a search without waiting for others.
+    pub(crate) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
+        let logs = all(Reader::batched(self, anchor), filter).await?;
+        Ok(logs.into_iter().filter_map(LogEntry::from_log).collect())
+    }
+}

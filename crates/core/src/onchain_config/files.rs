@@ -1,0 +1,23 @@
+//! Writes the files about announcements in a node's state directory.
+
+use std::path::PathBuf;
+
+use serde::Serialize;
+
+use crate::keystore;
+
+/// Replaces a JSON file atomically. A failure only costs time at the next start, so it is logged.
+pub(super) async fn save(path: PathBuf, content: &impl Serialize) {
+    let content = serde_json::json!(content).to_string();
+    let write = move || {
+        if let Err(error) = keystore::replace(&path, content.as_bytes()) {
+            tracing::warn!(%error, "cannot store the announcements; a restart needs an endpoint with their logs");
+        }
+    };
+    // A simulation has one thread.
+    if ditto_runtime::internal::has_threads() {
+        drop(tokio::task::spawn_blocking(write).await);
+    } else {
+        write();
+    }
+}

@@ -1,0 +1,139 @@
+//! Reads an AttestationCenter's logs backwards, and skips the blocks in which its state rules out an announcement.
+//!
+//! `announcedAt` at any block is the time of the last text up to there. The head's state therefore locates the newest text,
+//! and old state, where the endpoint has it, each earlier one.
+
+use alloy::eips::BlockNumHash;
+use alloy::rpc::types::Log;
+use alloy::sol_types::SolEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::{Announced, OwnershipTransferred, announcedAtCall};
+use ditto_chain::internal::{Pager, block_at, call_at, page_blocks};
+use ditto_chain::{LogFilter, Rpc, RpcError};
+
+use super::Announcement;
+#[cfg(not(target_family = "wasm"))]
+use super::progress::Progress;
+
+/// Locating a text takes about as many requests as this many pages.
+const LOCATING_PAGES: usize = 3;
+/// No text is much older than the first operator set, so an endpoint that omits old logs is not searched to block 0.
+const PAGES_BEFORE_FOUNDING: usize = 256;
+/// Old state is requested again after this many pages, in case its error was a passing one.
+const STATE_RETRY_PAGES: usize = 128;
+
+/// The blocks of a search.
+pub(super) struct Scope<'a> {
+    /// The contract's state at `head`.
+    pub of: &'a Announcement,
+    pub rpc: &'a Rpc,
+    pub head: BlockNumHash,
+    /// The block of the first operator set.
+    pub founded: u64,
+    pub first: u64,
+    pub last: u64,
+}
+
+pub(super) enum Step {
+    /// The next logs, by block and index.
+    Logs(Vec<Log>),
+    /// The first block has been read.
+    Done,
+    /// The pages ran out, or the endpoint lacks logs.
+    Abandoned,
+}
+
+pub(super) struct Pages<'a> {
+    scope: Scope<'a>,
+    /// The blocks from this one on are read or ruled out.
+    reached: u64,
+    pager: Pager,
+    pages_left: usize,
+    /// The number of pages from which on state is requested.
+    state_from: usize,
+    /// The time of a text that the state shows, until a text's log has arrived.
+    expected: Option<u64>,
+    #[cfg(not(target_family = "wasm"))]
+    pub progress: Option<Progress>,
+}
+
+impl<'a> Pages<'a> {
+    pub(super) fn new(scope: Scope<'a>, pages: usize) -> Self {
+        Self {
+            reached: scope.last + 1,
+            scope,
+            pager: Pager::limited(pages),
+            pages_left: pages,
+            state_from: 0,
+            expected: None,
+            #[cfg(not(target_family = "wasm"))]
+            progress: None,
+        }
+    }
+
+    pub(super) async fn next(&mut self) -> Result<Step, RpcError> {
+        let Scope { of, rpc, head, founded, first, .. } = self.scope;
+        if self.reached > first && (self.pages_left == 0 || !self.skip().await?) {
+            return Ok(Step::Abandoned);
+        }
+        if self.reached <= first {
+            return Ok(Step::Done);
+        }
+        let topics = vec![vec![Announced::SIGNATURE_HASH, OwnershipTransferred::SIGNATURE_HASH]];
+        let filter = LogFilter { address: vec![of.contract], topics, from: first, to: self.reached - 1 };
+        let before = self.pager.pages();
+        let page = self.pager.last(rpc, head, &filter).await?;
+        self.reached = page.from;
+        self.pages_left = self.pages_left.saturating_sub(self.pager.pages() - before);
+        if page.from < founded {
+            self.pages_left = self.pages_left.min(PAGES_BEFORE_FOUNDING);
+        }
+        if page.logs.iter().any(|log| log.topic0() == Some(&Announced::SIGNATURE_HASH)) {
+            self.expected = None;
+        }
+        #[cfg(not(target_family = "wasm"))]
+        if let Some(progress) = &mut self.progress
+            && !progress.note(rpc, &page).await?
+        {
+            self.pages_left = 0;
+        }
+        Ok(Step::Logs(page.logs))
+    }
+
+    /// Skips the blocks that need no search. Returns `false` if the logs have left out a text.
+    async fn skip(&mut self) -> Result<bool, RpcError> {
+        let Scope { rpc, founded, first, .. } = self.scope;
+        #[cfg(not(target_family = "wasm"))]
+        if let Some(progress) = &self.progress {
+            self.reached = progress.skip(self.reached);
+        }
+        if self.reached.saturating_sub(first) <= page_blocks(rpc) {
+            return Ok(true);
+        }
+        let last = self.reached - 1;
+        let Some(time) = self.announced_at(last).await? else { return Ok(true) };
+        if let Some(expected) = self.expected.replace(time) {
+            return Ok(time == expected);
+        }
+        self.pages_left = self.pages_left.saturating_sub(LOCATING_PAGES);
+        // Without a text, only the contract's creation is left to find.
+        let located = if time == 0 { Some(founded.min(last)) } else { block_at(rpc, last, time).await? };
+        self.reached = located.unwrap_or(last) + 1;
+        Ok(true)
+    }
+
+    /// `None` if the contract does not store the time, or the endpoint lacks the block's state.
+    async fn announced_at(&mut self, block: u64) -> Result<Option<u64>, RpcError> {
+        let Scope { of, rpc, head, .. } = self.scope;
+        if block == head.number || of.announced_at.is_none() {
+            return Ok(of.announced_at);
+        }
+        if self.pager.pages() < self.state_from {
+            return Ok(None);
+        }
+        let time = call_at(rpc, of.contract, &announcedAtCall {}, &[block]).await?.pop().flatten();
+        if time.is_none() {
+            self.state_from = self.pager.pages() + STATE_RETRY_PAGES;
+        }
+        Ok(time.map(|time| time.saturating_to()))
+    }
+}

@@ -1,0 +1,117 @@
+//! Shows the progress of a long search for announcements, and stores it, so that the search resumes after an error or a
+//! restart.
+
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+use alloy::primitives::Address;
+use ditto_chain::internal::{Page, has_pruned_logs};
+use ditto_chain::{Rpc, RpcError};
+use serde::{Deserialize, Serialize};
+
+use super::{Announcement, files};
+use crate::telemetry::supervisor;
+
+/// A node's file in `state_dir`.
+const FILE: &str = "announcements-search.json";
+const VERSION: u32 = 1;
+/// Batches of pages between two writes. Each write needs a test for pruning, which costs about one batch.
+const SAVE_BATCHES: usize = 16;
+/// A range lies between two texts, and a search reads at most 256 of those.
+const MAX_RANGES: usize = 512;
+/// A reorganisation may still add a text to the newest blocks, so they are not stored.
+const UNSETTLED_BLOCKS: u64 = 512;
+const REPORT_INTERVAL: Duration = Duration::from_secs(10);
+
+#[derive(Serialize, Deserialize)]
+struct File {
+    version: u32,
+    /// The chain, the AttestationCenter and its genesis time.
+    network: (u64, Address, u64),
+    /// Blocks without a log of the contract, at an endpoint that had not pruned them.
+    empty: Vec<Range<u64>>,
+}
+
+pub(super) struct Progress {
+    path: Option<PathBuf>,
+    file: File,
+    /// From the block at which the search will probably end, to the head.
+    blocks: Range<u64>,
+    batches: usize,
+    /// The time of the last report, and the blocks that were searched since.
+    reported: Instant,
+    searched: u64,
+}
+
+impl Progress {
+    /// Continues from the file in a state directory, unless that is damaged or another network's.
+    pub(super) fn load(state_dir: Option<&Path>, of: &Announcement, blocks: Range<u64>) -> Self {
+        let path = state_dir.map(|directory| directory.join(FILE));
+        let stored = path.as_ref().and_then(|path| serde_json::from_slice::<File>(&std::fs::read(path).ok()?).ok());
+        let stored = stored.filter(|file| file.version == VERSION && file.network == of.network());
+        let file = stored.unwrap_or(File { version: VERSION, network: of.network(), empty: Vec::new() });
+        Self { path, file, blocks, batches: 0, reported: Instant::now(), searched: 0 }
+    }
+
+    /// The first of the blocks before `end` that are known to be empty, or else `end`.
+    pub(super) fn skip(&self, end: u64) -> u64 {
+        self.file.empty.iter().find(|empty| empty.start < end && end <= empty.end).map_or(end, |empty| empty.start)
+    }
+
+    /// Records a page. Returns `false` if the endpoint turns out to have pruned its logs.
+    pub(super) async fn note(&mut self, rpc: &Rpc, page: &Page) -> Result<bool, RpcError> {
+        if page.logs.is_empty() {
+            self.add(page.from..self.blocks.end.saturating_sub(UNSETTLED_BLOCKS).min(page.to + 1));
+        }
+        self.report(page);
+        self.batches += 1;
+        if !self.batches.is_multiple_of(SAVE_BATCHES) {
+            return Ok(true);
+        }
+        if has_pruned_logs(rpc, page.from, self.blocks.end).await? {
+            return Ok(false);
+        }
+        if let Some(path) = &self.path {
+            files::save(path.clone(), &self.file).await;
+        }
+        Ok(true)
+    }
+
+    fn add(&mut self, mut new: Range<u64>) {
+        if new.is_empty() || self.file.empty.len() >= MAX_RANGES {
+            return;
+        }
+        self.file.empty.retain(|known| {
+            let is_apart = known.end < new.start || new.end < known.start;
+            if !is_apart {
+                new = known.start.min(new.start)..known.end.max(new.end);
+            }
+            is_apart
+        });
+        self.file.empty.push(new);
+    }
+
+    fn report(&mut self, page: &Page) {
+        self.searched += page.to - page.from + 1;
+        let elapsed = self.reported.elapsed();
+        if elapsed < REPORT_INTERVAL {
+            return;
+        }
+        let left = page.from.saturating_sub(self.blocks.start);
+        let minutes = (left.saturating_mul(elapsed.as_secs()) / self.searched).div_ceil(60).max(1);
+        let line = format!(
+            "searching the logs for earlier announcements: up to {left} blocks and about {minutes} min are left. An \
+             endpoint with old state needs no search"
+        );
+        // A node reads its configuration before it has a log.
+        if tracing::dispatcher::has_been_set() {
+            tracing::info!("{line}");
+        } else {
+            eprintln!("{line}");
+        }
+        supervisor::still_starting(&line);
+        self.reported = Instant::now();
+        self.searched = 0;
+    }
+}
