@@ -1,10 +1,12 @@
 //! `--no-nodes`: founds a network for a script, which starts the nodes itself. See docs/test-network.md.
 
+use std::num::NonZeroU64;
 use std::path::Path;
 use std::time::Duration;
 
 use clap::Args;
 use ditto_network::Kind;
+use ditto_support::proxy::Proxy;
 use serde_json::{Value, json};
 
 use crate::anvil::{self, CHAIN_ID, Chain};
@@ -65,6 +67,9 @@ pub struct NoNodesOptions {
     /// Leave the chain's clock on the day of the founding.
     #[arg(long, requires_all = ["no_nodes", "age_days"])]
     stay_in_past: bool,
+    /// Age the chain in block numbers too: its past has a block every MS milliseconds, and a busy token. Base has 200.
+    #[arg(long, value_name = "MS", requires_all = ["no_nodes", "age_days"])]
+    past_block_ms: Option<NonZeroU64>,
     /// A further argument for anvil. May be repeated.
     #[arg(long, value_name = "ARG", requires = "no_nodes", allow_hyphen_values = true)]
     anvil_arg: Vec<String>,
@@ -114,6 +119,9 @@ async fn keep(options: &Options, scripted: &NoNodesOptions, dir: &Path, children
     }
     let author = author::prepare(&network, dir).await?;
     if options.age_days.is_some() && !scripted.stay_in_past {
+        if scripted.past_block_ms.is_some() {
+            age::skip(&network.chain, network.demo.token).await?;
+        }
         age::catch_up(&network.chain).await?;
     }
     let governance_file = dir.join(GOVERNANCE_KEY);
@@ -139,7 +147,8 @@ async fn start_chain(
     let chain =
         anvil::start_with(children, options.anvil.as_deref(), dir, options.age_days, &scripted.anvil_arg).await?;
     chain.set_block_gas(options.block_gas).await?;
-    Ok(chain)
+    let Some(block_ms) = scripted.past_block_ms else { return Ok(chain) };
+    anvil::connect(&Proxy::old_chain(&chain.url, block_ms).await?.detach()).await
 }
 
 fn describe(network: &Network, author: &Author, governance_file: &Path, launches: &Launches) -> anyhow::Result<Value> {

@@ -107,6 +107,16 @@ async fn a_network_stays_in_the_past_without_workflows() {
     }
 }
 
+#[tokio::test]
+#[ignore = "needs all binaries: `make e2e`"]
+async fn an_old_chain_has_millions_of_blocks_and_keeps_its_first_logs() {
+    let dir = tempfile::tempdir().unwrap();
+    let flags = ["--publish", "--workflows=2", "--age-days=180", "--past-block-ms=200"];
+    let (_devnet, network) = Running::network(dir.path(), "old-chain", &flags);
+    assert!(connect(&network).get_block_number().await.unwrap() > 179 * DAY * 5);
+    assert_eq!(publications(&network).await, 2);
+}
+
 /// The proxy needs a thread while the test waits for the devnet's line.
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "needs all binaries: `make e2e`"]

@@ -2,12 +2,12 @@
 
 use axum::body::Bytes;
 use serde::Deserialize;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// The requests or answers in a body.
 pub(super) struct Batch {
     pub messages: Vec<Value>,
-    is_array: bool,
+    pub is_array: bool,
 }
 
 impl Batch {
@@ -43,4 +43,15 @@ pub(super) fn methods(body: &[u8]) -> Vec<String> {
     let calls: Result<Vec<Call>, _> =
         serde_json::from_slice(body).or_else(|_| serde_json::from_slice(body).map(|call| vec![call]));
     calls.into_iter().flatten().map(|call| call.method).collect()
+}
+
+pub(super) fn success(request: &Value, result: Value) -> Value {
+    let mut answer = json!({ "jsonrpc": "2.0", "id": request["id"] });
+    // `json!` would copy it.
+    answer["result"] = result;
+    answer
+}
+
+pub(super) fn failure(request: &Value, code: i64, message: &str) -> Value {
+    json!({ "jsonrpc": "2.0", "id": request["id"], "error": { "code": code, "message": message } })
 }

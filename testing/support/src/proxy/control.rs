@@ -11,6 +11,7 @@ use tokio::sync::oneshot;
 
 use super::batch;
 use super::faults::Faults;
+use super::provider::{Limit, Provider, RateBudget, Screening};
 
 /// A handle on a running proxy.
 #[derive(Clone, Debug)]
@@ -21,6 +22,7 @@ struct State {
     faults: Faults,
     counts: Counts,
     held: Vec<Held>,
+    budget: RateBudget,
 }
 
 /// An HTTP request that waits until this is dropped.
@@ -37,6 +39,10 @@ pub struct Counts {
     pub http_requests: u64,
     /// The JSON-RPC requests in them.
     pub methods: BTreeMap<String, u64>,
+    /// Those of them that exceeded a provider's limit.
+    pub refused: BTreeMap<Limit, u64>,
+    /// The lengths of the log ranges that a provider passed to its node, added up.
+    pub searched_blocks: u64,
     /// The bytes of bodies and of WebSocket frames.
     pub request_bytes: u64,
     pub answer_bytes: u64,
@@ -55,7 +61,11 @@ impl Control {
     /// Changes the faults. Held requests pass if [`Faults::hold`] is then off.
     pub fn change(&self, change: impl FnOnce(&mut Faults)) {
         let mut state = self.0.lock();
+        let provider = state.faults.provider;
         change(&mut state.faults);
+        if state.faults.provider != provider {
+            state.budget = RateBudget::default();
+        }
         if !state.faults.hold {
             state.held.clear();
         }
@@ -81,6 +91,11 @@ impl Control {
         let (waiting, released) = oneshot::channel();
         self.0.lock().arrive(Held { methods, waiting }, body.len() as u64);
         released.await.ok();
+    }
+
+    /// Charges a body to this proxy's rate budget.
+    pub(super) fn screen(&self, provider: &Provider, body: &[u8]) -> Option<Screening> {
+        Screening::admit(provider, &mut self.0.lock().budget, body)
     }
 
     pub(super) fn routes(&self) -> Router {

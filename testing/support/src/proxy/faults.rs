@@ -4,6 +4,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use super::provider::Provider;
+
 /// By default, there are none. Faults that change answers do not change subscriptions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -20,6 +22,8 @@ pub struct Faults {
     pub no_subscriptions: bool,
     /// Every request gets HTTP status 429, which asks for this pause.
     pub retry_after_seconds: Option<u64>,
+    /// The limits of a provider's plan.
+    pub provider: Option<Provider>,
     /// The node has no block after this one.
     pub newest_block: Option<u64>,
     /// The node lacks this many newest blocks, and knows no pending transactions.
@@ -59,9 +63,14 @@ impl Faults {
         Duration::from_millis(self.round_trip_ms) / 2
     }
 
+    /// [`Self::pruned_logs`], or else the provider's.
+    pub(super) fn kept_logs(&self) -> Option<u64> {
+        self.pruned_logs.or_else(|| self.provider?.pruned_logs())
+    }
+
     /// Whether some blocks, logs or receipts may be missing.
     pub(super) fn hides_data(&self) -> bool {
         let delays = [self.blocks_behind, self.lagging_backend, self.late_logs, self.late_receipts];
-        delays != [0; 4] || self.newest_block.is_some() || self.pruned_logs.is_some()
+        delays != [0; 4] || self.newest_block.is_some() || self.kept_logs().is_some()
     }
 }

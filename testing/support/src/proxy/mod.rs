@@ -4,17 +4,22 @@
 //! [`Upstream::forward`], which applies the faults that change an answer.
 
 mod batch;
+mod blocks;
 mod control;
 mod faults;
 pub mod link;
 mod more_logs;
 mod node;
+mod old_chain;
+pub mod provider;
 mod subscription;
 mod upstream;
 mod view;
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr};
+use std::num::NonZeroU64;
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
@@ -29,10 +34,13 @@ use tokio::task::AbortHandle;
 pub use self::control::{Control, Counts};
 pub use self::faults::{Faults, LogSource, Replacement};
 use self::node::Node;
+use self::old_chain::OldChain;
+pub use self::old_chain::SKIP_METHOD;
 pub use self::upstream::Upstream;
 
 /// Batches of simulations have many megabytes.
 const MAX_BODY_BYTES: usize = 64 << 20;
+const JSON: [(header::HeaderName, &str); 1] = [(header::CONTENT_TYPE, "application/json")];
 
 /// A running proxy. Dropping it stops it.
 #[derive(Debug)]
@@ -61,6 +69,16 @@ impl Proxy {
     /// Starts a proxy that forwards everything, with these faults.
     pub async fn with_faults(upstream: &str, address: SocketAddr, faults: Faults) -> io::Result<Self> {
         Self::listen(upstream, address, faults, forward).await
+    }
+
+    /// Starts a proxy on loopback that also answers [`SKIP_METHOD`], and serves the blocks that anvil then skips.
+    pub async fn old_chain(anvil: &str, block_ms: NonZeroU64) -> io::Result<Self> {
+        let chain = Arc::new(OldChain::new(block_ms));
+        let hook = move |upstream: Upstream, body| {
+            let chain = chain.clone();
+            async move { chain.answer(&upstream, body).await.map(|answer| (JSON, answer)) }
+        };
+        Self::listen(anvil, (Ipv4Addr::LOCALHOST, 0).into(), Faults::default(), hook).await
     }
 
     async fn listen<Answer>(
@@ -113,7 +131,7 @@ async fn serve(address: SocketAddr, router: Router) -> io::Result<(String, Abort
 }
 
 async fn forward(upstream: Upstream, body: Bytes) -> impl IntoResponse {
-    upstream.forward(body).await.map(|answer| ([(header::CONTENT_TYPE, "application/json")], answer))
+    upstream.forward(body).await.map(|answer| (JSON, answer))
 }
 
 async fn handle<Answer>(
@@ -135,8 +153,12 @@ where
     let one_way = control.faults().one_way();
     let answering = async move {
         pause(one_way).await;
-        match refusal(&upstream.control.faults()) {
-            Some(refusal) => refusal,
+        let faults = upstream.control.faults();
+        if let Some(refusal) = refusal(&faults) {
+            return refusal;
+        }
+        match faults.provider {
+            Some(provider) => provider::answer(provider, upstream, body, hook).await.into_response(),
             None => hook(upstream, body).await,
         }
     };

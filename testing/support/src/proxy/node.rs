@@ -6,6 +6,8 @@ use axum::body::Bytes;
 use axum::http::{StatusCode, header};
 use serde_json::{Value, json};
 
+use super::blocks;
+
 #[derive(Clone)]
 pub(super) struct Node {
     pub url: String,
@@ -31,6 +33,12 @@ impl Node {
     /// The answer to one request.
     pub async fn ask(&self, request: &Value) -> Result<Value, StatusCode> {
         serde_json::from_slice(&self.post(request.to_string().into()).await?).map_err(|_| StatusCode::BAD_GATEWAY)
+    }
+
+    /// The number of the block with this tag or hash, if the node has it.
+    pub async fn number_of(&self, name: &str) -> Result<Option<u64>, StatusCode> {
+        let method = if blocks::is_hash(name) { "eth_getBlockByHash" } else { "eth_getBlockByNumber" };
+        Ok(blocks::number(&self.call(method, json!([name, false])).await?["number"]))
     }
 
     /// A method's result, or `null` after an error.

@@ -61,7 +61,7 @@ impl Fixture {
     }
 }
 
-fn request(id: u64, method: &str, params: Value) -> Value {
+pub(super) fn request(id: u64, method: &str, params: Value) -> Value {
     json!({ "jsonrpc": "2.0", "id": id, "method": method, "params": params })
 }
 
@@ -73,6 +73,7 @@ async fn a_batch_passes_unchanged_and_is_counted() {
     assert_eq!(answer, fixture.direct.post(batch.clone().into()).await.unwrap());
     let expected = json!({
         "http_requests": 1, "methods": { "eth_chainId": 2 }, "request_bytes": batch.len(), "answer_bytes": answer.len(),
+        "refused": {}, "searched_blocks": 0,
     });
     assert_eq!(fixture.control(reqwest::Method::GET, "/counts").await, expected);
 }
@@ -177,4 +178,30 @@ async fn a_subscription_passes_late_unless_it_is_refused() {
     assert_eq!(serde_json::from_slice::<Value>(&announcement).unwrap()["params"]["result"]["number"], "0x1");
     assert!(fixture.proxy.control.counts().answer_bytes > announcement.len() as u64);
     assert_eq!(fixture.handshake().await.status(), StatusCode::METHOD_NOT_ALLOWED);
+}
+
+#[tokio::test]
+async fn a_provider_refuses_old_blocks_by_any_name_and_counts_them() {
+    let fixture = Fixture::start().await;
+    fixture.mine(9).await;
+    let old = fixture.direct.call("eth_getBlockByNumber", json!(["0x5", false])).await.unwrap();
+    assert_eq!(fixture.set(json!({ "provider": { "preset": "none" } })).await, StatusCode::UNPROCESSABLE_ENTITY);
+    fixture.set(json!({ "provider": { "preset": "publicnode", "state_depth": 4, "log_depth": 4, "batch": 2 } })).await;
+    let balance = |id, block: Value| request(id, "eth_getBalance", json!([old["miner"], block]));
+
+    let batch = json!([balance(1, json!("0x6")), balance(2, json!({ "blockHash": old["hash"] }))]);
+    let answers = fixture.client.ask(&batch).await.unwrap();
+    assert_eq!(answers[0]["result"], "0x0");
+    assert_eq!(answers[1]["error"]["code"], -32_602);
+    assert_eq!(fixture.client.ask(&balance(1, json!("0x5"))).await, Err(StatusCode::FORBIDDEN));
+    assert_eq!(
+        fixture.client.call("eth_getLogs", json!([{ "fromBlock": "earliest" }])).await,
+        Err(StatusCode::FORBIDDEN)
+    );
+    fixture.client.ask(&(0..3).map(|id| balance(id, json!("latest"))).collect()).await.unwrap();
+    fixture.client.call("eth_getLogs", json!([{ "fromBlock": "0x6" }])).await.unwrap();
+
+    let counts = fixture.control(reqwest::Method::GET, "/counts").await;
+    assert_eq!(counts["refused"], json!({ "state_depth": 2, "log_depth": 1, "batch": 3 }));
+    assert_eq!(counts["searched_blocks"], 4);
 }

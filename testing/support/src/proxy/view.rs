@@ -6,7 +6,8 @@ use axum::body::Bytes;
 use axum::http::StatusCode;
 use serde_json::{Value, json};
 
-use super::batch::Batch;
+use super::batch::{Batch, failure};
+use super::blocks::number;
 use super::faults::Faults;
 use super::node::Node;
 
@@ -39,8 +40,7 @@ impl<'a> View<'a> {
         for answer in &mut answers.messages {
             let method = requests.counterpart(answer).and_then(|request| request["method"].as_str());
             if refused.contains(&answer["id"]) {
-                let error = json!({ "code": -32000, "message": "header for hash not found" });
-                *answer = json!({ "jsonrpc": "2.0", "id": answer["id"], "error": error });
+                *answer = failure(answer, -32_000, "header for hash not found");
             } else if let Some((method, result)) = method.zip(answer.get_mut("result")) {
                 self.remove_missing(method, result);
             }
@@ -86,7 +86,7 @@ impl<'a> View<'a> {
         let lacks = |item: &Value, delay: u64| {
             number(&item["blockNumber"]).is_some_and(|block| {
                 block.saturating_add(delay) > self.head
-                    || faults.pruned_logs.is_some_and(|kept| block.saturating_add(kept) <= self.head)
+                    || faults.kept_logs().is_some_and(|kept| block.saturating_add(kept) <= self.head)
             })
         };
         match (method, result) {
@@ -101,10 +101,6 @@ impl<'a> View<'a> {
             _ => {}
         }
     }
-}
-
-fn number(quantity: &Value) -> Option<u64> {
-    u64::from_str_radix(quantity.as_str()?.strip_prefix("0x")?, 16).ok()
 }
 
 #[cfg(test)]
