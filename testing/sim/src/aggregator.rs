@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig, Heads, Rpc};
+use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::Readiness;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Event, Network, PeerId, PeerInfo};
@@ -30,6 +31,8 @@ pub struct StartArgs {
     pub directory: PathBuf,
     /// The network's rules.
     pub network: NetworkConfig,
+    /// Whether it follows governance's announcements.
+    pub has_announcements: bool,
     /// The target chain.
     pub chain: ChainConfig,
     /// Its contracts.
@@ -68,7 +71,20 @@ impl Aggregator {
 /// # Errors
 /// As the product reports them.
 pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
-    let StartArgs { node, directory, network, chain, contracts, domain, tuning, signer, events, peer, peers } = args;
+    let StartArgs {
+        node,
+        directory,
+        network,
+        has_announcements,
+        chain,
+        contracts,
+        domain,
+        tuning,
+        signer,
+        events,
+        peer,
+        peers,
+    } = args;
     std::fs::create_dir_all(&directory)?;
     let clock = SlotClock::new(network.schedule(), Arc::new(SystemClock));
     let (around, line) = (CancellationToken::new(), Arc::new(Connection { node }));
@@ -76,6 +92,17 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
     let rpc = Arc::new(Rpc::playing(network.target_chain, &chain, Arc::new(endpoint))?);
     let heads = Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), around.clone());
     let readiness = Readiness::new();
+    if has_announcements {
+        let follower = Follower {
+            network: network.clone(),
+            rpc: rpc.clone(),
+            heads: heads.clone(),
+            contract: contracts.attestation_center,
+            check: readiness.check("announcement"),
+        };
+        ditto_protocol::internal::await_route(&network.adopted);
+        tokio::spawn(follower.start(|_| (), around.clone()));
+    }
     let checks = Checks {
         ledger: readiness.check("ledger"),
         chain: readiness.check("target_chain"),

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use alloy::transports::http::reqwest::Url;
 use ditto_chain::MockTransport;
+use ditto_support::proxy::provider::Screening;
 use futures::future::BoxFuture;
 use tokio::sync::oneshot;
 
@@ -41,7 +42,8 @@ impl MockTransport for Endpoint {
 
 impl World {
     /// Passes a request to a node's endpoint, and returns the answer.
-    fn ask(&mut self, Endpoint { node: from, chain }: Endpoint, body: String, answer: oneshot::Sender<Answer>) {
+    fn ask(&mut self, endpoint: Endpoint, body: String, answer: oneshot::Sender<Answer>) {
+        let Endpoint { node: from, chain } = endpoint;
         let is_cut_off = chain == SOURCE && self.source_outage >> from & 1 == 1;
         if is_cut_off || self.random.happens(self.link_quality.silence) {
             self.after(60_000 * MS, move |_| drop(answer));
@@ -55,15 +57,7 @@ impl World {
         let one_way = MS * self.distance.round_trip_ms / 2;
         let there = waits + one_way + MS * self.random.within(1, 4);
         self.after(there, move |world| {
-            let mut view = world.nodes[from].view;
-            if chain != SOURCE {
-                view.behind += world.distance.late_blocks;
-            }
-            let Some(asked) = world.chain_of(chain) else { return };
-            let response = asked.answer(view, &body);
-            for (sender, pins) in std::mem::take(&mut asked.received) {
-                world.checker.sent(sender, pins, &world.chain, world.distance.round_trip_ms);
-            }
+            let Some(response) = world.ask_provider(endpoint, &body) else { return };
             world.checker.answered(from, &body, &response);
             let back = one_way + MS * world.random.within(1, 4);
             world.after(back, move |world| {
@@ -72,5 +66,32 @@ impl World {
                 world.touch(from);
             });
         });
+    }
+
+    /// The answer within the provider's limits. This transport has no HTTP statuses, so a refusal is only its body.
+    fn ask_provider(&mut self, endpoint: Endpoint, body: &str) -> Option<Vec<u8>> {
+        let Some(provider) = self.provider else { return self.ask_chain(endpoint, body) };
+        let budget = self.nodes[endpoint.node].budgets.entry(endpoint.chain).or_default();
+        let mut screening = Screening::admit(&provider, budget, body.as_bytes())?;
+        // The chain searches only between numbers.
+        screening.check_blocks(|_| None);
+        let answer = match screening.passing() {
+            Some(passing) => Some(self.ask_chain(endpoint, &String::from_utf8_lossy(&passing))?.into()),
+            None => None,
+        };
+        Some(screening.finish(answer).into())
+    }
+
+    fn ask_chain(&mut self, Endpoint { node, chain }: Endpoint, body: &str) -> Option<Vec<u8>> {
+        let mut view = self.nodes[node].view;
+        if chain != SOURCE {
+            view.behind += self.distance.late_blocks;
+        }
+        let asked = self.chain_of(chain)?;
+        let response = asked.answer(view, body);
+        for (sender, pins) in std::mem::take(&mut asked.received) {
+            self.checker.sent(sender, pins, &self.chain, self.distance.round_trip_ms);
+        }
+        Some(response)
     }
 }

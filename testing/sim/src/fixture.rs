@@ -112,6 +112,7 @@ pub struct Fixture {
     domain: SigningDomain,
     standby: bool,
     mute: bool,
+    has_announcements: bool,
     full_chain: Option<Scenario>,
     triggers: Triggers,
     source_pin_lag: u64,
@@ -188,6 +189,7 @@ impl Fixture {
             domain,
             standby,
             mute,
+            has_announcements: setting.has_announcements,
             full_chain: setting.full_chain,
             triggers,
             source_pin_lag: setting.source_pin_lag(),
@@ -221,8 +223,10 @@ impl Fixture {
             "history": { "max_bytes": 0 }, "standby": { "enabled": self.standby },
         }))?;
         config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
-        let added = self.triggers.source_after.map(|after| self.first_slot + after);
-        announce_source(&config.network, added, self.source_pin_lag)?;
+        if !self.has_announcements {
+            let added = self.triggers.source_after.map(|after| self.first_slot + after);
+            announce_source(&config.network, added, self.source_pin_lag)?;
+        }
         if self.triggers.source {
             config.chains.insert(
                 SOURCE,
@@ -242,6 +246,22 @@ impl Fixture {
         }
         config.standby.submission = self.submission();
         Ok(config)
+    }
+
+    /// What the founding text says about the second chain.
+    fn source_line(&self) -> String {
+        let lag = format!("chains.{SOURCE}.pin_lag_seconds = {}", self.source_pin_lag);
+        match self.triggers.source_after {
+            Some(after) => format!("#: changes.{}.{lag}", self.first_slot + after),
+            None if self.triggers.source => lag,
+            None => String::new(),
+        }
+    }
+
+    /// Clones share what they adopt, so an aggregator that reads the announcements starts without any.
+    fn aggregators_rules(&self) -> NetworkConfig {
+        let rules = self.network.clone();
+        if self.has_announcements { NetworkConfig { adopted: Default::default(), ..rules } } else { rules }
     }
 
     /// Creates a chain with one block.
@@ -316,6 +336,7 @@ impl Fixture {
         let mut chain = self.chain(TARGET, setting.seats, setting.finality);
         let mut authors = Authors::new(self.keys[0].1.clone());
         let mut source = self.triggers.source.then(|| self.chain(SOURCE, 0, setting.finality));
+        chain.actions.extend(self.has_announcements.then(|| AdminAction::Found(self.source_line())));
         chain.actions.push(AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect()));
         for id in 1..=setting.workflows {
             let mut spec = self.triggers.spec(id);
@@ -363,6 +384,7 @@ impl Fixture {
             disk: Disk::Works,
             power: NEVER,
             view: View::default(),
+            budgets: BTreeMap::new(),
             machine: setting.slower.get(at.wrapping_sub(1)).map(|slower| Machine::new(*slower)),
             liar: lie.map(|lie| Liar { lie, consensus, signer, members: setting.members, domain: self.domain }),
             misled: false,
@@ -390,11 +412,13 @@ impl Fixture {
         let program: Arc<Mutex<Program>> = Arc::default();
         let (shared_program, (consensus, signer)) = (program.clone(), self.keys[at].clone());
         let directory = self.directory.join(at.to_string());
+        let has_announcements = self.has_announcements;
         if at == 0 {
             let begins = aggregator::StartArgs {
                 node: at,
                 directory,
-                network: self.network.clone(),
+                network: self.aggregators_rules(),
+                has_announcements,
                 chain: self.chain.clone(),
                 contracts: self.contracts,
                 domain: self.domain,
@@ -411,7 +435,17 @@ impl Fixture {
             if !directory.exists() {
                 operator::prepare(&directory, &config, &consensus, self.first_slot - 3)?;
             }
-            let begins = operator::StartArgs { node: at, config, consensus, signer, events, deliveries, peer, peers };
+            let begins = operator::StartArgs {
+                node: at,
+                config,
+                has_announcements,
+                consensus,
+                signer,
+                events,
+                deliveries,
+                peer,
+                peers,
+            };
             let starting = async { Ok(Program::Operator(Box::new(operator::start(begins).await?))) };
             runtime.spawn(begin(at, shared_program, starting));
         }

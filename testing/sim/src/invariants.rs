@@ -242,6 +242,18 @@ impl InvariantChecker {
         ));
         for executed in block.state.executed.iter().skip(before) {
             self.executed(executed);
+            if let Some(announcement) = &block.state.announcement {
+                self.check_tip(executed, announcement.tip(executed.slot));
+            }
+        }
+    }
+
+    fn check_tip(&mut self, executed: &Executed, announced: u128) {
+        let batch = self.batches.get(&BatchId { proposal: executed.batch.0, index: executed.batch.1 });
+        let task =
+            batch.and_then(|batch| batch.tasks.iter().find(|task| self.domain.user_op_hash(task) == executed.hash));
+        if let Some(tip) = task.map(|task| task.op.max_priority_fee).filter(|tip| *tip != announced) {
+            self.violation(format!("WrongTip: slot {} paid {tip} wei, but {announced} was in force", executed.slot));
         }
     }
 

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Batcher, Heads, Rpc, SetReader};
+use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::Readiness;
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::duties::standby::{self, Standby};
@@ -41,6 +42,8 @@ pub struct StartArgs {
     pub node: usize,
     /// Its configuration.
     pub config: OperatorConfig,
+    /// Whether it follows governance's announcements.
+    pub has_announcements: bool,
     /// Its consensus key.
     pub consensus: SecretKey,
     /// Its delegated signer.
@@ -95,7 +98,7 @@ pub fn prepare(directory: &Path, config: &OperatorConfig, key: &SecretKey, slot:
 /// # Errors
 /// As the product reports them.
 pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
-    let StartArgs { node, config, consensus, signer, events, deliveries, peer, peers } = args;
+    let StartArgs { node, config, has_announcements, consensus, signer, events, deliveries, peer, peers } = args;
     let config = Arc::new(config);
     let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
     let target = config.network.target_chain;
@@ -120,6 +123,16 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let admitted = AcceptedSets::new();
     while target_heads.latest().is_none() {
         tokio::time::sleep(PAUSE).await;
+    }
+    if has_announcements {
+        let follower = Follower {
+            network: config.network.clone(),
+            rpc: rpc.clone(),
+            heads: target_heads.clone(),
+            contract: contracts.attestation_center,
+            check: readiness.check("announcement"),
+        };
+        ditto_core::internal::follow_for_signing(follower, &config.state_dir, |_| (), stop.clone()).await;
     }
     rollback_guard::follow(
         journal.clone(),

@@ -208,6 +208,7 @@ fn kill(at: usize, process: &mut Option<Process>) {
 fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     world.link_quality = setting.link_quality;
     world.distance = setting.distance;
+    world.provider = setting.provider;
     world.one_node = setting.one_node;
     if let Some(scenario) = setting.full_chain {
         scenario.plan(world);
@@ -372,6 +373,7 @@ impl World {
                 let block = self.chain.latest().clone();
                 self.checker.mined(&block, 0);
             }
+            FaultEvent::Announce(change) => self.chain.actions.push(AdminAction::ChangeTip(change)),
             FaultEvent::Fee(fee) => self.chain.base_fee = fee,
             FaultEvent::Halts(seconds) => self.halted[0] = os::now() + seconds * SECOND,
             FaultEvent::SourceReorganised(depth) => {

@@ -7,13 +7,14 @@ use crate::link::LinkQuality;
 use crate::plan::{FaultEvent, Setting};
 
 /// Parts of a network that are left out as a whole. They come before the faults and the steps.
-const SWITCHES: [fn(&mut Setting); 6] = [
+const SWITCHES: [fn(&mut Setting); 7] = [
     |setting| setting.liars.clear(),
     |setting| setting.link_quality = LinkQuality::default(),
     |setting| setting.seats = 0,
     |setting| setting.mute = false,
     |setting| setting.workflows = 0,
     |setting| setting.abstainer = None,
+    |setting| setting.provider = None,
 ];
 
 impl Setting {
@@ -47,6 +48,7 @@ impl Setting {
         let faults = self.happenings.iter().filter(|(_, fault)| !fault.is_end() || has_fault(fault));
         lines.extend(faults.map(|(ms, fault)| (ms.cast_signed(), format!("{fault:?}"))));
         lines.extend(self.abstainer.map(|(at, name)| (0, format!("operator {at} has {name} on its abstain list"))));
+        lines.extend(self.provider.map(|provider| (0, format!("{provider:?}"))));
         lines.sort_by_key(|(ms, _)| *ms);
         let head = format!(
             "{members} operators, {workflows} steady workflows, slots of {slot_seconds} s, blocks of {block_seconds} s, \

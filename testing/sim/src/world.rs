@@ -12,6 +12,7 @@ use std::sync::Arc;
 use alloy::primitives::B256;
 use ditto_operator::pipeline::values::Deliveries;
 use ditto_p2p::{Event, PeerId, PeerInfo, Role};
+use ditto_support::proxy::provider::{Provider, RateBudget};
 use tokio::runtime::Handle;
 use tokio::sync::{mpsc, watch};
 
@@ -79,6 +80,8 @@ pub struct Node {
     pub power: u64,
     /// Its endpoint's view of the chain.
     pub view: View,
+    /// What it has used of the provider's rate, by chain. A restart does not renew it.
+    pub budgets: BTreeMap<u64, RateBudget>,
     /// The capacity of its machine; without one, everything is quick.
     pub machine: Option<Machine>,
     /// Its lies, if it lies.
@@ -109,6 +112,8 @@ pub struct World {
     pub link_quality: LinkQuality,
     /// The distance to the endpoints, during the whole run.
     pub distance: Distance,
+    /// The limits of all endpoints.
+    pub provider: Option<Provider>,
     /// Whether all operators ask the first one's chain node.
     pub one_node: bool,
     /// The source of random numbers.
@@ -180,6 +185,7 @@ impl World {
             nodes,
             link_quality,
             distance: Distance::default(),
+            provider: None,
             one_node: false,
             random,
             checker,

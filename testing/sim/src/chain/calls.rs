@@ -110,7 +110,7 @@ impl Chain {
                 perOperation: 40_000,
                 base: 150_000,
             }),
-            _ => return Ok(None),
+            other => return Ok(state.announcement.as_ref().and_then(|text| text.view(&self.terms, other))),
         }))
     }
 

@@ -4,6 +4,7 @@
 //! observe it. Other tests cover the real contracts. Here, they are the network's environment, and check what it
 //! submits.
 
+mod announcement;
 mod calls;
 mod electorate;
 mod market;
@@ -26,6 +27,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 
+pub use announcement::{Announcement, TipChange};
 pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
 pub use state::{Executed, State};
@@ -101,6 +103,10 @@ pub enum AdminAction {
     Publish(u64, Box<Workflow>),
     /// Cancels a workflow.
     Cancel(u64),
+    /// Announces the network's first text, which ends with these lines.
+    Found(String),
+    /// Announces a change of the rules.
+    ChangeTip(TipChange),
     /// Commits the next operator set.
     Commit(Vec<Member>),
     /// Jails the operator with this controller, or releases it.

@@ -15,7 +15,7 @@ use ditto_sandbox::Call;
 
 use crate::chain::token::{Payer, TOKEN};
 use crate::chain::watched::{BELL, ring};
-use crate::chain::{AdminAction, Log, Member, REGISTRY, Terms};
+use crate::chain::{AdminAction, Announcement, Log, Member, REGISTRY, Terms};
 
 /// An operator set.
 #[derive(Clone, Debug)]
@@ -101,6 +101,8 @@ pub struct State {
     pub published: u64,
     /// The cancelled workflows.
     pub cancelled: BTreeSet<u64>,
+    /// Governance's text, in networks whose nodes follow one.
+    pub announcement: Option<Announcement>,
     /// The operator sets; the first has id 1.
     pub sets: Vec<Set>,
     /// The controllers of jailed operators.
@@ -187,6 +189,15 @@ impl State {
             AdminAction::Cancel(id) => {
                 self.cancelled.insert(*id);
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
+            }
+            AdminAction::Found(more) => (
+                terms.contracts.attestation_center,
+                self.announcement.insert(Announcement::founding(terms, more, time)).log(),
+            ),
+            AdminAction::ChangeTip(change) => {
+                let announcement = self.announcement.as_mut()?;
+                announcement.change(terms, *change, time);
+                (terms.contracts.attestation_center, announcement.log())
             }
             AdminAction::Ring(topic, number) => (BELL, ring(*topic, *number)),
             AdminAction::Traffic => (TOKEN, LogData::empty()),

@@ -3,9 +3,12 @@
 
 mod fifth;
 mod options;
+mod upgrade;
+
+use ditto_support::proxy::provider::Provider;
 
 use crate::age::{Age, FIRST_SLOT, NEVER};
-use crate::chain::{FINALITY, LogFaults, View};
+use crate::chain::{FINALITY, LogFaults, TipChange, View};
 use crate::liar::Lie;
 use crate::link::{Distance, LinkQuality};
 use crate::os::Disk;
@@ -42,6 +45,8 @@ pub enum FaultEvent {
     Halts(u64),
     /// Commits an operator set with these members: a bit for each node.
     Set(u64),
+    /// Lets governance announce a change.
+    Announce(TipChange),
     /// Jails an operator, or releases it.
     Jail(usize, bool),
     /// Replaces this many of the second chain's last blocks.
@@ -147,6 +152,10 @@ pub struct Setting {
     pub link_quality: LinkQuality,
     /// The distance to the endpoints, during the whole run.
     pub distance: Distance,
+    /// The limits of all endpoints, during the whole run.
+    pub provider: Option<Provider>,
+    /// Whether nodes follow governance's announcements on the chain.
+    pub has_announcements: bool,
     /// The slots for which operations are valid.
     pub validity_slots: u64,
     /// The faults, with their times in milliseconds.
@@ -178,6 +187,7 @@ impl Setting {
     pub fn of(seed: u64) -> Self {
         let mut setting = Self::before_fifth(seed);
         setting.add_fifth_edition(&mut Random::new(seed, 27));
+        setting.add_upgrade(&mut Random::new(seed, 31));
         setting
     }
 
@@ -219,6 +229,8 @@ impl Setting {
                 silence: random.within(0, 20),
             },
             distance: Distance::default(),
+            provider: None,
+            has_announcements: false,
             validity_slots: VALIDITY_SLOTS,
             happenings: Vec::new(),
             story: Vec::new(),
@@ -298,6 +310,8 @@ impl Setting {
             counts_round_trips: false,
             link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
             distance: Distance::default(),
+            provider: None,
+            has_announcements: false,
             validity_slots: VALIDITY_SLOTS,
             happenings: Vec::new(),
             story: Vec::new(),
@@ -543,6 +557,7 @@ mod tests {
                 some(|setting| setting.age.fifth_edition_after.is_some_and(|after| after < NEVER)),
             ),
             ("remote endpoints", some(|setting| setting.distance.round_trip_ms > 0)),
+            ("upgrades behind a provider", some(|setting| setting.provider.is_some())),
             ("healthy networks", some(|setting| setting.is_healthy)),
             ("slow finality", some(|setting| setting.finality > FINALITY)),
             ("outages of the second chain", some(is_cut_off)),

@@ -1,0 +1,89 @@
+//! Governance's announcement: its texts, the views through which nodes read it, and the tip that it prescribes.
+
+use alloy::primitives::LogData;
+use alloy::sol_types::{SolCall, SolEvent, SolValue};
+use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
+use ditto_chain::bindings::hook::DittoHook;
+use ditto_chain::bindings::obls::OBLS;
+use ditto_core::onchain_config::NOTICE_SLOTS;
+
+use super::Terms;
+
+/// The contract's default. Unless it is zero, higher fees need seven days of notice.
+const SETTLE_SECONDS: u64 = 86_400;
+
+/// Changes the operations' tip by one wei. Every operation shows it, and no decision depends on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TipChange {
+    Lower,
+    /// Its notice outlasts the run, so it must never apply.
+    Higher,
+}
+
+#[derive(Clone, Debug)]
+pub struct Announcement {
+    text: String,
+    /// The time of its block.
+    time: u64,
+    founding_tip: u64,
+    /// The first slot with the lower tip.
+    lower_from: Option<u64>,
+}
+
+impl Announcement {
+    /// The first text, which ends with `more` lines.
+    pub(super) fn founding(terms: &Terms, more: &str, time: u64) -> Self {
+        let network = &terms.network;
+        let chain = format!("chains.{}", network.target_chain);
+        let mut lines = vec![
+            format!("network.name = \"{}\"", network.name),
+            format!("network.aggregator = \"{}\"", network.aggregator),
+            format!("network.validity_slots = {}", network.validity_slots),
+            format!("network.set_settles_blocks = {}", network.set_settles_blocks),
+            format!("{chain}.contracts.registry = \"{}\"", terms.contracts.registry),
+            format!("{chain}.pin_lag_seconds = {}", terms.pin_lag),
+            "network.edition_2_from = 0".to_owned(),
+        ];
+        lines.extend((3..=5).map(|edition| format!("#: network.edition_{edition}_from = 0")));
+        lines.push(more.to_owned());
+        let founding_tip = network.terms(network.edition(0)).priority_fee_wei;
+        Self { text: lines.join("\n"), time, founding_tip, lower_from: None }
+    }
+
+    /// Adds a change with the shortest notice that nodes need.
+    pub(super) fn change(&mut self, terms: &Terms, change: TipChange, time: u64) {
+        let from = terms.network.schedule().slot_at_ms(time * 1_000).unwrap_or_default() + NOTICE_SLOTS;
+        let tip = match change {
+            TipChange::Lower => self.founding_tip - 1,
+            TipChange::Higher => self.founding_tip + 1,
+        };
+        self.text += &format!("\n#: changes.{from}.priority_fee_wei = {tip}\n");
+        self.time = time;
+        self.lower_from = (change == TipChange::Lower).then_some(from);
+    }
+
+    /// The tip of a slot's operations, in wei per gas.
+    pub fn tip(&self, slot: u64) -> u128 {
+        u128::from(self.founding_tip) - u128::from(self.lower_from.is_some_and(|from| slot >= from))
+    }
+
+    pub(super) fn log(&self) -> LogData {
+        Center::Announced { text: self.text.clone() }.encode_log_data()
+    }
+
+    /// `None` for another function.
+    pub(super) fn view(&self, terms: &Terms, selector: [u8; 4]) -> Option<Vec<u8>> {
+        Some(match selector {
+            Center::announcementCall::SELECTOR => Center::announcementCall::abi_encode_returns(&self.text),
+            Center::announcedAtCall::SELECTOR => self.time.abi_encode(),
+            Center::oblsCall::SELECTOR => terms.contracts.obls.abi_encode(),
+            Center::hookCall::SELECTOR => terms.contracts.hook.abi_encode(),
+            Center::entryPointCall::SELECTOR => terms.contracts.entry_point.abi_encode(),
+            Center::genesisCall::SELECTOR => terms.network.genesis_seconds.abi_encode(),
+            Center::slotSecondsCall::SELECTOR => terms.network.slot_seconds.abi_encode(),
+            DittoHook::moduleCall::SELECTOR => terms.contracts.validator_module.abi_encode(),
+            OBLS::settleSecondsCall::SELECTOR => SETTLE_SECONDS.abi_encode(),
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,63 @@
+//! Adds what an upgrade needs to some seeds: an announcement and a restart of all nodes, behind a provider's limits.
+//!
+//! It is drawn last and from its own random numbers, so it leaves the rest of a seed as it is.
+
+use ditto_core::onchain_config::NOTICE_SLOTS;
+use ditto_support::proxy::provider::{Preset, Provider, RateRefusal};
+
+use super::{DETECTION_SLOTS, FaultEvent, Setting};
+use crate::chain::TipChange;
+use crate::random::Random;
+
+/// A simulated chain has at most a few hundred blocks, so only short ranges need several pages.
+const LOG_BLOCKS: [u64; 3] = [5, 10, 40];
+/// Those of paid plans. A node needs more than the free ones allow.
+const CALLS_PER_SECOND: [u64; 3] = [50, 100, 250];
+/// Those of dRPC's free plan and of Base's public endpoint, and none.
+const BATCHES: [u64; 3] = [3, 10, 0];
+/// One for each vendor's errors.
+const PRESETS: [Preset; 5] =
+    [Preset::AlchemyPaid, Preset::InfuraTeam, Preset::QuicknodeBuild, Preset::DrpcFree, Preset::BasePublic];
+/// Longer than most slots, so that nodes miss blocks and due times.
+const LONGEST_DOWNTIME_MS: u64 = 4_000;
+
+impl Setting {
+    pub(super) fn add_upgrade(&mut self, random: &mut Random) {
+        let is_current = self.age.fifth_edition_after.is_none() && !self.age.has_old_module;
+        if !is_current || self.is_healthy || self.slots == DETECTION_SLOTS || !random.happens(500) {
+            return;
+        }
+        self.provider = Some(draw_provider(random));
+        self.has_announcements = true;
+        let slot_ms = self.slot_seconds * 1_000;
+        // An aggregator that is lost at this time must stay lost.
+        let end = self.slots * slot_ms;
+        let announced = random.within(0, end / 2);
+        let change = random.pick(&[TipChange::Lower, TipChange::Higher]);
+        self.happenings.push((announced, FaultEvent::Announce(change)));
+        // Some announcements come while the nodes are down.
+        let stops = random.within(announced.saturating_sub(LONGEST_DOWNTIME_MS).max(1_000), end - 1_000);
+        for at in 0..=self.operators {
+            let starts = (stops + random.within(200, LONGEST_DOWNTIME_MS)).min(end - 1);
+            let stop = random.pick(&[FaultEvent::Stop(at), FaultEvent::Kill(at)]);
+            self.happenings.extend([(stops, stop), (starts, FaultEvent::Start(at))]);
+        }
+        self.happenings.sort_by_key(|(time, _)| *time);
+        // The network then has to execute under the changed rules.
+        self.slots = self.slots.max(announced.div_ceil(slot_ms) + NOTICE_SLOTS);
+    }
+}
+
+fn draw_provider(random: &mut Random) -> Provider {
+    let preset = random.pick(&PRESETS);
+    Provider {
+        preset,
+        log_blocks: Some(random.pick(&LOG_BLOCKS)),
+        rate: Some(random.pick(&CALLS_PER_SECOND) * preset.units("eth_call")),
+        // A longer burst would cover most of a run.
+        burst_seconds: Some(1),
+        rate_refuses: Some(random.pick(&[RateRefusal::Request, RateRefusal::Batch, RateRefusal::StrictBatch])),
+        batch: Some(random.pick(&BATCHES)),
+        ..Provider::default()
+    }
+}
