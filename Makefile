@@ -213,7 +213,8 @@ doc-tests: setup
 # Ordinary jobs at their real size: docs/jobs.md.
 .PHONY: jobs
 jobs: setup-scenarios programs
-	$(PYTHON) -m scenarios.jobs --latency 100
+	$(PYTHON) -m scenarios.jobs --latency 100 --age-days 180
+	$(PYTHON) -m scenarios.jobs.restarts
 	$(PYTHON) -m scenarios.jobs --rollup
 	$(PYTHON) -m scenarios.jobs.round_trips
 	$(PYTHON) -m scenarios.jobs.vaults

@@ -66,7 +66,10 @@ class Artifact:
 
 
 def by_name(parameters: list[Any], values: tuple[Any, ...]) -> dict[str, Any]:
-    return {
-        parameter["name"]: by_name(parameter["components"], value) if parameter["type"] == "tuple" else value
-        for parameter, value in zip(parameters, values, strict=True)
-    }
+    return {parameter["name"]: named(parameter, value) for parameter, value in zip(parameters, values, strict=True)}
+
+
+def named(parameter: Any, value: Any) -> Any:
+    if parameter["type"] == "tuple[]":
+        return [by_name(parameter["components"], one) for one in value]
+    return by_name(parameter["components"], value) if parameter["type"] == "tuple" else value

@@ -64,6 +64,10 @@ class Chain:
         """Sets a balance."""
         self.ask("anvil_setBalance", holder, hex(wei))
 
+    def skip_to(self, timestamp: int, busy_token: str) -> None:
+        """Advances the time and the block number of a devnet with `--past-block-ms`, and stops the blocks."""
+        self.ask("devnet_skipTo", timestamp, busy_token)
+
     def mine_every(self, seconds: int) -> None:
         """0 stops the blocks."""
         self.ask("evm_setIntervalMining", seconds)

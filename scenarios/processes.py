@@ -133,7 +133,8 @@ class Processes:
         if self.stopping.wait(seconds):
             raise Failure("the run was interrupted")
         for name, process in list(self.processes.items()):
-            if process.poll() is not None:
+            # Another thread may have stopped it on purpose meanwhile.
+            if process.poll() is not None and self.processes.get(name) is process:
                 raise Failure(f"{name} ended with {process.returncode}:\n{self.log(name)[-QUOTED_CHARACTERS:]}")
 
     def wait_for(self, what: str, look: Callable[[], Found | None]) -> Found:

@@ -1,11 +1,28 @@
 """An endpoint between a node and its chain. docs/test-network.md lists its faults."""
 
 import json
+from dataclasses import dataclass
 from urllib.error import HTTPError
 
 from scenarios.chain import Chain
 from scenarios.processes import Failure, Processes
-from scenarios.sockets import send_json
+from scenarios.sockets import get, send_json
+
+
+@dataclass(frozen=True)
+class Counts:
+    # Each request in a batch counts, whether or not the provider refused it.
+    requests: int
+    refused: int
+    searched_blocks: int
+
+    def since(self, earlier: "Counts") -> "Counts":
+        return Counts(
+            self.requests - earlier.requests, self.refused - earlier.refused, self.searched_blocks - earlier.searched_blocks
+        )
+
+    def __str__(self) -> str:
+        return f"{self.requests:,} requests, {self.refused:,} refused, {self.searched_blocks:,} blocks searched"
 
 
 class Proxy:
@@ -21,6 +38,10 @@ class Proxy:
             send_json("PUT", f"{self.control}/faults", faults)
         except HTTPError as error:
             raise Failure(f"the proxy refuses {faults}: {error.read().decode()}") from error
+
+    def counts(self) -> Counts:
+        counts = json.loads(get(f"{self.control}/counts"))
+        return Counts(sum(counts["methods"].values()), sum(counts["refused"].values()), counts["searched_blocks"])
 
     def release(self) -> list[str]:
         """Lets the requests pass that `hold` has held so far, and returns their methods."""

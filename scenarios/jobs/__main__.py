@@ -6,7 +6,7 @@ import sys
 import time
 import traceback
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -16,6 +16,7 @@ from scenarios.jobs.bridge_payouts import BridgePayouts
 from scenarios.jobs.contracts import artifacts
 from scenarios.jobs.job import Job, Size
 from scenarios.jobs.network import AGE_DAYS, DAY, HOUR, JobNetwork
+from scenarios.jobs.old_network import PAID_PLAN, OldNetwork, age_in_days
 from scenarios.jobs.orders import Orders
 from scenarios.jobs.orders_at_a_price import OrdersAtAPrice
 from scenarios.jobs.payroll import Payroll
@@ -47,6 +48,8 @@ KINDS_ON_ROLLUP: tuple[type[Job], ...] = (Predictions, Prices)
 LEAD_SECONDS = 20
 BEGAN = time.monotonic()
 
+Steps = Sequence[Future[None]]
+
 
 def say(text: str) -> None:
     print(f"{time.monotonic() - BEGAN:5.0f} s  {text}", flush=True)
@@ -68,7 +71,13 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--operators", type=positive, default=4, metavar="N", help="number of operators (default: 4)")
     parser.add_argument("--calls-at-node", action="store_true", help="the chain's node runs all calls, as on Arbitrum")
     parser.add_argument("--rollup", action="store_true", help="run `predictions` and `prices` with Arbitrum's preset")
+    parser.add_argument("--age-days", type=age_in_days, metavar="N", help="an old chain behind a provider, with an upgrade")
+    parser.add_argument("--provider", metavar="PRESET", help=f"the old chain's provider (default: {PAID_PLAN})")
     arguments = parser.parse_args()
+    if arguments.age_days and arguments.rollup:
+        parser.error("--rollup has no old chain")
+    if arguments.provider and not arguments.age_days:
+        parser.error("--provider needs --age-days")
     kinds = KINDS_ON_ROLLUP if arguments.rollup else KINDS
     arguments.kinds = [kind for kind in kinds if not arguments.only or kind.name in arguments.only]
     if not arguments.kinds:
@@ -76,7 +85,9 @@ def parse_arguments() -> argparse.Namespace:
     return arguments
 
 
-def side_by_side(network: JobNetwork, jobs: Sequence[Job], step: Callable[[Job], None]) -> None:
+def side_by_side(
+    network: JobNetwork, jobs: Sequence[Job], step: Callable[[Job], None], meanwhile: Callable[[Steps], None] | None = None
+) -> None:
     """Takes a step of every job that has not failed. One job's failure does not stop the others."""
 
     def take(job: Job) -> None:
@@ -88,8 +99,11 @@ def side_by_side(network: JobNetwork, jobs: Sequence[Job], step: Callable[[Job],
 
     with ThreadPoolExecutor(max(1, len(jobs))) as pool:
         try:
-            list(pool.map(take, [job for job in jobs if not job.failure]))
-        except KeyboardInterrupt:
+            steps = [pool.submit(take, job) for job in jobs if not job.failure]
+            if meanwhile:
+                meanwhile(steps)
+            wait(steps)
+        except BaseException:
             # The pool waits for its threads.
             network.stopping.set()
             raise
@@ -100,10 +114,25 @@ def run_job(job: Job) -> None:
     say(f"{job.name} is done")
 
 
+def run_through_upgrade(network: OldNetwork, jobs: Sequence[Job]) -> None:
+    """Announces a change, and restarts all nodes after the first payment."""
+
+    def restart(steps: Steps) -> None:
+        network.wait_for("the first payment", lambda: network.last_payment or all(step.done() for step in steps))
+        say("all nodes restart")
+        network.restart_nodes()
+        say("the nodes are ready again")
+
+    network.announce_lower_tip()
+    side_by_side(network, jobs, run_job, restart)
+
+
 def run_jobs(network: JobNetwork, kinds: Sequence[type[Job]], size: Size) -> bool:
     artifacts()
     network.found()
-    say(f"the network is founded, {AGE_DAYS} days ago")
+    say(f"the network is founded, {network.age_days} days ago")
+    if isinstance(network, OldNetwork):
+        network.pass_time(int(time.time()) - AGE_DAYS * DAY)
     jobs = [kind(network, size) for kind in kinds]
     side_by_side(network, jobs, lambda job: job.prepare())
     due = datetime.fromtimestamp(math.ceil((time.time() + LEAD_SECONDS) / 60) * 60, UTC)
@@ -115,7 +144,11 @@ def run_jobs(network: JobNetwork, kinds: Sequence[type[Job]], size: Size) -> boo
         side_by_side(network, jobs, lambda job: job.on_past_day())
     network.start_nodes()
     say(f"the nodes are ready; schedules are due at {due:%H:%M} UTC")
-    side_by_side(network, [job for job in jobs if not job.runs_alone], run_job)
+    together = [job for job in jobs if not job.runs_alone]
+    if isinstance(network, OldNetwork):
+        run_through_upgrade(network, together)
+    else:
+        side_by_side(network, together, run_job)
     for job in jobs:
         if job.runs_alone:
             side_by_side(network, [job], run_job)
@@ -125,13 +158,20 @@ def run_jobs(network: JobNetwork, kinds: Sequence[type[Job]], size: Size) -> boo
     print(f"\n{report.table(network, jobs)}")
     gain = network.submitter_balance() - network.submitter_funds
     print(f"\nThe aggregator's gain, which must be positive: {gain // 10**9:,} gwei")
+    if isinstance(network, OldNetwork):
+        for name, endpoint in network.endpoints.items():
+            print(f"{name}: {endpoint.counts()}")
+        print(f"{network.check_tips()} batches paid the newly announced tip")
     return not failed and gain > 0
 
 
 def main() -> None:
     arguments = parse_arguments()
-    kind = Rollup if arguments.rollup else JobNetwork
+    kind: type[JobNetwork] = Rollup if arguments.rollup else JobNetwork
     shape = {"operators": arguments.operators, "latency_ms": arguments.latency, "calls_at_node": arguments.calls_at_node}
+    if arguments.age_days:
+        kind = OldNetwork
+        shape |= {"age_days": arguments.age_days, "provider": arguments.provider or PAID_PLAN}
     with kind.temporary("jobs", arguments.bin, **shape) as network:
         if not run_jobs(network, arguments.kinds, Size(arguments.small, arguments.scale)):
             sys.exit(1)

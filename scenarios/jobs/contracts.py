@@ -67,14 +67,17 @@ class Sender:
 
     def transact(self, to: str | None, data: bytes) -> Any:
         transaction = {"from": self.address, "to": to, "data": f"0x{data.hex()}"}
-        sent = self.chain.ask("eth_sendTransaction", transaction)
+        return self.receipt(self.chain.ask("eth_sendTransaction", transaction))
+
+    def receipt(self, sent: str) -> Any:
+        """Waits for a transaction that must succeed."""
         deadline = time.monotonic() + RECEIPT_SECONDS
         while not (receipt := self.chain.ask("eth_getTransactionReceipt", sent)):
             if time.monotonic() > deadline:
                 raise Failure(f"transaction {sent} was not mined")
             time.sleep(0.1)
         if receipt["status"] != "0x1":
-            raise Failure(f"transaction {sent} to {to} reverted")
+            raise Failure(f"transaction {sent} to {receipt['to']} reverted")
         return receipt
 
     def send(self, to: str, signature: str, *values: object) -> None:

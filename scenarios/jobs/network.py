@@ -38,11 +38,14 @@ def start_of_second() -> None:
 @dataclass
 class JobNetwork(Network):
     chain_id: ClassVar[int] = CHAIN_ID
+    devnet_flags: ClassVar[tuple[str, ...]] = ()
     operator_flags: ClassVar[tuple[str, ...]] = ()
 
     operators: int = 1
     latency_ms: int = 0
     calls_at_node: bool = False
+    age_days: int = AGE_DAYS
+    founding: Founding = field(init=False)
     # What authors name with `--network`.
     file: Path = field(init=False)
     # The network only reads this one.
@@ -56,11 +59,11 @@ class JobNetwork(Network):
     last_payment: float = field(default=0.0, init=False)
 
     def found(self) -> None:
-        age = ("--age-days", AGE_DAYS, "--stay-in-past")
-        founding = self.start_devnet("--operators", self.operators, "--slot-seconds", SLOT_SECONDS, "--watchers", 0, *age)
-        self.file = founding.file
+        age = ("--age-days", self.age_days, "--stay-in-past", *self.devnet_flags)
+        self.founding = self.start_devnet("--operators", self.operators, "--slot-seconds", SLOT_SECONDS, "--watchers", 0, *age)
+        self.file = self.founding.file
         self.start_other_chain()
-        self.announce_other_chain(founding)
+        self.announce_other_chain()
         for file in (self.file, *(node.config for node in self.nodes.values())):
             file.write_text(file.read_text() + self.other_chain_table())
 
@@ -80,15 +83,21 @@ class JobNetwork(Network):
         start_of_second()
         self.other_chain.mine_every(1)
 
-    def announce_other_chain(self, founding: Founding) -> None:
+    def govern(self, function: str, *arguments: object) -> None:
+        contract = ("--node-url", self.chain.url, "--contract-addr", self.contract("attestation_center"))
+        self.run("ditto-network", "call", function, *arguments, *contract, "--key", self.founding.governance_key, "--yes")
+
+    def announce(self, change: str, notice_slots: int) -> int:
+        """Adds a change such as `attempts = 5` to the announcement, and returns its first slot."""
+        slot = (self.chain.block().timestamp - self.founding.slots.genesis) // SLOT_SECONDS + notice_slots
+        text = announcement(self.chain, self.contract("attestation_center"))
+        self.govern("AttestationCenter.announce", f"{text}\n#: changes.{slot}.{change}\n")
+        return slot
+
+    def announce_other_chain(self) -> None:
         """Operators read only the chains that governance has announced."""
-        center = founding.contracts["attestation_center"]
-        slot = (self.chain.block().timestamp - founding.slots.genesis) // SLOT_SECONDS + NOTICE_SLOTS
-        text = announcement(self.chain, center)
-        text += f"\n#: changes.{slot}.chains.{OTHER_CHAIN_ID}.pin_lag_seconds = {OTHER_PIN_LAG_SECONDS}\n"
-        governance = ("--node-url", self.chain.url, "--contract-addr", center, "--key", founding.governance_key)
-        self.run("ditto-network", "call", "AttestationCenter.announce", text, *governance, "--yes")
-        self.pass_time(int(founding.slots.start(slot)))
+        slot = self.announce(f"chains.{OTHER_CHAIN_ID}.pin_lag_seconds = {OTHER_PIN_LAG_SECONDS}", NOTICE_SLOTS)
+        self.pass_time(int(self.founding.slots.start(slot)))
 
     def other_chain_table(self) -> str:
         return f'\n[chains.{OTHER_CHAIN_ID}]\nrpc = ["{self.other_chain.url}"]\npin_lag_seconds = {OTHER_PIN_LAG_SECONDS}\n'
@@ -113,21 +122,33 @@ class JobNetwork(Network):
         self.chain.ask("evm_mine")
         start_of_second()
         self.chain.mine_every(1)
+        self.last_past_block = self.chain.block().number
+        self.submitter_funds = self.submitter_balance()
 
     def start_nodes(self) -> None:
         """Brings the chain to the present, and returns when all nodes are ready."""
         self.reach_present()
-        self.last_past_block = self.chain.block().number
-        self.submitter_funds = self.submitter_balance()
+        self.start_proxies()
+        self.launch_all()
+
+    def start_proxies(self) -> None:
         if self.latency_ms:
             for chain_id, chain in self.chains().items():
                 self.proxies[chain_id] = Proxy(self, f"proxy-{chain_id}", chain, round_trip_ms=self.latency_ms)
+
+    def overrides(self) -> dict[str, object]:
         overrides: dict[str, object] = {f"chains.{chain_id}.rpc": [proxy.url] for chain_id, proxy in self.proxies.items()}
         if self.calls_at_node:
             overrides[f"chains.{self.chain_id}.evm.calls"] = "node"
-        for name, node in self.nodes.items():
-            flags = self.operator_flags if node.role == "operator" else ()
-            self.start_node(name, *flags, overrides=overrides)
+        return overrides
+
+    def launch(self, name: str) -> None:
+        flags = self.operator_flags if self.nodes[name].role == "operator" else ()
+        self.start_node(name, *flags, overrides=self.overrides())
+
+    def launch_all(self) -> None:
+        for name in self.nodes:
+            self.launch(name)
         for name, node in self.nodes.items():
             self.wait_for(name, node.is_ready)
 
