@@ -28,6 +28,8 @@ pub mod observe;
 pub mod pipeline;
 mod released;
 pub mod slashing_protection;
+#[cfg(test)]
+mod test_disk;
 pub mod transactions;
 mod verification;
 pub mod workers;

@@ -77,6 +77,8 @@ struct State {
     trigger_cause: Option<(Instant, String)>,
     trial_cause: String,
     index_delay: Option<String>,
+    /// By chain.
+    unknown_events: BTreeMap<u64, Option<String>>,
 }
 
 impl Failures {
@@ -124,6 +126,11 @@ impl Failures {
         self.0.lock().index_delay = delay;
     }
 
+    /// Records which workflows' events on a chain are unknown, or that none are.
+    pub(crate) fn set_unknown_events(&self, chain: u64, warning: Option<String>) {
+        self.0.lock().unknown_events.insert(chain, warning);
+    }
+
     fn report(&self, now: Slot, triggers: &Check, trials: &Check) {
         let state = self.0.lock();
         let problem = |work: Work, cause: &str| {
@@ -140,9 +147,11 @@ impl Failures {
         };
         let problem =
             [Work::Schedules, Work::Events, Work::Conditions].into_iter().find_map(|work| problem(work, &cause));
-        match (problem, &state.index_delay) {
-            (None, Some(delay)) => triggers.warn(delay.clone()),
-            (problem, _) => triggers.set(problem),
+        let warnings = state.unknown_events.values().chain([&state.index_delay]);
+        let warnings: Vec<&str> = warnings.filter_map(Option::as_deref).collect();
+        match problem {
+            None if !warnings.is_empty() => triggers.warn(warnings.join("; ")),
+            problem => triggers.set(problem),
         }
     }
 

@@ -184,7 +184,7 @@ impl Wiring {
                 target.clone(),
                 contracts,
                 in_flight.clone(),
-                IndexOptions { first_block, store, failures: stats.failures.clone() },
+                IndexOptions { first_block, store, failures: stats.failures.clone(), searches_in_background: true },
             )
             .with_feeds(feeds.clone()),
             dry_runs: DryRuns::start(target, contracts, dry_run::BENEFICIARY),

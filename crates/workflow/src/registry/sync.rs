@@ -15,12 +15,14 @@ use serde::Deserialize;
 
 use super::Registry;
 use super::audit::Sample;
-use super::published::Change;
+use super::published::{Change, DEPTH};
 
 /// Rewinds per sync before it fails: to the oldest checkpoint, and to the beginning.
 const REWINDS: u32 = 2;
 /// The blocks of a few slots on the fastest chain.
 const RECENT_BLOCKS: u64 = 32;
+/// Most blocks that a reorganisation makes an operator read again. Pruned nodes keep more.
+const LONG_PAGE_BLOCKS: u64 = 2_000;
 
 /// The events that change the set of published workflows.
 const EVENTS: [B256; 2] = [WorkflowPublished::SIGNATURE_HASH, WorkflowCancelled::SIGNATURE_HASH];
@@ -120,7 +122,9 @@ impl Registry {
         from: u64,
         pin: BlockNumHash,
     ) -> Result<BlockNumHash, RpcError> {
-        let page = self.read_page(rpc, &self.filter(from, pin), pin).await?;
+        // A long page ends where a reorganisation can rewind to.
+        let to = if pin.number - from > LONG_PAGE_BLOCKS { pin.number - DEPTH } else { pin.number };
+        let page = self.read_page(rpc, &LogFilter { to, ..self.filter(from, pin) }, pin).await?;
         let last = rpc.ancestor(pin, page.to).await?;
         self.apply_logs(rpc, &page).await?;
         Ok(last)

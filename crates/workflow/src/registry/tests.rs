@@ -25,6 +25,7 @@ use ditto_protocol::proposal::Pin;
 use futures::future::BoxFuture;
 use serde_json::{Value, json};
 
+mod history;
 mod stored;
 
 /// A simulated chain.
@@ -42,6 +43,8 @@ struct Chain {
     silent: std::ops::Range<u64>,
     /// `eth_getLogs` reports pruned history before this block.
     pruned_before: u64,
+    /// The endpoint has no state before this block.
+    state_from: u64,
     /// The number of `eth_call`s.
     calls: usize,
     /// Most logs per response.
@@ -96,6 +99,9 @@ impl Chain {
                 }
                 logs
             }
+            _ if params[1].is_string() && number(&params[1]) < self.state_from => {
+                return json!({ "jsonrpc": "2.0", "id": request["id"], "error": { "code": -1, "message": "no state" } });
+            }
             _ => self.call(params),
         };
         json!({ "jsonrpc": "2.0", "id": request["id"], "result": result })
@@ -142,8 +148,10 @@ impl Chain {
     fn call(&mut self, params: &Value) -> Value {
         self.calls += 1;
         let data: Bytes = serde_json::from_value(params[0]["data"].clone()).unwrap();
-        let hash: B256 = serde_json::from_value(params[1]["blockHash"].clone()).unwrap();
-        let at = (0..=self.head).rev().find(|number| self.hash(*number) == hash).unwrap();
+        let at = match params[1].as_str() {
+            Some(number) => u64::from_str_radix(&number[2..], 16).unwrap(),
+            None => (0..=self.head).rev().find(|number| json!(self.hash(*number)) == params[1]["blockHash"]).unwrap(),
+        };
         if WorkflowRegistry::countCall::abi_decode(&data).is_ok() {
             let count = self.published.iter().filter(|(block, _)| *block <= at).count() as u64;
             return json!(Bytes::from(count.abi_encode()));
@@ -194,7 +202,7 @@ impl MockTransport for Endpoints {
     }
 }
 
-/// The default limit on the range of a request.
+/// A common limit on the range of a request.
 const LOG_BLOCKS: u64 = 2_000;
 
 /// A simulated chain, and a client of its endpoint.

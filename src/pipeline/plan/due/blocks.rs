@@ -10,10 +10,13 @@ use std::sync::Arc;
 use alloy::eips::BlockNumHash;
 use ditto_chain::internal::{DatedBlock as Block, last_at};
 use ditto_protocol::proposal::Pin;
+use ditto_runtime::store::Writer;
 use ditto_sandbox::{Read, ReadAnswer};
 use parking_lot::Mutex;
+use tokio::sync::OnceCell;
 
 use super::Unknown;
+use super::block_store::BlockStore;
 use crate::cache::Cache;
 use ditto_workflow::reads::ReadCache;
 
@@ -36,6 +39,9 @@ pub(super) struct Blocks {
     pins: Cache<(u64, u64), CachedBlock, MAX_PINS>,
     /// The blocks that searches have read, by chain, time and number. They may have been replaced since.
     seen: Mutex<BTreeMap<(u64, u64, u64), Block>>,
+    store: Option<BlockStore>,
+    /// By chain: whether the stored blocks have survived the time in which the operator was down.
+    is_store_valid: BTreeMap<u64, OnceCell<bool>>,
 }
 
 #[derive(Clone, Copy)]
@@ -51,8 +57,10 @@ fn id_of(pin: Pin) -> BlockNumHash {
 }
 
 impl Blocks {
-    pub(super) fn new(reads: Arc<ReadCache>) -> Self {
-        Self { reads, cache: Cache::default(), pins: Cache::default(), seen: Mutex::default() }
+    pub(super) fn new(reads: Arc<ReadCache>, store: Option<Writer>) -> Self {
+        let is_store_valid = reads.chains().keys().map(|chain| (*chain, OnceCell::new())).collect();
+        let store = store.map(BlockStore::start);
+        Self { reads, cache: Cache::default(), pins: Cache::default(), seen: Mutex::default(), store, is_store_valid }
     }
 
     /// Remembers the position of the last block at a time.
@@ -69,6 +77,12 @@ impl Blocks {
         if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(id_of(pin))) {
             return Ok(Some(cached.block));
         }
+        if cached.is_none()
+            && let Some(block) = Box::pin(self.stored(pin, seconds)).await?
+        {
+            self.cache.insert(key, CachedBlock { block, found_from: None, is_final: true });
+            return Ok(Some(block));
+        }
         let found = match cached {
             Some(cached) if self.holds_at(&cached, pin) => Some(cached.block),
             _ => self.find(pin, cached.map(|cached| cached.block.number), seconds).await?,
@@ -76,9 +90,26 @@ impl Blocks {
         if let Some(block) = found {
             let is_final = block.number + FINAL_DEPTH <= pin.number;
             let checked = CachedBlock { block, found_from: Some(id_of(pin)), is_final };
+            if let Some(store) = self.store.as_ref().filter(|_| is_final && of_slot.is_none()) {
+                store.insert(seconds, block);
+            }
             if of_slot.is_some() { self.pins.insert(key, checked) } else { self.cache.insert(key, checked) }
         }
         Ok(found)
+    }
+
+    async fn stored(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
+        let chain = pin.chain_id;
+        let Some((store, is_valid)) = self.store.as_ref().zip(self.is_store_valid.get(&chain)) else { return Ok(None) };
+        let check = || async {
+            let Some(newest) = store.newest(chain) else { return Ok(false) };
+            let is_valid = newest.number <= pin.number && self.block(pin, newest.number).await?.hash == newest.hash;
+            if !is_valid {
+                store.clear(chain);
+            }
+            Ok::<_, Unknown>(is_valid)
+        };
+        Ok(is_valid.get_or_try_init(check).await?.then(|| store.get(chain, seconds)).flatten())
     }
 
     /// Whether cached headers show that a result and its successor are ancestors of this pin too.

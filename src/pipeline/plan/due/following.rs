@@ -4,14 +4,18 @@ use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use ditto_chain::RpcError;
+use ditto_evaluator::internal::Past;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::events_start;
 use ditto_workflow::registry::Workflow;
 
 use super::{Occurrences, Unknown};
 use crate::observe::failures::Work;
 use crate::pipeline::messages::SlotContext;
+
+const DAY_SECONDS: u64 = 86_400;
 
 impl Occurrences {
     /// Lets the indexes read a slot's blocks before it is open. [`Self::new_events`] reports any error.
@@ -50,6 +54,18 @@ impl Occurrences {
         workflow.events().map(|(at, event)| is_live(at, event.chain_id)).min() == Some(true)
     }
 
+    /// Follows the events of a workflow that waits for other triggers. When those fire, the logs may be pruned.
+    pub(crate) fn expect_events(&self, workflow: &Arc<Workflow>, context: &SlotContext) {
+        for (at, event) in workflow.events() {
+            let Some(index) = self.events.get(&event.chain_id) else { continue };
+            let expired = self.at(context).expired(workflow, &Past::default(), event.chain_id);
+            let start = events_start(workflow).max(expired);
+            // Older starts share the searches for their blocks.
+            let seconds = if start + DAY_SECONDS < context.start_seconds { start - start % DAY_SECONDS } else { start };
+            index.expect(workflow, at, seconds);
+        }
+    }
+
     /// Stops following the events of a workflow that cannot run.
     pub(crate) fn forget_events(&self, workflow: &Arc<Workflow>) {
         for (at, event) in workflow.events() {
@@ -57,6 +73,17 @@ impl Occurrences {
                 index.forget(workflow, at);
             }
         }
+    }
+
+    /// Drops the stored events of workflows that are no longer published.
+    pub(crate) fn retain_events(&self, is_published: impl Fn(WorkflowId) -> bool) {
+        self.events.values().for_each(|index| index.retain(&is_published));
+    }
+
+    /// Whether a workflow's events are unknown until the search in the background has read them.
+    pub(super) fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool {
+        let awaits = |at, chain| self.events.get(&chain).is_some_and(|index| index.awaits_backfill(workflow, at));
+        workflow.events().any(|(at, event)| awaits(at, event.chain_id))
     }
 
     pub(super) fn without_logs(&self, error: &RpcError) -> Unknown {

@@ -18,6 +18,8 @@ use ditto_sandbox::{Event, Read};
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, Workflow};
 
+use super::events::Unread;
+use super::executions::Needs;
 use super::{Occurrences, Unknown, pin_of, returned};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
@@ -30,6 +32,8 @@ const EARLIER_TRAILERS: Slot = 128;
 pub(super) struct Indexed<'a> {
     of: &'a Occurrences,
     context: &'a SlotContext,
+    /// Whether the number of executions matters, and not only the last ones.
+    pub needs_count: bool,
 }
 
 #[derive(serde::Deserialize)]
@@ -40,7 +44,7 @@ struct Block {
 impl Occurrences {
     /// The evaluator's rules in a slot.
     pub(super) fn at<'a>(&'a self, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
-        let history = Indexed { of: self, context };
+        let history = Indexed { of: self, context, needs_count: true };
         AtSlot { history, network: &self.network, slot: context.slot, edition: context.edition, pins: &context.pins }
     }
 }
@@ -51,7 +55,7 @@ impl History for Indexed<'_> {
     }
 
     async fn logs_trailers(&self) -> Result<bool, Unknown> {
-        let Self { of, context } = *self;
+        let Self { of, context, .. } = *self;
         if !of.logs_cursors.load(Ordering::Relaxed) {
             let read = Read::Call { to: of.module, data: recordsCursorsCall::SELECTOR.into() };
             let answer = returned(context.reads.read(of.network.target_chain, read).await)?;
@@ -61,13 +65,14 @@ impl History for Indexed<'_> {
     }
 
     async fn executions(&self, of: Publication) -> Result<Executed, Unknown> {
-        self.of.executions.of(of, self.context).await
+        let succeeded = |slot| self.succeeded(of.account, Occurrence { workflow: of.id, slot });
+        self.of.executions.of(of, Needs { count: self.needs_count, succeeded }, self.context).await
     }
 
     /// An operation executes after its slot's pin and within its last attempt's validity, so its event is searched in these
     /// few blocks, once.
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
-        let Self { of, context } = *self;
+        let Self { of, context, .. } = *self;
         let derived = of.derived(context);
         if let Some(success) = derived.outcomes.get(&execution) {
             return Ok(success);
@@ -78,7 +83,7 @@ impl History for Indexed<'_> {
     }
 
     async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
-        let Self { of, context } = *self;
+        let Self { of, context, .. } = *self;
         let Some(&module) = of.executions.predecessors(context).await?.first() else { return Ok(false) };
         let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
         let call = isSpentCall { account, sessionNonce: number };
@@ -132,11 +137,15 @@ impl History for Indexed<'_> {
         runs: usize,
     ) -> Result<Vec<Event>, Unknown> {
         let index = self.of.events.get(&trigger.1.chain_id).ok_or(Unknown)?;
-        index.since(workflow, trigger, range, runs).await.map_err(|error| self.of.without_logs(&error))
+        index.since(workflow, trigger, range, runs).await.map_err(|unread| match unread {
+            // The search in the background reports it.
+            Unread::Gap => Unknown,
+            Unread::Rpc(error) => self.of.without_logs(&error),
+        })
     }
 
     async fn answer(&self, condition: &Condition, block: Pin) -> Result<Bytes, Unknown> {
-        let Self { of, context } = *self;
+        let Self { of, context, .. } = *self;
         let read = Read::Call { to: condition.target, data: condition.data.clone() };
         if pin_of(context, block.chain_id) != Some(block) {
             return returned(of.reads.at(block, read).await);
@@ -162,7 +171,7 @@ impl History for Indexed<'_> {
     }
 
     fn is_in_flight(&self, workflow: WorkflowId, executed: Option<Slot>) -> bool {
-        let Self { of, context } = *self;
+        let Self { of, context, .. } = *self;
         let every = of.network.attempt_every_in(context.slot);
         is_in_flight(&of.in_flight, workflow, context.slot, executed, every, context.room.is_scarce())
     }
@@ -207,7 +216,7 @@ impl Indexed<'_> {
         topics: Vec<Vec<B256>>,
         read: impl Fn(&[LogEntry]) -> Option<T>,
     ) -> Result<T, Unknown> {
-        let Self { of, context } = *self;
+        let Self { of, context, .. } = *self;
         let chain_id = of.network.target_chain;
         let pin = pin_of(context, chain_id).ok_or(Unknown)?;
         // An overlapping workflow's occurrence may have been carried over.

@@ -9,6 +9,7 @@
 //! this operator's indexes. `overlap` has the rules for several operations in flight. If an endpoint does not answer, it is
 //! unknown whether an occurrence is due, and the operator abstains.
 
+mod block_store;
 mod blocks;
 mod due_slots;
 mod events;
@@ -21,6 +22,7 @@ mod order;
 mod overlap;
 mod serial;
 mod timers;
+mod write_behind;
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -138,12 +140,12 @@ impl Occurrences {
         Self {
             node: node.clone(),
             failures: index.failures.clone(),
+            events: reads.chains().iter().map(|(id, node)| (*id, EventIndex::start(node.clone(), &index))).collect(),
+            blocks: Blocks::new(reads.clone(), index.store.clone()),
             executions: Executions::start(network.clone(), node, contracts, index),
-            events: reads.chains().iter().map(|(id, node)| (*id, EventIndex::new(node.clone()))).collect(),
             indexing: Semaphore::new(overlap::INDEXING),
             network,
             configs,
-            blocks: Blocks::new(reads.clone()),
             reads,
             entry_point,
             module,
@@ -209,8 +211,11 @@ impl Occurrences {
         let is_known = !matches!(decided, Err(Stop::Unknown | Stop::Condition | Stop::NotFinal));
         let (succeeded, failed) = (is_known.into(), (!is_known).into());
         // An author can make a condition fail, and a sleeper's check needs few reads: neither shows whether due work can be done.
-        match matches!(decided, Err(Stop::Condition | Stop::NotFinal)) || context.hints.is_rechecked(check.workflow.id)
-        {
+        let only_watches =
+            matches!(decided, Err(Stop::Condition | Stop::NotFinal)) || context.hints.is_rechecked(check.workflow.id);
+        match only_watches {
+            // A gap concerns this workflow alone, and has a warning of its own.
+            _ if !is_known && self.awaits_events(&check.workflow) => {}
             true => self.failures.count_watched(check.work(), context.slot, succeeded, failed),
             false => self.failures.count(check.work(), context.slot, succeeded, failed),
         }

@@ -42,6 +42,7 @@ mod edits;
 mod executed;
 mod feeds;
 mod indexes;
+mod old_chain;
 mod serial;
 mod sleep;
 
@@ -61,6 +62,7 @@ struct Bench {
     chain: Arc<Mutex<Chain>>,
     batcher: Batcher,
     recheck: usize,
+    searches_in_background: bool,
 }
 
 /// Answers without a connection, because a test makes thousands of requests, one after the other.
@@ -85,7 +87,7 @@ impl Bench {
         config.evm.calls = ditto_chain::CallsAt::Node;
         let rpc = Rpc::playing(CHAIN, &config, Arc::new(Node(chain.clone()))).unwrap();
         // A single request does not wait for a batch to fill.
-        Self { chain, batcher: Batcher::start(Arc::new(rpc), 1), recheck: 0 }
+        Self { chain, batcher: Batcher::start(Arc::new(rpc), 1), recheck: 0, searches_in_background: false }
     }
 
     fn chain(&self) -> MutexGuard<'_, Chain> {
@@ -114,7 +116,11 @@ impl Bench {
         }))
         .unwrap();
         let store = state_dir.map(|state_dir| open_index(state_dir, &network, contracts).unwrap());
-        let index = IndexOptions { store, ..IndexOptions::default() };
+        let index = IndexOptions {
+            store: store.clone(),
+            searches_in_background: self.searches_in_background,
+            ..IndexOptions::default()
+        };
         let configs = Arc::new(BTreeMap::from([(CHAIN, config)]));
         let (node, in_flight) = (self.batcher.clone(), Arc::default());
         let config = WatchersConfig { recheck: self.recheck, ..WatchersConfig::default() };
@@ -125,7 +131,7 @@ impl Bench {
         let scheduler = Scheduler::new(config, &network, contracts, reads.chains(), stats.clone()).into();
         let occurrences =
             Occurrences::with_index(Arc::new(network), configs, reads.clone(), node, contracts, in_flight, index);
-        Operator { scheduler, visits, stats, occurrences, reads, chain: self.chain.clone(), lag }
+        Operator { scheduler, visits, stats, occurrences, reads, chain: self.chain.clone(), lag, store }
     }
 }
 
@@ -137,6 +143,7 @@ struct Operator {
     reads: Arc<ReadCache>,
     chain: Arc<Mutex<Chain>>,
     lag: u64,
+    store: Option<ditto_runtime::store::Writer>,
 }
 
 type Slots = Vec<(Slot, Result<Vec<(u8, u64)>, Unknown>)>;

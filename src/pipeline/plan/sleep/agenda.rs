@@ -187,6 +187,14 @@ impl Agenda {
         }
         for id in std::mem::take(&mut self.added) {
             let Some(Entry { workflow, evaluated_in, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
+            let has_other_triggers = workflow.is_scheduled() || workflow.conditions().next().is_some();
+            if *evaluated_in == 0
+                && has_other_triggers
+                && workflow.events().next().is_some()
+                && workflow.is_serial(now.edition)
+            {
+                step.subscribe.push(workflow.clone());
+            }
             if *evaluated_in == 0 && sleeps_on_events(workflow, now.edition, now.pins) {
                 self.backlog.push_new(id);
                 continue;

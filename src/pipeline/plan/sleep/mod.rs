@@ -284,6 +284,9 @@ impl Reserved {
             }
         }
         let last = plans.front();
+        if last.is_none() {
+            occurrences.retain_events(|id| agenda.workflow(id).is_some());
+        }
         if last.is_some_and(|last| last.has_serial != has_serial) {
             // Serial workflows search a longer past, and have to take turns at that.
             agenda.workflows().for_each(|workflow| occurrences.forget_events(workflow));
@@ -311,6 +314,7 @@ impl Reserved {
         agenda.wake_with_successors(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
         step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
+        step.subscribe.iter().for_each(|workflow| occurrences.expect_events(workflow, context));
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
         plans.truncate(OPEN_SLOTS - 1);
         plans.push_front(Planned { slot, has_serial, chains, hints: context.hints.clone() });
@@ -329,7 +333,7 @@ impl Pass<'_> {
         self.send(step).await;
     }
 
-    async fn send(&self, Step { checks, sleepers, empty_runs, unsubscribe }: Step) {
+    async fn send(&self, Step { checks, sleepers, empty_runs, unsubscribe, .. }: Step) {
         let InSlot { occurrences, context } = self.slot;
         unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
         sleepers.into_iter().for_each(|(id, sleep)| context.hints.expect(id, sleep));

@@ -53,6 +53,8 @@ pub(super) struct Step {
     pub sleepers: Vec<(WorkflowId, Sleep)>,
     /// Close these due times of sleepers, so that they are not retried.
     pub empty_runs: Vec<(WorkflowId, Slot)>,
+    /// Follow these workflows' events, although their first check may be far away.
+    pub subscribe: Vec<Arc<Workflow>>,
     /// Stop following these workflows' events.
     pub unsubscribe: Vec<Arc<Workflow>>,
 }

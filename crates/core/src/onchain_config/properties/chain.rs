@@ -1,6 +1,7 @@
 //! A chain with an AttestationCenter, behind endpoints that prune or page its logs.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use alloy::primitives::{Address, B256, Bloom, Bytes, LogData, U64, U256, keccak256};
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
@@ -44,6 +45,9 @@ pub struct Endpoint {
     pub reports_pruning: bool,
     /// It refuses a longer range.
     pub page_blocks: Option<u64>,
+    pub has_old_state: bool,
+    /// It fails every search after so many requests.
+    pub fails_after: Option<usize>,
 }
 
 impl Chain {
@@ -52,7 +56,11 @@ impl Chain {
     }
 
     pub fn rpc(&self, endpoint: Endpoint) -> Rpc {
-        hosted(CHAIN, Arc::new(Served(self.clone(), endpoint))).unwrap()
+        self.counted_rpc(endpoint, Arc::default())
+    }
+
+    pub fn counted_rpc(&self, endpoint: Endpoint, requests: Arc<AtomicUsize>) -> Rpc {
+        hosted(CHAIN, Arc::new(Served(self.clone(), endpoint, requests))).unwrap()
     }
 
     fn call(&self, data: &[u8]) -> Vec<u8> {
@@ -91,16 +99,24 @@ impl Chain {
 }
 
 #[derive(Debug)]
-struct Served(Chain, Endpoint);
+struct Served(Chain, Endpoint, Arc<AtomicUsize>);
 
 impl Served {
-    fn result(&self, method: &str, first: &Value) -> Result<Value, &'static str> {
-        let Self(chain, endpoint) = self;
+    fn result(&self, method: &str, params: &Value) -> Result<Value, &'static str> {
+        let Self(chain, endpoint, requests) = self;
+        let requests = requests.fetch_add(1, Ordering::Relaxed);
+        let first = &params[0];
         let number = |value: &Value| U256::from_str_radix(&value.as_str()?[2..], 16).ok().map(|it| it.wrapping_to());
         let oldest = endpoint.kept_blocks.map_or(0, |kept| chain.head.saturating_sub(kept));
         Ok(match method {
             "eth_chainId" => json!(U64::from(CHAIN)),
             "eth_getCode" => json!(WorkflowRegistry::DEPLOYED_BYTECODE),
+            "eth_getLogs" if endpoint.fails_after.is_some_and(|most| requests > most) => return Err("internal error"),
+            "eth_call" if params[1].is_string() => {
+                let at = number(&params[1]).filter(|_| endpoint.has_old_state).ok_or("missing trie node")?;
+                let last = chain.texts.iter().rfind(|(block, _)| *block <= at);
+                json!(Bytes::from(last.map_or(0, |(block, _)| time(*block)).abi_encode()))
+            }
             "eth_call" => json!(Bytes::from(chain.call(&first["data"].as_str().unwrap().parse::<Bytes>().unwrap()))),
             "eth_getBlockByNumber" | "eth_getBlockByHash" => {
                 let block = number(first).unwrap_or(chain.head);
@@ -126,7 +142,7 @@ impl Served {
 
 impl Host for Served {
     fn answer(&self, body: String) -> BoxFuture<'_, Result<Vec<u8>, String>> {
-        let one = |request: &Value| match self.result(request["method"].as_str().unwrap(), &request["params"][0]) {
+        let one = |request: &Value| match self.result(request["method"].as_str().unwrap(), &request["params"]) {
             Ok(result) => json!({ "jsonrpc": "2.0", "id": request["id"], "result": result }),
             Err(text) => json!({ "jsonrpc": "2.0", "id": request["id"], "error": { "code": -32602, "message": text } }),
         };

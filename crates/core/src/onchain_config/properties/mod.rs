@@ -1,6 +1,7 @@
 //! Draws governance's texts, restarts and faulty endpoints, and judges an operator's rules from an owner's side.
 
 mod chain;
+mod old_chain;
 
 use std::collections::BTreeMap;
 
@@ -83,10 +84,8 @@ fn edit() -> impl Strategy<Value = Edit> {
 fn endpoint() -> impl Strategy<Value = Endpoint> {
     let kept = prop::option::of(100..10 * BLOCKS_PER_DAY);
     let page = prop::option::weighted(0.3, 100..400_u64);
-    (kept, any::<bool>(), page).prop_map(|(kept_blocks, reports_pruning, page_blocks)| Endpoint {
-        kept_blocks,
-        reports_pruning,
-        page_blocks,
+    (kept, any::<bool>(), page, any::<bool>()).prop_map(|(kept_blocks, reports_pruning, page_blocks, has_old_state)| {
+        Endpoint { kept_blocks, reports_pruning, page_blocks, has_old_state, fails_after: None }
     })
 }
 

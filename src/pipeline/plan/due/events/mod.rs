@@ -1,42 +1,82 @@
 //! Finds the events that wait for serial workflows, on one chain.
 //!
-//! A trigger first reads its own past, back to its workflow's last success, in pages that are kept even if the slot ends
-//! before the last one. From then on, the logs of new blocks are requested once for all triggers of an event. So requests
-//! do not grow with the number of triggers, and an idle trigger needs no evaluation.
+//! The logs of new blocks are requested once for all triggers of an event. So requests do not grow with the number of
+//! triggers, and an idle trigger needs no evaluation. `store` keeps the result across restarts.
+//!
+//! A check searches a short past by itself. A long past, or the blocks that the operator has missed, become a gap that
+//! `backfill` searches for all triggers together. Until then, the operator abstains on the workflows with gaps.
 //!
 //! Not every answer can be verified, so late logs get further chances: the next slot reads each block again.
 
+mod backfill;
+mod known;
+mod own_search;
+mod store;
 mod watches;
 
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::{Batcher, LogEntry, LogFilter, RpcError};
+use ditto_chain::internal::is_filters_fault;
+use ditto_chain::{Batcher, LogEntry, RpcError};
 use ditto_evaluator::internal::Position;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};
+use ditto_sandbox::{Event, next_run};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::{Mutex, MutexGuard};
+use tokio::sync::Notify;
+use tokio::task::JoinSet;
 
 use super::blocks::REORG_DEPTH;
-use watches::{Known, Watches};
+use super::executions::IndexOptions;
+use backfill::Backfill;
+use known::{Known, event};
+use own_search::OwnSearch;
+use store::EventStore;
+use watches::Watches;
 
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
 /// answers would be too.
 const REREAD_BLOCKS: u64 = 16;
+/// Most blocks that an advance reads. More become a gap.
+const ADVANCE_BLOCKS: u64 = 2 * REORG_DEPTH;
+
+/// Why a trigger's events are unknown.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Unread {
+    #[error("some of its blocks are not searched yet")]
+    Gap,
+    #[error(transparent)]
+    Rpc(#[from] RpcError),
+}
 
 pub(super) struct EventIndex {
     node: Batcher,
-    watches: Mutex<Watches>,
+    watches: Arc<Mutex<Watches>>,
     /// Locked during an advance. It holds the block after which the last one began.
     advancing: tokio::sync::RwLock<Option<u64>>,
+    /// Wakes the search of the gaps. Without one, checks search them.
+    backfill: Option<Arc<Notify>>,
+    _tasks: JoinSet<()>,
 }
 
 impl EventIndex {
-    pub(super) fn new(node: Batcher) -> Self {
-        Self { node, watches: Mutex::default(), advancing: tokio::sync::RwLock::default() }
+    /// Needs a tokio runtime.
+    pub(super) fn start(node: Batcher, options: &IndexOptions) -> Self {
+        let stored = options.store.clone().map(|writer| EventStore::load(node.rpc().chain(), writer));
+        let (store, watches) = stored.unzip();
+        let watches = Arc::new(Mutex::new(watches.unwrap_or_default()));
+        let mut tasks = JoinSet::new();
+        if let Some(store) = store {
+            tasks.spawn(store.run(watches.clone()));
+        }
+        let backfill = options.searches_in_background.then(Arc::<Notify>::default);
+        if let Some(changes) = backfill.clone() {
+            tasks.spawn(Backfill::new(node.rpc().clone(), watches.clone(), options.failures.clone()).run(changes));
+        }
+        Self { node, watches, advancing: tokio::sync::RwLock::default(), backfill, _tasks: tasks }
     }
 
     /// Matches the blocks up to a pin, once for all callers. Only a new plan moves the index back to an ancestor: late
@@ -57,31 +97,22 @@ impl EventIndex {
         let pin = anchor(pin);
         let tip = self.watches.lock().tip.unwrap_or(pin);
         let is_reorganised = !self.node.rpc().is_ancestor(tip, pin).await?;
-        let after = if is_reorganised { tip.number.min(pin.number).saturating_sub(REORG_DEPTH) } else { tip.number };
+        let after = if is_reorganised { self.last_kept(tip, pin).await? } else { tip.number };
         let oldest = after.saturating_sub(REORG_DEPTH);
         let again = previous.unwrap_or(after).clamp(oldest, after);
         let rereads = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
-        let filters = self.watches.lock().filters(again + 1, pin.number);
+        let is_short = pin.number - after <= ADVANCE_BLOCKS;
+        let filters = if is_short { self.watches.lock().filters(again + 1, pin.number) } else { Vec::new() };
         let searches = filters.into_iter().map(|(group, mut filter)| async move {
             if rereads && filter.topics.len() > group.2 {
                 filter.from = oldest + 1;
             }
-            // Without logs, the group's triggers search with their own, narrower filters, and report any error.
-            let is_short = pin.number - after <= 2 * REORG_DEPTH;
-            (group, if is_short { Some(self.node.logs(pin, &filter).await) } else { None })
+            (group, self.node.logs(pin, &filter).await)
         });
         let found = futures::future::join_all(searches).await;
-        // If the endpoint is down, the triggers' own searches would only flood it. A group whose answer always times out
-        // gets them after some blocks.
-        let mut outages = found.iter().map(|(_, logs)| match logs {
-            Some(Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. } | RpcError::Late { .. }))) => {
-                Some(error)
-            }
-            _ => None,
-        });
-        if let Some(Some(error)) = outages.next()
-            && pin.number - after <= REREAD_BLOCKS
-            && outages.all(|outage| outage.is_some())
+        // The triggers of a failed group search with their own, narrower filters. In an outage, that would flood the endpoint.
+        if let Some(error) = found.iter().find_map(|(_, logs)| logs.as_ref().err())
+            && !is_filters_fault(self.node.rpc(), pin, pin.number, error).await
         {
             return Err(error.clone());
         }
@@ -91,13 +122,40 @@ impl EventIndex {
             watches.rewind(after);
         }
         for (group, logs) in found {
-            match logs.and_then(Result::ok) {
-                Some(logs) => logs.into_iter().for_each(|log| watches.add(group, &self.event(log))),
-                None => watches.detach_group(group, after),
+            match logs {
+                Ok(logs) => logs.into_iter().for_each(|log| _ = watches.add(group, &self.event(log))),
+                Err(_) => watches.detach_group(group, after),
             }
         }
-        watches.tip = Some(pin);
+        if !is_short {
+            watches.skip(again.min(after.saturating_sub(REREAD_BLOCKS)), pin.number);
+        }
+        watches.reach(pin);
+        self.wake_backfill();
         Ok(())
+    }
+
+    /// The last block whose events hold, after a reorganisation has replaced the tip. It may be deep if the operator was down.
+    async fn last_kept(&self, tip: BlockNumHash, pin: BlockNumHash) -> Result<u64, RpcError> {
+        let usual = tip.number.min(pin.number).saturating_sub(REORG_DEPTH);
+        let checkpoints = self.watches.lock().checkpoints.clone();
+        for checkpoint in checkpoints.iter().rev() {
+            if self.node.rpc().is_ancestor(*checkpoint, pin).await? {
+                return Ok(checkpoint.number);
+            }
+        }
+        let is_deep = checkpoints.first().is_some_and(|oldest| oldest.number + REORG_DEPTH <= tip.number);
+        Ok(if is_deep { 0 } else { usual })
+    }
+
+    /// The tip that a restart would continue from.
+    #[cfg(test)]
+    pub(super) fn stored_tip(chain: u64, writer: ditto_runtime::store::Writer) -> Option<BlockNumHash> {
+        EventStore::load(chain, writer).1.tip
+    }
+
+    fn wake_backfill(&self) {
+        self.backfill.iter().for_each(|backfill| backfill.notify_one());
     }
 
     pub(super) fn triggers(&self) -> usize {
@@ -113,9 +171,28 @@ impl EventIndex {
         self.watches.lock().is_live(workflow, index)
     }
 
+    /// Follows a trigger from the next advance on, and searches its events after a Unix time in the background.
+    pub(super) fn expect(&self, workflow: &Arc<Workflow>, index: u8, seconds: u64) {
+        if self.backfill.is_some() {
+            self.watches.lock().expected.insert((workflow.id, index), (workflow.clone(), seconds));
+        }
+    }
+
+    /// Whether a trigger waits for the search of its gaps.
+    pub(super) fn awaits_backfill(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
+        self.backfill.is_some() && self.watches.lock().is_incomplete(workflow, index)
+    }
+
+    /// Drops the stored triggers of workflows that were cancelled while the operator was down.
+    pub(super) fn retain(&self, is_published: impl Fn(WorkflowId) -> bool) {
+        let mut watches = self.watches.lock();
+        watches.ids().into_iter().filter(|(workflow, _)| !is_published(*workflow)).for_each(|id| watches.retire(id));
+    }
+
     /// Drops a trigger, which then has to search its past again.
     pub(super) fn forget(&self, workflow: &Arc<Workflow>, index: u8) {
         self.watches.lock().forget(workflow, index);
+        self.wake_backfill();
     }
 
     /// The workflows with a trigger whose events have changed since the last call, or that is no longer live.
@@ -131,23 +208,34 @@ impl EventIndex {
         (index, filter): (u8, &EventFilter),
         (from, pin): (Position, Pin),
         runs: usize,
-    ) -> Result<Vec<Event>, RpcError> {
+    ) -> Result<Vec<Event>, Unread> {
         self.advance(pin, false).await?;
         let after = from.block.saturating_sub(1);
-        let mut known = Known { after, to: after, logs: Vec::new() };
+        let mut known = Known::nothing(after);
         // The known events are on this block's chain. A later slot may have moved the index beyond the pin.
         let mut tip = anchor(pin);
+        if self.backfill.is_some() && !self.is_live(workflow, index) {
+            // An advance in progress has chosen its requests, and would miss a new trigger.
+            let _no_advance = self.advancing.read().await;
+            if let Some(mut watches) = self.reaching(&mut tip) {
+                watches.subscribe(workflow, (index, filter), after);
+            }
+        }
         if let Some(mut watches) = self.reaching(&mut tip) {
-            known = watches.known(workflow, index, after);
-            if watches.is_live(workflow, index) && known.to == tip.number {
-                watches.keep(workflow, (index, filter), known.clone());
-                drop(watches);
+            let is_claimed = watches.claim(workflow, (index, filter), after);
+            known = watches.known((workflow.id, index), filter, after);
+            drop(watches);
+            if is_claimed && known.to >= tip.number {
                 return Ok(self.up_to(workflow, known, (from, pin), tip));
+            }
+            if is_claimed && self.backfill.is_some() {
+                self.wake_backfill();
+                return Err(Unread::Gap);
             }
         }
         let mut catching_up = None;
+        let mut search = OwnSearch::new(&self.node, filter);
         loop {
-            // An advance in progress has chosen its requests, and would miss a new trigger.
             let no_advance = match catching_up.take() {
                 Some(guard) => guard,
                 None => self.advancing.read().await,
@@ -165,12 +253,7 @@ impl EventIndex {
             if (known.to >= pin.number && catching_up.is_none()) || are_enough(&known.logs[handled..], runs) {
                 return Ok(self.up_to(workflow, known, (from, pin), tip));
             }
-            let from = known.to + 1;
-            let to = tip.number.min(known.to.saturating_add(LOG_RANGE_BLOCKS));
-            ditto_chain::internal::require_logs(self.node.rpc(), from, tip.number).await?;
-            let search = LogFilter { address: vec![filter.emitter], topics: filter.log_topics(), from, to };
-            known.logs.extend(self.node.logs(tip, &search).await?.into_iter().map(|log| self.event(log)));
-            known.to = to;
+            search.extend(&mut known, tip).await?;
         }
     }
 
@@ -193,9 +276,7 @@ impl EventIndex {
     }
 
     fn event(&self, log: LogEntry) -> Event {
-        let LogEntry { address, topics, data, block_number, block_hash, transaction_hash, log_index } = log;
-        let chain_id = self.node.rpc().chain();
-        Event { chain_id, address, topics, data, block_number, block_hash, log_index, transaction_hash }
+        event(self.node.rpc().chain(), log)
     }
 }
 

@@ -1,22 +1,28 @@
 //! The waiting events of one chain's triggers, and the lookup from a log to the triggers that it may match.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
 use ditto_chain::LogFilter;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::Event;
+use ditto_sandbox::{Event, LOG_RANGE_BLOCKS};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
+
+use super::known::Known;
+use crate::pipeline::plan::due::blocks::REORG_DEPTH;
 
 /// Most bytes of events that are kept for one chain. Others are read again.
 const KEPT_BYTES: usize = 64 << 20;
 /// A trigger with this many waiting events, enough for two runs, gets no more from new blocks. It reads them when needed.
 const BACKLOG: usize = 1_000;
 /// Most values of a topic in a request; geth accepts 1,000. With more, all logs of the event are requested.
-const ALTERNATIVES: usize = 500;
+pub(super) const ALTERNATIVES: usize = 500;
+/// Most dropped triggers whose events are kept for an edit or the end of a pause, and the most bytes of each: 16 MB in all.
+const RETIRED: usize = 1_024;
+const RETIRED_BYTES: usize = 16 << 10;
 
 /// A workflow, and the index of one of its event triggers.
 pub(super) type TriggerId = (WorkflowId, u8);
@@ -28,24 +34,26 @@ pub(super) type Group = (Address, B256, usize);
 type Members = BTreeSet<(B256, TriggerId)>;
 const LAST: TriggerId = (WorkflowId::MAX, u8::MAX);
 
-/// The events of a trigger after one block, up to another.
-#[derive(Clone, Debug)]
-pub(super) struct Known {
-    pub after: u64,
-    pub to: u64,
-    pub logs: Vec<Event>,
-}
-
-struct Watch {
-    workflow: Arc<Workflow>,
-    known: Known,
-    /// Whether new blocks are matched against it. Then its events are known up to the tip.
-    is_live: bool,
+pub(super) struct Watch {
+    /// `None` until a check has used a stored trigger.
+    workflow: Option<Arc<Workflow>>,
+    pub filter: Arc<EventFilter>,
+    /// For a live trigger, the tip replaces its `to`.
+    pub known: Known,
+    /// The block after which the last check began.
+    wanted: u64,
+    /// Whether new blocks are matched against it. Only a live trigger has gaps.
+    pub is_live: bool,
 }
 
 impl Watch {
-    fn filter(&self, index: u8) -> Option<&EventFilter> {
-        self.workflow.events().find(|(at, _)| *at == index).map(|(_, filter)| filter)
+    pub(super) fn new(filter: EventFilter, known: Known, is_live: bool) -> Self {
+        Self { workflow: None, filter: filter.into(), wanted: known.after, known, is_live }
+    }
+
+    /// After a reorganisation, its id may belong to another workflow.
+    fn is_of(&self, workflow: &Arc<Workflow>) -> bool {
+        self.workflow.as_ref().is_some_and(|own| Arc::ptr_eq(own, workflow))
     }
 }
 
@@ -53,57 +61,200 @@ impl Watch {
 pub(super) struct Watches {
     /// The block up to which live triggers are matched.
     pub tip: Option<BlockNumHash>,
+    /// Up to two earlier tips, in order and at least [`REORG_DEPTH`] apart.
+    pub checkpoints: Vec<BlockNumHash>,
     /// The workflows with a live trigger that gained or lost events, or stopped being live.
     pub changed: BTreeSet<WorkflowId>,
+    /// The triggers that differ from their stored copies, if there is a store.
+    pub unsaved: Option<BTreeSet<TriggerId>>,
+    /// The triggers that become live at the next tip, with the Unix time after which their events may wait.
+    pub expected: BTreeMap<TriggerId, (Arc<Workflow>, u64)>,
+    /// Those that are live now, by that time, until its block is found.
+    pub undated: BTreeMap<u64, Vec<TriggerId>>,
     /// The number of live triggers.
     pub live: usize,
+    /// The number of reorganisations so far.
+    pub rewinds: u64,
     /// Boxed, because a hash table is up to half empty.
     watches: HashMap<TriggerId, Box<Watch>>,
     /// The live triggers, by the values that they accept.
     groups: BTreeMap<Group, Members>,
+    /// The triggers with gaps.
+    incomplete: BTreeSet<TriggerId>,
+    /// The oldest first.
+    retired: VecDeque<(WorkflowId, Watch)>,
     bytes: usize,
 }
 
 impl Watches {
-    fn get(&self, workflow: &Arc<Workflow>, index: u8) -> Option<&Watch> {
-        // After a reorganisation, the id may belong to another workflow.
-        self.watches.get(&(workflow.id, index)).map(Box::as_ref).filter(|watch| Arc::ptr_eq(&watch.workflow, workflow))
+    pub(super) fn get(&self, id: TriggerId) -> Option<&Watch> {
+        self.watches.get(&id).map(Box::as_ref)
     }
 
     pub(super) fn len(&self) -> usize {
-        self.watches.len()
+        self.watches.len() + self.expected.len()
     }
 
+    pub(super) fn ids(&self) -> BTreeSet<TriggerId> {
+        self.watches.keys().copied().collect()
+    }
+
+    /// Whether all of a trigger's events are known, up to the tip.
     pub(super) fn is_live(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
-        self.get(workflow, index).is_some_and(|watch| watch.is_live)
+        let watch = self.get((workflow.id, index));
+        watch.is_some_and(|watch| watch.is_live && watch.known.gaps.is_empty() && watch.is_of(workflow))
     }
 
-    /// The known events of a trigger after a block.
-    pub(super) fn known(&self, workflow: &Arc<Workflow>, index: u8, after: u64) -> Known {
-        let Some(watch) = self.get(workflow, index).filter(|watch| watch.known.after <= after) else {
-            return Known { after, to: after, logs: Vec::new() };
+    /// Whether a trigger has gaps in the blocks that its last check needed.
+    pub(super) fn is_incomplete(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
+        self.get((workflow.id, index)).is_some_and(|watch| !watch.known.gaps.is_empty() && watch.is_of(workflow))
+    }
+
+    pub(super) fn incomplete(&self) -> impl Iterator<Item = (TriggerId, &Watch)> {
+        self.incomplete.iter().filter_map(|id| Some((*id, self.get(*id)?)))
+    }
+
+    /// The known events of a trigger after a block, up to the first gap.
+    pub(super) fn known(&self, id: TriggerId, filter: &EventFilter, after: u64) -> Known {
+        let watch = self.get(id).filter(|watch| *watch.filter == *filter && watch.known.after <= after);
+        let mut known = watch.map_or(Known::nothing(after), |watch| self.known_of(watch));
+        known.begin_after(after);
+        known.end_at_gap();
+        known
+    }
+
+    fn known_of(&self, watch: &Watch) -> Known {
+        let to = self.tip.filter(|_| watch.is_live).map_or(watch.known.to, |tip| tip.number);
+        Known { to, ..watch.known.clone() }
+    }
+
+    /// Records that a check needs a live trigger's events after this block. Returns `false` if there is no such trigger,
+    /// or if the check should search the few blocks that it lacks.
+    pub(super) fn claim(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), after: u64) -> bool {
+        let id = (workflow.id, index);
+        let is_near = self.is_near(after);
+        let Some(watch) = self.watches.get_mut(&id) else { return false };
+        if !watch.is_live || *watch.filter != *filter || (after < watch.known.after && is_near) {
+            return false;
+        }
+        watch.workflow = Some(workflow.clone());
+        let previous = std::mem::replace(&mut watch.wanted, after);
+        let known = &watch.known;
+        // The last run's events stay, because a reorganisation may undo that run when their logs are pruned.
+        let keeps_last_run = known.gaps.is_empty() && known.logs.len() < BACKLOG / 2;
+        let begin = match previous.cmp(&after) {
+            std::cmp::Ordering::Less if keeps_last_run => previous,
+            _ if keeps_last_run => known.after.min(after),
+            _ => after,
         };
-        let to = self.tip.filter(|_| watch.is_live).map_or(watch.known.to, |tip| tip.number).max(after);
-        Known { after, to, logs: watch.known.logs.iter().filter(|log| log.block_number > after).cloned().collect() }
+        let has_effect = !known.gaps.is_empty() || known.logs.first().is_some_and(|log| log.block_number <= begin);
+        if begin < known.after || (begin > known.after && has_effect) {
+            self.edit(id, |known| known.begin_after(begin));
+        }
+        true
+    }
+
+    /// Adds a new trigger, with the events that an earlier version has followed. If much is missing, that becomes a gap.
+    pub(super) fn subscribe(&mut self, workflow: &Workflow, (index, filter): (u8, &EventFilter), after: u64) {
+        let id = (workflow.id, index);
+        let Some(tip) = self.tip.map(|tip| tip.number) else { return };
+        if self.get(id).is_some_and(|watch| *watch.filter == *filter) || self.is_near(after) {
+            return;
+        }
+        let mut known = self.inherited(workflow, filter).map_or(Known::nothing(after), |watch| self.known_of(watch));
+        known.begin_after(after);
+        let is_live = !known.gaps.is_empty() || !self.is_near(known.to);
+        if is_live {
+            known.extend(known.to, tip);
+        }
+        self.insert(id, Watch::new(filter.clone(), known, is_live));
+    }
+
+    /// Whether one request usually covers the blocks after this one.
+    fn is_near(&self, after: u64) -> bool {
+        self.tip.is_none_or(|tip| tip.number.saturating_sub(after) <= LOG_RANGE_BLOCKS)
+    }
+
+    /// A trigger with this filter in the workflow's last version, or one that it had before a pause.
+    fn inherited(&self, workflow: &Workflow, filter: &EventFilter) -> Option<&Watch> {
+        let last = workflow.replaces().iter().max().copied();
+        let current = last.into_iter().flat_map(|id| (0..=u8::MAX).filter_map(move |index| self.get((id, index))));
+        let retired =
+            self.retired.iter().rev().filter(|(id, _)| *id == workflow.id || workflow.replaces().contains(id));
+        current.chain(retired.map(|(_, watch)| watch)).find(|watch| *watch.filter == *filter)
     }
 
     /// Stores a trigger's events. If they reach the tip, it gets those of new blocks from now on.
     pub(super) fn keep(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), known: Known) {
-        let id = (workflow.id, index);
         let is_live = self.tip.is_some_and(|tip| tip.number == known.to);
-        if is_live {
+        let watch = Watch { workflow: Some(workflow.clone()), ..Watch::new(filter.clone(), known, is_live) };
+        self.insert((workflow.id, index), watch);
+    }
+
+    pub(super) fn insert(&mut self, id: TriggerId, watch: Watch) {
+        if watch.is_live {
             self.remove_silently(id)
         } else {
             self.remove(id)
         }
         self.make_room();
-        self.live += usize::from(is_live);
-        if is_live {
-            let (group, values) = group_of(filter);
+        if watch.is_live {
+            self.live += 1;
+            let (group, values) = group_of(&watch.filter);
             self.groups.entry(group).or_default().extend(values.iter().map(|value| (*value, id)));
         }
-        self.bytes += size(&known.logs);
-        self.watches.insert(id, Watch { workflow: workflow.clone(), known, is_live }.into());
+        self.bytes += watch.known.bytes();
+        self.incomplete.extend(watch.known.gaps.first().map(|_| id));
+        self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(id));
+        self.watches.insert(id, watch.into());
+    }
+
+    /// Changes what is known of a trigger. Its workflow is woken when its first gap opens, and when its last one closes.
+    pub(super) fn edit(&mut self, id: TriggerId, change: impl FnOnce(&mut Known)) {
+        let Some(Watch { known, .. }) = self.watches.get_mut(&id).map(Box::as_mut) else { return };
+        self.bytes -= known.bytes();
+        change(known);
+        self.bytes += known.bytes();
+        let has_turned = if known.gaps.is_empty() { self.incomplete.remove(&id) } else { self.incomplete.insert(id) };
+        self.changed.extend(has_turned.then_some(id.0));
+        self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(id));
+    }
+
+    /// Records that the live triggers are matched up to this block.
+    pub(super) fn reach(&mut self, tip: BlockNumHash) {
+        self.tip = Some(tip);
+        if self.checkpoints.last().is_none_or(|last| last.number + REORG_DEPTH <= tip.number) {
+            self.checkpoints = self.checkpoints.pop().into_iter().chain([tip]).collect();
+        }
+        for (id, (workflow, seconds)) in std::mem::take(&mut self.expected) {
+            let filter = workflow.events().find(|(index, _)| *index == id.1).map(|(_, filter)| filter);
+            let Some(filter) = filter.filter(|_| self.get(id).is_none()) else { continue };
+            let inherited = self.inherited(&workflow, filter).map(|watch| self.known_of(watch));
+            if inherited.is_none() {
+                self.undated.entry(seconds).or_default().push(id);
+            }
+            let mut known = inherited.unwrap_or(Known::nothing(tip.number));
+            known.extend(known.to, tip.number);
+            self.insert(id, Watch::new(filter.clone(), known, true));
+        }
+    }
+
+    /// Gives the undated triggers of a time their gaps, unless a check has shown what they need.
+    pub(super) fn date(&mut self, seconds: u64, after: u64) {
+        for id in self.undated.remove(&seconds).unwrap_or_default() {
+            if self.get(id).is_some_and(|watch| watch.is_live && watch.workflow.is_none() && after < watch.known.after)
+            {
+                self.edit(id, |known| known.begin_after(after));
+            }
+        }
+    }
+
+    /// Gives all live triggers a gap from a block up to the new tip.
+    pub(super) fn skip(&mut self, after: u64, to: u64) {
+        let live = self.watches.iter().filter(|(_, watch)| watch.is_live).map(|(id, _)| *id);
+        for id in live.collect::<Vec<_>>() {
+            self.edit(id, |known| known.extend(after, to));
+        }
     }
 
     /// The requests that find the logs of all live triggers in these blocks.
@@ -121,13 +272,15 @@ impl Watches {
         filters.collect()
     }
 
-    /// Hands a group's log to the triggers that it matches, unless they have it.
-    pub(super) fn add(&mut self, group: Group, log: &Event) {
-        let Some((value, members)) = log.topics.get(group.2).zip(self.groups.get(&group)) else { return };
+    /// Hands a group's log to the triggers that it matches, unless they have it. Returns whether it matches any.
+    pub(super) fn add(&mut self, group: Group, log: &Event) -> bool {
+        let Some((value, members)) = log.topics.get(group.2).zip(self.groups.get(&group)) else { return false };
         let ids: Vec<TriggerId> = members.range((*value, (0, 0))..=(*value, LAST)).map(|(_, id)| *id).collect();
+        let mut is_matched = false;
         for id in ids {
             let Some(watch) = self.watches.get_mut(&id) else { continue };
-            let matches = watch.filter(id.1).is_some_and(|filter| filter.matches(log.address, &log.topics));
+            let matches = watch.filter.matches(log.address, &log.topics);
+            is_matched |= matches;
             if !matches || log.block_number <= watch.known.after {
                 continue;
             }
@@ -141,33 +294,57 @@ impl Watches {
                 watch.known.logs.reserve_exact(usize::from(watch.known.logs.is_empty()));
                 watch.known.logs.insert(index, log.clone());
                 self.changed.insert(id.0);
+                self.unsaved.iter_mut().for_each(|unsaved| _ = unsaved.insert(id));
             }
         }
+        is_matched
     }
 
     /// Lets a group's triggers read the blocks after `to` one by one.
     pub(super) fn detach_group(&mut self, group: Group, to: u64) {
-        self.groups.remove(&group).unwrap_or_default().into_iter().for_each(|(_, id)| self.detach(id, to));
+        let ids: BTreeSet<TriggerId> = self.groups.remove(&group).into_iter().flatten().map(|(_, id)| id).collect();
+        ids.into_iter().for_each(|id| self.detach(id, to));
     }
 
     /// Forgets the events after a block, which a reorganisation may have replaced.
     pub(super) fn rewind(&mut self, to: u64) {
-        // The time at which these begin may now belong to another block.
-        let moved = self.watches.iter().filter(|(_, watch)| watch.known.after > to).map(|(id, _)| *id);
-        moved.collect::<Vec<_>>().into_iter().for_each(|id| self.remove(id));
-        for ((workflow, _), watch) in &mut self.watches {
-            let known = &mut watch.known;
-            self.changed.extend(known.logs.last().filter(|log| log.block_number > to).map(|_| *workflow));
-            self.bytes -= truncate(&mut known.logs, to);
-            known.to = known.to.min(to);
+        self.rewinds += 1;
+        self.checkpoints.retain(|checkpoint| checkpoint.number <= to);
+        self.retired.iter_mut().for_each(|(_, watch)| watch.known.end_at(to));
+        self.retired.retain(|(_, watch)| watch.known.after <= to);
+        for id in self.ids() {
+            let Some(Watch { known, wanted, .. }) = self.get(id) else { continue };
+            let has_events = known.logs.last().is_some_and(|log| log.block_number > to);
+            // The time at which it begins may now belong to another block.
+            let has_moved = *wanted > to;
+            if known.after > to {
+                self.remove(id);
+            } else if has_events || known.to > to || !known.gaps.is_empty() {
+                self.edit(id, |known| known.end_at(to));
+            }
+            self.changed.extend((has_events || has_moved).then_some(id.0));
         }
     }
 
     /// Drops a trigger, without reporting that as a change.
     pub(super) fn forget(&mut self, workflow: &Arc<Workflow>, index: u8) {
-        if self.get(workflow, index).is_some() {
-            self.remove_silently((workflow.id, index));
+        let id = (workflow.id, index);
+        self.expected.remove(&id);
+        if self.get(id).is_some_and(|watch| watch.workflow.is_none() || watch.is_of(workflow)) {
+            self.retire(id);
         }
+    }
+
+    /// The same for a trigger of any workflow.
+    pub(super) fn retire(&mut self, id: TriggerId) {
+        if let Some(watch) = self.get(id).filter(|watch| watch.known.bytes() <= RETIRED_BYTES) {
+            let copy = Watch::new(EventFilter::clone(&watch.filter), self.known_of(watch), false);
+            self.retired.push_back((id.0, copy));
+        }
+        if self.retired.len() > RETIRED {
+            self.retired.pop_front();
+        }
+        self.remove_silently(id);
     }
 
     fn remove_silently(&mut self, id: TriggerId) {
@@ -178,16 +355,19 @@ impl Watches {
         }
     }
 
-    /// Stops matching new blocks against a trigger, whose events are complete up to block `to`.
-    fn detach(&mut self, id: TriggerId, to: u64) {
+    /// Stops matching new blocks against a trigger. It searches by itself after block `to`, or from its first gap on.
+    pub(super) fn detach(&mut self, id: TriggerId, to: u64) {
+        self.edit(id, |known| {
+            known.to = to;
+            known.end_at(to);
+            known.end_at_gap();
+        });
         let Some(watch) = self.watches.get_mut(&id) else { return };
-        self.bytes -= truncate(&mut watch.known.logs, to);
-        if watch.is_live {
+        if std::mem::take(&mut watch.is_live) {
             self.live -= 1;
             self.changed.insert(id.0);
         }
-        (watch.is_live, watch.known.to) = (false, to);
-        let Some((key, values)) = watch.filter(id.1).map(group_of) else { return };
+        let (key, values) = group_of(&watch.filter);
         let Some(group) = self.groups.get_mut(&key) else { return };
         values.iter().for_each(|value| _ = group.remove(&(*value, id)));
         if group.is_empty() {
@@ -205,7 +385,7 @@ impl Watches {
         if self.bytes < KEPT_BYTES {
             return;
         }
-        let mut by_size: Vec<_> = self.watches.iter().map(|(id, watch)| (size(&watch.known.logs), *id)).collect();
+        let mut by_size: Vec<_> = self.watches.iter().map(|(id, watch)| (watch.known.bytes(), *id)).collect();
         by_size.sort_unstable();
         while self.bytes > KEPT_BYTES / 8 * 7
             && let Some((_, id)) = by_size.pop()
@@ -216,18 +396,9 @@ impl Watches {
 }
 
 /// A trigger's group, and the values that it accepts in the group's topic.
-fn group_of(filter: &EventFilter) -> (Group, &[B256]) {
+pub(super) fn group_of(filter: &EventFilter) -> (Group, &[B256]) {
     let filtered = (1..).zip(&filter.topics).find(|(_, values)| !values.is_empty());
     let (position, values) =
         filtered.map_or((0, std::slice::from_ref(&filter.signature)), |(position, values)| (position, values));
     ((filter.emitter, filter.signature, position), values)
-}
-
-fn size(logs: &[Event]) -> usize {
-    logs.iter().map(Event::bytes).sum()
-}
-
-/// Removes the logs after a block, and returns their size.
-fn truncate(logs: &mut Vec<Event>, to: u64) -> usize {
-    size(&logs.split_off(logs.partition_point(|log| log.block_number <= to)))
 }

@@ -24,7 +24,7 @@ use ditto_workflow::registry::triggers::Limit;
 /// Occurrences per call of `spent`: every provider's `eth_call` has enough gas for them.
 pub(super) const SPENT: usize = 256;
 /// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
-const WORDS: u64 = 2_048;
+pub(super) const WORDS: u64 = 2_048;
 /// A read of more words than this covers hours of history, as after a start.
 const LONG_READ_WORDS: u64 = 64;
 /// Most words of long reads that are requested at once. With many more, the reads would share the endpoint until the
@@ -111,7 +111,7 @@ impl Bitmap {
                 }
                 // After each call, because the slot's end may cancel the next one.
                 if is_settled(word) && (word + 1 == end || !is_settled(word + 1)) {
-                    self.records.set(key, Record { next: word + 1, is_seeded: false, executed: executed.clone() });
+                    self.records.set(key, Record { next: word + 1, executed: executed.clone(), ..Record::default() });
                 }
                 word += 1;
             }

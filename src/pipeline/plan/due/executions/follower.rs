@@ -13,6 +13,7 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
+use ditto_chain::internal::{page_blocks, yield_to_due_work};
 use ditto_chain::{Batcher, ContractsConfig, LogFilter, LogPager, OutcomeDecoder, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Share;
@@ -34,6 +35,9 @@ pub(super) const LANES: u64 = 1 << 24;
 const SAVE_BLOCKS: u64 = 256;
 /// Most blocks without a batch that one search for operations spans. Their logs belong to the EntryPoint's other users.
 const GAP_BLOCKS: u64 = 8;
+/// A longer history is skipped, and the workflows that ran in it read the bitmap. In pages of 10,000 blocks, this is a year of
+/// Ethereum or six days of Base.
+const MAX_PAGES: u64 = 256;
 /// Concurrent requests for one page.
 const CONCURRENT: usize = 8;
 
@@ -106,12 +110,22 @@ impl Follower {
         }
         let last_final = pin.number.saturating_sub(REORG_DEPTH);
         let to = if from < last_final { last_final } else { pin.number };
+        let pages = (to - from) / page_blocks(rpc);
+        if pages > MAX_PAGES {
+            return self.skip(pin, last_final).await;
+        }
+        if from < last_final && pages > 0 {
+            yield_to_due_work(rpc).await;
+        }
         let (address, topics) = (vec![self.contracts.attestation_center], vec![vec![BatchCertified::SIGNATURE_HASH]]);
         let filter = LogFilter { address, topics, from, to };
         let (last, operations) = if to == pin.number && rpc.headers_exclude(pin, &filter) {
             (pin, Vec::new())
         } else {
-            let page = pager.page(rpc, pin, &filter).await?;
+            let page = match pager.page(rpc, pin, &filter).await {
+                Err(error) if error.is_pruned() && from < last_final => return self.skip(pin, last_final).await,
+                page => page?,
+            };
             (page.last, self.operations(&page.logs, pin).await?)
         };
         self.index.send_modify(|index| {
@@ -122,6 +136,13 @@ impl Follower {
             index.reached(last, last_final);
         });
         Ok(last.number)
+    }
+
+    /// Continues after this block. A record that lacks an execution stays behind its lane's nonce, so it is not used.
+    async fn skip(&self, pin: BlockNumHash, last_final: u64) -> Result<u64, RpcError> {
+        let last = self.node.rpc().ancestor(pin, last_final).await?;
+        self.index.send_modify(|index| index.reached(last, last_final));
+        Ok(last_final)
     }
 
     /// The operations of these `BatchCertified` logs, in the chain's order.

@@ -83,16 +83,18 @@ impl Index {
         self.recent.entry(key).or_default().push((block, change));
     }
 
-    /// Replaces a lane's record by the nonce and the bitmap at a block, if that is the tip.
+    /// Replaces a lane's record by the nonce and the bitmap at a block, if that is the tip. Returns whether it did.
     ///
     /// A higher nonce must come with a further execution. Otherwise it may be from the next block, and the record would
     /// hide that block's execution, so that the run is paid again.
-    pub(super) fn seed(&mut self, key: Key, block: BlockNumHash, seed: Record) {
+    pub(super) fn seed(&mut self, key: Key, block: BlockNumHash, seed: Record) -> bool {
         let known = self.record(key);
         let is_explained = seed.next <= known.next || !seed.executed.recent.iter().all(|one| known.has(one));
-        if is_explained && self.tip() == Some(block) {
+        let is_taken = is_explained && self.tip() == Some(block);
+        if is_taken {
             self.add(key, block.number, Change::Seed(seed));
         }
+        is_taken
     }
 
     /// Ends a page, and moves the pages up to block `last_final` into the records.

@@ -3,13 +3,14 @@
 //! Those of serial workflows come from the chain's events, which one [`Follower`] reads for all workflows. Logs may be
 //! missing, so a record is used only if it ends at the lane's nonce in the EntryPoint. Otherwise, and for operations outside
 //! a workflow's lane, the module's [`Bitmap`] gives the same result, at a cost that grows with the workflow's age. It also
-//! has the executions in the network that this one succeeds.
+//! has the executions in the network that this one succeeds. An old workflow reads only the end of the bitmap (`tail`).
 
 mod bitmap;
 mod follower;
 mod index;
 mod records;
 mod store;
+mod tail;
 mod trailers;
 
 use std::sync::Arc;
@@ -29,7 +30,7 @@ use ditto_workflow::registry::{Publication, Workflow};
 use tokio::sync::{OnceCell, watch};
 use tokio_util::task::AbortOnDropHandle;
 
-use super::Unknown;
+use super::{SETTLED_SECONDS, Unknown};
 use crate::observe::failures::Failures;
 use crate::pipeline::derived::LastPart;
 use crate::pipeline::messages::SlotContext;
@@ -38,6 +39,8 @@ use follower::{Follower, LANES};
 use index::Index;
 use records::{Executed, Record, Records, Source};
 pub(crate) use store::open_index;
+pub(super) use tail::Needs;
+use tail::{Lane, MAX_EXECUTIONS, Tails, WORD_SLOTS};
 use trailers::Trailers;
 
 /// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
@@ -45,18 +48,21 @@ const WAIT_PERCENT: u64 = 50;
 /// It also waits for one of this many parts of a remote endpoint's time.
 const WAITING_PARTS: u32 = 4;
 
-/// Where executions are indexed from, stored and reported.
+/// Where executions and events are indexed from, stored and reported.
 #[derive(Default)]
 pub(crate) struct IndexOptions {
     /// The block in which the registry was created, or an earlier one.
     pub first_block: u64,
     pub store: Option<Writer>,
     pub failures: Arc<Failures>,
+    /// Whether a check ends as unknown instead of searching a long past for events. A verifier has no later slot to wait for.
+    pub searches_in_background: bool,
 }
 
 pub(super) struct Executions {
     pub bitmap: Bitmap,
     pub trailers: Arc<Trailers>,
+    tails: Arc<Tails>,
     network: Arc<NetworkConfig>,
     node: Batcher,
     contracts: ContractsConfig,
@@ -74,13 +80,14 @@ impl Executions {
         contracts: ContractsConfig,
         options: IndexOptions,
     ) -> Self {
-        let IndexOptions { first_block, store, failures } = options;
+        let IndexOptions { first_block, store, failures, .. } = options;
+        let trailers = Arc::new(Trailers::new(store.clone()));
         let (records, settled) = store.map(Records::load).unwrap_or_default();
         let records = Arc::new(records);
         let index = watch::Sender::new(Index::new(records.clone(), settled));
         let (pins, followed) = watch::channel(BlockNumHash::default());
         let bitmap = Bitmap::new(node.clone(), contracts.validator_module, records.clone(), failures.clone());
-        let trailers = Arc::<Trailers>::default();
+        let tails = Arc::new(Tails::new(node.clone(), contracts.validator_module, followed.clone(), failures.clone()));
         let follower = Follower {
             trailers: trailers.clone(),
             node: node.clone(),
@@ -94,6 +101,7 @@ impl Executions {
         Self {
             bitmap,
             trailers,
+            tails,
             network,
             node,
             contracts,
@@ -170,7 +178,12 @@ impl Executions {
     }
 
     /// A publication's executions at the slot's pin.
-    pub(super) async fn of(&self, publication: Publication, context: &SlotContext) -> Result<Executed, Unknown> {
+    pub(super) async fn of<F: Future<Output = Result<bool, Unknown>>>(
+        &self,
+        publication: Publication,
+        needs: Needs<impl Fn(Slot) -> F>,
+        context: &SlotContext,
+    ) -> Result<Executed, Unknown> {
         let is_serial_in = |slot| self.network.edition(slot).rules().one_in_flight;
         let published = self.network.schedule().slot_at_ms(publication.published_at.saturating_mul(1_000));
         let was_always_serial = is_serial_in(published.unwrap_or_default());
@@ -193,7 +206,9 @@ impl Executions {
             return Ok(Executed::default());
         }
         let (key, pin) = ((publication.id, publication.account, Source::Lane), pin(context));
-        let is_complete = |record: &Record| record.next == next && (was_always_serial || record.is_seeded);
+        let is_complete = |record: &Record| {
+            record.next == next && (was_always_serial || record.is_seeded) && !(record.is_partial && needs.count)
+        };
         let (mut index, mut complete) = (self.index.subscribe(), None);
         // On one chain, a lane's nonce determines its executions. So the index may be before or after the pin.
         let follows_pin = |block| self.node.rpc().descends(block, pin) == Some(true);
@@ -207,18 +222,31 @@ impl Executions {
         if let Some(record) = complete {
             return Ok(record.executed);
         }
-        let executed = self.scan(publication, context).await?;
+        let word_of = |slot: Slot| slot - slot % WORD_SLOTS;
+        let lane = Lane {
+            workflow: publication.id,
+            account: publication.account,
+            first: word_of(published.unwrap_or_default()),
+        };
+        let settled = word_of(context.slot.saturating_sub(SETTLED_SECONDS / self.network.slot_seconds + 1));
+        let record = if was_always_serial && lane.first < settled && (!needs.count || next <= MAX_EXECUTIONS) {
+            Box::pin(self.tails.record(lane, next, settled, needs, context)).await?
+        } else {
+            Record { next, is_seeded: true, is_partial: false, executed: self.scan(publication, context).await? }
+        };
         // A node that is importing a block may answer from its state. With that nonce, a run would be paid again.
         if self.sequence_at_node(self.contracts.validator_module, publication, context).await? != next {
             self.failures.explain("cannot read a workflow's nonce", &"the endpoint gave two answers for one block");
             return Err(Unknown);
         }
         self.index.send_if_modified(|index| {
-            index.seed(key, pin, Record { next, is_seeded: true, executed: executed.clone() });
+            if index.seed(key, pin, record.clone()) {
+                self.tails.forget(lane);
+            }
             // No other check waits for this record.
             false
         });
-        Ok(executed)
+        Ok(record.executed)
     }
 
     /// For a serial workflow with executions outside its lane. The lane's nonce still limits that of its next operation.

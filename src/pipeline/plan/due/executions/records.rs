@@ -26,6 +26,8 @@ const RECORDS: TableDefinition<'static, StoredKey, StoredRecord> = TableDefiniti
 const BLOCK: TableDefinition<'static, (), (u64, [u8; 32])> = TableDefinition::new("executions_block");
 const SOURCES: [Source; 4] =
     [Source::Lane, Source::Bitmap(Region::Whole), Source::Bitmap(Region::Parts), Source::Bitmap(Region::Discards)];
+/// The source of a lane's partial record. Earlier releases ignore it.
+const PARTIAL_LANE: u8 = 4;
 
 /// Where a record's executions were read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -44,6 +46,8 @@ pub(super) struct Record {
     pub next: u64,
     /// Whether a lane's record began with the bitmap, and so includes executions outside the lane.
     pub is_seeded: bool,
+    /// Whether it lacks the lane's oldest executions, so that its count is too low.
+    pub is_partial: bool,
     pub executed: Executed,
 }
 
@@ -117,6 +121,11 @@ impl Records {
             }
             let mut table = tx.open_table(RECORDS)?;
             for (key, record) in &changed {
+                let (workflow, account, source) = *key;
+                // A lane has one record, whole or partial.
+                if matches!(source, 0 | PARTIAL_LANE) {
+                    table.remove((workflow, account, PARTIAL_LANE - source))?;
+                }
                 table.insert(key, record)?;
             }
             tx.open_table(BLOCK)?.insert((), (block.number, block.hash.0))?;
@@ -131,6 +140,7 @@ impl Records {
 
 fn encode((&(workflow, account, source), record): (&Key, &Record)) -> (StoredKey, StoredRecord) {
     let source = SOURCES.iter().position(|known| *known == source).unwrap_or_default() as u8;
+    let source = if record.is_partial { PARTIAL_LANE } else { source };
     let recent = record.executed.recent.iter().map(|one| (one.share.code(one.slot), one.success)).collect();
     ((workflow, account.into_array(), source), (record.next, record.is_seeded, record.executed.count, recent))
 }
@@ -142,7 +152,9 @@ fn decode((workflow, account, source): StoredKey, stored: StoredRecord) -> Optio
         Execution { slot, share, success }
     };
     let executed = Executed { count, recent: recent.into_iter().map(execution).collect() };
-    Some(((workflow, account.into(), *SOURCES.get(usize::from(source))?), Record { next, is_seeded, executed }))
+    let is_partial = source == PARTIAL_LANE;
+    let source = if is_partial { Source::Lane } else { *SOURCES.get(usize::from(source))? };
+    Some(((workflow, account.into(), source), Record { next, is_seeded, is_partial, executed }))
 }
 
 fn read(tx: &ReadTransaction) -> Result<(Cache, Option<BlockNumHash>), redb::Error> {
@@ -172,7 +184,7 @@ mod tests {
             (next, is_seeded, source) in (any::<u64>(), any::<bool>(), 0..4_usize),
             executions in prop::collection::vec((0..1_u64 << 40, 0..4_usize, any::<Option<bool>>()), 0..8),
         ) {
-            let mut record = Record { next, is_seeded, ..Record::default() };
+            let mut record = Record { next, is_seeded, is_partial: is_seeded && source == 0, ..Record::default() };
             for (slot, share, success) in executions {
                 record.executed.push(Execution { slot, share: SHARES[share], success });
             }

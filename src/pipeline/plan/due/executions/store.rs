@@ -1,4 +1,4 @@
-//! Opens `index.redb`, which holds the registry's events and the workflows' executions.
+//! Opens `index.redb`, which holds the registry's events, the workflows' executions and their waiting events.
 
 use std::path::Path;
 

@@ -30,6 +30,9 @@ pub struct Chain {
     pub shares: HashMap<Slot, Share>,
     /// Methods for which the endpoint returns an error.
     pub fails: Vec<&'static str>,
+    /// The endpoint refuses a search of more blocks, and one of earlier blocks.
+    pub page_blocks: Option<u64>,
+    pub pruned_before: u64,
     pub asked: usize,
     /// The number of further calls that the endpoint answers, if it is limited.
     pub calls_left: Option<usize>,
@@ -65,6 +68,12 @@ impl Chain {
         })
     }
 
+    fn refusal(&self, filter: &Value) -> Option<&'static str> {
+        let from = number(&filter["fromBlock"]);
+        let is_wide = self.page_blocks.is_some_and(|most| number(&filter["toBlock"]) >= from + most);
+        is_wide.then_some("too wide").or((from < self.pruned_before).then_some("pruned history unavailable"))
+    }
+
     pub fn answer(&mut self, request: &Value) -> Value {
         self.asked += 1;
         let (id, method, params) = (&request["id"], request["method"].as_str().unwrap(), &request["params"]);
@@ -72,6 +81,9 @@ impl Chain {
         self.calls_left = self.calls_left.map(|left| left.saturating_sub(usize::from(method == "eth_call")));
         if is_beyond_limit || self.fails.contains(&method) {
             return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "not now" } });
+        }
+        if let Some(message) = (method == "eth_getLogs").then(|| self.refusal(&params[0])).flatten() {
+            return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32602, "message": message } });
         }
         let numbered = |hash: &Value| {
             let hash: B256 = serde_json::from_value(hash.clone()).unwrap();

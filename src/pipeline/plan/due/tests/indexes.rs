@@ -5,7 +5,7 @@ use rand::{Rng, SeedableRng};
 
 use super::*;
 
-fn counted(count: u64) -> Arc<Workflow> {
+pub(super) fn counted(count: u64) -> Arc<Workflow> {
     Arc::new(workflow(vec![every(1), limit(count, 0)]))
 }
 
@@ -41,7 +41,7 @@ async fn a_restart_costs_the_same_at_any_age() {
         bench.chain().executed = vec![(100, 201, true), (5_000, 10_001, false), (9_000, 18_001, true)];
         let first = bench.operator_in(third_edition(), 1, Some(state.path()));
         let shown = first.catch_up(now).await;
-        assert!(shown.iter().filter(|line| line.contains("indexed up to block")).count() > 5, "{shown:?}");
+        assert!(shown.iter().any(|line| line.contains("indexed up to block")), "{shown:?}");
         drop(first);
         // Lets the follower end, which closes the file.
         tokio::task::yield_now().await;
@@ -116,7 +116,7 @@ async fn a_reorganisation_can_change_a_result_without_changing_the_nonce() {
     }
 }
 
-fn watchers(count: u8) -> Vec<Arc<Workflow>> {
+pub(super) fn watchers(count: u8) -> Vec<Arc<Workflow>> {
     (0..count)
         .map(|topic| Arc::new(Workflow { id: ID + u64::from(topic), ..workflow(vec![event(Some(topic))]) }))
         .collect()
