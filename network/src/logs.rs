@@ -1,7 +1,10 @@
 //! Reads a contract's events, for state that has no getter.
 
+use std::time::{Duration, Instant};
+
 use alloy::eips::BlockNumHash;
 use alloy::sol_types::SolEvent;
+use ditto_chain::internal::Pager;
 use ditto_chain::{LogFilter, Request};
 use tokio::runtime::Handle;
 
@@ -9,6 +12,9 @@ use crate::contracts::Contract;
 use crate::endpoints::Header;
 use crate::error::Result;
 use crate::planner::{Planner, bisect};
+
+/// Time between two lines about a long search.
+const REPORT_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The events from a block on, oldest first.
 pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64) -> Result<Vec<E>> {
@@ -18,10 +24,21 @@ pub fn events<E: SolEvent>(planner: &mut Planner, contract: Contract, from: u64)
     }
     let remote = planner.fork(contract.chain)?.remote();
     let Header { number: to, hash, .. } = remote.head;
-    let filter =
+    let mut filter =
         LogFilter { address: vec![contract.address], topics: vec![vec![E::SIGNATURE_HASH]], from: from.min(to), to };
-    let logs = Handle::current().block_on(remote.rpc.logs(BlockNumHash::new(to, hash), &filter))?;
-    Ok(logs.into_iter().filter_map(|log| E::decode_log_data(log.data()).ok()).collect())
+    let mut pager = Pager::default();
+    let mut reported = Instant::now();
+    let mut events = Vec::new();
+    while filter.from <= to {
+        let page = Handle::current().block_on(pager.first(&remote.rpc, BlockNumHash::new(to, hash), &filter))?;
+        events.extend(page.logs.iter().filter_map(|log| E::decode_log_data(log.data()).ok()));
+        filter.from = page.to + 1;
+        if reported.elapsed() >= REPORT_INTERVAL {
+            eprintln!("searching the logs of chain {}: {} blocks are left", contract.chain, to - page.to);
+            reported = Instant::now();
+        }
+    }
+    Ok(events)
 }
 
 /// Whether the endpoint omits logs from this block on.

@@ -60,6 +60,8 @@ async fn first_publication(
     start: u64,
     head: BlockNumHash,
 ) -> Result<Option<u64>, RpcError> {
+    #[cfg(not(target_family = "wasm"))]
+    crate::pruning::require_logs(rpc, start, head.number).await?;
     let of_first = |log: &Log| {
         log.block_number.filter(|_| WorkflowPublished::decode_log_data(log.data()).is_ok_and(|event| event.id == 1))
     };

@@ -1,6 +1,7 @@
 //! One endpoint: sends it requests within its limits, and records how it performs.
 
 mod fault;
+mod kept_logs;
 mod merging;
 mod pace;
 mod round_trips;
@@ -18,6 +19,8 @@ use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Semaphore;
 
 pub(super) use self::fault::Fault;
+use self::kept_logs::KeptLogs;
+pub(super) use self::kept_logs::excluded;
 use self::merging::Queue;
 use self::pace::Pace;
 use self::round_trips::RoundTrips;
@@ -92,6 +95,7 @@ pub(super) struct Endpoint {
     /// When a batch last waited for it.
     paced: Mutex<Option<tokio::time::Instant>>,
     pub(super) page_size: Learned,
+    pub(super) kept_logs: Mutex<KeptLogs>,
     health: Mutex<Health>,
     /// The last fault since the endpoint last answered.
     trouble: Mutex<Option<(String, Option<Obstacle>)>>,
@@ -187,6 +191,7 @@ impl Endpoint {
             pace: Mutex::new(Pace::new(NonZeroU32::new(limits.requests_per_second), waiting::now())),
             turn: tokio::sync::Mutex::default(),
             page_size: Learned::default(),
+            kept_logs: Mutex::default(),
             paced: Mutex::default(),
             health: Mutex::new(Health::new(limits)),
             trouble: Mutex::default(),

@@ -22,7 +22,7 @@ pub fn describe() {
     );
     describe_counter!(
         "ditto_rpc_paced_total",
-        "JSON-RPC batches that had to wait for limits.requests_per_second, by chain and endpoint. ditto_rpc_seconds excludes that time."
+        "JSON-RPC batches that had to wait for a configured or learned rate limit, by chain and endpoint. ditto_rpc_seconds excludes that time."
     );
     describe_gauge!(
         "ditto_chain_subscribed",

@@ -20,7 +20,7 @@ use serde_json::value::RawValue;
 
 use self::pin_agreement::Agreed;
 use crate::behind::{is_behind, lag_pauses};
-use crate::endpoint::{Endpoint, Fault, Sending, batches, guards, next};
+use crate::endpoint::{Endpoint, Fault, Sending, batches, excluded, guards, next};
 use crate::evm::mirror::Mirror;
 use crate::evm::{Evm, OwnCalls};
 use crate::headers::Headers;
@@ -47,8 +47,8 @@ pub struct Rpc {
     pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
     pub(super) block_logs: BlockLogs,
-    /// The last block whose logs were found to be kept, and the last whose logs were pruned, with the tests' times.
-    pub(super) kept_logs: tokio::sync::Mutex<[Option<(u64, std::time::Instant)>; 2]>,
+    /// Locked during a test for pruned logs.
+    pub(super) testing_logs: tokio::sync::Mutex<()>,
     /// Runs calls at pins and heads.
     pub(super) evm: Option<Arc<Evm>>,
     /// The same for mirrors. Simulated chains deliver only the state that those watch.
@@ -148,7 +148,7 @@ impl Rpc {
             mirrored,
             mock_transport,
             headers,
-            kept_logs: Default::default(),
+            testing_logs: Default::default(),
             block_logs: BlockLogs::default(),
         })
     }
@@ -199,7 +199,7 @@ impl Rpc {
         let chunks: Vec<_> = by_block.into_values().flat_map(|indices| self.chunks(requests, indices)).collect();
         let asked = chunks.into_iter().map(|indices| async {
             let chunk: Vec<_> = indices.iter().filter_map(|index| requests.get(*index).copied()).collect();
-            (self.ask_chunk(chunk, yields).await, indices)
+            (self.ask_chunk(chunk, yields, None).await, indices)
         });
         let mut answers: Vec<Option<Answer>> = requests.iter().map(|_| None).collect();
         for (chunk, indices) in futures::future::join_all(asked).await {
@@ -220,25 +220,34 @@ impl Rpc {
         batches(&indices, most, self.limits.batch_bytes, length).into_iter().map(<[usize]>::to_vec).collect()
     }
 
-    /// Sends requests that fit one batch and are about one block, to one endpoint after the other. `None` when they
-    /// were cancelled.
-    async fn ask_chunk(&self, requests: Vec<&Request>, yields: bool) -> Option<Vec<Answer>> {
+    /// Sends requests that fit one batch and are about one block, to one endpoint after the other, or `only` to the
+    /// one with this index. `None` when they were cancelled.
+    pub(super) async fn ask_chunk(
+        &self,
+        requests: Vec<&Request>,
+        yields: bool,
+        only: Option<usize>,
+    ) -> Option<Vec<Answer>> {
         let endpoints = self.endpoints();
         let block = requests.first().and_then(|request| request.anchor.hash());
         // A request about no block may have an effect, so it is not sent twice.
         let yields = yields && block.is_some();
         let mut answers: Vec<Option<Answer>> = requests.iter().map(|_| None).collect();
         let mut open: Vec<usize> = (0..requests.len()).collect();
-        let mut tried = vec![false; endpoints.len()];
+        let excluded = match only {
+            Some(only) => (0..endpoints.len()).map(|index| index != only).collect(),
+            None => excluded(&endpoints, &requests),
+        };
+        let mut tried = excluded.clone();
         let mut limited = vec![false; endpoints.len()];
-        let mut sending = Sending { yields, waits: endpoints.len() == 1 };
+        let mut sending = Sending { yields, waits: excluded.iter().filter(|is_excluded| !**is_excluded).count() == 1 };
         let mut last = None;
         let (mut lag_pauses, mut lags) = (lag_pauses(), false);
         while !open.is_empty() {
             let Some((endpoint, at)) = next(&endpoints, block, &tried) else {
                 if let Some(pause) = std::mem::take(&mut lags).then(|| lag_pauses.next()).flatten() {
                     tokio::time::sleep(pause).await;
-                    tried.fill(false);
+                    tried.clone_from(&excluded);
                     continue;
                 }
                 if sending.waits || !limited.contains(&true) {
@@ -294,7 +303,7 @@ impl Rpc {
                 Err(fault @ (Fault::TooLarge | Fault::TooMany)) if asked.len() > 1 => {
                     let half = asked.len().div_ceil(2);
                     let most = if matches!(fault, Fault::TooMany) { endpoint.capacity(&asked).min(half) } else { half };
-                    let parts = asked.chunks(most).map(|part| Box::pin(self.ask_chunk(part.to_vec(), yields)));
+                    let parts = asked.chunks(most).map(|part| Box::pin(self.ask_chunk(part.to_vec(), yields, only)));
                     let parts = futures::future::join_all(parts).await.into_iter().collect::<Option<Vec<_>>>()?;
                     for (index, answer) in std::mem::take(&mut open).into_iter().zip(parts.into_iter().flatten()) {
                         if let Some(entry) = answers.get_mut(index) {

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, B256, Bloom, U64};
 use alloy::transports::http::reqwest::Url;
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
@@ -46,7 +46,9 @@ impl Provider {
             return Err(json!({ "code": 429, "message": "slow down" }));
         }
         if request["method"] != "eth_getLogs" {
-            return Ok(json!({ "hash": ANCHOR.hash }));
+            return Ok(
+                json!({ "hash": ANCHOR.hash, "number": request["params"][0], "logsBloom": Bloom::with_last_byte(1) }),
+            );
         }
         let filter = &request["params"][0];
         let [from, to] =
@@ -174,5 +176,24 @@ async fn a_rate_limit_repeats_only_the_refused_requests() {
         let (provider, rpc) = Provider { limited_every, burst, ..Provider::default() }.connect(1);
         assert!(rpc.ask_all((0..90).map(Request::block).collect()).await.iter().all(Result::is_ok));
         assert!(provider.lock().requests <= 102, "{:?}", provider.lock());
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn old_pages_wait_for_the_endpoint_that_has_them_and_avoid_a_pruned_one() {
+    #[derive(Debug)]
+    struct ByPort([Mutex<Provider>; 2]);
+    impl MockTransport for ByPort {
+        fn answer<'a>(&'a self, url: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+            self.0[usize::from(url.port().unwrap())].answer(url, body)
+        }
+    }
+    for ports in [[0, 1], [1, 0]] {
+        let archive = Provider { range: 10, limited_every: 7, logs: (1..=200).collect(), ..Provider::default() };
+        let pruned = Provider { range: u64::MAX, ..Provider::default() };
+        let config = ChainConfig::new(ports.map(|port| format!("http://node.test:{port}").into()).into());
+        let rpc = Rpc::with_transport(1, &config, Arc::new(ByPort([archive.into(), pruned.into()]))).unwrap();
+        crate::pruning::require_logs(&rpc, 1, ANCHOR.number).await.unwrap();
+        assert_eq!(rpc.logs(ANCHOR, &up_to(200)).await.unwrap().len(), 200, "{ports:?}");
     }
 }

@@ -80,6 +80,11 @@ impl<'a> Pages<'a> {
         }
         let topics = vec![vec![Announced::SIGNATURE_HASH, OwnershipTransferred::SIGNATURE_HASH]];
         let filter = LogFilter { address: vec![of.contract], topics, from: first, to: self.reached - 1 };
+        // The test keeps old pages away from a pruned endpoint, if another one has them.
+        #[cfg(not(target_family = "wasm"))]
+        if rpc.width() > 1 {
+            drop(ditto_chain::internal::has_pruned_logs(rpc, first, head.number).await);
+        }
         let before = self.pager.pages();
         let page = self.pager.last(rpc, head, &filter).await?;
         self.reached = page.from;

@@ -243,7 +243,9 @@ impl<'a> Search<'a> {
         let mut pages = Pages::new(Scope { of, rpc, head, founded, first, last: self.before.0 }, most_pages);
         #[cfg(not(target_family = "wasm"))]
         if most_pages >= BOUNDED_SEARCH {
-            pages.progress = Some(Progress::load(self.state_dir, of, first.max(founded)..head.number));
+            // `config show` creates no directory.
+            let state_dir = self.state_dir.filter(|directory| most_pages == LONG_SEARCH || directory.is_dir());
+            pages.progress = Some(Progress::load(state_dir, of, first.max(founded)..head.number));
         }
         let mut errors = 0;
         loop {

@@ -58,11 +58,12 @@ impl Occurrences {
     pub(crate) fn expect_events(&self, workflow: &Arc<Workflow>, context: &SlotContext) {
         for (at, event) in workflow.events() {
             let Some(index) = self.events.get(&event.chain_id) else { continue };
-            let expired = self.at(context).expired(workflow, &Past::default(), event.chain_id);
-            let start = events_start(workflow).max(expired);
-            // Older starts share the searches for their blocks.
-            let seconds = if start + DAY_SECONDS < context.start_seconds { start - start % DAY_SECONDS } else { start };
-            index.expect(workflow, at, seconds);
+            index.expect(workflow, at, || {
+                let start =
+                    events_start(workflow).max(self.at(context).expired(workflow, &Past::default(), event.chain_id));
+                // Older starts share the searches for their blocks.
+                if start + DAY_SECONDS < context.start_seconds { start - start % DAY_SECONDS } else { start }
+            });
         }
     }
 

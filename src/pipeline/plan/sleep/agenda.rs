@@ -187,14 +187,6 @@ impl Agenda {
         }
         for id in std::mem::take(&mut self.added) {
             let Some(Entry { workflow, evaluated_in, .. }) = self.entries.get(&id).map(Box::as_ref) else { continue };
-            let has_other_triggers = workflow.is_scheduled() || workflow.conditions().next().is_some();
-            if *evaluated_in == 0
-                && has_other_triggers
-                && workflow.events().next().is_some()
-                && workflow.is_serial(now.edition)
-            {
-                step.subscribe.push(workflow.clone());
-            }
             if *evaluated_in == 0 && sleeps_on_events(workflow, now.edition, now.pins) {
                 self.backlog.push_new(id);
                 continue;
@@ -380,6 +372,8 @@ impl Agenda {
             step.unsubscribe.push(entry.workflow.clone());
             entry.quiet = None;
             entry.woken_in = self.plan;
+        } else if has_waiting_events(&entry.workflow, now.edition) {
+            step.subscribe.push(entry.workflow.clone());
         }
         match skip {
             None if entry.state == State::Awake => {
@@ -462,6 +456,12 @@ pub(crate) fn depends_only_on_reads(workflow: &Workflow, edition: Edition) -> bo
 pub(crate) fn sleeps_on_events(workflow: &Workflow, edition: Edition, pins: &[Pin]) -> bool {
     let has_only_events = workflow.events().next().is_some() && !workflow.is_scheduled();
     has_only_events && workflow.is_serial(edition) && has_pins(workflow, pins)
+}
+
+/// Whether a workflow's events wait for its schedule or its conditions.
+fn has_waiting_events(workflow: &Workflow, edition: Edition) -> bool {
+    let has_other_triggers = || workflow.is_scheduled() || workflow.conditions().next().is_some();
+    workflow.events().next().is_some() && has_other_triggers() && workflow.is_serial(edition)
 }
 
 fn has_pins(workflow: &Workflow, pins: &[Pin]) -> bool {

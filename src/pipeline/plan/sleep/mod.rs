@@ -314,7 +314,6 @@ impl Reserved {
         agenda.wake_with_successors(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);
         step.unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
-        step.subscribe.iter().for_each(|workflow| occurrences.expect_events(workflow, context));
         agenda.search(now, |started, unfinished| visits.searches(started, unfinished));
         plans.truncate(OPEN_SLOTS - 1);
         plans.push_front(Planned { slot, has_serial, chains, hints: context.hints.clone() });
@@ -333,9 +332,10 @@ impl Pass<'_> {
         self.send(step).await;
     }
 
-    async fn send(&self, Step { checks, sleepers, empty_runs, unsubscribe, .. }: Step) {
+    async fn send(&self, Step { checks, sleepers, empty_runs, subscribe, unsubscribe }: Step) {
         let InSlot { occurrences, context } = self.slot;
         unsubscribe.iter().for_each(|workflow| occurrences.forget_events(workflow));
+        subscribe.iter().for_each(|workflow| occurrences.expect_events(workflow, context));
         sleepers.into_iter().for_each(|(id, sleep)| context.hints.expect(id, sleep));
         // An operator that has no part in the slot stops listening.
         checks.into_iter().for_each(|check| drop(self.checks.send(check)));

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
+use alloy::primitives::B256;
 use ditto_chain::internal::{Page, Pager, block_at, has_pruned_logs, is_filters_fault, yield_to_due_work};
 use ditto_chain::{LogEntry, LogFilter, Rpc, RpcError};
 use ditto_workflow::registry::triggers::EventFilter;
@@ -17,28 +18,35 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use super::known::{Gap, event};
+use super::warning::warning;
 use super::watches::{ALTERNATIVES, Group, TriggerId, Watches, group_of};
 use crate::observe::failures::Failures;
 
-/// A page with this many unwanted logs costs more than separate searches would.
+/// A page with this many unwanted logs of one event costs more than a separate search would.
 const UNWANTED_LOGS: usize = 1_000;
-/// After this many refused or wasteful pages, a trigger searches only with its group; after twice as many, alone.
-const STRIKES: u8 = 2;
+/// After this many refusals in a row, a filter is split.
+const REFUSALS: u8 = 2;
 /// Pause after an error.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Pruned blocks are requested again after this time, because a reload may have replaced the endpoint.
 const PRUNED_DELAY: Duration = Duration::from_secs(60);
 const LOG_INTERVAL: Duration = Duration::from_secs(30);
-/// Most workflows that a warning names.
-const NAMED: usize = 5;
 
 /// The triggers that can share a filter.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Class {
-    /// The first topic that they filter, or 0.
-    position: usize,
-    /// Set after [`STRIKES`].
-    group: Option<Group>,
+enum Class {
+    /// All whose first filtered topic has this position, or 0.
+    Shared(usize),
+    Group(Group),
+    /// With all of its topics.
+    Alone(TriggerId),
+}
+
+/// The state of a class's search.
+#[derive(Default)]
+struct Progress {
+    pager: Pager,
+    refusals: u8,
 }
 
 struct Member {
@@ -51,6 +59,8 @@ struct Member {
 /// The next request.
 struct Search {
     class: Class,
+    /// The first topic that its members filter, or 0.
+    position: usize,
     members: Vec<Member>,
     filter: LogFilter,
     tip: BlockNumHash,
@@ -61,8 +71,9 @@ pub(super) struct Backfill {
     rpc: Arc<Rpc>,
     watches: Arc<Mutex<Watches>>,
     failures: Arc<Failures>,
-    strikes: BTreeMap<TriggerId, u8>,
-    pagers: BTreeMap<Class, Pager>,
+    /// The triggers that have left the shared class, and whether each is alone.
+    separated: BTreeMap<TriggerId, bool>,
+    progress: BTreeMap<Class, Progress>,
     /// Classes take turns, so that a slow one delays the others by one page at a time.
     last_class: Option<Class>,
     logged: Option<Instant>,
@@ -74,8 +85,8 @@ impl Backfill {
             rpc,
             watches,
             failures,
-            strikes: BTreeMap::new(),
-            pagers: BTreeMap::new(),
+            separated: BTreeMap::new(),
+            progress: BTreeMap::new(),
             last_class: None,
             logged: None,
         }
@@ -99,8 +110,8 @@ impl Backfill {
                     None => tokio::task::yield_now().await,
                 }
             }
-            self.strikes.clear();
-            self.pagers.clear();
+            self.separated.clear();
+            self.progress.clear();
             self.report(None);
             changes.notified().await;
             if retried.elapsed() >= PRUNED_DELAY {
@@ -131,30 +142,45 @@ impl Backfill {
         for (id, watch) in watches.incomplete() {
             let Some(gap) = watch.known.next_gap() else { continue };
             let (group, _) = group_of(&watch.filter);
-            let is_separate = self.strikes.get(&id) >= Some(&STRIKES);
-            let class = Class { position: group.2, group: is_separate.then_some(group) };
+            let class = match self.separated.get(&id) {
+                None => Class::Shared(group.2),
+                Some(false) => Class::Group(group),
+                Some(true) => Class::Alone(id),
+            };
             classes.entry(class).or_default().push(Member { id, filter: watch.filter.clone(), gap });
         }
         let later = classes.keys().find(|class| Some(**class) > self.last_class);
         let class = *later.or(classes.keys().next())?;
         self.last_class = Some(class);
         let mut members = classes.remove(&class)?;
-        let filter = shared_filter(&mut members, class.position)?;
-        Some(Search { class, members, filter, tip: watches.tip?, rewinds: watches.rewinds })
+        let first = members.first()?.filter.clone();
+        let ((.., position), _) = group_of(&first);
+        let mut filter = shared_filter(&mut members, position)?;
+        if matches!(class, Class::Alone(_)) {
+            filter.topics = first.log_topics();
+        }
+        Some(Search { class, position, members, filter, tip: watches.tip?, rewinds: watches.rewinds })
     }
 
     async fn step(&mut self, search: &Search) -> Result<(), RpcError> {
         let Search { filter, tip, .. } = search;
         if has_pruned_logs(&self.rpc, filter.from, tip.number).await? {
-            self.mark_pruned(|gap| gap.is_pruned || gap.after < filter.from);
+            let last = self.last_pruned_start(search).await?;
+            self.mark_pruned(|gap| gap.is_pruned || gap.after < last);
             return Ok(());
         }
-        match self.pagers.entry(search.class).or_default().last(&self.rpc, *tip, filter).await {
-            Ok(page) => self.apply(search, page),
+        let progress = self.progress.entry(search.class).or_default();
+        match progress.pager.last(&self.rpc, *tip, filter).await {
+            Ok(page) => {
+                progress.refusals = 0;
+                self.apply(search, page);
+            }
             Err(error) if error.is_pruned() => self.mark_pruned(|gap| gap.is_pruned || gap.after < filter.to),
             Err(error) => {
-                if is_filters_fault(&self.rpc, *tip, filter.to, &error).await {
-                    self.strike(&search.members);
+                progress.refusals += u8::from(is_filters_fault(&self.rpc, *tip, filter.to, &error).await);
+                if progress.refusals == REFUSALS {
+                    progress.refusals = 0;
+                    search.members.iter().for_each(|member| self.separate(member.id, search.class));
                 }
                 return Err(error);
             }
@@ -162,39 +188,68 @@ impl Backfill {
         Ok(())
     }
 
+    /// Bisects the members' first blocks, of which the oldest is pruned.
+    async fn last_pruned_start(&self, search: &Search) -> Result<u64, RpcError> {
+        let starts = Vec::from_iter(search.members.iter().map(|member| member.gap.after + 1).collect::<BTreeSet<_>>());
+        let mut pruned = 0;
+        let mut kept = starts.len();
+        while pruned + 1 < kept {
+            let middle = pruned.midpoint(kept);
+            match has_pruned_logs(&self.rpc, starts[middle], search.tip.number).await? {
+                true => pruned = middle,
+                false => kept = middle,
+            }
+        }
+        Ok(starts[pruned])
+    }
+
     fn apply(&mut self, search: &Search, page: Page) {
         let mut watches = self.watches.lock();
         if watches.rewinds != search.rewinds {
             return;
         }
-        let mut unwanted = 0;
+        // By group: the value in the group's topic of each log that no trigger wants.
+        let mut unwanted: BTreeMap<Group, Vec<B256>> = BTreeMap::new();
         for log in page.logs.into_iter().filter_map(LogEntry::from_log) {
-            let group = (log.address, log.topics.first().copied().unwrap_or_default(), search.class.position);
-            unwanted += usize::from(!watches.add(group, &event(self.rpc.chain(), log)));
+            let group = (log.address, log.topics.first().copied().unwrap_or_default(), search.position);
+            let value = log.topics.get(search.position).copied();
+            if !watches.add(group, &event(self.rpc.chain(), log)) {
+                unwanted.entry(group).or_default().extend(value);
+            }
         }
         for Member { id, filter, .. } in &search.members {
             if watches.get(*id).is_some_and(|watch| Arc::ptr_eq(&watch.filter, filter)) {
                 watches.edit(*id, |known| known.searched(page.from, page.to));
             }
         }
-        // A trigger that has left with a full backlog explains the surplus.
-        let have_all_stayed =
-            search.members.iter().all(|member| watches.get(member.id).is_some_and(|watch| watch.is_live));
         drop(watches);
-        if unwanted >= UNWANTED_LOGS && have_all_stayed {
-            self.strike(&search.members);
+        for (group, values) in unwanted.into_iter().filter(|(_, values)| values.len() >= UNWANTED_LOGS) {
+            self.avoid(search, group, &values.into_iter().collect());
         }
     }
 
-    fn strike(&mut self, members: &[Member]) {
+    /// Separates the members through which a filter has matched unwanted logs: those that asked for them by their first
+    /// topic, or else those whose contract was combined with another member's event or value.
+    fn avoid(&mut self, search: &Search, group: Group, values: &BTreeSet<B256>) {
+        let has_asked = |member: &&Member| {
+            let (own, accepted) = group_of(&member.filter);
+            own == group && accepted.iter().any(|value| values.contains(value))
+        };
+        let askers: Vec<TriggerId> = search.members.iter().filter(has_asked).map(|member| member.id).collect();
+        if askers.is_empty() {
+            let of_contract = search.members.iter().filter(|member| member.filter.emitter == group.0);
+            self.separated.extend(of_contract.map(|member| (member.id, false)));
+        }
+        self.separated.extend(askers.into_iter().map(|id| (id, true)));
+    }
+
+    /// Gives a trigger a narrower filter. If even its own is refused, its checks search, and report the error.
+    fn separate(&mut self, id: TriggerId, class: Class) {
+        self.separated.insert(id, !matches!(class, Class::Shared(_)));
         let mut watches = self.watches.lock();
-        for Member { id, .. } in members {
-            let strikes = self.strikes.entry(*id).or_default();
-            *strikes = strikes.saturating_add(1);
-            let gap = watches.get(*id).and_then(|watch| watch.known.gaps.first().copied());
-            if let Some(gap) = gap.filter(|_| *strikes >= 2 * STRIKES) {
-                watches.detach(*id, gap.after);
-            }
+        let gap = watches.get(id).and_then(|watch| watch.known.gaps.first().copied());
+        if let Some(gap) = gap.filter(|_| matches!(class, Class::Alone(_))) {
+            watches.detach(id, gap.after);
         }
     }
 
@@ -208,33 +263,7 @@ impl Backfill {
     /// Says on which workflows the operator abstains, and for how many blocks.
     fn report(&mut self, error: Option<&RpcError>) {
         let chain = self.rpc.chain();
-        let mut pruned = BTreeSet::new();
-        let mut searching = BTreeSet::new();
-        let mut blocks = 0;
-        for ((workflow, _), watch) in self.watches.lock().incomplete() {
-            let gaps = &watch.known.gaps;
-            if gaps.iter().any(|gap| gap.is_pruned) {
-                pruned.insert(workflow);
-            } else {
-                searching.insert(workflow);
-                blocks = gaps.iter().map(|gap| gap.to - gap.after).sum::<u64>().max(blocks);
-            }
-        }
-        let mut causes = Vec::new();
-        if !searching.is_empty() {
-            causes.push(format!(
-                "on {} until {blocks} more blocks of chain {chain} are searched for events",
-                named(&searching)
-            ));
-        }
-        if !pruned.is_empty() {
-            causes.push(format!(
-                "on {}, because the endpoint of chain {chain} has pruned the logs of their events",
-                named(&pruned)
-            ));
-        }
-        let error = error.map(|error| format!(" ({error})")).unwrap_or_default();
-        let warning = (!causes.is_empty()).then(|| format!("this operator abstains {}{error}", causes.join(", and ")));
+        let warning = warning(&self.watches.lock(), chain, error);
         if let Some(warning) = &warning
             && self.logged.is_none_or(|logged| logged.elapsed() >= LOG_INTERVAL)
         {
@@ -268,13 +297,4 @@ fn shared_filter(members: &mut Vec<Member>, position: usize) -> Option<LogFilter
         topics.push(Vec::from_iter(values));
     }
     Some(LogFilter { address: Vec::from_iter(addresses), topics, from: after + 1, to })
-}
-
-fn named(workflows: &BTreeSet<u64>) -> String {
-    let ids = workflows.iter().take(NAMED).map(u64::to_string).collect::<Vec<_>>().join(", ");
-    match workflows.len() {
-        1 => format!("workflow {ids}"),
-        count if count <= NAMED => format!("workflows {ids}"),
-        count => format!("workflows {ids} and {} more", count - NAMED),
-    }
 }

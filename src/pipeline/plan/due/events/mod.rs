@@ -12,17 +12,18 @@ mod backfill;
 mod known;
 mod own_search;
 mod store;
+mod warning;
 mod watches;
 
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use ditto_chain::internal::is_filters_fault;
+use ditto_chain::internal::{has_pruned_logs, is_filters_fault, page_blocks};
 use ditto_chain::{Batcher, LogEntry, RpcError};
 use ditto_evaluator::internal::Position;
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::{Event, next_run};
+use ditto_sandbox::{Event, LOG_RANGE_BLOCKS, next_run};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::{Mutex, MutexGuard};
@@ -35,13 +36,11 @@ use backfill::Backfill;
 use known::{Known, event};
 use own_search::OwnSearch;
 use store::EventStore;
-use watches::Watches;
+use watches::{SHORT_BLOCKS, Watches};
 
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
 /// answers would be too.
 const REREAD_BLOCKS: u64 = 16;
-/// Most blocks that an advance reads. More become a gap.
-const ADVANCE_BLOCKS: u64 = 2 * REORG_DEPTH;
 
 /// Why a trigger's events are unknown.
 #[derive(Debug, thiserror::Error)]
@@ -52,11 +51,19 @@ pub(super) enum Unread {
     Rpc(#[from] RpcError),
 }
 
+#[derive(Default)]
+struct LastAdvance {
+    /// The block after which the last complete one began.
+    after: Option<u64>,
+    /// Whether none has failed or was cancelled since.
+    is_complete: bool,
+}
+
 pub(super) struct EventIndex {
     node: Batcher,
     watches: Arc<Mutex<Watches>>,
-    /// Locked during an advance. It holds the block after which the last one began.
-    advancing: tokio::sync::RwLock<Option<u64>>,
+    /// Locked during an advance.
+    advancing: tokio::sync::RwLock<LastAdvance>,
     /// Wakes the search of the gaps. Without one, checks search them.
     backfill: Option<Arc<Notify>>,
     _tasks: JoinSet<()>,
@@ -94,14 +101,15 @@ impl EventIndex {
             return Ok(());
         }
         // Nothing changes before the last request is answered, so this may be cancelled.
+        let keeps_up = std::mem::take(&mut previous.is_complete);
         let pin = anchor(pin);
         let tip = self.watches.lock().tip.unwrap_or(pin);
         let is_reorganised = !self.node.rpc().is_ancestor(tip, pin).await?;
-        let after = if is_reorganised { self.last_kept(tip, pin).await? } else { tip.number };
+        let after = if is_reorganised { self.last_kept(tip, pin, previous.after.is_none()).await? } else { tip.number };
         let oldest = after.saturating_sub(REORG_DEPTH);
-        let again = previous.unwrap_or(after).clamp(oldest, after);
+        let again = previous.after.unwrap_or(after).clamp(oldest, after);
         let rereads = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
-        let is_short = pin.number - after <= ADVANCE_BLOCKS;
+        let is_short = self.is_short(after, pin, keeps_up).await?;
         let filters = if is_short { self.watches.lock().filters(again + 1, pin.number) } else { Vec::new() };
         let searches = filters.into_iter().map(|(group, mut filter)| async move {
             if rereads && filter.topics.len() > group.2 {
@@ -116,7 +124,7 @@ impl EventIndex {
         {
             return Err(error.clone());
         }
-        *previous = Some(after);
+        *previous = LastAdvance { after: Some(after), is_complete: true };
         let mut watches = self.watches.lock();
         if is_reorganised {
             watches.rewind(after);
@@ -124,7 +132,7 @@ impl EventIndex {
         for (group, logs) in found {
             match logs {
                 Ok(logs) => logs.into_iter().for_each(|log| _ = watches.add(group, &self.event(log))),
-                Err(_) => watches.detach_group(group, after),
+                Err(_) => watches.skip_group(group, after, pin.number),
             }
         }
         if !is_short {
@@ -135,8 +143,15 @@ impl EventIndex {
         Ok(())
     }
 
+    /// Whether an advance reads the blocks after this one. Otherwise they become a gap. A long slot may have many blocks.
+    async fn is_short(&self, after: u64, pin: BlockNumHash, keeps_up: bool) -> Result<bool, RpcError> {
+        let rpc = self.node.rpc();
+        let most = if keeps_up { page_blocks(rpc).clamp(SHORT_BLOCKS, LOG_RANGE_BLOCKS) } else { SHORT_BLOCKS };
+        Ok(pin.number - after <= most && !has_pruned_logs(rpc, after + 1, pin.number).await?)
+    }
+
     /// The last block whose events hold, after a reorganisation has replaced the tip. It may be deep if the operator was down.
-    async fn last_kept(&self, tip: BlockNumHash, pin: BlockNumHash) -> Result<u64, RpcError> {
+    async fn last_kept(&self, tip: BlockNumHash, pin: BlockNumHash, was_down: bool) -> Result<u64, RpcError> {
         let usual = tip.number.min(pin.number).saturating_sub(REORG_DEPTH);
         let checkpoints = self.watches.lock().checkpoints.clone();
         for checkpoint in checkpoints.iter().rev() {
@@ -145,7 +160,7 @@ impl EventIndex {
             }
         }
         let is_deep = checkpoints.first().is_some_and(|oldest| oldest.number + REORG_DEPTH <= tip.number);
-        Ok(if is_deep { 0 } else { usual })
+        Ok(if is_deep || was_down { 0 } else { usual })
     }
 
     /// The tip that a restart would continue from.
@@ -172,15 +187,17 @@ impl EventIndex {
     }
 
     /// Follows a trigger from the next advance on, and searches its events after a Unix time in the background.
-    pub(super) fn expect(&self, workflow: &Arc<Workflow>, index: u8, seconds: u64) {
-        if self.backfill.is_some() {
-            self.watches.lock().expected.insert((workflow.id, index), (workflow.clone(), seconds));
+    pub(super) fn expect(&self, workflow: &Arc<Workflow>, index: u8, seconds: impl FnOnce() -> u64) {
+        let id = (workflow.id, index);
+        if self.backfill.is_some() && self.watches.lock().get(id).is_none() {
+            let seconds = seconds();
+            self.watches.lock().expected.insert(id, (workflow.clone(), seconds));
         }
     }
 
     /// Whether a trigger waits for the search of its gaps.
     pub(super) fn awaits_backfill(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
-        self.backfill.is_some() && self.watches.lock().is_incomplete(workflow, index)
+        self.backfill.is_some() && self.watches.lock().has_long_gap(workflow, index)
     }
 
     /// Drops the stored triggers of workflows that were cancelled while the operator was down.
@@ -224,11 +241,12 @@ impl EventIndex {
         if let Some(mut watches) = self.reaching(&mut tip) {
             let is_claimed = watches.claim(workflow, (index, filter), after);
             known = watches.known((workflow.id, index), filter, after);
+            let has_long_gap = watches.has_long_gap(workflow, index);
             drop(watches);
             if is_claimed && known.to >= tip.number {
                 return Ok(self.up_to(workflow, known, (from, pin), tip));
             }
-            if is_claimed && self.backfill.is_some() {
+            if is_claimed && has_long_gap && self.backfill.is_some() {
                 self.wake_backfill();
                 return Err(Unread::Gap);
             }

@@ -20,6 +20,8 @@ const KEPT_BYTES: usize = 64 << 20;
 const BACKLOG: usize = 1_000;
 /// Most values of a topic in a request; geth accepts 1,000. With more, all logs of the event are requested.
 pub(super) const ALTERNATIVES: usize = 500;
+/// An advance or a check searches this many blocks itself, even at an endpoint with short pages.
+pub(super) const SHORT_BLOCKS: u64 = 2 * REORG_DEPTH;
 /// Most dropped triggers whose events are kept for an edit or the end of a pause, and the most bytes of each: 16 MB in all.
 const RETIRED: usize = 1_024;
 const RETIRED_BYTES: usize = 16 << 10;
@@ -105,9 +107,11 @@ impl Watches {
         watch.is_some_and(|watch| watch.is_live && watch.known.gaps.is_empty() && watch.is_of(workflow))
     }
 
-    /// Whether a trigger has gaps in the blocks that its last check needed.
-    pub(super) fn is_incomplete(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
-        self.get((workflow.id, index)).is_some_and(|watch| !watch.known.gaps.is_empty() && watch.is_of(workflow))
+    /// Whether a trigger lacks more of the blocks that its last check needed than a check searches.
+    pub(super) fn has_long_gap(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
+        let watch = self.get((workflow.id, index)).filter(|watch| watch.is_of(workflow));
+        let gap = watch.and_then(|watch| watch.known.gaps.first());
+        gap.zip(self.tip).is_some_and(|(gap, tip)| gap.after + SHORT_BLOCKS < tip.number)
     }
 
     pub(super) fn incomplete(&self) -> impl Iterator<Item = (TriggerId, &Watch)> {
@@ -300,10 +304,10 @@ impl Watches {
         is_matched
     }
 
-    /// Lets a group's triggers read the blocks after `to` one by one.
-    pub(super) fn detach_group(&mut self, group: Group, to: u64) {
-        let ids: BTreeSet<TriggerId> = self.groups.remove(&group).into_iter().flatten().map(|(_, id)| id).collect();
-        ids.into_iter().for_each(|id| self.detach(id, to));
+    /// Gives a group's triggers a gap from a block up to the new tip.
+    pub(super) fn skip_group(&mut self, group: Group, after: u64, to: u64) {
+        let ids: BTreeSet<TriggerId> = self.groups.get(&group).into_iter().flatten().map(|(_, id)| *id).collect();
+        ids.into_iter().for_each(|id| self.edit(id, |known| known.extend(after, to)));
     }
 
     /// Forgets the events after a block, which a reorganisation may have replaced.

@@ -38,6 +38,8 @@ const GAP_BLOCKS: u64 = 8;
 /// A longer history is skipped, and the workflows that ran in it read the bitmap. In pages of 10,000 blocks, this is a year of
 /// Ethereum or six days of Base.
 const MAX_PAGES: u64 = 256;
+/// So is the rest of a history with more batches, each of which needs a search.
+const MAX_OLD_BATCHES: usize = 1_024;
 /// Concurrent requests for one page.
 const CONCURRENT: usize = 8;
 
@@ -71,9 +73,10 @@ impl Follower {
     pub(super) async fn run(self, mut pins: watch::Receiver<BlockNumHash>) {
         let (mut pager, mut saved) = (LogPager::default(), self.index.borrow().settled);
         let mut is_behind = false;
+        let mut old_batches = 0;
         while is_behind || pins.changed().await.is_ok() {
             let pin = *pins.borrow_and_update();
-            let step = self.step(&mut pager, pin).await;
+            let step = self.step(&mut pager, &mut old_batches, pin).await;
             is_behind = step.as_ref().is_ok_and(|reached| *reached < pin.number);
             let delay = match step {
                 Ok(reached) if pin.number - reached <= REORG_DEPTH => None,
@@ -94,8 +97,8 @@ impl Follower {
         }
     }
 
-    /// Indexes one page on the pin's chain, and returns its last block.
-    async fn step(&self, pager: &mut LogPager, pin: BlockNumHash) -> Result<u64, RpcError> {
+    /// Indexes one page on the pin's chain, and returns its last block. `old_batches` counts those since it fell behind.
+    async fn step(&self, pager: &mut LogPager, old_batches: &mut usize, pin: BlockNumHash) -> Result<u64, RpcError> {
         let rpc = self.node.rpc();
         let from = loop {
             let Some(tip) = self.index.borrow().tip() else { break self.first_block };
@@ -114,7 +117,9 @@ impl Follower {
         if pages > MAX_PAGES {
             return self.skip(pin, last_final).await;
         }
-        if from < last_final && pages > 0 {
+        if to == pin.number {
+            *old_batches = 0;
+        } else if pages > 0 {
             yield_to_due_work(rpc).await;
         }
         let (address, topics) = (vec![self.contracts.attestation_center], vec![vec![BatchCertified::SIGNATURE_HASH]]);
@@ -126,6 +131,10 @@ impl Follower {
                 Err(error) if error.is_pruned() && from < last_final => return self.skip(pin, last_final).await,
                 page => page?,
             };
+            *old_batches += page.logs.len();
+            if from < last_final && *old_batches > MAX_OLD_BATCHES {
+                return self.skip(pin, last_final).await;
+            }
             (page.last, self.operations(&page.logs, pin).await?)
         };
         self.index.send_modify(|index| {
@@ -177,6 +186,9 @@ impl Follower {
         let mut filter = LogFilter { address, topics, from: range.0, to: range.1 };
         let (mut pager, mut operations) = (LogPager::default(), Vec::new());
         while filter.from <= filter.to {
+            if filter.to + SAVE_BLOCKS + REORG_DEPTH < pin.number {
+                yield_to_due_work(self.node.rpc()).await;
+            }
             let page = pager.page(self.node.rpc(), pin, &filter).await?;
             let is_cursor = |log: &&Log| log.topic0() == Some(&CursorRecorded::SIGNATURE_HASH);
             let (cursors, outcomes): (Vec<&Log>, Vec<&Log>) = page.logs.iter().partition(is_cursor);

@@ -8,6 +8,7 @@
 mod bitmap;
 mod follower;
 mod index;
+mod old_nonces;
 mod records;
 mod store;
 mod tail;
@@ -40,7 +41,7 @@ use index::Index;
 use records::{Executed, Record, Records, Source};
 pub(crate) use store::open_index;
 pub(super) use tail::Needs;
-use tail::{Lane, MAX_EXECUTIONS, Tails, WORD_SLOTS};
+use tail::{Lane, Tails, WORD_SLOTS};
 use trailers::Trailers;
 
 /// A check waits for the follower during this part of a slot. Reading the bitmap usually takes longer.
@@ -87,7 +88,8 @@ impl Executions {
         let index = watch::Sender::new(Index::new(records.clone(), settled));
         let (pins, followed) = watch::channel(BlockNumHash::default());
         let bitmap = Bitmap::new(node.clone(), contracts.validator_module, records.clone(), failures.clone());
-        let tails = Arc::new(Tails::new(node.clone(), contracts.validator_module, followed.clone(), failures.clone()));
+        let tails =
+            Arc::new(Tails::new(node.clone(), contracts, network.schedule(), followed.clone(), failures.clone()));
         let follower = Follower {
             trailers: trailers.clone(),
             node: node.clone(),
@@ -229,10 +231,28 @@ impl Executions {
             first: word_of(published.unwrap_or_default()),
         };
         let settled = word_of(context.slot.saturating_sub(SETTLED_SECONDS / self.network.slot_seconds + 1));
-        let record = if was_always_serial && lane.first < settled && (!needs.count || next <= MAX_EXECUTIONS) {
-            Box::pin(self.tails.record(lane, next, settled, needs, context)).await?
-        } else {
-            Record { next, is_seeded: true, is_partial: false, executed: self.scan(publication, context).await? }
+        let mut tail = None;
+        if was_always_serial && lane.first < settled {
+            // A record that is behind still has results whose logs may be pruned.
+            let known = &Some(self.index.borrow())
+                .filter(|index| index.anchor.is_some_and(is_on_chain))
+                .map(|index| index.record(key))
+                .unwrap_or_default();
+            let read = &needs.succeeded;
+            let succeeded = |slot| async move {
+                match known.executed.recent.iter().find(|one| one.slot == slot).and_then(|one| one.success) {
+                    Some(success) => Ok(success),
+                    None => read(slot).await,
+                }
+            };
+            tail = Box::pin(self.tails.record(lane, next, settled, Needs { count: needs.count, succeeded }, context))
+                .await?;
+        }
+        let record = match tail {
+            Some(record) => record,
+            None => {
+                Record { next, is_seeded: true, is_partial: false, executed: self.scan(publication, context).await? }
+            }
         };
         // A node that is importing a block may answer from its state. With that nonce, a run would be paid again.
         if self.sequence_at_node(self.contracts.validator_module, publication, context).await? != next {

@@ -1,5 +1,5 @@
-//! Reads the last executions of an old serial workflow from the bitmap, backwards, so that the cost follows the time since
-//! those executions and not the workflow's age.
+//! Reads the last executions of an old serial workflow from the bitmap, backwards, so that the cost does not follow the
+//! workflow's age. Old state, where the endpoint has it, lets the read skip the time between executions.
 //!
 //! The read ends when it has as many executions as the lane's nonce counts. Without a `count` it may end sooner, because the
 //! rules look back only to the last whole success, and to the success before the last one.
@@ -12,13 +12,15 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentWordsCall;
 use ditto_chain::internal::yield_to_due_work;
-use ditto_chain::{Batcher, RpcError};
-use ditto_protocol::clock::Slot;
+use ditto_chain::{Batcher, ContractsConfig, RpcError};
+use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{Region, Share, WorkflowId};
+use ditto_protocol::userop::nonce_keys;
 use parking_lot::Mutex;
 use tokio::sync::{Semaphore, watch};
 
 use super::bitmap::WORDS;
+use super::old_nonces::OldNonces;
 use super::records::{Executed, Execution, Record};
 use crate::observe::failures::Failures;
 use crate::pipeline::messages::SlotContext;
@@ -26,15 +28,20 @@ use crate::pipeline::plan::due::Unknown;
 
 /// A multiple of every region's slots per word.
 pub(super) const WORD_SLOTS: Slot = 256;
-/// The slots of the first step back. Later steps grow with the distance, up to one call for the densest region.
+/// The slots of the first step back. Later steps grow by a factor, up to one call for the densest region.
 const FIRST_SLOTS: Slot = 64 * WORD_SLOTS;
+const GROWTH: Slot = 4;
 const MOST_SLOTS: Slot = WORDS * WORD_SLOTS / 2;
+/// Dating an execution takes about as many requests as reading this many slots.
+const DATING_SLOTS: Slot = 8 * MOST_SLOTS;
 /// Reads in progress. Each keeps a node's thread busy.
 const CONCURRENT: usize = 4;
 /// Most reads that wait, or whose result no check has used yet.
 const MAX_TAILS: usize = 65_536;
-/// A workflow with more executions and a `count` reads the bitmap forwards, which keeps only a sum.
-pub(super) const MAX_EXECUTIONS: u64 = 4_096;
+/// A workflow that needs more executions reads the bitmap forwards, which keeps only a sum.
+const MAX_EXECUTIONS: usize = 4_096;
+/// After this many checks without a result, all executions are read instead. The rules may not need that result.
+const RESULT_ATTEMPTS: u8 = 3;
 const REGIONS: [Region; 3] = [Region::Whole, Region::Parts, Region::Discards];
 
 /// What a check needs of a publication's executions.
@@ -60,13 +67,23 @@ struct Tail {
     slots: Range<Slot>,
     /// The newest first.
     executions: Vec<Execution>,
+    /// The checks that could not read a result.
+    failures: u8,
+}
+
+/// The executions that a tail should get, and all that it can have by the nonce.
+#[derive(Clone, Copy)]
+struct Goal {
+    wanted: usize,
+    all: usize,
 }
 
 type SharedTail = Arc<tokio::sync::Mutex<Tail>>;
 
 pub(super) struct Tails {
     node: Batcher,
-    module: Address,
+    contracts: ContractsConfig,
+    schedule: SlotSchedule,
     pins: watch::Receiver<BlockNumHash>,
     failures: Arc<Failures>,
     /// Each is locked while it is read.
@@ -77,15 +94,16 @@ pub(super) struct Tails {
 impl Tails {
     pub(super) fn new(
         node: Batcher,
-        module: Address,
+        contracts: ContractsConfig,
+        schedule: SlotSchedule,
         pins: watch::Receiver<BlockNumHash>,
         failures: Arc<Failures>,
     ) -> Self {
-        Self { node, module, pins, failures, tails: Mutex::default(), permits: Semaphore::new(CONCURRENT) }
+        Self { node, contracts, schedule, pins, failures, tails: Mutex::default(), permits: Semaphore::new(CONCURRENT) }
     }
 
     /// The record of a lane with this nonce at the slot's pin. The slots before `settled` no longer change. A long read
-    /// continues in the background, for a later check.
+    /// continues in the background, for a later check. `None` if it would need too many executions.
     pub(super) async fn record<F: Future<Output = Result<bool, Unknown>>>(
         self: &Arc<Self>,
         lane: Lane,
@@ -93,27 +111,38 @@ impl Tails {
         settled: Slot,
         needs: Needs<impl Fn(Slot) -> F>,
         context: &SlotContext,
-    ) -> Result<Record, Unknown> {
+    ) -> Result<Option<Record>, Unknown> {
         let shared = self.tail(lane, settled);
         let mut tail = shared.try_lock().map_err(|_| Unknown)?.clone();
+        let all = usize::try_from(next).unwrap_or(usize::MAX);
+        let needs_all = needs.count || tail.failures >= RESULT_ATTEMPTS;
+        if needs_all && all > MAX_EXECUTIONS {
+            return Ok(None);
+        }
         let unsettled = tail.slots.end..(context.slot + 1).next_multiple_of(WORD_SLOTS);
         let newest = self.read(lane, unsettled, context.head.hash).await.map_err(|error| self.unread(&error))?;
         loop {
             let mut executions = [&newest[..], &tail.executions[..]].concat();
-            let is_whole = executions.len() as u64 >= next || tail.slots.start <= lane.first;
-            let has_last_run = add_results(&mut executions, &needs.succeeded).await;
-            if is_whole || (!needs.count && has_last_run == Ok(true)) {
+            let is_whole = executions.len() >= all || tail.slots.start <= lane.first;
+            let reads_results = tail.failures < RESULT_ATTEMPTS && (is_whole || !needs_all);
+            let has_last_run =
+                if reads_results { add_results(&mut executions, &needs.succeeded).await } else { Ok(false) };
+            if is_whole || has_last_run == Ok(true) {
                 let mut executed = Executed::default();
                 executions.into_iter().rev().for_each(|execution| executed.push(execution));
-                return Ok(Record { next, is_seeded: true, is_partial: !is_whole, executed });
+                return Ok(Some(Record { next, is_seeded: true, is_partial: !is_whole, executed }));
             }
-            let all = usize::try_from(next).unwrap_or(usize::MAX);
-            // An endpoint may lack a result that the rules turn out not to need, unless it is the last one.
-            if has_last_run.is_err() && (next > MAX_EXECUTIONS || executions[0].success.is_none()) {
+            if has_last_run.is_err() {
+                shared.try_lock().map_err(|_| Unknown)?.failures = tail.failures + 1;
                 return Err(Unknown);
             }
-            let wanted = if needs.count { all } else { all.min(executions.len().max(1) + 1) };
-            tail = self.extend(lane, shared.clone(), wanted - newest.len(), context).await?;
+            if executions.len() > MAX_EXECUTIONS {
+                return Ok(None);
+            }
+            let wanted = if needs_all { all } else { all.min(executions.len().max(1) + 1) };
+            tail = self
+                .extend(lane, shared.clone(), Goal { wanted: wanted - newest.len(), all: all - newest.len() }, context)
+                .await?;
         }
     }
 
@@ -127,7 +156,7 @@ impl Tails {
         if tails.len() >= MAX_TAILS {
             tails.retain(|_, tail| tail.try_lock().is_err());
         }
-        let empty = || Arc::new(Tail { slots: settled..settled, executions: Vec::new() }.into());
+        let empty = || Arc::new(Tail { slots: settled..settled, executions: Vec::new(), failures: 0 }.into());
         let tail = tails.entry(lane).or_insert_with(empty);
         // A verifier may go back in time, and the slots since an abandoned read must fit into one call.
         if tail.try_lock().is_ok_and(|tail| !(tail.slots.end..tail.slots.end + MOST_SLOTS / 2).contains(&settled)) {
@@ -136,35 +165,61 @@ impl Tails {
         tail.clone()
     }
 
-    /// Reads further back, until the tail has this many executions or reaches the publication.
+    /// Reads further back in the background, and waits a while for the result.
     async fn extend(
         self: &Arc<Self>,
         lane: Lane,
         tail: SharedTail,
-        wanted: usize,
+        goal: Goal,
         context: &SlotContext,
     ) -> Result<Tail, Unknown> {
         let mut tail = tail.try_lock_owned().map_err(|_| Unknown)?;
         let tails = self.clone();
         let reading = tokio::spawn(async move {
-            while tail.executions.len() < wanted && tail.slots.start > lane.first {
-                // One step at a time, so that short reads pass long ones. The semaphore is never closed.
-                let _permit = tails.permits.acquire().await;
-                yield_to_due_work(tails.node.rpc()).await;
-                let Range { start, end } = tail.slots;
-                let from = start.saturating_sub((4 * (end - start)).clamp(FIRST_SLOTS, MOST_SLOTS)).max(lane.first);
-                // A full node keeps only recent state, and every later block has the same words.
-                tails.pins.has_changed().map_err(|_| Unknown)?;
-                let pin = *tails.pins.borrow();
-                tail.executions
-                    .extend(tails.read(lane, from..start, pin.hash).await.map_err(|error| tails.unread(&error))?);
-                tail.slots.start = from;
-            }
+            tails.read_back(lane, &mut tail, goal).await.map_err(|error| tails.unread(&error))?;
             Ok(tail.clone())
         });
         // The rest of the slot belongs to the other checks.
         let patience = context.end.remaining().map_or(std::time::Duration::MAX, |left| left / 2);
         tokio::time::timeout(patience, reading).await.map_err(|_| Unknown)?.map_err(|_| Unknown)?
+    }
+
+    /// Reads until the tail has the wanted executions, or reaches the publication.
+    async fn read_back(&self, lane: Lane, tail: &mut Tail, goal: Goal) -> Result<(), RpcError> {
+        let rpc = self.node.rpc();
+        let mut step = FIRST_SLOTS;
+        let mut dated = None;
+        while tail.executions.len() < goal.wanted && tail.slots.start > lane.first {
+            // One step at a time, so that short reads pass long ones. The semaphore is never closed.
+            let _permit = self.permits.acquire().await;
+            yield_to_due_work(rpc).await;
+            self.pins.has_changed().map_err(|_| RpcError::Late { chain: rpc.chain() })?;
+            // A full node keeps only recent state, and every later block has the same words.
+            let pin = *self.pins.borrow();
+            let Range { mut start, end } = tail.slots;
+            let empty = tail.executions.last().map_or(end, |oldest| oldest.slot) - start;
+            let nonce = (goal.all - tail.executions.len()) as u64;
+            if empty >= MOST_SLOTS && start - lane.first > DATING_SLOTS && dated.replace(nonce) != Some(nonce) {
+                start = self.slot_after(lane, nonce, pin).await?.unwrap_or(start).min(start);
+                step = FIRST_SLOTS;
+            }
+            let from = start.saturating_sub(step).max(lane.first);
+            tail.executions.extend(self.read(lane, from..start, pin.hash).await?);
+            tail.slots.start = from;
+            step = MOST_SLOTS.min(GROWTH * step);
+        }
+        Ok(())
+    }
+
+    /// The first slot of a word, later than the lane's operations up to this nonce.
+    async fn slot_after(&self, lane: Lane, nonce: u64, pin: BlockNumHash) -> Result<Option<Slot>, RpcError> {
+        let ContractsConfig { entry_point, validator_module, .. } = self.contracts;
+        let keys = nonce_keys(validator_module, lane.workflow as u32).into();
+        let nonces = OldNonces { rpc: self.node.rpc(), entry_point, account: lane.account, keys };
+        let time = nonces.time_of(nonce, pin.number).await?;
+        let slot = time.and_then(|time| self.schedule.slot_at_ms(time.saturating_mul(1_000)));
+        // A further word covers an operation that executed just before its slot.
+        Ok(slot.filter(|slot| *slot >= lane.first).map(|slot| (slot + WORD_SLOTS).next_multiple_of(WORD_SLOTS)))
     }
 
     /// The executions in whole words, the newest first.
@@ -178,7 +233,7 @@ impl Tails {
                 count: U256::from(count),
             };
             async move {
-                let words = self.node.call_at_node(self.module, &call, block).await?;
+                let words = self.node.call_at_node(self.contracts.validator_module, &call, block).await?;
                 if words.len() as u64 != count {
                     return Err(RpcError::shape(self.node.rpc().chain(), "spentWords() gave another number of words"));
                 }

@@ -33,6 +33,8 @@ pub struct Chain {
     /// The endpoint refuses a search of more blocks, and one of earlier blocks.
     pub page_blocks: Option<u64>,
     pub pruned_before: u64,
+    /// A call by number gets the state of at least this block.
+    pub state_from: u64,
     pub asked: usize,
     /// The number of further calls that the endpoint answers, if it is limited.
     pub calls_left: Option<usize>,
@@ -140,6 +142,7 @@ impl Chain {
                 let executed = self.executed.iter().filter(|(_, executed, _)| is_lane && *executed <= block);
                 json!(U256::from(executed.count()))
             }
+            "eth_call" if params[1].is_string() => self.call(&params[0], number(&params[1]).max(self.state_from)),
             "eth_call" => match numbered(&params[1]["blockHash"]) {
                 Some(block) => self.call(&params[0], block),
                 None => {

@@ -181,3 +181,20 @@ async fn the_last_runs_give_the_same_past_as_all_runs() {
         assert_eq!(ditto_evaluator::internal::Past { successes: of_all.successes, ..of_last }, of_all, "{seed}");
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn old_nonces_locate_old_runs_unless_the_endpoint_answers_from_later_state() {
+    const LATER: Slot = 10 * NOW;
+    for (state_from, most_words) in [(0, 15_000), (2 * LATER, 200_000)] {
+        let bench = bench();
+        bench.chain().executed = [1_000, 4 * NOW].map(|slot| (slot, 2 * slot + 1, true)).into();
+        bench.chain().state_from = state_from;
+        let operator = bench.operator_of(third_edition(), 1);
+        let context = operator.context(LATER);
+        operator.occurrences.follow(&context);
+        let past = operator.occurrences.past(&counted(5), &context).await.unwrap();
+        assert_eq!((past.last, past.successes), (Some(4 * NOW), 2));
+        let words = bench.chain().words_read;
+        assert!(words <= most_words, "{words}");
+    }
+}

@@ -1,0 +1,50 @@
+//! Says on which workflows an operator abstains because their events have gaps.
+
+use std::collections::BTreeSet;
+
+use ditto_chain::RpcError;
+
+use super::watches::Watches;
+
+/// Most workflows that a warning names.
+const NAMED: usize = 5;
+
+/// `error` is that of the search's last request.
+pub(super) fn warning(watches: &Watches, chain: u64, error: Option<&RpcError>) -> Option<String> {
+    let mut pruned = BTreeSet::new();
+    let mut searching = BTreeSet::new();
+    let mut blocks = 0;
+    for ((workflow, _), watch) in watches.incomplete() {
+        let gaps = &watch.known.gaps;
+        if gaps.iter().any(|gap| gap.is_pruned) {
+            pruned.insert(workflow);
+        } else {
+            searching.insert(workflow);
+            blocks = gaps.iter().map(|gap| gap.to - gap.after).sum::<u64>().max(blocks);
+        }
+    }
+    let mut causes = Vec::new();
+    if !searching.is_empty() {
+        causes.push(format!(
+            "on {} until {blocks} more blocks of chain {chain} are searched for events",
+            named(&searching)
+        ));
+    }
+    if !pruned.is_empty() {
+        causes.push(format!(
+            "on {}, because the endpoint of chain {chain} has pruned the logs of their events",
+            named(&pruned)
+        ));
+    }
+    let error = error.map(|error| format!(" ({error})")).unwrap_or_default();
+    (!causes.is_empty()).then(|| format!("this operator abstains {}{error}", causes.join(", and ")))
+}
+
+fn named(workflows: &BTreeSet<u64>) -> String {
+    let ids = workflows.iter().take(NAMED).map(u64::to_string).collect::<Vec<_>>().join(", ");
+    match workflows.len() {
+        1 => format!("workflow {ids}"),
+        count if count <= NAMED => format!("workflows {ids}"),
+        count => format!("workflows {ids} and {} more", count - NAMED),
+    }
+}

@@ -1,0 +1,65 @@
+//! Dates an old operation by its lane's nonce at old blocks, so that the empty words after it need not be read.
+
+use alloy::primitives::{Address, U256};
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::internal::{DatedBlock, call_at};
+use ditto_chain::{Request, Rpc, RpcError};
+use futures::future::try_join_all;
+
+/// Each round trip divides the blocks into this many parts.
+const PARTS: u64 = 4;
+/// So many rounds narrow a hundred million blocks to six thousand, which one read of the bitmap covers.
+const ROUNDS: usize = 7;
+
+/// A lane in the EntryPoint.
+pub(super) struct OldNonces<'a> {
+    pub rpc: &'a Rpc,
+    pub entry_point: Address,
+    pub account: Address,
+    /// One for each layout that an account may have.
+    pub keys: Vec<U256>,
+}
+
+impl OldNonces<'_> {
+    /// A Unix time shortly after the lane's nonce reached this number. `None` if the endpoint's state does not show one.
+    pub(super) async fn time_of(mut self, nonce: u64, head: u64) -> Result<Option<u64>, RpcError> {
+        let mut at_head = self.read(&[head]).await?.into_iter();
+        self.keys.retain(|_| at_head.next() != Some(vec![Some(0)]));
+        let mut before = 0;
+        let mut after = head;
+        // An endpoint that ignores the block's number never shows a lower nonce.
+        let mut has_lower = false;
+        for _ in 0..ROUNDS {
+            let mut blocks: Vec<u64> = (1..PARTS).map(|part| before + (after - before) * part / PARTS).collect();
+            blocks.dedup();
+            let by_key = self.read(&blocks).await?;
+            for (index, block) in blocks.into_iter().enumerate() {
+                let sum = by_key.iter().try_fold(0_u64, |sum, nonces| sum.checked_add(nonces[index]?));
+                if sum >= Some(nonce) {
+                    after = block;
+                    break;
+                }
+                // A block without state may precede the EntryPoint.
+                before = block;
+                has_lower |= sum.is_some();
+            }
+            if after - before <= 1 {
+                break;
+            }
+        }
+        if !has_lower {
+            return Ok(None);
+        }
+        Ok(Some(self.rpc.ask_for::<DatedBlock>(Request::block(after)).await?.timestamp))
+    }
+
+    /// Each key's sequence number at each block.
+    async fn read(&self, blocks: &[u64]) -> Result<Vec<Vec<Option<u64>>>, RpcError> {
+        let of_key = |key: U256| async move {
+            let call = getNonceCall { sender: self.account, key: key.wrapping_to() };
+            let nonces = call_at(self.rpc, self.entry_point, &call, blocks).await?;
+            Ok(nonces.into_iter().map(|nonce| Some(nonce?.wrapping_to())).collect())
+        };
+        try_join_all(self.keys.iter().copied().map(of_key)).await
+    }
+}
