@@ -98,7 +98,7 @@ test("an endpoint with small pages finds an old publication and its run", async 
   const head = await client.request({ method: "eth_getBlockByNumber", params: ["latest", false] });
   const last = Number(head?.number);
   const real = (value) => (typeof value === "string" && /^0x\w{1,7}$/.test(value) ? toHex(Math.min(Number(value), last)) : value);
-  async function read(pageBlocks: number) {
+  async function read(pageBlocks: number, maxSearches = 30) {
     let searches = 0;
     const endpoint = through(async ({ method, params = [] }) => {
       const [first] = params;
@@ -112,8 +112,10 @@ test("an endpoint with small pages finds an old publication and its run", async 
     const [{ history }] = await actions.listWorkflows(endpoint, { network, account });
     const { calls } = await actions.preparePublish(endpoint, paying(0xe1, { count: 9 }));
     expect(history).toMatchObject([{ outcome: "succeeded" }]);
-    expect(searches).toBeLessThan(30);
+    expect(searches).toBeLessThan(maxSearches);
     return calls;
   }
-  expect(await read(10_000)).toEqual(await read(Number.POSITIVE_INFINITY));
+  const calls = await read(Number.POSITIVE_INFINITY);
+  expect(await read(10_000)).toEqual(calls);
+  expect(await read(9, 60)).toEqual(calls);
 });

@@ -4,36 +4,31 @@
 //! name an operation and not its occurrence. The occurrence is in the operation's signature, in the transaction's
 //! input.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
-use alloy::sol_types::SolCall;
 use anyhow::Context;
-use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
-use futures::future::{join_all, try_join_all};
+use ditto_protocol::userop::lane_of;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::chain::logs::logs;
+use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
-use crate::chain::{block_search, recent};
+use crate::chain::spent::executed;
+use crate::chain::{block_search, logs, operation_logs};
 use crate::model::decoder::Decoder;
 use crate::model::units::maybe_digits;
 
-/// Words per call: at 2,100 gas for each (EIP-2929), a sixth of the gas that a call may use.
-const WORDS: u64 = 2_048;
 /// Maximum number of requests for events, if an endpoint does not return them at once.
 const MAX_REQUESTS: usize = 64;
 /// Maximum number of transactions that are examined.
 const TRANSACTIONS: usize = 200;
 /// An execution can precede the last block at its slot's start, because timestamps repeat or lag behind the clock.
 const EARLIER_BLOCKS: u64 = 64;
-/// Blocks within which an operation executes: 500 seconds on the fastest chains, several times its validity.
-const EXECUTION_BLOCKS: u64 = 2_000;
 
 /// Result of an execution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -81,55 +76,14 @@ pub async fn occurrences(
     Ok(all.into_iter().filter(|(_, share)| share.makes_calls()).map(|(occurrence, _)| occurrence).collect())
 }
 
-/// The operations in these parts of the bitmap, oldest first.
-pub async fn executed(
-    regions: &[Region],
-    network: &Network,
-    account: Address,
-    workflow: WorkflowId,
-    (first, last): (Slot, Slot),
-) -> Result<Vec<(Occurrence, Share)>, RpcError> {
-    // A planned workflow has the id 0.
-    if workflow == 0 {
-        return Ok(Vec::new());
-    }
-    let mut first = first;
-    // Otherwise the number of calls would grow with the network's age.
-    if let Some(schedule) = network.schedule.filter(|_| last.saturating_sub(first) > WORDS * Region::Parts.slots())
-        && let Some(published) = Box::pin(recent::published_within(network, workflow, 0)).await
-    {
-        first = first.max(schedule.slot_at_ms(published.saturating_mul(1_000)).unwrap_or_default());
-    }
-    let starts = regions.iter().copied().flat_map(|region| {
-        let starts = (first / region.slots()..=last / region.slots()).step_by(WORDS as usize);
-        starts.map(move |start| (region, start))
-    });
-    let starts: Vec<(Region, u64)> = starts.collect();
-    let request = |(region, start): &(Region, u64)| {
-        let count = U256::from(WORDS.min(last / region.slots() - start + 1));
-        let call = DittoValidatorModule::spentWordsCall { account, first: region.word(workflow, *start), count };
-        Request::call(network.contracts.validator_module, &call.abi_encode(), network.block.hash)
-    };
-    let answers = network.rpc.ask_all(starts.iter().map(request).collect()).await;
-    let shape = |cause: String| RpcError::Shape { chain: network.rpc.chain(), cause };
-    let mut found = Vec::new();
-    for ((region, start), answer) in starts.into_iter().zip(answers) {
-        let returned: Bytes = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
-        let words = DittoValidatorModule::spentWordsCall::abi_decode_returns(&returned);
-        for (word, bits) in (start..).zip(words.map_err(|error| shape(error.to_string()))?) {
-            found.extend(region.executed(word, bits).map(|(slot, share)| (Occurrence { workflow, slot }, share)));
-        }
-    }
-    found.sort_unstable_by_key(|(occurrence, _)| *occurrence);
-    Ok(found)
-}
-
 /// Reads the EntryPoint's events of an account's operations.
 pub struct Operations {
     account: Address,
     /// The outcomes, each with the log that ended its operation.
     outcomes: Vec<(Log, OperationOutcome)>,
     inputs: BTreeMap<B256, Bytes>,
+    /// Whether every revert among the wanted operations can be identified.
+    has_all_reverts: bool,
 }
 
 impl Operations {
@@ -138,27 +92,79 @@ impl Operations {
     /// # Errors
     /// When the node does not respond.
     pub async fn since(network: &Network, account: Address, second: u64) -> anyhow::Result<Self> {
-        Self::selected(network, account, (second, &[]), |_| true).await
+        let events = match events(network, account, second, MAX_REQUESTS).await {
+            Err(error) if error.is_pruned() => Vec::new(),
+            events => events.context("cannot fetch the EntryPoint's events")?,
+        };
+        Ok(Self::identified(network, account, outcomes(events), |_| true).await)
     }
 
-    /// The same, but only the selected operations get a result. `times` are those of the executions that matter, oldest
-    /// first, if they are known.
-    pub(crate) async fn selected(
+    /// Reads the events of some operations of each workflow, given oldest first. Only the selected ones get a result, as
+    /// far as the endpoint serves them.
+    pub(crate) async fn of(
         network: &Network,
         account: Address,
-        (second, times): (u64, &[u64]),
+        workflows: &[Vec<Occurrence>],
         select: fn(&OperationOutcome) -> bool,
-    ) -> anyhow::Result<Self> {
-        let events = match Box::pin(events(network, account, second, times)).await {
-            Ok(events) => events,
-            Err(error) if error.is_pruned() => Vec::new(),
-            Err(error) => return Err(error).context("cannot fetch the EntryPoint's events"),
-        };
-        let mut outcomes = outcomes(events);
+    ) -> Self {
+        let wanted = workflows.concat();
+        let first = wanted.iter().map(|occurrence| occurrence.slot).min();
+        let mut found = Vec::new();
+        let mut is_complete = true;
+        if let Some((schedule, first)) = network.schedule.zip(first) {
+            if let Ok(events) = events(network, account, schedule.start_seconds(first), 0).await {
+                found = outcomes(events);
+            } else {
+                for operations in workflows {
+                    let located = operation_logs::find(network, account, operations).await;
+                    is_complete &= located.searched_from.is_none();
+                    found.extend(outcomes(located.logs));
+                }
+                found.sort_by_key(|(log, _)| (log.block_number, log.log_index));
+                found.dedup_by_key(|(log, _)| (log.block_number, log.log_index));
+            }
+        }
+        // The transactions of the account's other workflows need not be read.
+        let module = network.contracts.validator_module;
+        let keys = BTreeSet::from_iter(wanted.iter().flat_map(|occurrence| operation_logs::keys(module, *occurrence)));
+        found.retain(|(_, outcome)| {
+            let key = outcome.nonce >> 64;
+            keys.contains(&key) || lane_of(module, key).is_none()
+        });
+        is_complete &= found.len() >= wanted.len();
+        // Otherwise an operation that is not among the reverts could also be missing.
+        let select = if is_complete { select } else { |_: &OperationOutcome| true };
+        let mut operations = Self::identified(network, account, found, select).await;
+        operations.has_all_reverts &= is_complete;
+        operations
+    }
+
+    async fn identified(
+        network: &Network,
+        account: Address,
+        mut outcomes: Vec<(Log, OperationOutcome)>,
+        select: fn(&OperationOutcome) -> bool,
+    ) -> Self {
         let selected = outcomes.iter().rev().filter(|(_, outcome)| select(outcome));
         let inputs = inputs(network, selected.filter_map(|(log, _)| log.transaction_hash).collect()).await;
-        outcomes.retain(|(log, _)| log.transaction_hash.is_some_and(|hash| inputs.contains_key(&hash)));
-        Ok(Self { account, outcomes, inputs })
+        let has_input = |log: &Log| log.transaction_hash.is_some_and(|hash| inputs.contains_key(&hash));
+        let has_all_reverts = outcomes.iter().all(|(log, outcome)| outcome.failure.is_none() || has_input(log));
+        outcomes.retain(|(log, _)| has_input(log));
+        Self { account, outcomes, inputs, has_all_reverts }
+    }
+
+    /// Whether one of the wanted operations succeeded, if that is known.
+    pub(crate) fn succeeded(
+        &self,
+        schedule: SlotSchedule,
+        occurrence: Occurrence,
+        session_key: Address,
+    ) -> Option<bool> {
+        match self.ending(schedule, occurrence, session_key, &Decoder::default()).ended {
+            Ended::Succeeded => Some(true),
+            Ended::Reverted => Some(false),
+            Ended::Unknown => self.has_all_reverts.then_some(true),
+        }
     }
 
     /// The result of an occurrence's execution under this session.
@@ -196,29 +202,11 @@ impl Operations {
     }
 }
 
-/// The EntryPoint's events since a time. An endpoint with small pages is asked only around the `times`, if that is less.
-async fn events(network: &Network, account: Address, second: u64, times: &[u64]) -> Result<Vec<Log>, RpcError> {
-    let Network { rpc, contracts, block, .. } = network;
-    let filter =
-        json!({ "address": contracts.entry_point, "topics": [OutcomeDecoder::EVENTS, null, account.into_word()] });
+/// The EntryPoint's events since a time: all at once, or else those in the newest `pages`.
+async fn events(network: &Network, account: Address, second: u64, pages: usize) -> Result<Vec<Log>, RpcError> {
     let first = block_search::before(network, second).await.saturating_sub(EARLIER_BLOCKS);
-    if let Ok(found) = logs(rpc, &filter, (first, block.number), 0).await {
-        return Ok(found.logs);
-    }
-    let first = block_search::near(network, second).await.saturating_sub(EARLIER_BLOCKS);
-    if times.is_empty() || block.number.saturating_sub(first) / EXECUTION_BLOCKS < times.len() as u64 {
-        return Ok(logs(rpc, &filter, (first, block.number), MAX_REQUESTS).await?.logs);
-    }
-    let latest = &times[times.len().saturating_sub(MAX_REQUESTS)..];
-    let mut searches = Vec::new();
-    let mut unsearched = 0;
-    for start in join_all(latest.iter().map(|time| block_search::near(network, *time))).await {
-        let from = start.saturating_sub(EARLIER_BLOCKS);
-        let to = block.number.min(from + EXECUTION_BLOCKS - 1);
-        searches.push(logs(rpc, &filter, (from.max(unsearched), to), MAX_REQUESTS));
-        unsearched = unsearched.max(to + 1);
-    }
-    Ok(try_join_all(searches).await?.into_iter().flat_map(|found| found.logs).collect())
+    let filter = operation_logs::filter(network, account);
+    Ok(logs::cached(network, &filter, first..=network.block.number, pages).await?.logs.clone())
 }
 
 /// The possible beginnings of the signature of an occurrence's operation.
@@ -274,13 +262,17 @@ async fn inputs(network: &Network, mut hashes: Vec<B256>) -> BTreeMap<B256, Byte
     }
     hashes.dedup();
     hashes.truncate(TRANSACTIONS);
-    let asked = hashes.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
+    let shared = cache::shared::<BTreeMap<B256, Bytes>>(network, Key::Inputs);
+    let mut known = shared.lock().await;
+    let missing = Vec::from_iter(hashes.iter().copied().filter(|hash| !known.contains_key(hash)));
+    let asked = missing.iter().map(|hash| Request::new("eth_getTransactionByHash", &json!([hash]))).collect();
     let answers = network.rpc.ask_all(asked).await;
-    let read = hashes.into_iter().zip(answers).filter_map(|(hash, answer)| {
+    let read = missing.into_iter().zip(answers).filter_map(|(hash, answer)| {
         let transaction: Option<Transaction> = serde_json::from_str(answer.ok()?.get()).ok()?;
         Some((hash, transaction?.input))
     });
-    read.collect()
+    known.extend(read);
+    hashes.into_iter().filter_map(|hash| Some((hash, known.get(&hash)?.clone()))).collect()
 }
 
 /// The outcome of the operation whose signature begins with this mark: the last one before it in the input.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolEvent;
@@ -11,25 +12,25 @@ use ditto_evaluator::internal::{AtSlot, Executed, Execution, History, Position, 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_sandbox_api::Event;
+use ditto_workflow::internal::finality;
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 use futures::lock::Mutex;
 use serde_json::json;
 
 use crate::chain::block::{Block, time_of};
-use crate::chain::executions::{self, Ended, Operations};
-use crate::chain::logs::logs;
+use crate::chain::cache::Cache;
+use crate::chain::executions::Operations;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::published::{self, Found};
-use crate::chain::{holding, residence};
-use crate::model::decoder::Decoder;
+use crate::chain::{block_search, holding, logs, operation_logs, publication_time, residence, spent, trigger_logs};
 
-/// Most requests for one search of logs, if an endpoint does not return them at once.
-const MAX_REQUESTS: usize = 64;
+/// Pages of events reach this far beyond `late_hours`, so that `watch` notices the events that expire.
+const EXPIRED_SECONDS: u64 = 3_600;
 /// The number of latest operations whose results are read for a workflow with a `count`. Older ones count as successes.
 const COUNTED: usize = 100;
 /// The search for a trailer also covers this many earlier slots, because a list's other operations are needed next.
@@ -46,11 +47,10 @@ pub struct Chains<'a> {
     pub operations: Vec<(Occurrence, Share)>,
     endpoints: BTreeMap<u64, Arc<Rpc>>,
     pins: Vec<Pin>,
-    modules: Mutex<Vec<Address>>,
     reverted: Mutex<Option<Operations>>,
     trailers: Mutex<BTreeMap<Occurrence, Arc<Trailer>>>,
-    /// The first block after a time, by chain and time.
-    blocks: Mutex<BTreeMap<(u64, u64), u64>>,
+    lacks_events: AtomicBool,
+    _cache: Arc<Cache>,
 }
 
 /// The chains as they were before a slot.
@@ -69,19 +69,17 @@ impl<'a> Chains<'a> {
         let Some(rules) = network.schedule.filter(|_| is_covered).and_then(|schedule| known.network(schedule)) else {
             return Ok(None);
         };
-        workflow.published_at = published::publication_time(network, found).await.unwrap_or_default();
+        let cache = Cache::open(network);
+        if workflow.published_at == 0 {
+            // An estimate could be too late, and hide a run.
+            workflow.published_at = publication_time::exact(network, found.id).await.unwrap_or_default();
+        }
         let earlier = workflow.replaces().iter().map(|id| published::as_publication(network, *id));
         workflow.predecessors = futures::future::try_join_all(earlier).await?;
         let chain = network.rpc.chain();
         let slot = rules.pin_times(chain, known.pin_lag).first_showing(timestamp);
-        let mut operations = Vec::new();
-        for version in workflow.predecessors.iter().chain([&workflow.publication()]) {
-            let first = rules.schedule().slot_at_ms(version.published_at.saturating_mul(1_000)).unwrap_or_default();
-            let regions = [Region::Whole, Region::Parts, Region::Discards];
-            operations
-                .extend(executions::executed(&regions, network, workflow.account, version.id, (first, slot)).await?);
-        }
-        operations.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
+        let versions = [workflow.replaces(), &[found.id]].concat();
+        let operations = spent::of_versions(network, workflow.account, &versions).await?;
         Ok(Some(Self {
             network,
             workflow: Arc::new(workflow),
@@ -90,10 +88,10 @@ impl<'a> Chains<'a> {
             operations,
             endpoints: [(chain, network.rpc.clone())].into(),
             pins: vec![Pin { chain_id: chain, number, hash }],
-            modules: Mutex::default(),
             reverted: Mutex::default(),
             trailers: Mutex::default(),
-            blocks: Mutex::default(),
+            lacks_events: AtomicBool::new(false),
+            _cache: cache,
         }))
     }
 
@@ -130,12 +128,9 @@ impl<'a> Chains<'a> {
         time_of(self.endpoints.get(&event.chain_id)?, event.block_number).await
     }
 
-    async fn modules(&self) -> Result<Vec<Address>, Unknown> {
-        let mut modules = self.modules.lock().await;
-        if modules.is_empty() {
-            *modules = residence::modules(self.network).await?;
-        }
-        Ok(modules.clone())
+    /// Whether an answer so far had only the newest of its events, because an endpoint does not serve the others.
+    pub fn lacks_events(&self) -> bool {
+        self.lacks_events.load(Ordering::Relaxed)
     }
 
     fn endpoint(&self, chain: u64) -> Result<&Rpc, Unknown> {
@@ -143,13 +138,9 @@ impl<'a> Chains<'a> {
     }
 
     async fn first_after(&self, pin: Pin, seconds: u64) -> Result<u64, Unknown> {
-        let mut blocks = self.blocks.lock().await;
-        if let Some(known) = blocks.get(&(pin.chain_id, seconds)) {
-            return Ok(*known);
-        }
-        let found = nodes::first_after(self.endpoint(pin.chain_id)?, seconds, pin.number + 1).await.or(Err(Unknown))?;
-        blocks.insert((pin.chain_id, seconds), found);
-        Ok(found)
+        let head = self.pins.iter().find(|head| head.chain_id == pin.chain_id).ok_or(Unknown)?.number;
+        let found = block_search::after_on(self.network, self.endpoint(pin.chain_id)?, head, seconds).await;
+        Ok(found.ok_or(Unknown)?.min(pin.number + 1))
     }
 
     fn of_version(&self, id: WorkflowId) -> impl Iterator<Item = &(Occurrence, Share)> {
@@ -180,26 +171,25 @@ impl History for Before<'_> {
 
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
         let Chains { network, workflow, rules, operations, .. } = self.chains;
+        let has_count = workflow.limit().is_some_and(|limit| limit.count != 0);
+        let older = operations.len().saturating_sub(if has_count { COUNTED } else { 2 * REVERTS });
+        let latest = Vec::from_iter(operations[older..].iter().map(|(occurrence, _)| *occurrence));
+        if !latest.contains(&execution) {
+            return Ok(true);
+        }
         let mut cached = self.chains.reverted.lock().await;
         if cached.is_none() {
-            let has_count = workflow.limit().is_some_and(|limit| limit.count != 0);
-            let latest = operations.len().saturating_sub(if has_count { COUNTED } else { 2 * REVERTS });
-            let since =
-                rules.schedule().start_seconds(operations.get(latest).map_or(execution.slot, |(first, _)| first.slot));
-            let times =
-                Vec::from_iter(operations[latest..].iter().map(|(one, _)| rules.schedule().start_seconds(one.slot)));
-            let read =
-                Operations::selected(network, account, (since, &times), |outcome| outcome.failure.is_some()).await;
-            *cached = Some(read.or(Err(Unknown))?);
+            *cached = Some(Operations::of(network, account, &[latest], |outcome| outcome.failure.is_some()).await);
         }
-        let reverted = cached.as_ref().ok_or(Unknown)?;
-        Ok(reverted.ending(rules.schedule(), execution, workflow.session_key, &Decoder::default()).ended
-            != Ended::Reverted)
+        cached
+            .as_ref()
+            .and_then(|read| read.succeeded(rules.schedule(), execution, workflow.session_key))
+            .ok_or(Unknown)
     }
 
     async fn is_inherited(&self, account: Address, execution: Occurrence, share: Share) -> Result<bool, Unknown> {
         let Network { rpc, block, .. } = self.chains.network;
-        let Some(&module) = self.chains.modules().await?.get(1) else { return Ok(false) };
+        let Some(&module) = residence::modules(self.chains.network).await?.get(1) else { return Ok(false) };
         let number = (U256::from(execution.workflow) << 64) | U256::from(share.code(execution.slot));
         rpc.call(module, &isSpentCall { account, sessionNonce: number }, block.hash).await.or(Err(Unknown))
     }
@@ -218,10 +208,17 @@ impl History for Before<'_> {
             let from = self.chains.first_after(pin, earliest).await?;
             let end = self.chains.first_after(pin, rules.valid_until(rules.last_attempt(execution.slot))).await?;
             let topics = [CursorRecorded::SIGNATURE_HASH, account.into_word()];
-            let filter = json!({ "address": self.chains.modules().await?, "topics": topics });
-            let found =
-                logs(&network.rpc, &filter, (from, end.saturating_sub(1)), MAX_REQUESTS).await.or(Err(Unknown))?;
-            let logged = found.logs.iter().filter_map(|log| Trailer::logged(log.topics(), &log.data().data));
+            let filter = json!({ "address": residence::modules(self.chains.network).await?, "topics": topics });
+            let found = if let Ok(found) = logs::cached(network, &filter, from..=end.saturating_sub(1), 0).await {
+                found.logs.clone()
+            } else {
+                let located = operation_logs::find(network, account, &[execution]).await;
+                if located.searched_from.is_some() {
+                    return Err(Unknown);
+                }
+                located.beside(network, &filter).await.or(Err(Unknown))?
+            };
+            let logged = found.iter().filter_map(|log| Trailer::logged(log.topics(), &log.data().data));
             trailers.extend(logged.map(|(_, occurrence, trailer)| (occurrence, Arc::new(trailer))));
         }
         Ok(trailers.contains_key(&execution))
@@ -229,7 +226,8 @@ impl History for Before<'_> {
 
     async fn block_at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let Some(number) = self.chains.first_after(pin, seconds).await?.checked_sub(1) else { return Ok(None) };
-        let block = self.chains.endpoint(pin.chain_id)?.log_anchor(number).await.or(Err(Unknown))?;
+        let block =
+            nodes::block(self.chains.endpoint(pin.chain_id)?, nodes::At::Number(number)).await.or(Err(Unknown))?;
         Ok(Some(Pin { number, hash: block.hash, ..pin }))
     }
 
@@ -239,17 +237,17 @@ impl History for Before<'_> {
 
     async fn logs(
         &self,
-        _: &Arc<Workflow>,
+        workflow: &Arc<Workflow>,
         (_, event): (u8, &EventFilter),
         (from, pin): (Position, Pin),
         _: usize,
     ) -> Result<Vec<Event>, Unknown> {
         let rpc = self.chains.endpoint(pin.chain_id)?;
-        let found =
-            logs(rpc, &holding::filter(event), (from.block, pin.number), MAX_REQUESTS).await.or(Err(Unknown))?;
-        if found.from > from.block {
-            return Err(Unknown);
-        }
+        let network = self.chains.network;
+        let late = workflow.options.as_ref().map_or(0, |options| options.late_hours * 3_600);
+        let horizon = network.block.timestamp.saturating_sub(late + finality(workflow) + EXPIRED_SECONDS);
+        let found = trigger_logs::Search { network, rpc, event, head: pin.number, horizon }.since(from.block).await;
+        self.chains.lacks_events.fetch_or(found.from > from.block, Ordering::Relaxed);
         let events = found.logs.iter().map(|log| holding::as_event(pin.chain_id, log));
         Ok(events.filter(|event| Position::of(event) >= from).collect())
     }

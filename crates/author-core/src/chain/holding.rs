@@ -13,7 +13,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::chain::block::Block;
-use crate::chain::logs::logs;
+use crate::chain::logs::{Found, logs};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::tokens::Unit;
@@ -126,7 +126,7 @@ pub(crate) async fn events(
     for one in &published {
         let Ok(Trigger::Event(filter)) = Trigger::parse(one.kind, &one.data) else { continue };
         let Some((rpc, block)) = chains.get(&filter.chain_id).zip(blocks.get(&filter.chain_id)) else { continue };
-        let logs = last(rpc, block, &filter).await.unwrap_or_default();
+        let logs = last(rpc, block, &filter).await.map(|found| found.logs).unwrap_or_default();
         let latest = logs.last().and_then(|log| log.block_number);
         let of_block = logs.iter().filter(|log| log.block_number == latest);
         found.extend(of_block.map(|log| as_event(filter.chain_id, log)));
@@ -155,17 +155,25 @@ pub(crate) fn filter(event: &EventFilter) -> serde_json::Value {
     json!({ "address": event.emitter, "topics": topics })
 }
 
-/// The logs of the last blocks, as many as one request returns.
-pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Vec<Log>, RpcError> {
-    let from = (block.number + 1).saturating_sub(rpc.limits().log_blocks);
-    logs(rpc, &filter(event), (from, block.number), 1).await.map(|found| found.logs)
+/// The logs of the last blocks, as many as a few requests return.
+pub(crate) async fn last(rpc: &Rpc, block: &Block, event: &EventFilter) -> Result<Found, RpcError> {
+    /// The first pages may be smaller than the endpoint allows.
+    const PAGES: usize = 3;
+    logs(rpc, &filter(event), (first_recent(block), block.number), PAGES).await
+}
+
+/// The block at which a complete search by [`last`] begins.
+pub(crate) fn first_recent(block: &Block) -> u64 {
+    /// One event suffices as an example, and a busy contract has megabytes of them in this many blocks.
+    const BLOCKS: u64 = 2_000;
+    (block.number + 1).saturating_sub(BLOCKS)
 }
 
 /// An event triggers a workflow only in the slot that contains it, so this reports when the last one occurred. `declared`
 /// is the number of indexed parameters in the manifest's signature.
 async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option<usize>) -> (Option<bool>, String) {
     match last(rpc, block, event).await {
-        Ok(logs) => match logs.last() {
+        Ok(found) => match found.logs.last() {
             Some(last) => {
                 let number = last.block_number.unwrap_or_default();
                 let given = "`ctx.events` has it here";
@@ -177,7 +185,7 @@ async fn emitted(rpc: &Rpc, block: &Block, event: &EventFilter, declared: Option
             None => {
                 let none = format!(
                     "none in the last {} blocks. If the contract is behind a proxy, name the proxy, which emits its events",
-                    grouped(rpc.limits().log_blocks)
+                    grouped(block.number + 1 - found.from)
                 );
                 (Some(false), misread(rpc, block, event, declared).await.unwrap_or(none))
             }
@@ -219,7 +227,7 @@ pub(crate) async fn compared(rpc: &Rpc, block: &Block, condition: &Condition, un
 /// The number of indexed parameters in the contract's latest event with this signature.
 pub(crate) async fn indexed(rpc: &Rpc, block: &Block, event: &EventFilter) -> Option<usize> {
     let unfiltered = EventFilter { topics: Vec::new(), ..event.clone() };
-    last(rpc, block, &unfiltered).await.ok()?.last()?.topics().len().checked_sub(1)
+    last(rpc, block, &unfiltered).await.ok()?.logs.last()?.topics().len().checked_sub(1)
 }
 
 #[cfg(test)]

@@ -14,16 +14,17 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::registry::WorkflowRegistry::{
     Workflow, WorkflowPublished, countCall, isCancelledCall, workflowOfCall,
 };
-use ditto_chain::bindings::validator_module::DittoValidatorModule::enabledAtCall;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
 use serde_json::value::RawValue;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
-use crate::chain::logs::{Found, logs};
+use crate::chain::cache::{self, Key};
+use crate::chain::logs::logs;
 use crate::chain::network::Network;
-use crate::chain::{block_search, registry_scan};
+use crate::chain::pruning::REMEDY;
+use crate::chain::registry_scan;
 
 /// Maximum number of requests for the registry's events: enough for a year of Ethereum's blocks.
 pub(crate) const MAX_REQUESTS: usize = 1_000;
@@ -32,11 +33,13 @@ const SAMPLES: u64 = 128;
 /// Most workflows that are read from the state, at one call each.
 const MAX_RECOVERED: u64 = 20_000;
 
-const REMEDY: &str =
-    "Use an endpoint that keeps receipts back to the registry's creation, and check `registry_first_block`";
-
-/// Publications by id, each with its block.
-type Events = BTreeMap<WorkflowId, (u64, Workflow)>;
+#[derive(Default)]
+struct Events {
+    /// Each with its block.
+    by_id: BTreeMap<WorkflowId, (u64, Workflow)>,
+    /// The first block that was searched.
+    from: u64,
+}
 
 /// The account's publications, the oldest first. One without a log gets the earliest block that it can have.
 pub async fn publications(
@@ -54,10 +57,21 @@ pub async fn publications(
     if count == 0 {
         return Ok(Vec::new());
     }
-    let mut found = match at_once {
+    let Events { by_id: mut found, from } = match at_once {
         Ok(found) => found,
         Err(_) => match registry_scan::ids(rpc, registry, block.hash, account, count).await {
-            Some(ids) => return of_ids(rpc, registry, block, first_block, (&ids, &own)).await,
+            Some(ids) => {
+                let (all, recent) = futures::join!(
+                    of_ids(rpc, registry, block, first_block, &ids),
+                    events(rpc, registry, &own, range, 1)
+                );
+                let recent = recent.unwrap_or_default().by_id;
+                let dated = |one: Publication| Publication {
+                    block: recent.get(&one.id).map_or(one.block, |(block, _)| *block),
+                    ..one
+                };
+                return Ok(all?.into_iter().map(dated).collect());
+            }
             None => events(rpc, registry, &own, range, MAX_REQUESTS).await?,
         },
     };
@@ -65,11 +79,12 @@ pub async fn publications(
     let topics = json!([WorkflowPublished::SIGNATURE_HASH, Vec::from_iter(samples.iter().copied().map(topic))]);
     let logged = Vec::from_iter(found.keys().copied());
     let (sampled, mut cancelled) = futures::try_join!(
-        events(rpc, registry, &topics, range, MAX_REQUESTS),
+        // A sample vouches only for blocks that the first search has covered.
+        events(rpc, registry, &topics, (from, block.number), MAX_REQUESTS),
         are_cancelled(rpc, registry, block, &logged)
     )?;
-    let gaps = gaps(&samples, |id| sampled.contains_key(&id));
-    found.extend(sampled);
+    let gaps = gaps(&samples, |id| sampled.by_id.contains_key(&id));
+    found.extend(sampled.by_id);
     let missing: u64 = gaps.iter().map(|gap| gap.end - gap.start).sum();
     ensure!(
         missing <= MAX_RECOVERED,
@@ -95,111 +110,36 @@ pub async fn publications(
         .collect())
 }
 
-/// Reads publications from the state. Only the recent ones get their exact block, from the logs with these topics.
+/// The account's publications without their exact blocks. It searches logs only if the endpoint refuses the scan.
+pub async fn from_state(network: &Network, account: Address) -> anyhow::Result<Vec<Publication>> {
+    let Network { rpc, contracts, block, first_block, .. } = network;
+    let registry = contracts.registry;
+    let scan = async {
+        let count = rpc.call(registry, &countCall {}, block.hash).await.ok()?;
+        let ids = registry_scan::ids(rpc, registry, block.hash, account, count).await?;
+        of_ids(rpc, registry, block, *first_block, &ids).await.ok()
+    };
+    match cache::once(network, Key::Publications(account), Box::pin(scan)).await {
+        Some(all) => Ok(all),
+        None => Box::pin(publications(rpc, registry, block, *first_block, account)).await,
+    }
+}
+
+/// Reads publications from the state. Each gets `first_block` as its block.
 async fn of_ids(
     rpc: &Rpc,
     registry: Address,
     block: &Block,
     first_block: u64,
-    (ids, topics): (&[WorkflowId], &Value),
+    ids: &[WorkflowId],
 ) -> anyhow::Result<Vec<Publication>> {
     if ids.is_empty() {
         return Ok(Vec::new());
     }
-    let (workflows, cancelled, recent) = futures::join!(
-        workflows(rpc, registry, block, ids),
-        are_cancelled(rpc, registry, block, ids),
-        events(rpc, registry, topics, newest_page(rpc, block, first_block), 0)
-    );
-    let recent = recent.unwrap_or_default();
-    let publication = |((id, workflow), cancelled)| Publication {
-        id,
-        workflow,
-        block: recent.get(&id).map_or(first_block, |(block, _)| *block),
-        cancelled,
-    };
-    Ok(ids.iter().copied().zip(workflows?).zip(cancelled?).map(publication).collect())
-}
-
-fn newest_page(rpc: &Rpc, block: &Block, first_block: u64) -> (u64, u64) {
-    ((block.number + 1).saturating_sub(rpc.limits().log_blocks).max(first_block), block.number)
-}
-
-/// Searches for the event of one publication: in all blocks, or else where the state points, or else in the newest `pages`.
-pub(crate) async fn publication_logs(network: &Network, id: WorkflowId, pages: usize) -> Result<Found, RpcError> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
-    let filter = json!({ "address": contracts.registry, "topics": [WorkflowPublished::SIGNATURE_HASH, topic(id)] });
-    let all = (*first_block, block.number);
-    if let Ok(found) = logs(rpc, &filter, all, 0).await {
-        return Ok(found);
-    }
-    for hint in [Hint::Recent, Hint::Session, Hint::Count] {
-        let Some(from) = Box::pin(hint.first_block(network, id)).await else { continue };
-        let to = block.number.min(from + rpc.limits().log_blocks - 1);
-        if let Ok(found) = logs(rpc, &filter, (from, to), 0).await
-            && !found.logs.is_empty()
-        {
-            return Ok(found);
-        }
-    }
-    logs(rpc, &filter, all, pages).await
-}
-
-/// Ways to guess the page of logs that has a publication.
-#[derive(Clone, Copy)]
-enum Hint {
-    Recent,
-    /// A first version is published when its session opens.
-    Session,
-    /// An endpoint that keeps old state shows when the registry's count reached the id.
-    Count,
-}
-
-impl Hint {
-    async fn first_block(self, network: &Network, id: WorkflowId) -> Option<u64> {
-        let Network { rpc, contracts, block, first_block, .. } = network;
-        match self {
-            Self::Recent => Some(newest_page(rpc, block, *first_block).0),
-            Self::Session => {
-                let workflow = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await.ok()?;
-                let request = enabledAtCall { account: workflow.account, sessionKey: workflow.sessionKey };
-                let opened = rpc.call(contracts.validator_module, &request, block.hash).await.ok()?;
-                Some(block_search::near(network, opened.saturating_to::<u64>().checked_sub(1)?).await)
-            }
-            Self::Count => {
-                let call = json!({ "to": contracts.registry, "data": Bytes::from(countCall::SELECTOR) });
-                let mut low = *first_block;
-                let mut high = block.number;
-                while high.saturating_sub(low) >= rpc.limits().log_blocks.max(2) {
-                    let middle = low.midpoint(high);
-                    let count = rpc.ask(Request::new("eth_call", &json!([call, format!("{middle:#x}")]))).await;
-                    if decode::<countCall>(count).is_ok_and(|count| count >= id) {
-                        high = middle;
-                    } else {
-                        low = middle;
-                    }
-                }
-                Some(low)
-            }
-        }
-    }
-}
-
-/// Warns if the endpoint lacks the log of the network's first publication. Only logs show results and payments.
-pub async fn pruning_warning(network: &Network) -> Option<String> {
-    /// This check must not slow down commands on endpoints that return logs only in small pages.
-    const PAGES: usize = 16;
-    let count = network.rpc.call(network.contracts.registry, &countCall {}, network.block.hash).await.ok()?;
-    let is_pruned = count > 0
-        && match publication_logs(network, 1, PAGES).await {
-            Ok(found) => found.logs.is_empty() && found.from <= network.first_block,
-            Err(error) => error.is_pruned(),
-        };
-    is_pruned.then(|| {
-        format!(
-            "the endpoint has pruned old logs, so earlier results, payments and accounts may be missing here. {REMEDY}"
-        )
-    })
+    let (workflows, cancelled) =
+        futures::try_join!(workflows(rpc, registry, block, ids), are_cancelled(rpc, registry, block, ids))?;
+    let publication = |((id, workflow), cancelled)| Publication { id, workflow, block: first_block, cancelled };
+    Ok(ids.iter().copied().zip(workflows).zip(cancelled).map(publication).collect())
 }
 
 fn topic(id: WorkflowId) -> B256 {
@@ -226,14 +166,14 @@ async fn events(
     pages: usize,
 ) -> anyhow::Result<Events> {
     let found = match logs(rpc, &json!({ "address": registry, "topics": topics }), range, pages).await {
-        Err(error) if error.is_pruned() => Vec::new(),
-        found => found.context("the endpoint does not return the registry's events")?.logs,
+        Err(error) if error.is_pruned() && pages > 0 => return Ok(Events { from: range.1 + 1, ..Events::default() }),
+        found => found.context("the endpoint does not return the registry's events")?,
     };
-    let events = found.iter().filter_map(|log| {
+    let events = found.logs.iter().filter_map(|log| {
         let event = WorkflowPublished::decode_log(&log.inner).ok()?.data;
         Some((event.id, (log.block_number?, event.workflow)))
     });
-    Ok(events.collect())
+    Ok(Events { by_id: events.collect(), from: found.from })
 }
 
 /// The workflows with these ascending ids, up to the first that the registry does not know. A node that is adding a

@@ -4,21 +4,22 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Diagnostic, Past as Settled, rendered};
+use ditto_evaluator::internal::{Diagnostic, Past as Settled, last_chance, rendered};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Serialize;
 
-use crate::chain::executions::{Ended, Execution, Operations, executed};
+use crate::chain::cache::Cache;
+use crate::chain::executions::{Ended, Execution, Operations};
 use crate::chain::grant::GrantStatus;
 use crate::chain::history::Chains;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::owed::Unfinished;
 use crate::chain::published::{self, Found, Past};
-use crate::chain::{cost, recent, wallet};
+use crate::chain::{cost, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::state::State;
@@ -82,6 +83,8 @@ pub struct WorkflowStatus {
     /// Its last run, if that needs further operations.
     #[doc(hidden)]
     pub unfinished: Option<Unfinished>,
+    /// Whether a run may be in progress, and the endpoint does not serve the logs that would tell.
+    pub(crate) may_be_unfinished: bool,
     /// What its executions have settled, if its latest operations are parts of runs.
     pub(crate) settled: Option<Settled>,
     /// The further operations of its latest runs, by the slot of their first.
@@ -186,20 +189,24 @@ pub async fn one(network: &Network, id: WorkflowId, last: usize, known: &Decoder
 /// # Errors
 /// When the node does not respond.
 pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -> anyhow::Result<WorkflowStatus> {
+    let _cache = Cache::open(network);
     let account = found.workflow.account;
     let acted = ExecutionHistory::of(network, &found).await?;
-    let operations = operations(network, account, std::iter::once((&found, &acted)), last).await?;
-    let mut status = evaluate(network, found, acted, operations.as_ref(), last, known);
+    let operations = operations(network, account, std::iter::once((&found, &acted)), last).await;
+    let mut status = evaluate(network, found, acted, &operations, last, known);
     ask_account(network, account, std::slice::from_mut(&mut status)).await?;
     Ok(status)
 }
 
-/// Whether a workflow has not ended. Only one with a `count` needs its history for that.
+/// Whether a workflow is not known to have ended. Only one with a `count` needs its history for that.
 pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
     if found.limit().count == 0 {
         return !found.state(Past::default(), network.block.timestamp).is_over();
     }
-    Box::pin(at(network, found.clone(), 0, &Decoder::default())).await.is_ok_and(|status| !status.state.is_over())
+    let Ok(status) = Box::pin(at(network, found.clone(), COUNTED, &Decoder::default())).await else { return true };
+    // An execution with an unknown result may have reverted.
+    let is_unsure = status.executions.iter().chain(&status.earlier).any(|one| one.ended == Ended::Unknown);
+    !status.state.is_over() || (status.state == State::Done && is_unsure)
 }
 
 /// Reads an account's publications, in order.
@@ -213,6 +220,7 @@ pub async fn all(
     last: usize,
     known: &Decoder,
 ) -> anyhow::Result<Vec<WorkflowStatus>> {
+    let _cache = Cache::open(network);
     let inspect = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
         let published_at = recent::block(network, block).await;
@@ -223,9 +231,8 @@ pub async fn all(
     let looked: Vec<(Found, ExecutionHistory)> =
         stream::iter(published).map(inspect).buffered(CONCURRENCY).try_collect().await?;
     let both = looked.iter().map(|(found, acted)| (found, acted));
-    let operations = operations(network, account, both, last).await?;
-    let status =
-        looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, operations.as_ref(), last, known));
+    let operations = operations(network, account, both, last).await;
+    let status = looked.into_iter().map(|(found, acted)| evaluate(network, found, acted, &operations, last, known));
     let mut status: Vec<_> = status.collect();
     ask_account(network, account, &mut status).await?;
     Ok(status)
@@ -234,15 +241,14 @@ pub async fn all(
 /// A workflow's successes in its whole history. Its status reads the results of the latest executions only.
 pub(crate) async fn successes(network: &Network, status: &WorkflowStatus) -> anyhow::Result<u64> {
     let ExecutionHistory { occurrences, elsewhere, .. } = ExecutionHistory::of(network, &status.found).await?;
-    let Some((schedule, first)) = network.schedule.zip(occurrences.first()).filter(|_| occurrences.len() > MAX_REVERTS)
-    else {
+    let Some(schedule) = network.schedule.filter(|_| occurrences.len() > MAX_REVERTS) else {
         return Ok(status.counted());
     };
     let workflow = &status.found.workflow;
-    let since = schedule.start_seconds(first.slot);
-    let times = Vec::from_iter(occurrences.iter().map(|one| schedule.start_seconds(one.slot)));
-    let failed =
-        Operations::selected(network, workflow.account, (since, &times), |outcome| outcome.failure.is_some()).await?;
+    let failed = Operations::of(network, workflow.account, std::slice::from_ref(&occurrences), |outcome| {
+        outcome.failure.is_some()
+    })
+    .await;
     let known = Decoder::default();
     let endings = occurrences.iter().map(|one| failed.ending(schedule, *one, workflow.sessionKey, &known).ended);
     Ok(elsewhere.saturating_add(endings.filter(|ended| *ended != Ended::Reverted).count() as u64))
@@ -288,26 +294,21 @@ struct ExecutionHistory {
     /// The further operations of the runs that began in these slots.
     continued: BTreeMap<Slot, Vec<Occurrence>>,
     unfinished: Option<Unfinished>,
+    may_be_unfinished: bool,
     settled: Option<Settled>,
 }
 
 impl ExecutionHistory {
     async fn of(network: &Network, found: &Found) -> anyhow::Result<Self> {
-        let Some(schedule) = network.schedule else { return Ok(Self::default()) };
-        let slot_at = |seconds: u64| schedule.slot_at_ms(seconds.saturating_mul(1_000)).unwrap_or_default();
-        let account = found.workflow.account;
-        let now = slot_at(network.block.timestamp);
+        if network.schedule.is_none() {
+            return Ok(Self::default());
+        }
         let options = found.options();
         // In the first edition, versions do not continue each other.
-        let replaces = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
+        let mut versions = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
         let rules = network.block.rules.edition.rules();
-        let has_discards = rules.parts || (rules.discards && found.for_operators().publication().has_discards);
-        let regions = &[Region::Whole, Region::Parts, Region::Discards][..if has_discards { 3 } else { 2 }];
-        let mut versions: Vec<_> = replaces.into_iter().map(|earlier| (earlier, 0)).collect();
-        versions.push((found.id, slot_at(found.window().0)));
-        let reads = versions.into_iter().map(|(id, first)| executed(regions, network, account, id, (first, now)));
-        let mut all = futures::future::try_join_all(reads).await?.concat();
-        all.sort_unstable_by_key(|(occurrence, _)| occurrence.slot);
+        versions.push(found.id);
+        let all = spent::of_versions(network, found.workflow.account, &versions).await?;
         let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
         let mut history = Self { elsewhere, ..Self::default() };
         let mut continues_run = false;
@@ -327,10 +328,13 @@ impl ExecutionHistory {
         if has_parts
             && !found.cancelled
             && let Some(chains) = Chains::open(network, found).await?
-            && let Ok(past) = chains.past().await
         {
-            history.unfinished = chains.unfinished(&past);
-            history.settled = Some(past);
+            if let Ok(past) = chains.past().await {
+                history.unfinished = chains.unfinished(&past);
+                history.settled = Some(past);
+            } else if let Some((last, _)) = all.last() {
+                history.may_be_unfinished = chains.slot <= last_chance(&chains.rules, &chains.workflow, last.slot);
+            }
         }
         Ok(history)
     }
@@ -349,30 +353,29 @@ async fn operations<'a>(
     account: Address,
     of: impl Iterator<Item = (&'a Found, &'a ExecutionHistory)>,
     shown: usize,
-) -> anyhow::Result<Option<Operations>> {
-    let Some(schedule) = network.schedule else { return Ok(None) };
-    let mut times = Vec::new();
+) -> Operations {
+    let mut workflows = Vec::new();
     for (found, acted) in of {
+        let mut wanted = Vec::new();
         for first in acted.last(network, found, shown) {
-            let run = acted.continued.get(&first.slot).into_iter().flatten().chain([first]);
-            times.extend(run.map(|one| schedule.start_seconds(one.slot)));
+            wanted.push(*first);
+            wanted.extend(acted.continued.get(&first.slot).into_iter().flatten());
         }
+        workflows.push(wanted);
     }
-    times.sort_unstable();
-    let Some(first) = times.first() else { return Ok(None) };
-    Operations::selected(network, account, (*first, &times), |_| true).await.map(Some)
+    Operations::of(network, account, &workflows, |_| true).await
 }
 
 fn evaluate(
     network: &Network,
     found: Found,
     acted: ExecutionHistory,
-    operations: Option<&Operations>,
+    operations: &Operations,
     shown: usize,
     known: &Decoder,
 ) -> WorkflowStatus {
     let ending = |occurrence: &Occurrence| {
-        Some(operations?.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
+        Some(operations.ending(network.schedule?, *occurrence, found.workflow.sessionKey, known))
     };
     let mut continued: BTreeMap<Slot, Vec<Execution>> = BTreeMap::new();
     let of_run = |first: &Occurrence| {
@@ -399,7 +402,11 @@ fn evaluate(
     earlier.truncate(shown);
     past.rests = acted.settled.as_ref().map_or(past.rests, |settled| settled.reverted >= MAX_REVERTS);
     // `count` and `interval` do not apply to the rest of a run.
-    let limited = if acted.unfinished.is_some() { Past { counted: 0, last: None, ..past } } else { past };
+    let limited = if acted.unfinished.is_some() || acted.may_be_unfinished {
+        Past { counted: 0, last: None, ..past }
+    } else {
+        past
+    };
     let state = found.state(limited, network.block.timestamp);
     let diagnostics = found.diagnostics(network, limited);
     let done = Done { successes: past.counted, last: past.last };
@@ -416,6 +423,7 @@ fn evaluate(
         done,
         uncounted: acted.uncounted,
         unfinished: acted.unfinished,
+        may_be_unfinished: acted.may_be_unfinished,
         settled: acted.settled,
         continued,
         grant: None,

@@ -11,16 +11,13 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorde
 use ditto_evaluator::internal::{Failure, Key, Part, Skipped, Spent, Trailer, outcome_in};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::published::Found;
-use crate::chain::{nodes, residence, revision};
+use crate::chain::{block_search, logs, operation_logs, residence, revision, spent};
 use crate::model::decoder::Decoder;
 
-/// Most requests for each of the two searches, if an endpoint does not return the logs at once.
-const MAX_REQUESTS: usize = 256;
 /// The number of skipped items whose later payments are looked up at the same time.
 const CONCURRENCY: usize = 32;
 
@@ -93,19 +90,23 @@ pub(crate) fn reason(skipped: &Skipped, known: &Decoder) -> String {
 impl Runs {
     /// Reads the operations after a Unix time.
     pub async fn since(network: &Network, found: &Found, second: u64) -> anyhow::Result<Self> {
-        let Network { rpc, contracts, block, first_block, .. } = network;
+        let Network { contracts, block, first_block, .. } = network;
         let account = found.workflow.account.into_word();
-        let from = nodes::first_after(rpc, second, block.number + 1).await?.max(*first_block);
+        let from = if second == 0 { Some(0) } else { block_search::after(network, second).await };
+        let from = from.context("the endpoint does not return old blocks")?.max(*first_block);
         let modules = residence::modules(network).await.ok().context("cannot read the module's predecessors")?;
         let trailers = json!({ "address": modules, "topics": [CursorRecorded::SIGNATURE_HASH, account] });
         let results =
             json!({ "address": contracts.entry_point, "topics": [UserOperationEvent::SIGNATURE_HASH, null, account] });
-        let range = (from, block.number);
-        let both =
-            futures::try_join!(logs(rpc, &trailers, range, MAX_REQUESTS), logs(rpc, &results, range, MAX_REQUESTS));
-        let (trailers, results) = both.context("cannot fetch the logs of the workflow's operations")?;
-        let searched_from = Some(trailers.from.max(results.from)).filter(|searched| *searched > from);
-        let mut runs = Self { runs: collect(found, &trailers.logs, &results.logs), searched_from };
+        let at_once = |filter| logs::cached(network, filter, from..=block.number, 0);
+        let mut runs = match futures::try_join!(at_once(&trailers), at_once(&results)) {
+            Ok((trailers, results)) => {
+                Self { runs: collect(found, &trailers.logs, &results.logs), searched_from: None }
+            }
+            Err(_) => Self::in_pages(network, found, second, &trailers)
+                .await
+                .context("cannot fetch the logs of the workflow's operations")?,
+        };
         let mut skipped: Vec<&mut Item> = runs.runs.iter_mut().flat_map(|run| &mut run.items).collect();
         skipped.retain(|item| item.skipped.is_some());
         for items in skipped.chunks_mut(CONCURRENCY) {
@@ -116,6 +117,24 @@ impl Runs {
             }
         }
         Ok(runs)
+    }
+
+    /// Searches only where the workflow's operations are. `trailers` is the filter for the module's logs.
+    async fn in_pages(network: &Network, found: &Found, second: u64, trailers: &Value) -> anyhow::Result<Self> {
+        let schedule = network.schedule.context("the network's slots are unknown")?;
+        let account = found.workflow.account;
+        let versions = [found.options().replaces, vec![found.id]].concat();
+        let all = spent::of_versions(network, account, &versions).await?;
+        let mut operations = Vec::from_iter(all.into_iter().map(|(occurrence, _)| occurrence));
+        operations.retain(|occurrence| schedule.start_seconds(occurrence.slot) >= second);
+        let results = operation_logs::find(network, account, &operations).await;
+        let mut trailers = results.beside(network, trailers).await?;
+        // A page may also have a part of an earlier run.
+        trailers.retain(|log| {
+            Trailer::logged(log.topics(), &log.data().data)
+                .is_some_and(|(_, of, _)| schedule.start_seconds(of.slot) >= second)
+        });
+        Ok(Self { runs: collect(found, &trailers, &results.logs), searched_from: results.searched_from })
     }
 }
 

@@ -98,7 +98,7 @@ impl NetworkFlags {
         if table.rpc.is_empty() {
             bail!("there is no endpoint for chain {chain}: give `--node-url URL`");
         }
-        let rpc = Arc::new(Rpc::new(chain, &table)?);
+        let rpc = Arc::new(nodes::client(chain, &table)?);
         let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
         let found: u64 = found.context("the endpoint cannot be reached; name another one with `--node-url`")?.to();
         if found != chain {

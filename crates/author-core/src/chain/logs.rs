@@ -1,9 +1,17 @@
 //! Searches a contract's logs over many blocks, with the chain's log reader ([`Rpc::newest_logs`]).
 
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use alloy::eips::BlockNumHash;
 use alloy::rpc::types::{Filter, Log};
+use ditto_chain::internal::{Page, Pager};
 use ditto_chain::{LogFilter, Rpc, RpcError};
 use serde::Deserialize;
 use serde_json::Value;
+
+use crate::chain::cache::{self, Key};
+use crate::chain::network::Network;
 
 /// Logs, and how far back the search reached.
 pub struct Found {
@@ -19,12 +27,48 @@ pub struct Found {
 /// # Errors
 /// When the endpoint does not return them.
 pub async fn logs(rpc: &Rpc, filter: &Value, (from, to): (u64, u64), pages: usize) -> Result<Found, RpcError> {
-    let filter = parse(filter, from, to).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))?;
+    let filter = parse(rpc, filter, from..=to)?;
     let (from, logs) = rpc.newest_logs(rpc.log_anchor(to).await?, &filter, pages).await?;
     Ok(Found { logs, from })
 }
 
-fn parse(filter: &Value, from: u64, to: u64) -> Result<LogFilter, serde_json::Error> {
+/// As [`logs`], on the network's chain and once per command.
+pub(super) async fn cached(
+    network: &Network,
+    filter: &Value,
+    blocks: RangeInclusive<u64>,
+    pages: usize,
+) -> Result<Arc<Found>, RpcError> {
+    let parsed = parse(&network.rpc, filter, blocks)?;
+    let key = Key::Logs { filter: filter.to_string(), from: parsed.from, to: parsed.to, pages };
+    let read = async {
+        let (from, logs) = network.rpc.newest_logs(anchor(network).await?, &parsed, pages).await?;
+        Ok(Arc::new(Found { logs, from }))
+    };
+    cache::once(network, key, Box::pin(read)).await
+}
+
+/// The same for as many of the first blocks as one request returns.
+pub(super) async fn first_page(
+    network: &Network,
+    filter: &Value,
+    blocks: RangeInclusive<u64>,
+) -> Result<Arc<Page>, RpcError> {
+    let parsed = parse(&network.rpc, filter, blocks)?;
+    let key = Key::FirstPage { filter: filter.to_string(), from: parsed.from, to: parsed.to };
+    let read = async { Pager::default().first(&network.rpc, anchor(network).await?, &parsed).await.map(Arc::new) };
+    cache::once(network, key, Box::pin(read)).await
+}
+
+async fn anchor(network: &Network) -> Result<BlockNumHash, RpcError> {
+    cache::once(network, Key::Anchor, Box::pin(network.rpc.log_anchor(network.block.number))).await
+}
+
+pub(super) fn parse(rpc: &Rpc, filter: &Value, blocks: RangeInclusive<u64>) -> Result<LogFilter, RpcError> {
+    from_json(filter, *blocks.start(), *blocks.end()).map_err(|error| RpcError::shape(rpc.chain(), error.to_string()))
+}
+
+fn from_json(filter: &Value, from: u64, to: u64) -> Result<LogFilter, serde_json::Error> {
     let Filter { address, topics, .. } = Filter::deserialize(filter)?;
     let mut topics: Vec<Vec<_>> = topics.iter().map(|topic| topic.iter().copied().collect()).collect();
     // The sets have a random order, and the package recognises a repeated search by its text.
@@ -48,10 +92,10 @@ mod tests {
         let address = Address::repeat_byte(1);
         let one = B256::repeat_byte(2);
         let two = B256::repeat_byte(3);
-        let parsed = parse(&json!({ "address": address, "topics": [[one], null, two] }), 4, 5).unwrap();
+        let parsed = from_json(&json!({ "address": address, "topics": [[one], null, two] }), 4, 5).unwrap();
         let topics = vec![vec![one], vec![], vec![two]];
         assert_eq!(parsed, LogFilter { address: vec![address], topics, from: 4, to: 5 });
-        let parsed = parse(&json!({ "topics": [one] }), 0, 0).unwrap();
+        let parsed = from_json(&json!({ "topics": [one] }), 0, 0).unwrap();
         assert_eq!(parsed, LogFilter { topics: vec![vec![one]], ..LogFilter::default() });
     }
 }

@@ -6,7 +6,8 @@ use std::sync::Arc;
 
 use alloy::primitives::{B256, U64};
 use anyhow::{Context, bail};
-use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc};
+use ditto_chain::internal::block_at;
+use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Request, Rpc, RpcConfigError, RpcLimits};
 use serde_json::json;
 
 use crate::chain::block::Block;
@@ -23,6 +24,25 @@ pub struct RpcFlag {
     url: String,
 }
 
+pub(super) fn client(chain: u64, config: &ChainConfig) -> Result<Rpc, RpcConfigError> {
+    Rpc::new(chain, &ChainConfig { limits: for_commands(config.limits), ..config.clone() })
+}
+
+/// Unlike a node, a command has no slot to keep, and waits longer at a rate limit.
+fn for_commands(mut limits: RpcLimits) -> RpcLimits {
+    /// Some providers count requests per minute.
+    const PATIENCE_MS: u64 = 70_000;
+    let defaults = RpcLimits::default();
+    // `workflow new` has copied these earlier defaults into manifests, so no author chose them.
+    if limits == (RpcLimits { log_blocks: 2_000, retries: 3, ..defaults }) {
+        limits = defaults;
+    }
+    if limits.patience_ms == defaults.patience_ms {
+        limits.patience_ms = PATIENCE_MS;
+    }
+    limits
+}
+
 /// The endpoint of a chain besides the target, from a flag or from the network's file.
 pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], chain: u64) -> Option<Arc<Rpc>> {
     // A dapp's wallet reaches only the target chain.
@@ -33,7 +53,7 @@ pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], c
         Some(flag) => serde_json::from_value(json!({ "rpc": [flag.url] })).ok()?,
         None => chains.get(&chain).filter(|config| !config.rpc.is_empty())?.clone(),
     };
-    Rpc::new(chain, &config).ok().map(Arc::new)
+    client(chain, &config).ok().map(Arc::new)
 }
 
 /// The number of a chain's last finalized block.
@@ -164,7 +184,7 @@ pub async fn connect(manifest: &Manifest) -> anyhow::Result<BTreeMap<u64, Arc<Rp
         // For traces of calls that fail.
         let mut chain = chain.clone();
         chain.evm.calls = CallsAt::Auto;
-        let rpc = Arc::new(Rpc::new(*id, &chain)?);
+        let rpc = Arc::new(client(*id, &chain)?);
         let found = rpc.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await.with_context(|| {
             let flag = if *id == target { "--rpc URL".to_owned() } else { format!("--rpc {id}=URL") };
             format!("chain {id} cannot be reached; name another endpoint with `{flag}`")
@@ -220,25 +240,8 @@ async fn at_time(rpc: &Rpc, seconds: u64) -> anyhow::Result<Block> {
     if newest.timestamp <= seconds {
         return Ok(newest);
     }
-    let last = first_after(rpc, seconds, newest.number).await?.checked_sub(1);
+    let last = block_at(rpc, newest.number, seconds).await?;
     by_number(last.with_context(|| format!("chain {} began later than that", rpc.chain()))?).await
-}
-
-/// The number of the first block after `seconds`, given a block that is. It searches backwards in growing steps, because
-/// nodes with history expiry do not have the oldest blocks.
-pub(crate) async fn first_after(rpc: &Rpc, seconds: u64, mut after: u64) -> anyhow::Result<u64> {
-    let mut lowest = 0;
-    let mut step = 16_u64;
-    while lowest < after {
-        let probe = after.saturating_sub(step).max(lowest.midpoint(after));
-        if Box::pin(block(rpc, At::Number(probe))).await?.timestamp > seconds {
-            after = probe;
-        } else {
-            lowest = probe + 1;
-        }
-        step = step.saturating_mul(4);
-    }
-    Ok(after)
 }
 
 #[cfg(test)]
@@ -255,6 +258,14 @@ mod tests {
         assert!(devnet.contains("[chains.31337.contracts]") && devnet.contains("`network.toml`"), "{devnet}");
         let other = result_of(&GOOD.replace("31337", "8453"));
         assert!(other.ends_with("announcement names them"), "{other}");
+    }
+
+    #[test]
+    fn copied_defaults_are_renewed_and_chosen_limits_stay() {
+        let defaults = RpcLimits::default();
+        assert_eq!(for_commands(RpcLimits { log_blocks: 2_000, retries: 3, ..defaults }), for_commands(defaults));
+        let chosen = RpcLimits { log_blocks: 2_000, patience_ms: 5, ..defaults };
+        assert_eq!(for_commands(chosen), chosen);
     }
 
     #[test]

@@ -30,12 +30,12 @@ pub struct OpenGrant {
 
 /// The open grants in all of an account's publications, the oldest first.
 pub async fn of_account(network: &Network, account: Address) -> anyhow::Result<Vec<OpenGrant>> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
+    let Network { rpc, contracts, block, .. } = network;
     let keys = sessionKeysOfCall { account };
     let installed = isInitializedCall { account };
     let (has_manager, publications, keys, is_here) = futures::try_join!(
         grant::has_manager(rpc, block.hash).err_into(),
-        index::published(rpc, contracts.registry, block, *first_block, account),
+        index::from_state(network, account),
         rpc.call(contracts.validator_module, &keys, block.hash).err_into(),
         rpc.call(contracts.validator_module, &installed, block.hash).err_into()
     )?;

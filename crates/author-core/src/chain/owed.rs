@@ -37,13 +37,14 @@ impl Chains<'_> {
         let first = workflow.first_due_time(&pace).max(self.slot.saturating_sub(open));
         let due_time = workflow.last_due_time(first, self.slot, &pace.schedule);
         match now.decide(workflow, &self.past().await?, due_time).await {
+            _ if self.lacks_events() => Err(Unknown),
             Ok(decided) => Ok(Some(decided.owed)),
             Err(Stop::Unknown | Stop::Condition) => Err(Unknown),
             Err(_) => Ok(None),
         }
     }
 
-    /// The events that wait, whether or not the other triggers have fired.
+    /// The events that wait, whether or not the other triggers have fired. See [`Self::lacks_events`].
     pub async fn waiting(&self) -> Result<Vec<Event>, Unknown> {
         self.now().waiting_events(&self.workflow, &self.past().await?).await
     }

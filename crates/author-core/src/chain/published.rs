@@ -1,7 +1,6 @@
 //! A published workflow with its session, policy and funds, and the problems that prevent it from running.
 
 use alloy::primitives::{B256, Bytes, U256};
-use alloy::sol_types::SolEvent;
 use anyhow::{Context, bail};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
@@ -15,12 +14,12 @@ use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
 use ditto_workflow::registry::{Publication, Workflow};
 
-use crate::chain::block::time_of;
+use crate::chain::cost;
 use crate::chain::following::{Following, content};
 use crate::chain::network::Network;
-use crate::chain::recent::{self, MAX_REQUESTS};
+use crate::chain::publication_time::exact;
+pub use crate::chain::publication_time::publication_time;
 use crate::chain::sponsor::Sponsor;
-use crate::chain::{cost, index};
 use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
 use crate::model::schedule;
@@ -37,7 +36,7 @@ pub struct Found {
     pub workflow: WorkflowRegistry::Workflow,
     /// Whether it is cancelled.
     pub cancelled: bool,
-    /// The Unix time of its publication, if that was in the last minutes; otherwise zero.
+    /// The Unix time of its publication, or zero if it was not read.
     pub published_at: u64,
     /// Its session, if the account has it.
     pub session: Option<DittoValidatorModule::Session>,
@@ -70,7 +69,7 @@ pub struct Past {
 /// When there is no workflow with this number, or the endpoint does not respond.
 pub async fn find(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     let found = read(network, id).await?;
-    let published_at = recent::event(network, WorkflowRegistry::WorkflowPublished::SIGNATURE_HASH, id).await;
+    let published_at = exact(network, id).await;
     Ok(Found { published_at: published_at.unwrap_or_default(), ..found })
 }
 
@@ -387,16 +386,6 @@ impl Following {
         }
         None
     }
-}
-
-/// When a workflow was published, in Unix seconds, however long ago. Without its event, the start of the search.
-pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
-    if found.published_at != 0 {
-        return Some(found.published_at);
-    }
-    let events = index::publication_logs(network, found.id, MAX_REQUESTS).await.ok()?;
-    let published = events.logs.first().and_then(|log| log.block_number);
-    time_of(&network.rpc, published.unwrap_or(events.from)).await
 }
 
 #[cfg(test)]

@@ -4,43 +4,40 @@
 use alloy::primitives::{B256, U256};
 use alloy::rpc::types::Log;
 use ditto_chain::Rpc;
+use ditto_chain::bindings::registry::WorkflowRegistry::isCancelledCall;
+use ditto_chain::internal::call_at;
 use ditto_protocol::task::WorkflowId;
 use serde_json::json;
 
 use crate::chain::block::time_of;
-use crate::chain::index;
-use crate::chain::logs::logs;
+use crate::chain::logs;
 use crate::chain::network::Network;
 
 /// Blocks that are searched: 500 seconds on the fastest chains, several times as long as an operation is valid.
 const BLOCKS: u64 = 2_000;
 /// Maximum number of requests for the blocks.
-pub(crate) const MAX_REQUESTS: usize = 16;
+const MAX_REQUESTS: usize = 16;
 
 /// The time of a workflow's last event of this kind in the registry, in Unix seconds, if it is recent.
 pub async fn event(network: &Network, signature: B256, id: WorkflowId) -> Option<u64> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let from = block.number.saturating_sub(BLOCKS).max(*first_block).min(block.number);
     let filter = json!({ "address": contracts.registry, "topics": [signature, B256::from(U256::from(id))] });
-    let found = logs(rpc, &filter, (from, block.number), MAX_REQUESTS).await.ok()?;
+    let found = logs::cached(network, &filter, from..=block.number, MAX_REQUESTS).await.ok()?;
     time_of_log(rpc, found.logs.last()?).await
 }
 
-async fn time_of_log(rpc: &Rpc, log: &Log) -> Option<u64> {
+pub(super) async fn time_of_log(rpc: &Rpc, log: &Log) -> Option<u64> {
     match log.block_timestamp {
         Some(time) if time != 0 => Some(time),
         _ => time_of(rpc, log.block_number?).await,
     }
 }
 
-/// When a workflow was published, in Unix seconds, if the endpoint has its event.
-pub(crate) async fn published_exactly(network: &Network, id: WorkflowId) -> Option<u64> {
-    published_within(network, id, index::MAX_REQUESTS).await
-}
-
-/// The same, with at most this many pages of logs.
-pub(super) async fn published_within(network: &Network, id: WorkflowId, pages: usize) -> Option<u64> {
-    time_of_log(&network.rpc, index::publication_logs(network, id, pages).await.ok()?.logs.first()?).await
+/// Whether old state shows that a workflow was cancelled before the recent blocks.
+pub(crate) async fn was_cancelled_earlier(network: &Network, id: WorkflowId) -> bool {
+    let blocks = [network.block.number.saturating_sub(BLOCKS)];
+    call_at(&network.rpc, network.contracts.registry, &isCancelledCall { id }, &blocks).await == Ok(vec![Some(true)])
 }
 
 /// The time of a block, in Unix seconds, if it is recent.

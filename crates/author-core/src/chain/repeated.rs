@@ -7,12 +7,12 @@
 use std::collections::BTreeSet;
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use alloy::rpc::types::{Header, Log};
+use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent};
 use anyhow::{Context, ensure};
 use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
-use ditto_chain::internal::Intent;
+use ditto_chain::internal::{Intent, block_at, page_blocks};
 use ditto_protocol::userop::{handleOpsCall, lane_of};
 use futures::{StreamExt, TryStreamExt, stream};
 use serde::Deserialize;
@@ -22,6 +22,7 @@ use crate::chain::index::MAX_REQUESTS;
 use crate::chain::logs::logs;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
+use crate::chain::pruning::omits_logs;
 use crate::model::amount::Amount;
 
 /// An equal payment within this time is a repetition. It covers a retry on the next morning, but not a daily top-up.
@@ -93,23 +94,12 @@ async fn window(network: &Network) -> anyhow::Result<(u64, u64)> {
     let head = nodes::block(&network.rpc, At::Latest).await?;
     let last = head.number.max(network.block.number);
     let since = head.timestamp.saturating_sub(WINDOW_SECONDS);
-    let first = nodes::first_after(&network.rpc, since, head.number).await?;
-    ensure!(is_pruned(network, first, last).await != Some(true), "the endpoint has pruned the logs of the last hours");
+    let first = block_at(&network.rpc, head.number, since).await?.map_or(0, |last| last + 1);
+    ensure!(
+        omits_logs(&network.rpc, first, last).await != Some(true),
+        "the endpoint has pruned the logs of the last hours"
+    );
     Ok((first, last))
-}
-
-/// Whether the endpoint omits logs that the headers at the start of a range show; `None` if that cannot be tested.
-async fn is_pruned(network: &Network, first: u64, last: u64) -> Option<bool> {
-    /// On a chain that is in use, one of this many blocks has logs. As many newest ones may only be late.
-    const BLOCKS: usize = 16;
-    for number in (first..last.saturating_sub(BLOCKS as u64)).take(BLOCKS) {
-        let header: Header = network.rpc.ask_for(Request::block(number)).await.ok()?;
-        if !header.logs_bloom.is_zero() {
-            let request = Request::new("eth_getLogs", &json!([{ "blockHash": header.hash }]));
-            return Some(network.rpc.ask_for::<Vec<Value>>(request).await.ok()?.is_empty());
-        }
-    }
-    None
 }
 
 async fn operations(network: &Network, account: Address, window: (u64, u64)) -> anyhow::Result<Vec<Log>> {
@@ -118,7 +108,11 @@ async fn operations(network: &Network, account: Address, window: (u64, u64)) -> 
 
 async fn events(network: &Network, topics: Value, window: (u64, u64)) -> anyhow::Result<Vec<Log>> {
     let filter = json!({ "address": network.contracts.entry_point, "topics": topics });
-    let found = logs(&network.rpc, &filter, window, MAX_REQUESTS).await?;
+    let mut found = logs(&network.rpc, &filter, window, 1).await?;
+    // The first page shows whether the search can finish.
+    if found.from > window.0 && (found.from - window.0) / page_blocks(&network.rpc) < MAX_REQUESTS as u64 {
+        found = logs(&network.rpc, &filter, window, MAX_REQUESTS).await?;
+    }
     ensure!(found.from <= window.0, "the endpoint returns logs only back to block {}", found.from);
     Ok(found.logs)
 }

@@ -5,6 +5,7 @@ use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{isInitializedCall, predecessorCall};
 use ditto_evaluator::internal::{Unknown, predecessors};
 
+use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
 
@@ -49,7 +50,8 @@ impl Residence {
 pub(crate) async fn modules(network: &Network) -> Result<Vec<Address>, Unknown> {
     let Network { rpc, contracts, block, .. } = network;
     let of = |module| async move { optional(rpc.call(module, &predecessorCall {}, block.hash).await).or(Err(Unknown)) };
-    let mut modules = predecessors(contracts.validator_module, of).await?;
+    let mut modules =
+        cache::once(network, Key::Modules, Box::pin(predecessors(contracts.validator_module, of))).await?;
     modules.insert(0, contracts.validator_module);
     Ok(modules)
 }

@@ -7,7 +7,7 @@ use ditto_sandbox_api::limits::Limits;
 pub use ditto_workflow::slot::sdk as of;
 
 use crate::chain::network::Network;
-use crate::chain::recent;
+use crate::chain::publication_time;
 use crate::model::project::EDITION;
 use crate::system::compile_module_of;
 
@@ -27,7 +27,7 @@ pub async fn of_workflow(network: &Network, id: WorkflowId) -> Option<Sdk> {
     if of(rules.edition_at(0)) == of(rules.edition) {
         return Some(of(rules.edition));
     }
-    Some(of(rules.edition_at(recent::published_exactly(network, id).await?)))
+    Some(of(rules.edition_at(publication_time::exact(network, id).await?)))
 }
 
 /// Names something that the code appears to use, and that only a later SDK has.

@@ -29,6 +29,7 @@ use serde_json::{Value, json};
 use self::channel::Channel;
 use self::description::Description;
 use crate::chain::block::Block;
+use crate::chain::cache::Cache;
 use crate::model::amount::Amount;
 use crate::model::grant::{Grant, MANAGER};
 use crate::model::manifest::{KeyError, ManifestError};
@@ -79,6 +80,7 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
     let description: Description = read("network", &network.unwrap_or_default())?;
     let prices = action == "list";
     let network = description.open(block.context("the request has no block")?, prices, channel).await?;
+    let _cache = Cache::open(&network);
     Ok(match action.as_str() {
         "publish" => json!(publish::plan(&network, &description, read("", &parameters)?).await?),
         "account" => json!(owner::account(&network, &description, read("", &parameters)?).await?),
@@ -104,6 +106,7 @@ pub async fn publication(
     parameters: &Value,
 ) -> anyhow::Result<Value> {
     let mut asked: publish::Publication = read("", parameters)?;
+    let _cache = Cache::open(network);
     asked.opened = Some(project);
     Ok(json!(publish::plan(network, description, asked).await?))
 }

@@ -3,20 +3,16 @@
 //! An operation that is in flight needs the session, so the session ends some minutes later instead of at once. It
 //! stays open while another workflow of the account uses it.
 
-use alloy::sol_types::SolEvent;
-use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeSessionCall;
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::Call;
 
-use crate::chain::index::{Publication, published};
+use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::chain::{inspect, recent, revision};
-use crate::model::decoder::Decoder;
 use crate::model::session::Opening;
-use crate::model::state::State;
 use crate::model::units::date;
 
 /// Seconds that the owner may take to confirm, and the transaction to be mined.
@@ -53,8 +49,7 @@ impl Closing {
         }
         // Nothing is in flight in a paused session.
         let paused = matches!(Opening::of(session, now), Opening::Paused(_));
-        let cancelled_long_ago =
-            found.cancelled && recent::event(network, WorkflowCancelled::SIGNATURE_HASH, found.id).await.is_none();
+        let cancelled_long_ago = found.cancelled && recent::was_cancelled_earlier(network, found.id).await;
         if paused || cancelled_long_ago {
             let revoke = revokeSessionCall { sessionKey: session.sessionKey };
             return Self::Ends(revision::call(network.contracts.validator_module, &revoke), None);
@@ -114,8 +109,7 @@ fn using(workflows: &[WorkflowId]) -> String {
 /// The account's other publications under the same session that are not cancelled. Authors may give several workflows
 /// the same `session_key`.
 pub async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Publication>> {
-    let Network { rpc, contracts, block, first_block, .. } = network;
-    let mut all = published(rpc, contracts.registry, block, *first_block, found.workflow.account).await?;
+    let mut all = index::from_state(network, found.workflow.account).await?;
     all.retain(|other| {
         !other.cancelled && other.id != found.id && other.workflow.sessionKey == found.workflow.sessionKey
     });
@@ -124,13 +118,15 @@ pub async fn sharing(network: &Network, found: &Found) -> anyhow::Result<Vec<Pub
 
 /// Those of them that have not ended.
 async fn users(network: &Network, found: &Found) -> anyhow::Result<Vec<WorkflowId>> {
-    let others = sharing(network, found).await?;
-    if others.is_empty() {
-        return Ok(Vec::new());
+    let mut going = Vec::new();
+    for other in sharing(network, found).await? {
+        let other =
+            Found { id: other.id, workflow: other.workflow, cancelled: false, published_at: 0, ..found.clone() };
+        if Box::pin(inspect::may_run(network, &other)).await {
+            going.push(other.id);
+        }
     }
-    let statuses = inspect::all(network, found.workflow.account, others, 0, &Decoder::standard()).await?;
-    let going = statuses.into_iter().filter(|one| !matches!(one.state, State::Done | State::Expired));
-    Ok(going.map(|one| one.found.id).collect())
+    Ok(going)
 }
 
 #[cfg(test)]

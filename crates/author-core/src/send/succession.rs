@@ -3,20 +3,22 @@
 use anyhow::Context;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::recordsCursorsCall;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, waits_long};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Past, waits_long};
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::internal::{takeover_of_events, takeover_with_parts};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::{Successes, Takeover};
 
+use crate::chain::executions::Ended;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
-use crate::chain::{inspect, published};
+use crate::chain::{inspect, publication_time, published};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::Earlier;
 use crate::trial::open_run::{WouldAct, open_run};
+use crate::trial::unknown_history::has_unknown_events;
 
 /// The new version's option `takes_over`, and a warning about the run that the old version still owes.
 pub(crate) async fn takeover(
@@ -49,7 +51,7 @@ pub(crate) async fn takeover(
     }
     // Operators reach back no further than the oldest version, which may have been cancelled.
     let unknown = if old.replaces().is_empty() { 0 } else { now };
-    let published = crate::chain::published::publication_time(network, &status.found).await;
+    let published = publication_time::exact(network, id).await;
     old.published_at = published.unwrap_or(unknown);
     let new = Workflow::new(0, new.clone(), now);
     let takeover = match rules.parts {
@@ -59,6 +61,15 @@ pub(crate) async fn takeover(
     if let Some(unfinished) = status.unfinished.filter(|_| !has_events) {
         return continuing(id, pace.schedule.start_seconds(unfinished.due), takeover);
     }
+    if status.may_be_unfinished && !has_events {
+        let due_since = takeover.and_then(|takeover| takeover.due_since);
+        let first = pace.schedule.start_seconds(old.first_due_time(&pace));
+        let knows_first = old.published_at != now || old.takeover().is_some_and(|of| of.due_since.is_some());
+        let continues_any_run = knows_first && due_since.is_some_and(|since| since <= first);
+        if !continues_any_run {
+            return Err(unknown_history(id, "whether its last run has finished").into());
+        }
+    }
     let takeover = if is_done { takeover.and_then(takeover_of_events) } else { takeover };
     if published.is_none() && unknown == now && old.takeover().is_none() && takeover.is_some() {
         let message = format!(
@@ -67,11 +78,18 @@ pub(crate) async fn takeover(
         let remedy = "To keep them, publish with an `--rpc` that has older logs";
         return Ok((takeover, Some(drops(id, message).command(Join::Sentence, remedy))));
     }
+    if is_done && takeover.is_none() && status.latest().is_some_and(|last| last.ended == Ended::Unknown) {
+        let message =
+            format!("the endpoint has no log of workflow {id}'s last run. If that reverted, this edit drops it");
+        return Ok((None, Some(drops(id, message))));
+    }
     if has_events && new.valid_after > now {
         return Ok((takeover, dropped("the new version's `valid_after` is later")));
     }
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
-    if takeover.is_some_and(|takeover| takeover.events_since.is_some()) && (is_done || has_other_events) {
+    if takeover.is_some_and(|takeover| takeover.events_since.is_some())
+        && (is_done || has_other_events || Box::pin(has_unknown_events(network, &status.found)).await)
+    {
         let mut warning = format!(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
              the last handled one, within `late_hours`"
@@ -83,7 +101,8 @@ pub(crate) async fn takeover(
         }
         return Ok((takeover, Some(takes_over(id, warning))));
     }
-    let open = if is_done { None } else { open_run(network, &status, old.published_at, would_act).await };
+    let since = published::publication_time(network, &status.found).await.unwrap_or(unknown);
+    let open = if is_done { None } else { open_run(network, &status, since, would_act).await };
     let warning = open.map(|due| {
         let owed = match old.events().next() {
             Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
@@ -103,6 +122,14 @@ pub(crate) async fn takeover(
     });
     let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
     Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
+}
+
+/// Refuses an edit that could repeat a payment.
+fn unknown_history(id: WorkflowId, what: &str) -> Diagnostic {
+    Code::EndpointIncomplete
+        .error(format!("this edit of workflow {id} depends on {what}, and the endpoint does not serve those logs"))
+        .with("workflow", id)
+        .remedy(Join::Sentence, "Publish it through an endpoint that keeps older logs")
 }
 
 fn drops(id: WorkflowId, message: String) -> Diagnostic {
@@ -142,8 +169,20 @@ pub(crate) async fn unexpired_since(network: &Network, old: &Earlier) -> anyhow:
     }
     let found = published::surrounded(network, old.id, old.workflow.clone(), false, None).await?;
     let Some(chains) = Chains::open(network, &found).await? else { return Ok(None) };
-    let past = chains.past().await.with_context(|| format!("cannot read which events wait for workflow {}", old.id))?;
-    Ok(Some(chains.now().expired(&chains.workflow, &past, network.rpc.chain())))
+    let mut workflow = Workflow::new(old.id, old.workflow.clone(), chains.workflow.published_at);
+    workflow.predecessors.clone_from(&chains.workflow.predecessors);
+    if workflow.published_at == 0 && !workflow.replaces().is_empty() {
+        // An earlier time could revive events that had expired before that version.
+        workflow.published_at = network.block.timestamp;
+    }
+    let expired = |success| chains.now().expired(&workflow, &Past { success, ..Past::default() }, network.rpc.chain());
+    // Usually it makes no difference which operation succeeded last.
+    let last = chains.operations.last().map(|(occurrence, _)| occurrence.slot);
+    if expired(last) == expired(None) {
+        return Ok(Some(expired(last)));
+    }
+    let past = chains.past().await.map_err(|_| unknown_history(old.id, "whether its last run succeeded"))?;
+    Ok(Some(expired(past.success)))
 }
 
 pub(crate) async fn logs_cursors(network: &Network) -> bool {

@@ -23,7 +23,7 @@ use crate::trial::evaluation::{self, Declared, Subject};
 use crate::trial::operation::{self, TrialContext};
 use crate::trial::overdue::{self, OverdueCheck, due_at, patience};
 use crate::trial::summary::Summary;
-use crate::trial::{next_run, policy_check};
+use crate::trial::{next_run, policy_check, unknown_history};
 
 #[derive(Default)]
 pub struct Health {
@@ -38,6 +38,8 @@ pub async fn check(network: &Network, status: &mut WorkflowStatus, known: &Decod
     if status.state.is_over() {
         return None;
     }
+    let unknown = Box::pin(unknown_history::of(network, status)).await;
+    status.diagnostics.extend(unknown);
     let is_expected = next_run::is_expected(network, status).await;
     let (summary, steps, known) = Summary::with_steps(network, status, known, is_expected).await;
     let refusal = refusal(network, status, &steps, is_expected && summary.shortfall.is_none(), &known).await;

@@ -26,4 +26,5 @@ pub(crate) mod sample;
 pub mod simulation;
 pub mod summary;
 pub(crate) mod typecheck;
+pub mod unknown_history;
 pub(crate) mod unread;

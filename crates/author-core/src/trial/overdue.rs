@@ -194,7 +194,7 @@ async fn emitted(check: &OverdueCheck<'_>, event: &EventFilter, latest: u64) -> 
     let network = check.network;
     let rpc: &Arc<Rpc> = Some(&network.rpc).filter(|rpc| rpc.chain() == event.chain_id)?;
     let block = nodes::block(rpc, At::Time(latest)).await.ok()?;
-    let logs = holding::last(rpc, &block, event).await.ok()?;
+    let logs = holding::last(rpc, &block, event).await.ok()?.logs;
     let last = logs.last()?;
     if let Some(time) = last.block_timestamp {
         return Some(time);

@@ -178,7 +178,7 @@ async fn change_session(network: &Network, request: &Request) -> anyhow::Result<
             (!keys.is_empty()).then(|| revokeAllSessionsCall {}.abi_encode())
         }
         Some(id) => {
-            let found = published::find(network, id).await?;
+            let found = published::read(network, id).await?;
             if found.workflow.account != account {
                 return Ok(refused(format!("Workflow {id} belongs to another account.")));
             }

@@ -15,6 +15,7 @@ use crate::author_api::balances::{Balances, ether};
 use crate::author_api::findings::{self, needs_attention};
 use crate::author_api::html::Text;
 use crate::author_api::layout::{self, capitalised, prose};
+use crate::chain::cache::Cache;
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::inspect;
 use crate::chain::moved::{self, Changes, Moved};
@@ -44,6 +45,7 @@ const MANY_RUNS: u64 = 1_000;
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
     let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, Some(losses::RUNS)).await?;
+    let _cache = Cache::open(network);
     let found = published::find(network, id).await?;
     let session = (full.status.account, full.status.session_key);
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };

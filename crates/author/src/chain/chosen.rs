@@ -7,7 +7,7 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::registry::options::Options;
 
-use crate::chain::index::{Publication, published};
+use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
 use crate::model::manifest::session_of;
 
@@ -56,8 +56,7 @@ impl Chosen {
                  number: `ditto-operator workflow list --account ADDRESS` prints it"
             )
         })?;
-        let Network { rpc, contracts, block, first_block, .. } = network;
-        let all = published(rpc, contracts.registry, block, *first_block, account).await?;
+        let all = index::from_state(network, account).await?;
         let named: Vec<&Publication> = all.iter().filter(|one| self.is(one.id, &one.workflow)).collect();
         let open: Vec<&Publication> = named.iter().copied().filter(|one| !one.cancelled).collect();
         match (open.as_slice(), named.last()) {

@@ -16,9 +16,9 @@ use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::chain::executions::executed;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
+use crate::chain::spent::executed;
 use crate::model::decoder::Decoder;
 
 /// A run's earlier operations are searched for in this many slots before the reported ones: one call's worth.

@@ -52,7 +52,7 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
-    let found = published::find(&network, id).await?;
+    let found = published::read(&network, id).await?;
     let Pause { calls, until, is_unchanged } =
         stopping::pause(&network, &found, options.until).await.map_err(as_flag)?;
     if is_unchanged && !can_send(flags) {
@@ -79,7 +79,7 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
     let id = options.id.id(&network).await?;
-    let found = published::find(&network, id).await?;
+    let found = published::read(&network, id).await?;
     let calls = stopping::resume(&network, &found).await.map_err(as_flag)?;
     if calls.is_empty() {
         return nothing(flags, &format!("workflow {id} is not paused"), found.workflow.account);

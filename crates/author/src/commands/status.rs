@@ -9,6 +9,7 @@ use ditto_evaluator::internal::{Code, Diagnostic};
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
+use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::grant::GrantStatus;
@@ -17,10 +18,11 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::permissions::Permissions;
+use crate::chain::pruning;
 use crate::chain::published::{self, times};
 use crate::chain::residence::Residence;
 use crate::chain::sponsor::Sponsor;
-use crate::chain::{governance, index, operator};
+use crate::chain::{governance, operator};
 use crate::commands::items_csv::{self, CsvFlag};
 use crate::model::amount::Amount;
 use crate::model::outcome::Attempt;
@@ -31,6 +33,7 @@ use crate::trial::log_notes::LogNotes;
 use crate::trial::losses::{self, Losses};
 use crate::trial::next_attempt::has_unknown_funds;
 use crate::trial::status::{FullStatus, Status};
+use crate::trial::unknown_history;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -83,6 +86,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     // The run's own report contains its details.
     tracing_subscriber::registry().with(LogNotes::default()).try_init().ok();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
+    let _cache = Cache::open(&network);
     let id = options.id.id(&network).await?;
     let nearby = Nearby::of(&options.network);
     let nodes = (!options.no_run).then_some(&options.rpc);
@@ -120,7 +124,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
 /// The warnings about the endpoint, the network and the session.
 async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
     let status = &full.status;
-    let mut warnings = Code::EndpointIncomplete.warnings(index::pruning_warning(network).await);
+    let mut warnings = Code::EndpointIncomplete.warnings(pruning::warning(network).await);
     warnings
         .extend(Code::GovernanceChange.warnings(governance::read(network).await.iter().flat_map(governance::describe)));
     warnings.extend(Code::WrongNetwork.warnings(governance::faults(network).await));
@@ -290,8 +294,13 @@ fn show_curator(network: &Network, status: &Status) {
 /// The results of dry runs, and what prevents it from running.
 fn show_findings(network: &Network, full: &FullStatus) {
     let status = &full.status;
+    let unknown = full.diagnostics.iter().find(|found| unknown_history::is_reported_by(found));
     match (&status.attempt, &status.not_tried) {
         _ if full.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
+        // It must not claim that no run is due.
+        (Some(attempt), _) if unknown.is_some() => {
+            entry("tried", &Attempt { tells: true, ..attempt.clone() }.in_words())
+        }
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
         (None, Some(why)) => entry("tried", &format!("{WARNING}a dry run was not possible{WARNING:#}: {why}")),
         (None, None) => {}
@@ -314,9 +323,12 @@ fn show_findings(network: &Network, full: &FullStatus) {
         entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
     }
     let not_run = full.diagnostics.iter().find(|found| found.code == Code::ScriptNotRun);
+    if let Some(unknown) = unknown {
+        entry("stands", &format!("{WARNING}{unknown}{WARNING:#}"));
+    }
     if let Some(unserved) = not_run.filter(|note| note.values.contains_key("due")) {
         entry("stands", &format!("{WARNING}{unserved}{WARNING:#}"));
-    } else if status.hindrances.is_empty() {
+    } else if status.hindrances.is_empty() && (unknown.is_none() || status.missed.is_some()) {
         let (style, summary) = match tried {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
             _ if status.feeds.iter().any(|feed| feed.state != "current") => {
@@ -331,6 +343,7 @@ fn show_findings(network: &Network, full: &FullStatus) {
             Some(_) if full.diagnostics.iter().any(has_unknown_funds) => {
                 (WARNING, "its first operation works, but its funds could not be checked")
             }
+            _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
             Some(_) => (GOOD, "nothing prevents it from running"),
             None if not_run.is_some() => {
                 (GOOD, "according to the chain, nothing prevents it from running; its script was not run")

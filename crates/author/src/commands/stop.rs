@@ -13,6 +13,7 @@ use ditto_core::terminal::{WARNING, hanging};
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
+use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
@@ -48,8 +49,9 @@ pub struct RevokeOptions {
 pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
+    let _cache = Cache::open(&network);
     let id = options.id.id(&network).await?;
-    let found = published::find(&network, id).await?;
+    let found = published::read(&network, id).await?;
     let account = found.workflow.account;
     let closing = Closing::of(&network, &found).await;
     let session = match Residence::of(&network, account).await?.warning() {
@@ -124,8 +126,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     // Without a session, it still voids the files that were prepared to open one.
     if sessions == 0 && !(ends_all && can_send(flags) && residence != Residence::Elsewhere) {
         if let Some(warning) = residence.warning() {
-            let (registry, first) = (network.contracts.registry, network.first_block);
-            let all = crate::chain::index::publications(&network.rpc, registry, &network.block, first, account).await?;
+            let all = crate::chain::index::from_state(&network, account).await?;
             ensure!(all.iter().all(|one| one.cancelled), "nothing was revoked: {warning}");
         }
         let ids: Option<Vec<U256>> = active.as_ref().map(|all| all.iter().map(|one| one.workflow).collect());

@@ -13,11 +13,13 @@ use ditto_tx::sender::{Payer, Sender};
 use serde_json::json;
 
 use crate::chain::block::Block;
+use crate::chain::cache::Cache;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
+use crate::chain::pruning;
 use crate::chain::wallet::{self, Wallet};
-use crate::chain::{following, index, open_grants, rehearsal, sdk};
+use crate::chain::{following, open_grants, rehearsal, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
@@ -96,6 +98,7 @@ impl Prepared {
         if let Some(file) = &options.network {
             network.flags = format!(" --network {}", file.display());
         }
+        let _cache = Cache::open(&network);
         let mut warnings = mistakes(&mut project, &network).await?;
         let (manifest, wallet) = (&project.manifest, wallet(&project, &network, owner.as_ref(), options).await?);
         let code = build(&project)?.code;
@@ -126,7 +129,7 @@ impl Prepared {
         warnings.extend(
             unsearched.into_iter().chain(suspended).chain(Code::Outdated.warnings(notes)).chain(plan.warnings.clone()),
         );
-        warnings.extend(Code::EndpointIncomplete.warnings(index::pruning_warning(&network).await));
+        warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));
         let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
         warnings.extend(compared);
         let (grants, unread) = open_grants::or_warning(&network, plan.wanted.account).await;

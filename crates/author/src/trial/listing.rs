@@ -9,6 +9,7 @@ use ditto_workflow::registry::REVERTS;
 use futures::{StreamExt, stream};
 use serde::Serialize;
 
+use crate::chain::cache::Cache;
 use crate::chain::index::published;
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::nearby::Nearby;
@@ -127,6 +128,7 @@ pub(crate) async fn entries(
     view: View,
 ) -> anyhow::Result<Vec<Entry>> {
     let Network { rpc, contracts, block, first_block, .. } = network;
+    let _cache = Cache::open(network);
     let published = published(rpc, contracts.registry, block, *first_block, account).await?;
     let statuses = inspect::all(network, account, published, REVERTS, &nearby.known).await?;
     let left_open = left_open(statuses.iter().map(|one| (&one.found, one.state)), block.timestamp);

@@ -161,7 +161,14 @@ impl Losses {
         }
         // Nothing is owed while a workflow is paused or has ended.
         let is_running = matches!(status.state, State::Active | State::Resting);
-        let ends: Vec<Slot> = latest.iter().copied().chain(is_running.then_some(chains.slot)).collect();
+        let mut ends: Vec<Slot> = latest.iter().copied().chain(is_running.then_some(chains.slot)).collect();
+        if chains.workflow.published_at == 0 {
+            // Without its publication, it is unknown what it owed before its first operation.
+            let first = chains.operations.iter().find(|(occurrence, _)| occurrence.workflow == status.found.id);
+            let is_known = |end: &Slot| first.is_some_and(|(first, _)| first.slot < *end);
+            losses.is_incomplete |= !ends.iter().all(is_known);
+            ends.retain(is_known);
+        }
         let Ok(code) = published::code(network, &status.found).await else { return losses };
         if chains.workflow.events().next().is_none() {
             // Any other script may have had nothing to do.
@@ -179,6 +186,7 @@ impl Losses {
                 losses.add_expired(network, status, &chains, &code, search.nodes, end).await;
             }
             losses.add_open_events(&chains).await;
+            losses.is_incomplete |= chains.lacks_events();
         }
         if let Some(nodes) = search.nodes.filter(|_| search.names_items) {
             for loss in &mut losses.given_up {

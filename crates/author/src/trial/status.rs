@@ -14,6 +14,7 @@ use ditto_workflow::state::Store;
 use serde::Serialize;
 
 use crate::chain::block::Block;
+use crate::chain::cache::Cache;
 use crate::chain::executions::Execution;
 use crate::chain::feed_status::FeedStatus;
 use crate::chain::following::Following;
@@ -173,6 +174,7 @@ impl FullStatus {
         nodes: Option<&Vec<RpcFlag>>,
         searched_runs: Option<usize>,
     ) -> anyhow::Result<Self> {
+        let _cache = Cache::open(network);
         let found = published::find(network, id).await?;
         let code = published::code(network, &found).await;
         let mut known = nearby.known.clone();

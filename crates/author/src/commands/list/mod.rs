@@ -14,10 +14,11 @@ use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use serde_json::{Value, json};
 
-use crate::chain::index;
+use crate::chain::cache::Cache;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
+use crate::chain::pruning;
 use crate::commands::addresses::address;
 use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
@@ -56,8 +57,9 @@ pub struct ListOptions {
 /// When the account is unknown, or the endpoint does not respond.
 pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
     let mut sources = Sources::find(&options.network, options.entry_point).await?;
+    let _cache = sources.network.as_ref().map(Cache::open);
     if let Some(network) = &sources.network
-        && let Some(warning) = index::pruning_warning(network).await
+        && let Some(warning) = pruning::warning(network).await
     {
         eprintln!("{WARNING}warning{WARNING:#}: {warning}");
     }

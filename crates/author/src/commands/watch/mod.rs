@@ -19,16 +19,18 @@ use tracing_subscriber::util::SubscriberInitExt;
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
 use crate::chain::block::time_of;
+use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::Ended;
 use crate::chain::following::Following;
 use crate::chain::grant::GrantState;
-use crate::chain::index::{self, Publication, published};
+use crate::chain::index::{Publication, published};
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
+use crate::chain::pruning;
 use crate::chain::webhook::Webhook;
 use crate::chain::{governance, operator};
 use crate::commands::addresses::address;
@@ -42,6 +44,7 @@ use crate::trial::losses::{self, Losses, Search};
 use crate::trial::missed::Memory;
 use crate::trial::overdue::{OverdueCheck, patience};
 use crate::trial::sources::Sources;
+use crate::trial::unknown_history;
 use crate::trial::vaults::troubles;
 use crate::trial::{health, next_run, summary};
 
@@ -207,7 +210,7 @@ impl<'a> Watcher<'a> {
         if let Some(network) = &sources.network {
             pending = Some(governance::read(network).await.context("cannot read governance's pending changes")?);
             if !self.looked
-                && let Some(warning) = index::pruning_warning(network).await
+                && let Some(warning) = pruning::warning(network).await
             {
                 eprintln!("{WARNING}warning{WARNING:#}: {warning}");
             }
@@ -286,6 +289,7 @@ impl<'a> Watcher<'a> {
         watched: &mut Vec<WorkflowId>,
     ) -> anyhow::Result<Vec<Notification>> {
         let Network { rpc, contracts, block, first_block, .. } = network;
+        let _cache = Cache::open(network);
         let mut found = published(rpc, contracts.registry, block, *first_block, account).await?;
         let wanted = &self.options.ids;
         let is = |chosen: &Chosen, publication: &Publication| chosen.is(publication.id, &publication.workflow);
@@ -324,6 +328,9 @@ impl<'a> Watcher<'a> {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
                 _ if has_given_up => "is no longer overdue, but work was given up",
+                _ if status.diagnostics.iter().any(unknown_history::is_reported_by) => {
+                    "shows no problem any more, but the endpoint does not serve enough history to be sure"
+                }
                 _ => "is well again",
             };
             let changes = open.update(Some(id), (&subject, well), now);

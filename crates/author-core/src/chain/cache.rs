@@ -1,0 +1,88 @@
+//! Lets the checks of one command share what they read about a block.
+//!
+//! [`Network`]'s fields are released, so it cannot hold the cache. A command holds it instead, and reads find it by
+//! their client and block.
+
+use std::any::Any;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Weak};
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::Rpc;
+use ditto_protocol::task::WorkflowId;
+use parking_lot::Mutex;
+
+use crate::chain::network::Network;
+
+/// Enough for an account with hundreds of versions. Further results are read each time.
+const MAX_ENTRIES: usize = 4_096;
+
+static OPEN: Mutex<Vec<Weak<Cache>>> = Mutex::new(Vec::new());
+
+/// Names a result. Each variant has one type of value.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Key {
+    Anchor,
+    Modules,
+    HasLists,
+    HasPruned,
+    Inputs,
+    Published(WorkflowId),
+    Publications(Address),
+    Spent { account: Address, workflow: WorkflowId },
+    BlockBefore(u64),
+    BlockAfter { chain: u64, second: u64 },
+    Events { chain: u64, filter: String },
+    Logs { filter: String, from: u64, to: u64, pages: usize },
+    FirstPage { filter: String, from: u64, to: u64 },
+}
+
+pub struct Cache {
+    rpc: Arc<Rpc>,
+    block: B256,
+    entries: Mutex<BTreeMap<Key, Arc<dyn Any + Send + Sync>>>,
+}
+
+impl Cache {
+    /// Results at the network's block, including failures, are kept until the last holder drops this.
+    #[must_use]
+    pub fn open(network: &Network) -> Arc<Self> {
+        let mut open = OPEN.lock();
+        open.retain(|cache| cache.strong_count() > 0);
+        let is_same = |cache: &Arc<Self>| Arc::ptr_eq(&cache.rpc, &network.rpc) && cache.block == network.block.hash;
+        if let Some(cache) = open.iter().filter_map(Weak::upgrade).find(is_same) {
+            return cache;
+        }
+        let cache = Arc::new(Self { rpc: network.rpc.clone(), block: network.block.hash, entries: Mutex::default() });
+        open.push(Arc::downgrade(&cache));
+        cache
+    }
+}
+
+/// A value that the command's reads extend one after another.
+pub(super) fn shared<T: Default + Send + 'static>(network: &Network, key: Key) -> Arc<futures::lock::Mutex<T>> {
+    let cache = Cache::open(network);
+    let mut entries = cache.entries.lock();
+    if let Some(known) = entries.get(&key).and_then(|entry| entry.clone().downcast().ok()) {
+        return known;
+    }
+    let value = Arc::<futures::lock::Mutex<T>>::default();
+    if entries.len() < MAX_ENTRIES {
+        entries.insert(key, value.clone());
+    }
+    value
+}
+
+/// The result of the command's first read with this key.
+pub(super) async fn once<T: Clone + Send + 'static>(
+    network: &Network,
+    key: Key,
+    read: futures::future::BoxFuture<'_, T>,
+) -> T {
+    let entry = shared::<Option<T>>(network, key);
+    let mut known = entry.lock().await;
+    if let Some(known) = known.as_ref() {
+        return known.clone();
+    }
+    known.insert(read.await).clone()
+}

@@ -1,0 +1,129 @@
+//! Finds the words of the bitmap that can be in use, from the storage of `contracts/src/SpentOccurrences.sol`.
+//!
+//! The module appends a number to its span's list if it is at least [`GAP`] above the last listed one. So every spent
+//! number is close to a listed one. No function returns the lists.
+
+use std::ops::Range;
+
+use alloy::primitives::{Address, B256, U256, b256, keccak256};
+use alloy::sol_types::SolValue;
+use ditto_chain::{Request, at};
+use serde_json::json;
+
+use super::Bitmap;
+use crate::chain::cache::{self, Key};
+use crate::chain::network::Network;
+use crate::chain::{residence, wallet};
+
+/// The code hashes of the modules with this layout: that of 0.3, and the current one.
+const MODULES: [B256; 2] = [
+    b256!("35d5f0901c5ad8e996e5cb1daf66673282b2089b5c0d9de2efc809c44cab64b3"),
+    b256!("9fef3e0964c4112158f0c707fa000ec558543bbb564d5f1d314af5556cf0f55e"),
+];
+/// The storage slots of `_spent.heads` and `_spent.pages`.
+const HEADS: u64 = 6;
+const PAGES: u64 = 7;
+/// The contract's constants of the same names.
+const BITS: usize = 23;
+const PAGE: usize = 10;
+const GAP: u64 = 64;
+/// The bitmap's words in one span.
+const SPAN_WORDS: u64 = 1 << (BITS - 8);
+/// More pages would take more requests than the span's whole bitmap.
+const MAX_PAGES: usize = 16;
+/// With `overlap`, a retry can execute after a later occurrence. This covers 1,024 slots; retries end within minutes.
+const EARLIER_WORDS: u64 = 4;
+
+impl Bitmap<'_> {
+    /// The parts of a range of words that can have bits, in order. `None` if the lists cannot be read.
+    pub(super) async fn listed_words(self, words: Range<u64>) -> Option<Vec<Range<u64>>> {
+        let modules = residence::modules(self.network).await.ok()?;
+        cache::once(self.network, Key::HasLists, Box::pin(check_layout(self.network, &modules))).await?;
+        let mut reads = Vec::new();
+        for module in modules {
+            for span in words.start / SPAN_WORDS..words.end.div_ceil(SPAN_WORDS) {
+                reads.push(self.of_span(module, span * SPAN_WORDS));
+            }
+        }
+        let spans: Option<Vec<_>> = futures::future::join_all(reads).await.into_iter().collect();
+        Some(merged(spans?.concat(), &words))
+    }
+
+    /// The words around the entries of the span that begins with word `start`.
+    async fn of_span(self, module: Address, start: u64) -> Option<Vec<Range<u64>>> {
+        let span = self.region.word(self.workflow, start) >> (BITS - 8);
+        let head = *self.stored(module, HEADS, vec![span]).await?.first()?;
+        let pages = length(head).saturating_sub(1) / PAGE;
+        let is_dense = pages > MAX_PAGES;
+        let keys = (0..if is_dense { 1 } else { pages }).map(|index| (span << BITS) | U256::from(index)).collect();
+        let stored = self.stored(module, PAGES, keys).await?;
+        let listed = Vec::from_iter(stored.into_iter().chain([head]).flat_map(entries));
+        let around =
+            |first: u64, last: u64| start + (first >> 8).saturating_sub(EARLIER_WORDS)..start + ((last + GAP) >> 8) + 1;
+        if is_dense {
+            return Some(vec![around(*listed.iter().min()?, *listed.iter().max()?)]);
+        }
+        Some(listed.into_iter().map(|entry| around(entry, entry)).collect())
+    }
+
+    /// The account's values in one of the module's mappings.
+    async fn stored(self, module: Address, mapping: u64, keys: Vec<U256>) -> Option<Vec<U256>> {
+        if keys.is_empty() {
+            return Some(Vec::new());
+        }
+        let request = |key: U256| {
+            let slot = keccak256((self.account, keccak256((key, mapping).abi_encode())).abi_encode());
+            Request::new("eth_getStorageAt", &json!([module, slot, at(self.network.block.hash)]))
+        };
+        let answers = self.network.rpc.ask_all(keys.into_iter().map(request).collect()).await;
+        answers.into_iter().map(|answer| serde_json::from_str(answer.ok()?.get()).ok()).collect()
+    }
+}
+
+async fn check_layout(network: &Network, modules: &[Address]) -> Option<()> {
+    for module in modules {
+        let code = wallet::code(&network.rpc, *module, network.block.hash).await.ok()?;
+        MODULES.contains(&keccak256(code)).then_some(())?;
+    }
+    Some(())
+}
+
+/// The length of the list when the page was written.
+fn length(page: U256) -> usize {
+    (page >> (PAGE * BITS)).saturating_to()
+}
+
+fn entries(page: U256) -> impl Iterator<Item = u64> {
+    (0..length(page).min(PAGE)).map(move |index| (page >> (index * BITS)).wrapping_to::<u64>() % (1 << BITS))
+}
+
+/// The union of the ranges within `bounds`.
+fn merged(mut ranges: Vec<Range<u64>>, bounds: &Range<u64>) -> Vec<Range<u64>> {
+    ranges.sort_unstable_by_key(|range| range.start);
+    let bounded = ranges.into_iter().map(|range| range.start.max(bounds.start)..range.end.min(bounds.end));
+    let mut union: Vec<Range<u64>> = Vec::new();
+    for range in bounded.filter(|range| !range.is_empty()) {
+        match union.last_mut() {
+            Some(last) if range.start <= last.end => last.end = last.end.max(range.end),
+            _ => union.push(range),
+        }
+    }
+    union
+}
+
+#[cfg(test)]
+mod tests {
+    use ditto_chain::bindings::validator_module::DittoValidatorModule::DEPLOYED_BYTECODE;
+
+    use super::*;
+
+    #[test]
+    fn the_current_module_is_recognised() {
+        assert!(MODULES.contains(&keccak256(&DEPLOYED_BYTECODE)), "check its storage layout, and add its hash");
+    }
+
+    #[test]
+    fn ranges_are_joined_and_bounded() {
+        assert_eq!(merged(vec![20..40, 0..9, 3..5, 9..11, 50..60], &(2..30)), [2..11, 20..30]);
+    }
+}
