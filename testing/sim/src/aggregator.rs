@@ -100,8 +100,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Aggregator> {
             contract: contracts.attestation_center,
             check: readiness.check("announcement"),
         };
-        ditto_protocol::internal::await_route(&network.adopted);
-        tokio::spawn(follower.start(|_| (), around.clone()));
+        ditto_core::internal::follow_for_submitting(follower, &directory, around.clone());
     }
     let checks = Checks {
         ledger: readiness.check("ledger"),
