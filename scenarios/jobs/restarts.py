@@ -112,7 +112,7 @@ class Restarts(Job):
         self.join()
         self.restart("The operator restarts at 50 requests a second", signal.SIGTERM, "quicknode-build")
         self.restart("The operator is killed, and restarts at a pruned node", signal.SIGKILL, "reth-full")
-        print(f"{self.network.check_tips()} batches paid the newly announced tip")
+        self.network.wait_for("a batch with the newly announced tip", self.network.check_tips)
 
     def read_announcements(self) -> None:
         network = self.network
