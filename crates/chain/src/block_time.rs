@@ -4,7 +4,10 @@ use alloy::primitives::B256;
 use alloy::serde::quantity;
 use serde::Deserialize;
 
-use crate::{Request, Rpc, RpcError};
+use crate::{Anchor, Request, Rpc, RpcError};
+
+/// No node has dropped so recent a block. If one is missing, the request has reached a lagging backend.
+const KEPT_BLOCKS: u64 = 64;
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 pub struct DatedBlock {
@@ -69,11 +72,17 @@ where
 /// # Errors
 /// When the endpoint does not answer. A block that it has dropped counts as older than any time.
 pub async fn block_at(rpc: &Rpc, head: u64, seconds: u64) -> Result<Option<u64>, RpcError> {
-    let top: DatedBlock = rpc.ask_for(Request::block(head)).await?;
+    let top: DatedBlock = match rpc.ask_for(Request::block(head)).await? {
+        Some(top) => top,
+        None => rpc.ask_for(Request::block(head).anchored(Anchor::Chain(rpc.log_anchor(head).await?))).await?,
+    };
     let read = |number| async move {
         let dropped = DatedBlock { number, hash: B256::ZERO, timestamp: 0 };
         match rpc.ask_for::<Option<DatedBlock>>(Request::block(number)).await {
             Err(error) if error.is_pruned() => Ok(dropped),
+            Ok(None) if head.saturating_sub(number) < KEPT_BLOCKS => {
+                rpc.ask_for(Request::block(number).anchored(Anchor::Chain((head, top.hash).into()))).await
+            }
             Ok(Some(block)) if block.number != number => Err(rpc.shape("a block with another number")),
             block => Ok(block?.unwrap_or(dropped)),
         }

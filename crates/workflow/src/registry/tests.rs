@@ -272,11 +272,12 @@ async fn a_log_of_time_zero_has_its_block_s_time() {
 
 #[tokio::test]
 async fn more_publications_than_a_node_gives_at_once_are_read_in_parts() {
-    let node = Node::start(10_000);
+    let node = Node::start(200_000);
+    node.chain().state_from = u64::MAX;
     let mut registry = Registry::new(Address::ZERO, 0);
     node.chain().published = (1..=40).map(|id| (1_000 + id, id)).collect();
     node.chain().most = Some(3);
-    let (workflows, asked) = node.sync(&mut registry, 10_000).await.unwrap();
+    let (workflows, asked) = node.sync(&mut registry, 200_000).await.unwrap();
     assert_eq!(workflows, (1..=40).collect::<Vec<_>>());
     assert!(
         asked.iter().any(|(from, to)| *from > 1_040 && to - from == 1_999),

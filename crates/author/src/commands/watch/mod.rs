@@ -18,7 +18,6 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
-use crate::chain::block::time_of;
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::Ended;
@@ -297,14 +296,15 @@ impl<'a> Watcher<'a> {
             bail!("account {account} has published no workflow {chosen}");
         }
         found.retain(|publication| wanted.is_empty() || wanted.iter().any(|chosen| is(chosen, publication)));
-        for publication in &found {
-            if let Entry::Vacant(vacant) = self.published.entry(publication.id) {
-                let at = time_of(rpc, publication.block).await;
-                vacant.insert(at.context("the endpoint does not return a block's time")?);
-            }
-        }
         let mut status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
+        for WorkflowStatus { found, .. } in status.iter().filter(|status| !is_over(status)) {
+            if let Entry::Vacant(vacant) = self.published.entry(found.id) {
+                // Without that time, only the runs that become due from now on can be overdue.
+                vacant
+                    .insert(crate::chain::published::publication_time(network, found).await.unwrap_or(block.timestamp));
+            }
+        }
         if !self.looked {
             let going = status.iter().filter(|status| !is_over(status)).count();
             println!("watching {} of account {account}", counted(going, "workflow"));

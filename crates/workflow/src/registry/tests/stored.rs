@@ -20,7 +20,7 @@ async fn a_restart_needs_no_old_logs() {
     assert_eq!(node.sync(&mut restarted(directory.path()), 20_900).await.unwrap().0, [3]);
     node.chain().pruned_before = 20_000;
     let mut registry = restarted(directory.path());
-    assert_eq!(node.sync(&mut registry, 21_000).await.unwrap(), (vec![3, 4], vec![(20_000, 21_000)]));
+    assert_eq!(node.sync(&mut registry, 21_000).await.unwrap(), (vec![3, 4], vec![(20_837, 21_000)]));
     assert_eq!(registry.workflows().next().unwrap().published_at, 4_500);
 }
 
@@ -32,5 +32,5 @@ async fn stored_events_of_another_fork_are_deleted() {
     assert_eq!(node.sync(&mut restarted(directory.path()), 5_000).await.unwrap().0, [2]);
     *node.chain() = Chain { head: 5_000, forks: (2_000, 1), published: vec![(20, 1)], ..Chain::default() };
     assert_eq!(node.sync(&mut restarted(directory.path()), 5_000).await.unwrap().0, [1]);
-    assert_eq!(node.sync(&mut restarted(directory.path()), 5_000).await.unwrap(), (vec![1], vec![(4_000, 5_000)]));
+    assert_eq!(node.sync(&mut restarted(directory.path()), 5_000).await.unwrap(), (vec![1], vec![(4_937, 5_000)]));
 }

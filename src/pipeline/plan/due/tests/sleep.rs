@@ -143,7 +143,7 @@ async fn no_event_is_lost_when_the_index_cannot_read_logs_or_blocks() {
     let (logs, blocks) = (&["eth_getLogs"][..], &["eth_getBlockByNumber", "eth_getBlockByHash"][..]);
     // Only a serial workflow can wait for the index to catch up.
     for (fails, overlap, waits) in
-        [(logs, false, false), (logs, true, false), (blocks, false, true), (blocks, true, false)]
+        [(logs, false, true), (logs, true, false), (blocks, false, true), (blocks, true, false)]
     {
         let options = Ok(Options { overlap, ..Options::default() });
         let (bench, workflows) = (Bench::new(), [Arc::new(Workflow { options, ..workflow(vec![event(Some(0))]) })]);
