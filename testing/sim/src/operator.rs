@@ -93,6 +93,28 @@ pub fn prepare(directory: &Path, config: &OperatorConfig, key: &SecretKey, slot:
     Ok(())
 }
 
+/// Each chain's client and heads.
+fn connect(
+    node: usize,
+    config: &OperatorConfig,
+    stop: &CancellationToken,
+) -> anyhow::Result<(BTreeMap<u64, Batcher>, BTreeMap<u64, Heads>)> {
+    let mut chains = BTreeMap::new();
+    let mut heads = BTreeMap::new();
+    for (id, chain) in &config.chains {
+        let rpc = Arc::new(Rpc::playing(*id, chain, Arc::new(Endpoint { node, chain: *id }))?);
+        heads.insert(*id, Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop.clone()));
+        chains.insert(*id, Batcher::start(rpc, chain.batch));
+    }
+    Ok((chains, heads))
+}
+
+async fn first_head(heads: &Heads) {
+    while heads.latest().is_none() {
+        tokio::time::sleep(PAUSE).await;
+    }
+}
+
 /// Starts an operator. Waits for the chain and the operator set.
 ///
 /// # Errors
@@ -104,12 +126,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let target = config.network.target_chain;
     let (stop, line) = (CancellationToken::new(), Arc::new(Connection { node }));
     let clock = SlotClock::new(config.network.schedule(), Arc::new(SystemClock));
-    let (mut chains, mut heads) = (BTreeMap::new(), BTreeMap::new());
-    for (id, chain) in &config.chains {
-        let rpc = Arc::new(Rpc::playing(*id, chain, Arc::new(Endpoint { node, chain: *id }))?);
-        heads.insert(*id, Heads::follow(rpc.clone(), Duration::from_millis(chain.poll_ms), stop.clone()));
-        chains.insert(*id, Batcher::start(rpc, chain.batch));
-    }
+    let (chains, heads) = connect(node, &config, &stop)?;
     let identity = Journal::identity(&config.network.name, target, &consensus.public());
     let journal = Journal::open(&config.state_dir, &identity, &config.journal, clock.current().unwrap_or_default())?;
     let journal_failed = journal.failed();
@@ -121,17 +138,12 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
 
     let sets = SetReader::new(rpc.clone(), contracts.obls, config.network.settling());
     let admitted = AcceptedSets::new();
-    while target_heads.latest().is_none() {
-        tokio::time::sleep(PAUSE).await;
-    }
+    first_head(&target_heads).await;
     if has_announcements {
-        let follower = Follower {
-            network: config.network.clone(),
-            rpc: rpc.clone(),
-            heads: target_heads.clone(),
-            contract: contracts.attestation_center,
-            check: readiness.check("announcement"),
-        };
+        let network = config.network.clone();
+        let contract = contracts.attestation_center;
+        let check = readiness.check("announcement");
+        let follower = Follower { network, rpc: rpc.clone(), heads: target_heads.clone(), contract, check };
         ditto_core::internal::follow_for_signing(follower, &config.state_dir, |_| (), stop.clone()).await;
     }
     rollback_guard::follow(
