@@ -3,6 +3,8 @@
 //! Ancestors are read by number, anchored at the pin: only an endpoint with the pin in its chain answers. The
 //! position of an earlier result is tried first. A recent result is checked again for every pin, so a reorganisation
 //! leaves no stale data. A search that outlasts its slot continues between the blocks that it has seen.
+//!
+//! Old times are searched a few at once, and beyond the slot's end. At a rate limit, all of them together would never finish.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,11 +14,12 @@ use ditto_chain::internal::{DatedBlock as Block, last_at};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::store::Writer;
 use ditto_sandbox::{Read, ReadAnswer};
+use futures::future::{BoxFuture, FutureExt, Shared};
 use parking_lot::Mutex;
-use tokio::sync::OnceCell;
+use tokio::sync::{OnceCell, Semaphore};
 
-use super::Unknown;
 use super::block_store::BlockStore;
+use super::{SETTLED_SECONDS, Unknown};
 use crate::cache::Cache;
 use ditto_workflow::reads::ReadCache;
 
@@ -30,6 +33,12 @@ const MAX_CACHED_BLOCKS: usize = 100_000;
 const MAX_PINS: usize = 1_024;
 /// Most blocks that searches remember as starting points. A search adds at most a few dozen.
 const MAX_SEEN_BLOCKS: usize = 4_096;
+/// Searches of old times in progress. Each has up to four requests in flight, which is most of a second on a small plan.
+const OLD_SEARCHES: usize = 8;
+/// Most of them that wait. A check that finds no room is repeated in a later slot.
+const MAX_WAITING: usize = 1_024;
+
+type OldSearch = Shared<BoxFuture<'static, Result<Option<Pin>, Unknown>>>;
 
 pub(super) struct Blocks {
     reads: Arc<ReadCache>,
@@ -39,6 +48,9 @@ pub(super) struct Blocks {
     pins: Cache<(u64, u64), CachedBlock, MAX_PINS>,
     /// The blocks that searches have read, by chain, time and number. They may have been replaced since.
     seen: Mutex<BTreeMap<(u64, u64, u64), Block>>,
+    /// By time and chain.
+    old_searches: Mutex<BTreeMap<(u64, u64), OldSearch>>,
+    permits: Semaphore,
     store: Option<BlockStore>,
     /// By chain: whether the stored blocks have survived the time in which the operator was down.
     is_store_valid: BTreeMap<u64, OnceCell<bool>>,
@@ -60,7 +72,16 @@ impl Blocks {
     pub(super) fn new(reads: Arc<ReadCache>, store: Option<Writer>) -> Self {
         let is_store_valid = reads.chains().keys().map(|chain| (*chain, OnceCell::new())).collect();
         let store = store.map(BlockStore::start);
-        Self { reads, cache: Cache::default(), pins: Cache::default(), seen: Mutex::default(), store, is_store_valid }
+        Self {
+            reads,
+            cache: Cache::default(),
+            pins: Cache::default(),
+            seen: Mutex::default(),
+            old_searches: Mutex::default(),
+            permits: Semaphore::new(OLD_SEARCHES),
+            store,
+            is_store_valid,
+        }
     }
 
     /// Remembers the position of the last block at a time.
@@ -70,10 +91,9 @@ impl Blocks {
     }
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
-    pub(super) async fn at(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
+    pub(super) async fn at(self: &Arc<Self>, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
         let key = (seconds, pin.chain_id);
-        let of_slot = self.pins.get(&key);
-        let cached = of_slot.or_else(|| self.cache.get(&key));
+        let cached = self.pins.get(&key).or_else(|| self.cache.get(&key));
         if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(id_of(pin))) {
             return Ok(Some(cached.block));
         }
@@ -83,6 +103,40 @@ impl Blocks {
             self.cache.insert(key, CachedBlock { block, found_from: None, is_final: true });
             return Ok(Some(block));
         }
+        if cached.is_none() && seconds.saturating_add(SETTLED_SECONDS) < self.time(pin, pin.number).await? {
+            let found = self.search_old(pin, seconds)?.await?;
+            // On a slow chain, the result of another pin's search may have been replaced.
+            if found.is_none_or(|block| block.number + FINAL_DEPTH <= pin.number) {
+                return Ok(found);
+            }
+        }
+        self.check(pin, seconds).await
+    }
+
+    /// Starts the search of an old time, unless it is in progress.
+    fn search_old(self: &Arc<Self>, pin: Pin, seconds: u64) -> Result<OldSearch, Unknown> {
+        let key = (seconds, pin.chain_id);
+        let mut searches = self.old_searches.lock();
+        if searches.len() >= MAX_WAITING {
+            return searches.get(&key).cloned().ok_or(Unknown);
+        }
+        let blocks = self.clone();
+        let search = async move {
+            // The semaphore is never closed.
+            let _permit = blocks.permits.acquire().await;
+            let found = blocks.check(pin, seconds).await;
+            blocks.old_searches.lock().remove(&key);
+            found
+        };
+        let start = || tokio::spawn(search).map(|joined| joined.unwrap_or(Err(Unknown))).boxed().shared();
+        Ok(searches.entry(key).or_insert_with(start).clone())
+    }
+
+    /// Checks the remembered result at this pin, or searches.
+    async fn check(&self, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
+        let key = (seconds, pin.chain_id);
+        let of_slot = self.pins.get(&key);
+        let cached = of_slot.or_else(|| self.cache.get(&key));
         let found = match cached {
             Some(cached) if self.holds_at(&cached, pin) => Some(cached.block),
             _ => self.find(pin, cached.map(|cached| cached.block.number), seconds).await?,

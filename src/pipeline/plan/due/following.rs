@@ -82,7 +82,7 @@ impl Occurrences {
     }
 
     /// Whether a workflow's events are unknown until the search in the background has read them.
-    pub(super) fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool {
+    pub(crate) fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool {
         let awaits = |at, chain| self.events.get(&chain).is_some_and(|index| index.awaits_backfill(workflow, at));
         workflow.events().any(|(at, event)| awaits(at, event.chain_id))
     }

@@ -106,7 +106,7 @@ pub struct Occurrences {
     reads: Arc<ReadCache>,
     /// The target chain.
     node: Batcher,
-    blocks: Blocks,
+    blocks: Arc<Blocks>,
     executions: Executions,
     entry_point: Address,
     module: Address,
@@ -141,7 +141,7 @@ impl Occurrences {
             node: node.clone(),
             failures: index.failures.clone(),
             events: reads.chains().iter().map(|(id, node)| (*id, EventIndex::start(node.clone(), &index))).collect(),
-            blocks: Blocks::new(reads.clone(), index.store.clone()),
+            blocks: Blocks::new(reads.clone(), index.store.clone()).into(),
             executions: Executions::start(network.clone(), node, contracts, index),
             indexing: Semaphore::new(overlap::INDEXING),
             network,

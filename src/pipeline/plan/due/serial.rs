@@ -18,9 +18,6 @@ use crate::pipeline::ending::NotDue;
 use crate::pipeline::hints::Hint;
 use crate::pipeline::messages::{Events, SlotContext};
 
-/// A workflow whose events have a gap makes requests only in one of this many slots. Its start may have passed the gap.
-const GAP_RECHECK_SLOTS: Slot = 32;
-
 impl Occurrences {
     /// The occurrence to check in a slot for a serial workflow: if its last due time is open and attempted now, or its last
     /// run goes on.
@@ -138,12 +135,6 @@ impl Occurrences {
 
     /// Checks whether a serial workflow is due.
     pub(super) async fn serial(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
-        let workflow = &check.workflow;
-        let is_rechecked =
-            workflow.is_scheduled() || context.slot.wrapping_add(workflow.id).is_multiple_of(GAP_RECHECK_SLOTS);
-        if !is_rechecked && self.awaits_events(workflow) {
-            return Err(Stop::Unknown);
-        }
         self.due(check, context).await.map_err(|stop| match stop {
             Stop::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)
                 if self.follows_values(&check.workflow, check.due_slot()) =>

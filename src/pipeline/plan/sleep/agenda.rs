@@ -32,6 +32,8 @@ use crate::pipeline::hints::{Hint, Sleep};
 const FUNDED_SLOTS: Slot = 1_800;
 /// A slot's proposals may be judged while this many later plans are made.
 const JUDGED_PLANS: u64 = 2;
+/// Workflows whose events have a gap are checked in one of this many slots, together. Their start may have passed the gap.
+const GAP_CHECK_SLOTS: Slot = 32;
 
 pub(super) struct Agenda {
     /// The target chain, and Ditto's contracts there.
@@ -319,8 +321,9 @@ impl Agenda {
                 continue;
             }
             let before = step.checks.len();
-            // Such a workflow has no timer, although its pause may have ended or the base fee fallen.
-            let was_waiting = self.entries.get(&id).is_some_and(|entry| entry.state == State::Waiting);
+            // Such a workflow has no timer, although its pause or search may have ended, or the base fee fallen.
+            let was_waiting =
+                self.entries.get(&id).is_some_and(|entry| matches!(entry.state, State::Waiting | State::Queued));
             let skip = self.visit_one(id, now, &mut step);
             let Some(entry) = self.entries.get_mut(&id) else { continue };
             // A feed's value may have arrived since the last visit.
@@ -355,6 +358,9 @@ impl Agenda {
             skip = may_act(entry, &mut self.reads, self.target, now).err().or_else(|| {
                 let searches = sleeps_on_events(&entry.workflow, now.edition, now.pins)
                     && !now.rules.follows_events(&entry.workflow);
+                if searches && now.rules.awaits_events(&entry.workflow) {
+                    return (!now.slot.is_multiple_of(GAP_CHECK_SLOTS)).then_some(Skip::Gap);
+                }
                 (searches && !self.backlog.admits(id)).then_some(Skip::Queued)
             });
         }
@@ -362,7 +368,7 @@ impl Agenda {
             None if checks.is_empty() => State::Timer,
             None => State::Awake,
             Some(Skip::Waits(_)) => State::Waiting,
-            Some(Skip::Queued) => State::Queued,
+            Some(Skip::Queued | Skip::Gap) => State::Queued,
             Some(Skip::Unfunded(funds)) => State::Unfunded(funds),
             Some(Skip::Asleep(_) | Skip::NoSession | Skip::Paused(_)) => State::Asleep,
         };
@@ -384,6 +390,7 @@ impl Agenda {
             None if timer.is_none_or(|next| next > now.slot + WATCH_SLOTS) => entry.release(&mut self.reads),
             None => {}
             Some(Skip::Queued) => timer = None,
+            Some(Skip::Gap) => timer = Some(now.slot.next_multiple_of(GAP_CHECK_SLOTS)),
             Some(Skip::Waits(query)) => {
                 self.waiting.insert((query, id));
                 timer = None;

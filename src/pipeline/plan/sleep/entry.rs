@@ -59,6 +59,8 @@ pub(super) enum Skip {
     Waits(QueryId),
     /// Its event triggers wait for their turn to search the past.
     Queued,
+    /// They wait for the search in the background.
+    Gap,
 }
 
 /// What the last visit made of a workflow.
@@ -72,7 +74,7 @@ pub(super) enum State {
     Unfunded(u64),
     /// It lacks a read's answer.
     Waiting,
-    /// It is in the backlog of searches.
+    /// It waits for a search of its events.
     Queued,
     /// It was evaluated.
     Awake,

@@ -119,6 +119,10 @@ impl Timetable for InSlot<'_> {
         self.occurrences.follows_events(workflow)
     }
 
+    fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool {
+        self.occurrences.awaits_events(workflow)
+    }
+
     fn payer(&self, workflow: &Workflow) -> Payer {
         self.context.payer(workflow)
     }

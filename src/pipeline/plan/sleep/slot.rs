@@ -28,6 +28,8 @@ pub(super) trait Timetable: Sync {
     fn is_continuous(&self, workflow: &Workflow) -> bool;
     /// Whether it has event triggers, and every change of their events wakes it.
     fn follows_events(&self, workflow: &Arc<Workflow>) -> bool;
+    /// Whether its events are unknown until a search in the background ends, which wakes it.
+    fn awaits_events(&self, workflow: &Arc<Workflow>) -> bool;
     /// Whose turns and allowance its reads use.
     fn payer(&self, workflow: &Workflow) -> Payer;
 }

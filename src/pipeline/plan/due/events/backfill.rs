@@ -12,6 +12,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::B256;
 use ditto_chain::internal::{Page, Pager, block_at, has_pruned_logs, is_filters_fault, yield_to_due_work};
 use ditto_chain::{LogEntry, LogFilter, Rpc, RpcError};
+use ditto_sandbox::LOG_RANGE_BLOCKS;
 use ditto_workflow::registry::triggers::EventFilter;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
@@ -97,13 +98,11 @@ impl Backfill {
         let mut retried = Instant::now();
         loop {
             while self.has_work() {
-                yield_to_due_work(&self.rpc).await;
-                let dated = self.date_one().await;
                 let searched = match self.next_search() {
                     Some(search) => self.step(&search).await,
                     None => Ok(()),
                 };
-                let error = dated.and(searched).err();
+                let error = searched.and(self.date_one().await).err();
                 self.report(error.as_ref());
                 match error {
                     Some(_) => tokio::time::sleep(RETRY_DELAY).await,
@@ -122,15 +121,16 @@ impl Backfill {
     }
 
     fn has_work(&self) -> bool {
-        let watches = self.watches.lock();
-        !watches.undated.is_empty() || watches.incomplete().any(|(_, watch)| watch.known.next_gap().is_some())
+        let mut watches = self.watches.lock();
+        watches.next_undated().is_some() || watches.incomplete().any(|(_, watch)| watch.known.next_gap().is_some())
     }
 
     /// Finds the block at which the next undated triggers begin. It decides nothing: a check adds any blocks that are missing.
     async fn date_one(&self) -> Result<(), RpcError> {
         let tip = self.watches.lock().tip;
-        let seconds = self.watches.lock().undated.keys().next_back().copied();
+        let seconds = self.watches.lock().next_undated();
         let Some((tip, seconds)) = tip.zip(seconds) else { return Ok(()) };
+        yield_to_due_work(&self.rpc).await;
         let after = block_at(&self.rpc, tip.number, seconds).await?;
         self.watches.lock().date(seconds, after.unwrap_or_default());
         Ok(())
@@ -164,6 +164,10 @@ impl Backfill {
 
     async fn step(&mut self, search: &Search) -> Result<(), RpcError> {
         let Search { filter, tip, .. } = search;
+        // The newest blocks are those that a restart has missed, so they are due work themselves.
+        if filter.to + LOG_RANGE_BLOCKS < tip.number {
+            yield_to_due_work(&self.rpc).await;
+        }
         if has_pruned_logs(&self.rpc, filter.from, tip.number).await? {
             let last = self.last_pruned_start(search).await?;
             self.mark_pruned(|gap| gap.is_pruned || gap.after < last);

@@ -109,7 +109,9 @@ impl EventIndex {
         let oldest = after.saturating_sub(REORG_DEPTH);
         let again = previous.after.unwrap_or(after).clamp(oldest, after);
         let rereads = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
-        let is_short = self.is_short(after, pin, keeps_up).await?;
+        // A restart has no headers to rule out searches, and the shared search needs far fewer requests.
+        let is_restart = previous.after.is_none() && self.backfill.is_some();
+        let is_short = !is_restart && self.is_short(after, pin, keeps_up).await?;
         let filters = if is_short { self.watches.lock().filters(again + 1, pin.number) } else { Vec::new() };
         let searches = filters.into_iter().map(|(group, mut filter)| async move {
             if rereads && filter.topics.len() > group.2 {

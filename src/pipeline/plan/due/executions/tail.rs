@@ -113,7 +113,11 @@ impl Tails {
         context: &SlotContext,
     ) -> Result<Option<Record>, Unknown> {
         let shared = self.tail(lane, settled);
-        let mut tail = shared.try_lock().map_err(|_| Unknown)?.clone();
+        let Ok(mut tail) = shared.try_lock().map(|tail| tail.clone()) else {
+            self.failures
+                .explain("old executions are still being read", &format!("those of workflow {}", lane.workflow));
+            return Err(Unknown);
+        };
         let all = usize::try_from(next).unwrap_or(usize::MAX);
         let needs_all = needs.count || tail.failures >= RESULT_ATTEMPTS;
         if needs_all && all > MAX_EXECUTIONS {
@@ -192,7 +196,10 @@ impl Tails {
         while tail.executions.len() < goal.wanted && tail.slots.start > lane.first {
             // One step at a time, so that short reads pass long ones. The semaphore is never closed.
             let _permit = self.permits.acquire().await;
-            yield_to_due_work(rpc).await;
+            // A due run waits for this, so only a read that old state could not shorten counts as history.
+            if dated.is_some() && step == MOST_SLOTS {
+                yield_to_due_work(rpc).await;
+            }
             self.pins.has_changed().map_err(|_| RpcError::Late { chain: rpc.chain() })?;
             // A full node keeps only recent state, and every later block has the same words.
             let pin = *self.pins.borrow();

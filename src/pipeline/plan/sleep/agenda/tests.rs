@@ -89,6 +89,10 @@ impl Timetable for World {
         every(workflow) == 1
     }
 
+    fn awaits_events(&self, _: &Arc<Workflow>) -> bool {
+        false
+    }
+
     fn follows_events(&self, workflow: &Arc<Workflow>) -> bool {
         self.followed.contains(&workflow.id)
     }

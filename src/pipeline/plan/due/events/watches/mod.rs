@@ -1,5 +1,7 @@
 //! The waiting events of one chain's triggers, and the lookup from a log to the triggers that it may match.
 
+mod subscriptions;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
@@ -7,7 +9,7 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256};
 use ditto_chain::LogFilter;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::{Event, LOG_RANGE_BLOCKS};
+use ditto_sandbox::Event;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::triggers::EventFilter;
 
@@ -22,9 +24,6 @@ const BACKLOG: usize = 1_000;
 pub(super) const ALTERNATIVES: usize = 500;
 /// An advance or a check searches this many blocks itself, even at an endpoint with short pages.
 pub(super) const SHORT_BLOCKS: u64 = 2 * REORG_DEPTH;
-/// Most dropped triggers whose events are kept for an edit or the end of a pause, and the most bytes of each: 16 MB in all.
-const RETIRED: usize = 1_024;
-const RETIRED_BYTES: usize = 16 << 10;
 
 /// A workflow, and the index of one of its event triggers.
 pub(super) type TriggerId = (WorkflowId, u8);
@@ -72,7 +71,7 @@ pub(super) struct Watches {
     /// The triggers that become live at the next tip, with the Unix time after which their events may wait.
     pub expected: BTreeMap<TriggerId, (Arc<Workflow>, u64)>,
     /// Those that are live now, by that time, until its block is found.
-    pub undated: BTreeMap<u64, Vec<TriggerId>>,
+    undated: BTreeMap<u64, Vec<TriggerId>>,
     /// The number of live triggers.
     pub live: usize,
     /// The number of reorganisations so far.
@@ -81,6 +80,8 @@ pub(super) struct Watches {
     watches: HashMap<TriggerId, Box<Watch>>,
     /// The live triggers, by the values that they accept.
     groups: BTreeMap<Group, Members>,
+    /// The end of the last gap that all triggers got.
+    skipped_to: u64,
     /// The triggers with gaps.
     incomplete: BTreeSet<TriggerId>,
     /// The oldest first.
@@ -107,11 +108,11 @@ impl Watches {
         watch.is_some_and(|watch| watch.is_live && watch.known.gaps.is_empty() && watch.is_of(workflow))
     }
 
-    /// Whether a trigger lacks more of the blocks that its last check needed than a check searches.
+    /// Whether a trigger lacks more of the blocks that its last check needed than a check searches, or blocks that all lack.
     pub(super) fn has_long_gap(&self, workflow: &Arc<Workflow>, index: u8) -> bool {
         let watch = self.get((workflow.id, index)).filter(|watch| watch.is_of(workflow));
         let gap = watch.and_then(|watch| watch.known.gaps.first());
-        gap.zip(self.tip).is_some_and(|(gap, tip)| gap.after + SHORT_BLOCKS < tip.number)
+        gap.zip(self.tip).is_some_and(|(gap, tip)| gap.after + SHORT_BLOCKS < tip.number || gap.to <= self.skipped_to)
     }
 
     pub(super) fn incomplete(&self) -> impl Iterator<Item = (TriggerId, &Watch)> {
@@ -130,62 +131,6 @@ impl Watches {
     fn known_of(&self, watch: &Watch) -> Known {
         let to = self.tip.filter(|_| watch.is_live).map_or(watch.known.to, |tip| tip.number);
         Known { to, ..watch.known.clone() }
-    }
-
-    /// Records that a check needs a live trigger's events after this block. Returns `false` if there is no such trigger,
-    /// or if the check should search the few blocks that it lacks.
-    pub(super) fn claim(&mut self, workflow: &Arc<Workflow>, (index, filter): (u8, &EventFilter), after: u64) -> bool {
-        let id = (workflow.id, index);
-        let is_near = self.is_near(after);
-        let Some(watch) = self.watches.get_mut(&id) else { return false };
-        if !watch.is_live || *watch.filter != *filter || (after < watch.known.after && is_near) {
-            return false;
-        }
-        watch.workflow = Some(workflow.clone());
-        let previous = std::mem::replace(&mut watch.wanted, after);
-        let known = &watch.known;
-        // The last run's events stay, because a reorganisation may undo that run when their logs are pruned.
-        let keeps_last_run = known.gaps.is_empty() && known.logs.len() < BACKLOG / 2;
-        let begin = match previous.cmp(&after) {
-            std::cmp::Ordering::Less if keeps_last_run => previous,
-            _ if keeps_last_run => known.after.min(after),
-            _ => after,
-        };
-        let has_effect = !known.gaps.is_empty() || known.logs.first().is_some_and(|log| log.block_number <= begin);
-        if begin < known.after || (begin > known.after && has_effect) {
-            self.edit(id, |known| known.begin_after(begin));
-        }
-        true
-    }
-
-    /// Adds a new trigger, with the events that an earlier version has followed. If much is missing, that becomes a gap.
-    pub(super) fn subscribe(&mut self, workflow: &Workflow, (index, filter): (u8, &EventFilter), after: u64) {
-        let id = (workflow.id, index);
-        let Some(tip) = self.tip.map(|tip| tip.number) else { return };
-        if self.get(id).is_some_and(|watch| *watch.filter == *filter) || self.is_near(after) {
-            return;
-        }
-        let mut known = self.inherited(workflow, filter).map_or(Known::nothing(after), |watch| self.known_of(watch));
-        known.begin_after(after);
-        let is_live = !known.gaps.is_empty() || !self.is_near(known.to);
-        if is_live {
-            known.extend(known.to, tip);
-        }
-        self.insert(id, Watch::new(filter.clone(), known, is_live));
-    }
-
-    /// Whether one request usually covers the blocks after this one.
-    fn is_near(&self, after: u64) -> bool {
-        self.tip.is_none_or(|tip| tip.number.saturating_sub(after) <= LOG_RANGE_BLOCKS)
-    }
-
-    /// A trigger with this filter in the workflow's last version, or one that it had before a pause.
-    fn inherited(&self, workflow: &Workflow, filter: &EventFilter) -> Option<&Watch> {
-        let last = workflow.replaces().iter().max().copied();
-        let current = last.into_iter().flat_map(|id| (0..=u8::MAX).filter_map(move |index| self.get((id, index))));
-        let retired =
-            self.retired.iter().rev().filter(|(id, _)| *id == workflow.id || workflow.replaces().contains(id));
-        current.chain(retired.map(|(_, watch)| watch)).find(|watch| *watch.filter == *filter)
     }
 
     /// Stores a trigger's events. If they reach the tip, it gets those of new blocks from now on.
@@ -230,31 +175,12 @@ impl Watches {
         if self.checkpoints.last().is_none_or(|last| last.number + REORG_DEPTH <= tip.number) {
             self.checkpoints = self.checkpoints.pop().into_iter().chain([tip]).collect();
         }
-        for (id, (workflow, seconds)) in std::mem::take(&mut self.expected) {
-            let filter = workflow.events().find(|(index, _)| *index == id.1).map(|(_, filter)| filter);
-            let Some(filter) = filter.filter(|_| self.get(id).is_none()) else { continue };
-            let inherited = self.inherited(&workflow, filter).map(|watch| self.known_of(watch));
-            if inherited.is_none() {
-                self.undated.entry(seconds).or_default().push(id);
-            }
-            let mut known = inherited.unwrap_or(Known::nothing(tip.number));
-            known.extend(known.to, tip.number);
-            self.insert(id, Watch::new(filter.clone(), known, true));
-        }
-    }
-
-    /// Gives the undated triggers of a time their gaps, unless a check has shown what they need.
-    pub(super) fn date(&mut self, seconds: u64, after: u64) {
-        for id in self.undated.remove(&seconds).unwrap_or_default() {
-            if self.get(id).is_some_and(|watch| watch.is_live && watch.workflow.is_none() && after < watch.known.after)
-            {
-                self.edit(id, |known| known.begin_after(after));
-            }
-        }
+        self.add_expected(tip);
     }
 
     /// Gives all live triggers a gap from a block up to the new tip.
     pub(super) fn skip(&mut self, after: u64, to: u64) {
+        self.skipped_to = to;
         let live = self.watches.iter().filter(|(_, watch)| watch.is_live).map(|(id, _)| *id);
         for id in live.collect::<Vec<_>>() {
             self.edit(id, |known| known.extend(after, to));
@@ -328,27 +254,6 @@ impl Watches {
             }
             self.changed.extend((has_events || has_moved).then_some(id.0));
         }
-    }
-
-    /// Drops a trigger, without reporting that as a change.
-    pub(super) fn forget(&mut self, workflow: &Arc<Workflow>, index: u8) {
-        let id = (workflow.id, index);
-        self.expected.remove(&id);
-        if self.get(id).is_some_and(|watch| watch.workflow.is_none() || watch.is_of(workflow)) {
-            self.retire(id);
-        }
-    }
-
-    /// The same for a trigger of any workflow.
-    pub(super) fn retire(&mut self, id: TriggerId) {
-        if let Some(watch) = self.get(id).filter(|watch| watch.known.bytes() <= RETIRED_BYTES) {
-            let copy = Watch::new(EventFilter::clone(&watch.filter), self.known_of(watch), false);
-            self.retired.push_back((id.0, copy));
-        }
-        if self.retired.len() > RETIRED {
-            self.retired.pop_front();
-        }
-        self.remove_silently(id);
     }
 
     fn remove_silently(&mut self, id: TriggerId) {
