@@ -172,6 +172,7 @@ impl Announcement {
     /// Adds what follows from earlier texts, and checks the registry. It continues the history in `state_dir`, if any.
     async fn in_force(self, rpc: &Rpc, block: B256, depth: Depth, state_dir: Option<&Path>) -> Result<Self, RpcError> {
         let search = Search::at(&self, rpc, block, state_dir).await?;
+        let second_search = search.clone();
         #[cfg(not(target_family = "wasm"))]
         let history = match state_dir.and_then(|directory| tracker::load(&directory.join(tracker::FILE), &self)) {
             Some(known) => search.resume(&known).await?,
@@ -183,6 +184,9 @@ impl Announcement {
         let mut announcement = Self { is_for_report, ..self.clone() }.with_history(&history);
         let registry = announcement.announced().ok().and_then(|layers| layers.address(&self.registry_key()));
         let Some(registry) = registry else { return Ok(announcement) };
+        // A full node has dropped the block's state during a long search. A registry's code and origin do not change.
+        let block =
+            if depth == Depth::Report { block } else { rpc.ask_for::<Block>(Request::latest_block()).await?.hash };
         let is_unconfirmed = depth == Depth::Show && announcement.lacks_history();
         if released(rpc, "WorkflowRegistry", registry, block).await?.is_none() {
             announcement.foreign_registry = Some((registry, RegistryFault::Code));
@@ -191,7 +195,7 @@ impl Announcement {
             && !announcement.is_trusted_registry(rpc, registry, block).await?
         {
             // It may be the first one of a network that was deployed by other means.
-            let history = Search::at(&self, rpc, block, state_dir).await?.read(Depth::Whole).await?;
+            let history = second_search.read(Depth::Whole).await?;
             // On earlier contracts, governance can become the quorum sooner than it could replace the registry.
             let is_first = self
                 .with_history(&history)

@@ -4,6 +4,7 @@
 //! from the plan. It becomes the occurrence's result, so the operator abstains.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::task::Poll;
 use std::time::Duration;
 
@@ -216,6 +217,7 @@ impl Plan {
         let context = Arc::new(SlotContext { early_until, gate, unplanned, sponsors, ..context });
         self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), &context);
         self.opener.record_role(&context);
+        self.occurrences.signs_from.store(self.opener.journal.opens().unwrap_or_default(), Ordering::Relaxed);
         let begun = Begun { context: context.clone(), rule, scheduler };
         if context.delay().waiting().is_zero() {
             self.find_runs(begun).await;

@@ -11,8 +11,7 @@ use serde_json::{Value, json};
 use crate::chain::block::time_of;
 use crate::chain::cache::{self, Key};
 use crate::chain::network::Network;
-use crate::chain::published::Found;
-use crate::chain::{block_search, logs, recent, spent};
+use crate::chain::{block_search, logs, recent};
 
 /// The newest pages that are searched if the endpoint has no old state.
 const PAGES: usize = 16;
@@ -22,22 +21,6 @@ const BLOCKS_PER_SECOND: u64 = 10;
 /// In Unix seconds; `None` if the endpoint has neither the log nor the state of that time.
 pub(crate) async fn exact(network: &Network, id: WorkflowId) -> Option<u64> {
     cache::once(network, Key::Published(id), Box::pin(search(network, id))).await
-}
-
-/// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not show that, the time at
-/// which a first version's session was opened, or else that of its first operation.
-pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
-    if found.published_at != 0 {
-        return Some(found.published_at);
-    }
-    if let Some(time) = exact(network, found.id).await {
-        return Some(time);
-    }
-    if found.options().replaces.is_empty() {
-        return session_opened(network, found.id).await;
-    }
-    let operations = spent::of_versions(network, found.workflow.account, &[found.id]).await.ok()?;
-    Some(network.schedule?.start_seconds(operations.first()?.0.slot))
 }
 
 pub(super) fn filter(network: &Network, id: WorkflowId) -> Value {
@@ -72,7 +55,7 @@ async fn logged(network: &Network, id: WorkflowId, from: u64, to: u64, pages: us
     recent::time_of_log(&network.rpc, found.logs.first()?).await
 }
 
-async fn session_opened(network: &Network, id: WorkflowId) -> Option<u64> {
+pub(super) async fn session_opened(network: &Network, id: WorkflowId) -> Option<u64> {
     let Network { rpc, contracts, block, .. } = network;
     let workflow = rpc.call(contracts.registry, &workflowOfCall { id }, block.hash).await.ok()?;
     let request = enabledAtCall { account: workflow.account, sessionKey: workflow.sessionKey };

@@ -17,8 +17,8 @@ use ditto_workflow::registry::{Publication, Workflow};
 use crate::chain::cost;
 use crate::chain::following::{Following, content};
 use crate::chain::network::Network;
-use crate::chain::publication_time::exact;
-pub use crate::chain::publication_time::publication_time;
+use crate::chain::publication_time::{exact, session_opened};
+use crate::chain::spent;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
@@ -86,6 +86,22 @@ pub async fn read(network: &Network, id: WorkflowId) -> anyhow::Result<Found> {
     };
     let cancelled = rpc.call(contracts.registry, &WorkflowRegistry::isCancelledCall { id }, block.hash).await?;
     surrounded(network, id, workflow, cancelled, None).await
+}
+
+/// When a workflow was published, in Unix seconds, however long ago. If the endpoint does not show that, the time at
+/// which a first version's session was opened, or else that of its first operation.
+pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
+    if found.published_at != 0 {
+        return Some(found.published_at);
+    }
+    if let Some(time) = exact(network, found.id).await {
+        return Some(time);
+    }
+    if found.options().replaces.is_empty() {
+        return session_opened(network, found.id).await;
+    }
+    let operations = spent::of_versions(network, found.workflow.account, &[found.id]).await.ok()?;
+    Some(network.schedule?.start_seconds(operations.first()?.0.slot))
 }
 
 /// What operators keep of a replaced version, without its time of publication.

@@ -69,6 +69,7 @@ enum End {
 }
 
 /// Reads a contract's announcements backwards from a block.
+#[derive(Clone)]
 pub(super) struct Search<'a> {
     of: &'a Announcement,
     rpc: &'a Rpc,

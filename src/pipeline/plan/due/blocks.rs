@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
+use ditto_chain::Request;
 use ditto_chain::internal::{DatedBlock as Block, last_at};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::store::Writer;
@@ -33,12 +34,19 @@ const MAX_CACHED_BLOCKS: usize = 100_000;
 const MAX_PINS: usize = 1_024;
 /// Most blocks that searches remember as starting points. A search adds at most a few dozen.
 const MAX_SEEN_BLOCKS: usize = 4_096;
-/// Searches of old times in progress. Each has up to four requests in flight, which is most of a second on a small plan.
-const OLD_SEARCHES: usize = 8;
+/// Searches of old times in progress, for each purpose. More would fill a second of a small plan.
+const OLD_SEARCHES: usize = 4;
 /// Most of them that wait. A check that finds no room is repeated in a later slot.
 const MAX_WAITING: usize = 1_024;
 
 type OldSearch = Shared<BoxFuture<'static, Result<Option<Pin>, Unknown>>>;
+
+/// Why a block is needed. At a first start, a schedule's last result must not wait for all event triggers.
+#[derive(Clone, Copy)]
+pub(super) enum Purpose {
+    Trigger,
+    Execution,
+}
 
 pub(super) struct Blocks {
     reads: Arc<ReadCache>,
@@ -50,7 +58,8 @@ pub(super) struct Blocks {
     seen: Mutex<BTreeMap<(u64, u64, u64), Block>>,
     /// By time and chain.
     old_searches: Mutex<BTreeMap<(u64, u64), OldSearch>>,
-    permits: Semaphore,
+    /// By purpose.
+    permits: [Semaphore; 2],
     store: Option<BlockStore>,
     /// By chain: whether the stored blocks have survived the time in which the operator was down.
     is_store_valid: BTreeMap<u64, OnceCell<bool>>,
@@ -78,7 +87,7 @@ impl Blocks {
             pins: Cache::default(),
             seen: Mutex::default(),
             old_searches: Mutex::default(),
-            permits: Semaphore::new(OLD_SEARCHES),
+            permits: [OLD_SEARCHES; 2].map(Semaphore::new),
             store,
             is_store_valid,
         }
@@ -92,6 +101,15 @@ impl Blocks {
 
     /// The last block at or before `seconds`; `None` when the chain did not exist yet.
     pub(super) async fn at(self: &Arc<Self>, pin: Pin, seconds: u64) -> Result<Option<Pin>, Unknown> {
+        self.at_for(Purpose::Trigger, pin, seconds).await
+    }
+
+    pub(super) async fn at_for(
+        self: &Arc<Self>,
+        purpose: Purpose,
+        pin: Pin,
+        seconds: u64,
+    ) -> Result<Option<Pin>, Unknown> {
         let key = (seconds, pin.chain_id);
         let cached = self.pins.get(&key).or_else(|| self.cache.get(&key));
         if let Some(cached) = cached.filter(|cached| cached.is_final || cached.found_from == Some(id_of(pin))) {
@@ -104,7 +122,7 @@ impl Blocks {
             return Ok(Some(block));
         }
         if cached.is_none() && seconds.saturating_add(SETTLED_SECONDS) < self.time(pin, pin.number).await? {
-            let found = self.search_old(pin, seconds)?.await?;
+            let found = self.search_old(purpose, pin, seconds)?.await?;
             // On a slow chain, the result of another pin's search may have been replaced.
             if found.is_none_or(|block| block.number + FINAL_DEPTH <= pin.number) {
                 return Ok(found);
@@ -114,7 +132,7 @@ impl Blocks {
     }
 
     /// Starts the search of an old time, unless it is in progress.
-    fn search_old(self: &Arc<Self>, pin: Pin, seconds: u64) -> Result<OldSearch, Unknown> {
+    fn search_old(self: &Arc<Self>, purpose: Purpose, pin: Pin, seconds: u64) -> Result<OldSearch, Unknown> {
         let key = (seconds, pin.chain_id);
         let mut searches = self.old_searches.lock();
         if searches.len() >= MAX_WAITING {
@@ -123,13 +141,26 @@ impl Blocks {
         let blocks = self.clone();
         let search = async move {
             // The semaphore is never closed.
-            let _permit = blocks.permits.acquire().await;
+            let _permit = blocks.permits[purpose as usize].acquire().await;
+            // After an error, the check searches with guards.
+            blocks.approach(pin, seconds).await.ok();
             let found = blocks.check(pin, seconds).await;
             blocks.old_searches.lock().remove(&key);
             found
         };
         let start = || tokio::spawn(search).map(|joined| joined.unwrap_or(Err(Unknown))).boxed().shared();
         Ok(searches.entry(key).or_insert_with(start).clone())
+    }
+
+    /// Reads the blocks around an old time without guards, which would triple the requests. They count only as seen.
+    async fn approach(&self, pin: Pin, seconds: u64) -> Result<(), Unknown> {
+        let rpc = self.reads.chains().get(&pin.chain_id).ok_or(Unknown)?.rpc();
+        let read = |number| async move {
+            let block = rpc.ask_for::<Block>(Request::block(number)).await.ok().filter(|block| block.number == number);
+            block.inspect(|block| self.remember(pin, *block)).ok_or(Unknown)
+        };
+        let (before, after) = self.nearest_seen(pin, seconds);
+        last_at(after.unwrap_or(self.block(pin, pin.number).await?), before, seconds, read).await.map(drop)
     }
 
     /// Checks the remembered result at this pin, or searches.
@@ -215,13 +246,15 @@ impl Blocks {
     }
 
     async fn read_and_remember(&self, pin: Pin, number: u64) -> Result<Block, Unknown> {
-        let block = self.block(pin, number).await?;
+        self.block(pin, number).await.inspect(|block| self.remember(pin, *block))
+    }
+
+    fn remember(&self, pin: Pin, block: Block) {
         let mut seen = self.seen.lock();
         if seen.len() >= MAX_SEEN_BLOCKS {
             seen.clear();
         }
         seen.insert((pin.chain_id, block.timestamp, block.number), block);
-        Ok(block)
     }
 
     /// The block at the remembered position, if it is still the right one.

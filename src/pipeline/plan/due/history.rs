@@ -18,6 +18,7 @@ use ditto_sandbox::{Event, Read};
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, Workflow};
 
+use super::blocks::Purpose;
 use super::events::Unread;
 use super::executions::Needs;
 use super::{Occurrences, Unknown, pin_of, returned};
@@ -222,8 +223,8 @@ impl Indexed<'_> {
         // An overlapping workflow's occurrence may have been carried over.
         let last_attempt = of.network.last_attempt(*slots.end());
         let (before, last) = tokio::try_join!(
-            of.blocks.at(pin, of.pin_times(chain_id).at(*slots.start())),
-            of.blocks.at(pin, of.network.valid_until(last_attempt)),
+            of.blocks.at_for(Purpose::Execution, pin, of.pin_times(chain_id).at(*slots.start())),
+            of.blocks.at_for(Purpose::Execution, pin, of.network.valid_until(last_attempt)),
         )?;
         let from = before.map_or(0, |block| block.number) + 1;
         let filter = LogFilter { address: contracts, topics, from, to: last.ok_or(Unknown)?.number };

@@ -27,7 +27,7 @@ mod write_behind;
 use std::collections::BTreeMap;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, AtomicU64};
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, Bytes};
@@ -123,6 +123,8 @@ pub struct Occurrences {
     pub(crate) in_flight: Arc<InFlight>,
     /// Whether the module is known to log cursors.
     logs_cursors: AtomicBool,
+    /// The first slot in which the journal lets this operator sign.
+    pub(crate) signs_from: AtomicU64,
 }
 
 impl Occurrences {
@@ -155,6 +157,7 @@ impl Occurrences {
             feeds: Arc::default(),
             in_flight,
             logs_cursors: AtomicBool::new(false),
+            signs_from: AtomicU64::new(0),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Selects the slots in which a serial workflow (one operation in flight at a time) is checked, and has the evaluator decide.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use ditto_evaluator::internal::{
     Past, is_attempt, is_continued, is_prompt_retry, last_chance, last_prompt_slot, open_slots, pace,
@@ -95,7 +96,8 @@ impl Occurrences {
 
     /// Records that this operator has taken a workflow up in a slot, so that it needs no prompt retry.
     pub(crate) fn note_attempt(&self, workflow: &Workflow, executed: Option<Slot>, context: &SlotContext) {
-        if context.edition.rules().prompt_retries {
+        // The first slots after a start lead to no vote.
+        if context.edition.rules().prompt_retries && context.slot >= self.signs_from.load(Ordering::Relaxed) {
             let attempt = (context.slot, executed);
             // The check of a later slot may have ended first.
             let later_slots = context.slot + 1..context.slot + OPEN_SLOTS as Slot;

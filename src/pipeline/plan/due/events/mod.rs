@@ -41,6 +41,8 @@ use watches::{SHORT_BLOCKS, Watches};
 /// Blocks between two rereads of all recent blocks. Groups that are too large for a filter are left out, because their
 /// answers would be too.
 const REREAD_BLOCKS: u64 = 16;
+/// An endpoint at its rate limit may never finish an advance within a slot. After this many attempts, a gap replaces it.
+const ATTEMPTS: u8 = 4;
 
 /// Why a trigger's events are unknown.
 #[derive(Debug, thiserror::Error)]
@@ -55,8 +57,10 @@ pub(super) enum Unread {
 struct LastAdvance {
     /// The block after which the last complete one began.
     after: Option<u64>,
-    /// Whether none has failed or was cancelled since.
-    is_complete: bool,
+    /// The attempts since then that were cancelled, or are in progress.
+    unfinished: u8,
+    /// The endpoint's error, if it has refused even the simplest search since then.
+    outage: Option<RpcError>,
 }
 
 pub(super) struct EventIndex {
@@ -101,8 +105,14 @@ impl EventIndex {
             return Ok(());
         }
         // Nothing changes before the last request is answered, so this may be cancelled.
-        let keeps_up = std::mem::take(&mut previous.is_complete);
         let pin = anchor(pin);
+        if let Some(error) = &previous.outage
+            && !is_filters_fault(self.node.rpc(), pin, pin.number, error).await
+        {
+            return Err(error.clone());
+        }
+        let unfinished = previous.unfinished;
+        previous.unfinished = unfinished.saturating_add(1);
         let tip = self.watches.lock().tip.unwrap_or(pin);
         let is_reorganised = !self.node.rpc().is_ancestor(tip, pin).await?;
         let after = if is_reorganised { self.last_kept(tip, pin, previous.after.is_none()).await? } else { tip.number };
@@ -110,8 +120,8 @@ impl EventIndex {
         let again = previous.after.unwrap_or(after).clamp(oldest, after);
         let rereads = tip.number / REREAD_BLOCKS != pin.number / REREAD_BLOCKS;
         // A restart has no headers to rule out searches, and the shared search needs far fewer requests.
-        let is_restart = previous.after.is_none() && self.backfill.is_some();
-        let is_short = !is_restart && self.is_short(after, pin, keeps_up).await?;
+        let is_shared = (previous.after.is_none() || unfinished >= ATTEMPTS) && self.backfill.is_some();
+        let is_short = !is_shared && self.is_short(after, pin, unfinished == 0).await?;
         let filters = if is_short { self.watches.lock().filters(again + 1, pin.number) } else { Vec::new() };
         let searches = filters.into_iter().map(|(group, mut filter)| async move {
             if rereads && filter.topics.len() > group.2 {
@@ -124,9 +134,11 @@ impl EventIndex {
         if let Some(error) = found.iter().find_map(|(_, logs)| logs.as_ref().err())
             && !is_filters_fault(self.node.rpc(), pin, pin.number, error).await
         {
+            previous.unfinished = unfinished;
+            previous.outage = matches!(error, RpcError::Node { .. }).then(|| error.clone());
             return Err(error.clone());
         }
-        *previous = LastAdvance { after: Some(after), is_complete: true };
+        *previous = LastAdvance { after: Some(after), ..LastAdvance::default() };
         let mut watches = self.watches.lock();
         if is_reorganised {
             watches.rewind(after);
