@@ -92,6 +92,8 @@ class Published:
     predicted: dict[str, bool]
     # The prices that `publish` showed.
     prices: dict[str, str]
+    # The diagnostics and errors of `publish`, which explain a wrong prediction.
+    messages: str
 
     def owed(self) -> list[str]:
         skipped = (self.case.refused, self.case.oversized) if self.case.skips else ()
@@ -128,6 +130,8 @@ class Predictions(Job):
             paid += is_paid
             outcome = "was paid" if is_paid else "was not paid"
             wrong += [f"`{name}` is wrong, it {outcome}: {one.case}" for name, good in one.predicted.items() if good != is_paid]
+            if one.predicted.get("publish", is_paid) != is_paid:
+                wrong.append(one.messages)
         if paid < len(self.published) // 3:
             wrong.append(f"only {paid} of {len(self.published)} cases were paid")
         wrong += self.wrong_prices()
@@ -214,7 +218,8 @@ class Predictions(Job):
         if not result.returncode:
             self.workflows[account] = self.only_workflow_of(account) if safe else int(report["workflow"])
         predicted = {"run": is_clean, "publish": not result.returncode and not has_problem(report["diagnostics"])}
-        return Published(case, account, project, shop, recipients, predicted, report.get("run", {}))
+        messages = f"{report.get('diagnostics', [])} {result.stderr}"
+        return Published(case, account, project, shop, recipients, predicted, report.get("run", {}), messages)
 
     def run_is_clean(self, project: Path) -> bool:
         result = self.network.workflow("run", project, "--json")
