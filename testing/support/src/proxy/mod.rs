@@ -7,6 +7,7 @@ mod batch;
 mod blocks;
 mod control;
 mod faults;
+mod limited;
 pub mod link;
 mod more_logs;
 mod node;
@@ -158,7 +159,7 @@ where
             return refusal;
         }
         match faults.provider {
-            Some(provider) => provider::answer(provider, upstream, body, hook).await.into_response(),
+            Some(provider) => limited::answer(provider, upstream, body, hook).await.into_response(),
             None => hook(upstream, body).await,
         }
     };

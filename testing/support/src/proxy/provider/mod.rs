@@ -1,7 +1,6 @@
 //! A provider's limits, and its errors. The proxy and the simulator share them.
 
 mod budget;
-mod http;
 mod presets;
 mod screening;
 mod vendor;
@@ -9,7 +8,6 @@ mod vendor;
 use serde::{Deserialize, Serialize};
 
 pub use self::budget::RateBudget;
-pub(super) use self::http::answer;
 use self::presets::Limits;
 pub use self::presets::Preset;
 pub use self::screening::Screening;

@@ -18,9 +18,9 @@ pub struct Screening {
     /// The requests that have not been refused.
     passing: Batch,
     errors: Vec<Value>,
-    pub(super) status: StatusCode,
-    pub(super) refused: BTreeMap<Limit, u64>,
-    pub(super) searched_blocks: u64,
+    pub(in crate::proxy) status: StatusCode,
+    pub(in crate::proxy) refused: BTreeMap<Limit, u64>,
+    pub(in crate::proxy) searched_blocks: u64,
 }
 
 impl Screening {
@@ -50,7 +50,7 @@ impl Screening {
     }
 
     /// The tags and hashes whose numbers [`Self::check_blocks`] needs.
-    pub(super) fn block_names(&self) -> BTreeSet<String> {
+    pub(in crate::proxy) fn block_names(&self) -> BTreeSet<String> {
         let Limits { log_depth, state_depth, .. } = self.limits;
         let mut names = BTreeSet::new();
         for request in &self.passing.messages {

@@ -6,11 +6,11 @@ use axum::body::Bytes;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 
-use super::Provider;
-use crate::proxy::{JSON, MAX_BODY_BYTES, Upstream};
+use super::provider::Provider;
+use super::{JSON, MAX_BODY_BYTES, Upstream};
 
 /// The hook gets only the requests that the provider accepts.
-pub(in crate::proxy) async fn answer<Answer: Future<Output = Response>>(
+pub(super) async fn answer<Answer: Future<Output = Response>>(
     provider: Provider,
     upstream: Upstream,
     body: Bytes,
