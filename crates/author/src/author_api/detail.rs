@@ -44,8 +44,8 @@ const MANY_RUNS: u64 = 1_000;
 
 /// The page, and the first due time on it.
 pub(crate) async fn page(network: &Network, id: WorkflowId, recent: &Recent) -> anyhow::Result<(String, Option<i64>)> {
-    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, Some(losses::RUNS)).await?;
     let _cache = Cache::open(network);
+    let mut full = FullStatus::read(network, id, EXECUTIONS, &Nearby::nothing(), None, Some(losses::RUNS)).await?;
     let found = published::find(network, id).await?;
     let session = (full.status.account, full.status.session_key);
     let mut report = Report { runs: recent.of(id), failing_checks: Vec::new() };
