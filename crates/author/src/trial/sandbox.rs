@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use alloy::primitives::B256;
 use anyhow::{Context, anyhow};
 use ditto_chain::{Batcher, Rpc};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{
-    Edition, Job, Limits, Observed, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
+    Edition, Job, Limits, Observed, Outcome, ReadAnswer, ReadReply, ReadRequest, Reads, Report, Sandbox, SandboxConfig,
 };
 use ditto_workflow::feeds::{Feed, Value};
 use ditto_workflow::reads::{Reader, SlotReads};
@@ -24,6 +25,9 @@ use crate::trial::notes::Notes;
 use crate::trial::read_recorder::Recorder;
 use crate::trial::recorder::RecordedRun;
 use crate::trial::runner::Runner;
+
+/// A run that timed out on a busy machine is repeated with this many times its limit.
+const BUSY_FACTOR: u32 = 10;
 
 pub(crate) struct SandboxRunner {
     batchers: Arc<Chains>,
@@ -63,6 +67,23 @@ impl Runner for SandboxRunner {
     }
 
     async fn run(&self, job: Job) -> anyhow::Result<RecordedRun> {
+        let limit = Duration::from_millis(job.limits.wall_ms);
+        let first = self.run_once(job.clone()).await?;
+        if first.report.outcome != Outcome::TimedOut || !needs_less_than(&first, limit / 2) {
+            return Ok(first);
+        }
+        // It mostly waited for a processor, which says nothing about the script.
+        let second = self.run_once(Job { limits: job.limits.times(BUSY_FACTOR), ..job }).await?;
+        Ok(if needs_less_than(&second, limit) { second } else { first })
+    }
+
+    async fn watching(&self, manifest: &Manifest, run: &RecordedRun, blocks: &BTreeMap<u64, Block>) -> Vec<String> {
+        crate::trial::sleep::in_words(manifest, run, &self.batchers, blocks).await
+    }
+}
+
+impl SandboxRunner {
+    async fn run_once(&self, job: Job) -> anyhow::Result<RecordedRun> {
         let reader = Reader { reads: self.reads.clone(), runtime: Handle::current(), span: Span::none() };
         let recorder = Arc::new(Recorder::new(Arc::new(reader)));
         let running = tokio::task::spawn_blocking(move || {
@@ -73,10 +94,12 @@ impl Runner for SandboxRunner {
         });
         running.await.context("the sandbox was interrupted")?
     }
+}
 
-    async fn watching(&self, manifest: &Manifest, run: &RecordedRun, blocks: &BTreeMap<u64, Block>) -> Vec<String> {
-        crate::trial::sleep::in_words(manifest, run, &self.batchers, blocks).await
-    }
+/// Whether a run's processor time and its reads took less than this together.
+fn needs_less_than(run: &RecordedRun, time: Duration) -> bool {
+    let reading: Option<Duration> = run.reads.iter().map(|read| read.answer.as_ref().map(|_| read.took)).sum();
+    reading.is_some_and(|reading| run.report.cpu + reading < time)
 }
 
 fn start(job: &Job) -> anyhow::Result<Sandbox> {
@@ -90,5 +113,20 @@ struct NoChain;
 impl Reads for NoChain {
     fn read(&self, _request: ReadRequest, reply: ReadReply) {
         reply.answer(ReadAnswer::Failed);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn waiting_for_a_processor_does_not_count_against_a_script() {
+        let limit = Duration::from_secs(1);
+        let fits = |cpu| {
+            let report = Report { cpu, wall: 5 * limit, ..Report::without_run(Outcome::NothingToDo) };
+            needs_less_than(&RecordedRun { report, depends_only_on_reads: false, reads: Vec::new() }, limit)
+        };
+        assert_eq!([limit / 10, limit].map(fits), [true, false]);
     }
 }
