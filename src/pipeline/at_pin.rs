@@ -93,6 +93,10 @@ impl Simulator for AtPin<'_> {
         self.dry_runs.limits(account, session_key, self.block()).await
     }
 
+    async fn is_crowded(&self) -> Result<bool, RpcError> {
+        ditto_chain::internal::is_crowded(self.node.rpc(), self.block()).await
+    }
+
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
         self.dry_runs.storage_price(self.block()).await
     }

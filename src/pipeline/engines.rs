@@ -39,6 +39,7 @@ impl Engines {
             // The same engine. Another id tells operators that disagree about the edition why they do.
             Edition::Four => keccak256(self.of(Edition::Three)),
             Edition::Five => keccak256(self.of(Edition::Four)),
+            Edition::Six => keccak256(self.of(Edition::Five)),
         }
     }
 }

@@ -127,6 +127,7 @@ enum EditionDef {
     Three,
     Four,
     Five,
+    Six,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -32,6 +32,7 @@ mod trailer;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::build::fee_cap::lone_gas;
     pub use crate::build::simulator::{Script, Simulator, item_meter_call, may_return_false};
     pub use crate::build::{Built, Evaluation, Evaluator, Pricing, Ran, Run, without_script};
     pub use crate::call_data::read_call_data;
@@ -44,6 +45,7 @@ pub mod internal {
     pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};
     pub use crate::due::lineage::predecessors;
     pub use crate::due::past::Past;
+    pub use crate::due::reverts::{MOST_REVERTS, pause_ends, suspending_reverts};
     pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
     pub use crate::limits::{amounts, totals_after};
     pub use crate::list::{Item, Key, List, MAX_ITEMS};

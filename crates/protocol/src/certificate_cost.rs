@@ -26,8 +26,8 @@ pub const DEFAULT_SERVICE_GAS: u16 = 4_000;
 pub struct BatchSize {
     /// The number of its tasks.
     pub tasks: usize,
-    /// Whether its proposal has no other batch. Only then does it pay a surcharge, so a performer gains nothing by
-    /// splitting it.
+    /// Whether its proposal has no other batch. Only then do publications from before the sixth edition pay a
+    /// surcharge.
     pub is_only_batch: bool,
 }
 
@@ -50,10 +50,11 @@ pub struct CertificateCost {
     usual_share: u64,
     has_surcharge: bool,
     has_discount: bool,
+    is_binding: bool,
 }
 
 impl CertificateCost {
-    /// Larger batches pay no surcharge.
+    /// Larger batches pay no surcharge, unless it is [binding](Self::binding).
     pub const MOST_SURCHARGED: usize = 8;
 
     /// `storage_gas` is what the chain's price of storage adds to two new slots.
@@ -70,6 +71,7 @@ impl CertificateCost {
             usual_share: terms.pre_verification_gas.min(usual.pre_verification_gas).saturating_sub(UNMEASURED_GAS),
             has_surcharge: rules.surcharges,
             has_discount: rules.discounts,
+            is_binding: false,
         }
     }
 
@@ -79,10 +81,22 @@ impl CertificateCost {
         Self { has_surcharge: false, ..self }
     }
 
+    /// The cost for a publication of the sixth edition: it pays the surcharge of any batch, and no performer can waive it.
+    #[must_use]
+    pub fn binding(self) -> Self {
+        Self { is_binding: true, ..self }
+    }
+
+    /// Whether it is [`Self::binding`].
+    #[must_use]
+    pub fn is_binding(self) -> bool {
+        self.is_binding
+    }
+
     /// The gas that each operation adds in a proposal of one batch with this many tasks.
     #[must_use]
     pub fn surcharge(self, tasks: usize) -> u64 {
-        if !self.has_surcharge || tasks > Self::MOST_SURCHARGED {
+        if !self.has_surcharge || (tasks > Self::MOST_SURCHARGED && !self.is_binding) {
             return 0;
         }
         // An edition needs no notice, so it raises no price.
@@ -103,14 +117,16 @@ impl CertificateCost {
     /// The `preVerificationGas` in a batch, for an operation with this usual amount.
     #[must_use]
     pub fn price(self, usual: u64, batch: BatchSize) -> u64 {
-        let surcharge = if batch.is_only_batch { self.surcharge(batch.tasks) } else { 0 };
+        let surcharge = if batch.is_only_batch || self.is_binding { self.surcharge(batch.tasks) } else { 0 };
         usual.saturating_add(surcharge).saturating_sub(self.discount(batch.tasks))
     }
 
-    /// Whether a performer may propose this amount in a batch. It may always keep the usual one.
+    /// Whether a performer may propose this amount in a batch. It may keep the usual one, unless that waives a binding
+    /// surcharge.
     #[must_use]
     pub fn allows(self, usual: u64, proposed: u64, batch: BatchSize) -> bool {
-        proposed == usual || proposed == self.price(usual, batch)
+        let price = self.price(usual, batch);
+        proposed == price || (proposed == usual && (price <= usual || !self.is_binding))
     }
 
     /// Whether some batch allows this amount.
@@ -179,6 +195,20 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn every_binding_price_covers_the_certificate(
+            chain in 0..CHAINS.len(), members in 1..1_000_usize, tasks in 1..=MAX_TASKS, is_only_batch: bool,
+        ) {
+            let terms = Terms { pre_verification_gas: USUAL, ..Terms::default() };
+            let cost = CertificateCost::new(CHAINS[chain].id, Edition::Six, &terms, 1, members, 0).binding();
+            let batch = BatchSize { tasks, is_only_batch };
+            prop_assert!(cost.allows(USUAL, cost.price(USUAL, batch), batch));
+            for amount in [USUAL, cost.price(USUAL, batch)] {
+                let covers = (amount - UNMEASURED_GAS) * tasks as u64 >= cost.gas;
+                prop_assert!(covers || !cost.allows(USUAL, amount, batch));
+            }
+        }
+
         #[test]
         fn no_price_rises_and_a_discounted_batch_covers_its_certificate(
             chain in 0..CHAINS.len(),

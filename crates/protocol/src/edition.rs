@@ -17,6 +17,8 @@ pub enum Edition {
     Four,
     /// A run continues in as many operations as its events or items need.
     Five,
+    /// Runs keep executing at high fees, and in competition with each other.
+    Six,
 }
 
 /// A module of its own, so that other crates reach the list only through `internal`.
@@ -24,7 +26,8 @@ pub(crate) mod list {
     use super::Edition;
 
     /// Every edition, in order. Use this instead of [`Edition::ALL`], which ends with the fifth.
-    pub const EDITIONS: &[Edition] = &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five];
+    pub const EDITIONS: &[Edition] =
+        &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five, Edition::Six];
 
     const _: () = assert!(EDITIONS.len() == Edition::NEWEST as usize + 1, "add the newest edition to `EDITIONS`");
 }
@@ -108,11 +111,19 @@ pub struct Rules {
     pub chain_size_limits: bool,
     /// The operations of a large batch pay only their share of its certificate.
     pub discounts: bool,
+    /// A run's parts shrink as the base fee rises, so that nodes accept their transactions.
+    pub parts_within_fee_cap: bool,
+    /// A workflow can offer a tip, ask for spare call gas, and pause after reverts instead of being suspended.
+    pub urgency: bool,
+    /// New publications pay their share of every certificate, and attesters abstain from needlessly split batches.
+    pub binding_prices: bool,
+    /// A run whose operation no performer proposed is attempted again in the next slot.
+    pub retries_unproposed: bool,
 }
 
 impl Edition {
     /// The edition that new networks and tools without a network assume.
-    pub const NEWEST: Self = Self::Five;
+    pub const NEWEST: Self = Self::Six;
     /// The first five editions, in order.
     ///
     /// The length is part of this constant's released type, so later editions are not added. [`Self::NEWEST`] names the
@@ -126,6 +137,7 @@ impl Edition {
         let third = self >= Self::Three;
         let fourth = self >= Self::Four;
         let fifth = self >= Self::Five;
+        let sixth = self >= Self::Six;
         Rules {
             one_in_flight: second,
             empty_run_is_final: second,
@@ -164,6 +176,10 @@ impl Edition {
             late_plans: fifth,
             chain_size_limits: fifth,
             discounts: fifth,
+            parts_within_fee_cap: sixth,
+            urgency: sixth,
+            binding_prices: sixth,
+            retries_unproposed: sixth,
         }
     }
 }

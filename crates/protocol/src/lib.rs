@@ -45,6 +45,7 @@ pub mod edition;
 #[cfg(not(target_family = "wasm"))]
 pub mod election;
 pub mod evidence;
+mod fee_cap;
 pub mod network;
 pub mod occurrence;
 #[cfg(not(target_family = "wasm"))]
@@ -70,6 +71,7 @@ pub mod internal {
     pub use crate::certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
     pub use crate::edition::list::EDITIONS;
+    pub use crate::fee_cap::FeeCap;
     pub use crate::network::batch_bytes::largest_transaction;
     pub use crate::network::batch_gas::{batched_gas, gas_excess};
     pub use crate::network::changes::{

@@ -95,6 +95,9 @@ pub struct NetworkConfig {
     /// The first slot under the fifth edition; unset: none. It never begins before the fourth.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_5_from: Option<Slot>,
+    /// The first slot under the sixth edition; unset: none. It never begins before the fifth.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_6_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
     /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -126,6 +129,8 @@ pub struct Later {
     pub edition_4_from: Option<Slot>,
     /// [`NetworkConfig::edition_5_from`].
     pub edition_5_from: Option<Slot>,
+    /// [`NetworkConfig::edition_6_from`].
+    pub edition_6_from: Option<Slot>,
     /// [`NetworkConfig::set_settles_seconds`].
     pub set_settles_seconds: Option<u64>,
     /// [`NetworkConfig::edition_2_verification_gas`].
@@ -140,7 +145,8 @@ impl Later {
     /// The edition of the protocol for a slot.
     #[must_use]
     pub fn edition(&self, slot: Slot) -> Edition {
-        let starts = [self.edition_2_from, self.edition_3_from, self.edition_4_from, self.edition_5_from];
+        let starts =
+            [self.edition_2_from, self.edition_3_from, self.edition_4_from, self.edition_5_from, self.edition_6_from];
         let begun = starts.into_iter().take_while(|from| from.is_some_and(|from| slot >= from));
         EDITIONS[begun.count()]
     }
@@ -240,6 +246,7 @@ impl NetworkConfig {
             edition_3_from: self.edition_3_from.or(adopted.edition_3_from),
             edition_4_from: self.edition_4_from.or(adopted.edition_4_from),
             edition_5_from: self.edition_5_from.or(adopted.edition_5_from),
+            edition_6_from: self.edition_6_from.or(adopted.edition_6_from),
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
             edition_2_verification_gas: self.edition_2_verification_gas.or(adopted.edition_2_verification_gas),
             edition_2_pre_verification_gas: self
@@ -263,7 +270,8 @@ impl NetworkConfig {
         let edition_3_from = announced.edition_3_from.or(own.edition_3_from);
         let edition_4_from = announced.edition_4_from.or(own.edition_4_from);
         let edition_5_from = announced.edition_5_from.or(own.edition_5_from);
-        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, ..own }.edition(slot)
+        let edition_6_from = announced.edition_6_from.or(own.edition_6_from);
+        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from, ..own }.edition(slot)
             != own.edition(slot)
     }
 
@@ -289,6 +297,7 @@ impl NetworkConfig {
             edition_3_from: None,
             edition_4_from: None,
             edition_5_from: None,
+            edition_6_from: None,
             edition_2_verification_gas: None,
             edition_2_pre_verification_gas: None,
             edition_2_priority_fee_wei: None,
@@ -403,8 +412,8 @@ mod tests {
         assert_eq!(network().edition(Slot::MAX), Edition::One);
         let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
         let fourth = |from| NetworkConfig { edition_4_from: Some(from), ..third(12) };
-        let fifth = NetworkConfig { edition_5_from: Some(16), ..fourth(14) };
-        assert_eq!([8, 11, 12, 14, 16].map(|slot| fifth.edition(slot)), EDITIONS);
+        let sixth = NetworkConfig { edition_5_from: Some(16), edition_6_from: Some(18), ..fourth(14) };
+        assert_eq!([8, 11, 12, 14, 16, 18].map(|slot| sixth.edition(slot)), EDITIONS);
         assert_eq!([11, 12].map(|slot| fourth(0).edition(slot)), [Edition::Two, Edition::Four]);
         assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };

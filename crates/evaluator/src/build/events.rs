@@ -103,7 +103,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 None => self.run_with(passed.count, count).await,
             };
             match self.attempt(session, passed, count, ran).await? {
-                Attempt::Built(built) => return Ok(*built),
+                Attempt::Built(built) => {
+                    let passed = &*passed;
+                    return self.within_fee_cap(*built, count, |count| self.with_first(session, passed, count)).await;
+                }
                 Attempt::Idle if count == open => return Err(Failed::Nothing),
                 Attempt::Idle => idle = count,
                 Attempt::Failed(miss) if miss.fault.refusal.depends_on_calls() || miss.calls.is_empty() => {
@@ -128,6 +131,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         }
         Err(failing.map_or(Failed::Nothing, |(_, miss)| miss.fault.refusal.into()))
+    }
+
+    /// The operation for `count` events after the passed ones.
+    async fn with_first(&self, session: &Session, passed: &Passed, count: usize) -> Result<Built, Failed> {
+        match self.attempt(session, passed, count, self.run_with(passed.count, count).await).await? {
+            Attempt::Built(built) => Ok(*built),
+            Attempt::Idle | Attempt::Failed(_) => Err(Failed::Nothing),
+        }
     }
 
     /// Passes `count` events, of which the last one makes the run fail; or fails, if that one may not be skipped.

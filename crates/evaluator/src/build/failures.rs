@@ -122,7 +122,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// Whether the first item or event is skipped, because one more revert would suspend the workflow. If the last success
     /// followed as many reverts, the cause is no single item, and the suspension protects the account's funds.
     pub(super) fn skips_first(&self) -> bool {
-        let is_last_chance = self.progress().is_some_and(|of| of.reverts + 1 >= REVERTS && !of.follows_reverts);
+        let is_last_chance = self.progress().is_some_and(|of| of.reverts + 1 == REVERTS && !of.follows_reverts);
         is_last_chance && self.skips_failures()
     }
 

@@ -70,23 +70,26 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         }
         let session = self.session_for(own, true).await?;
         let steps = self.steps(&session, &list).await?;
-        let mut count = steps.len();
-        let mut sizes = 0;
-        loop {
+        let with_first = |count: usize| {
             let mut work = self.work_of(&steps[..count], list.open(), events);
             if count == list.open() {
                 // The script must see the same state until its list is finished.
                 work.calls.extend_from_slice(&calls[own.len()..]);
             }
+            self.build(&session, Work { reads, ..work })
+        };
+        let mut count = steps.len();
+        let mut sizes = 0;
+        loop {
             sizes += 1;
-            match self.build(&session, Work { reads, ..work }).await {
+            match with_first(count).await {
                 Err(Failed::Refused(refusal)) if count > 1 && refusal.depends_on_calls() => {
                     count = if sizes + 1 < MAX_SIZES { smaller(count, &refusal, sizes) } else { 1 };
                 }
                 Err(Failed::Refused(refusal)) if count == 1 => {
                     return Err(refusal.at(list.items[0].key.clone()).into());
                 }
-                built => return built,
+                built => return self.within_fee_cap(built?, count, with_first).await,
             }
         }
     }

@@ -10,10 +10,11 @@
 //! | calls, for events | the calls for as many events as fit: `events` |
 //! | a list | as many items as fit: `items` |
 //!
-//! `failures` finds the calls that fail for both, and `part` records what the operation leaves.
+//! `failures` finds the calls that fail for both, `fee_cap` shrinks them at high fees, and `part` records what the operation leaves.
 
 mod events;
 mod failures;
+pub(crate) mod fee_cap;
 mod items;
 mod operation;
 mod part;

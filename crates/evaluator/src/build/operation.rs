@@ -114,6 +114,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if call_gas > session.gas {
             return Err(Refusal::Policy(Breach::Gas { gas: call_gas, cap: session.gas.into() }).into());
         }
+        let call_gas = call_gas.saturating_add(session.spare_call_gas).min(session.gas);
         let (task, certificate, gas_used) = match speculation.filter(|_| expected == Some(call_gas)) {
             Some(MaybeDone::Done(tried)) => tried?,
             Some(MaybeDone::Future(trying)) => trying.await?,
@@ -181,6 +182,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             fee_cap: session.policy.maxFeePerGas,
             paymaster: workflow.paymaster(pricing.edition),
         });
+        let raise = session.tip.saturating_sub(op.max_priority_fee);
+        op.max_priority_fee = session.tip;
+        op.max_fee = op.max_fee.saturating_add(raise).min(session.policy.maxFeePerGas);
         if workflow.is_serial(pricing.edition) {
             op.verification_gas = occurrence.marked_gas(op.verification_gas.saturating_add(logging));
         }
@@ -203,8 +207,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         })
     }
 
-    /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, it runs
-    /// without a surcharge.
+    /// Tries the whole operation at the price of a lone one. If its payer's funds or limits do not allow that, a
+    /// publication from before the sixth edition runs without a surcharge.
     async fn try_whole(&self, session: &Session, task: Task) -> Result<Accepted, Failed> {
         let rules = self.network.at(self.pricing.slot);
         if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&task)) {
@@ -214,6 +218,15 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let surcharge = certificate.surcharge(1);
         let mut alone = task.clone();
         alone.op.pre_verification_gas = alone.op.pre_verification_gas.saturating_add(surcharge);
+        if certificate.is_binding() {
+            if let Some((gas, most)) = gas_excess(&rules, std::slice::from_ref(&alone)) {
+                return Err(Refusal::Transaction { gas, most }.into());
+            }
+            return match self.chain.dry_run(&alone).await? {
+                Trial::Works { gas } => Ok((task, certificate, gas)),
+                Trial::Fails(data) => Err(Refusal::Validation { data }.into()),
+            };
+        }
         if surcharge > 0
             && rules.fits(std::slice::from_ref(&alone))
             && let Trial::Works { gas } = self.chain.dry_run(&alone).await?
@@ -232,8 +245,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let cost = CertificateCost::new(self.network.target_chain, edition, &terms, base_fee, members, storage);
         // A workflow pays no more than its author saw, because an edition needs no notice.
         let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
-        let knew_surcharge = self.network.edition(published.unwrap_or_default()).rules().surcharges;
-        if knew_surcharge { cost } else { cost.without_surcharge() }
+        let known = self.network.edition(published.unwrap_or_default()).min(edition).rules();
+        if known.binding_prices {
+            return cost.binding();
+        }
+        if known.surcharges { cost } else { cost.without_surcharge() }
     }
 
     /// The gas of the calls; none for an operation without calls.

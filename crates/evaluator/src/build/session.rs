@@ -6,6 +6,7 @@ use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
 use ditto_protocol::userop::kernel_key;
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::Policy;
 
 use super::simulator::{Payers, Simulator};
@@ -24,6 +25,9 @@ pub(super) struct Session {
     pub nonce: U256,
     pub is_kernel: bool,
     pub storage: StoragePrice,
+    /// The tip of its operation, in wei per gas.
+    pub tip: u128,
+    pub spare_call_gas: u64,
 }
 
 impl<C: Simulator, S> Evaluator<'_, C, S> {
@@ -77,6 +81,26 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         let storage = self.chain.storage_price().await?;
         let allowed = u64::try_from(policy.maxCallGas).unwrap_or(u64::MAX);
         let gas = storage.most_call_gas(allowed.min(self.network.at(pricing.slot).batch_gas));
-        Ok(Session { policy, limits, gas, payers: Payers::Unknown, nonce: standing.nonce, is_kernel, storage })
+        let options = if pricing.edition.rules().urgency { RunOptions::of(workflow) } else { RunOptions::default() };
+        let tip = self.tip(options.tip_wei.unwrap_or_default(), policy.maxFeePerGas).await?;
+        let spare_call_gas = options.spare_call_gas.unwrap_or_default();
+        Ok(Session {
+            policy,
+            limits,
+            gas,
+            payers: Payers::Unknown,
+            nonce: standing.nonce,
+            is_kernel,
+            storage,
+            tip,
+            spare_call_gas,
+        })
+    }
+
+    /// The network's tip or, while the pin is crowded, as much of the offered one as the policy's fee cap allows.
+    async fn tip(&self, offered: u64, fee_cap: u128) -> Result<u128, RpcError> {
+        let usual = u128::from(self.pricing.terms.priority_fee_wei);
+        let offered = u128::from(offered).min(fee_cap.saturating_sub(self.pricing.base_fee));
+        Ok(if offered > usual && self.chain.is_crowded().await? { offered } else { usual })
     }
 }

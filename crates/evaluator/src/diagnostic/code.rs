@@ -35,6 +35,8 @@ pub enum Code {
     Expired,
     /// The chain, or the executors, ask more for a unit of gas than the workflow's cap. It runs when the fee falls.
     FeeCap,
+    /// The funds for gas suffice only up to the base fee in the value `base_fee_wei`. Add ether before fees rise.
+    FeeHeadroom,
     /// A fee cap or a daily fee limit is so high that it protects nothing, or so low that runs are left out.
     FeeLimit,
     /// A feed has conflicting values, so runs are deferred.
@@ -91,6 +93,8 @@ pub enum Code {
     NotFollowed,
     /// A part of the check was not possible, so the result of a run is unknown.
     NotTried,
+    /// A condition waits longer than full nodes keep state. The value `longest_seconds` is the longest wait that works.
+    OldState,
     /// The operator that was asked is not ready, has refused the last run, or saw none reach a block.
     OperatorReport,
     /// The session's limits on the chain do not allow a call's arguments or amount.
@@ -111,6 +115,8 @@ pub enum Code {
     Replaces,
     /// A token returns `false` instead of reverting, and moves nothing.
     ReturnsFalse,
+    /// Several operations in a row have reverted, so the workflow pauses. It tries again at the time in the value `until`.
+    RevertPause,
     /// A call reverts in the dry run.
     Reverts,
     /// All operations of a run together would exceed `per_run` or `max_value`.
@@ -139,6 +145,8 @@ pub enum Code {
     TooLarge,
     /// The run has handled the most items that one run may.
     TooManyItems,
+    /// From the base fee in the value `base_fee_wei`, default nodes refuse a run's transaction. Make the run smaller.
+    TransactionFeeCap,
     /// The vault's run would cost its executor more than the fee pays, so executors leave it out.
     Unprofitable,
     /// The account's validation or the EntryPoint refuses the operation.

@@ -19,6 +19,7 @@ mod finality;
 pub(crate) mod history;
 pub(crate) mod lineage;
 pub(crate) mod past;
+pub(crate) mod reverts;
 
 use std::sync::Arc;
 
@@ -27,8 +28,8 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::{Edition, NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_workflow::internal::finality;
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
-use ditto_workflow::registry::{REVERTS, Workflow};
 
 pub use self::conditions::{Fired, all_fired};
 use self::history::{History, Unknown};
@@ -61,7 +62,7 @@ pub enum NotDue {
     ValuesWait,
     /// Its count is used up, or its reverts have suspended it.
     Ended,
-    /// Its limit allows no run, at least before this slot.
+    /// Its limit, or a pause after reverts, allows no run, at least before this slot.
     Limited(Option<Slot>),
     /// The due time is retried in other slots.
     BetweenAttempts,
@@ -123,7 +124,10 @@ impl<H: History> AtSlot<'_, H> {
     /// # Errors
     /// Why it is not.
     pub async fn decide(&self, workflow: &Arc<Workflow>, past: &Past, due_time: Option<Slot>) -> Result<Decided, Stop> {
-        require(past.reverted < REVERTS, NotDue::Ended)?;
+        if let Some(end) = past.last.and_then(|last| reverts::pause_ends(self.network, past.reverted, last)) {
+            require(past.reverted < reverts::suspending_reverts(workflow), NotDue::Ended)?;
+            require(end <= self.slot, NotDue::Limited(Some(end)))?;
+        }
         // Boxed, so that the checks of other workflows stay small.
         match self.unfinished(workflow, past) {
             Some(part) => Box::pin(self.continuation(workflow, past, part, due_time)).await,

@@ -106,7 +106,7 @@ impl<H: History> AtSlot<'_, H> {
             past.successes -= u64::from(share.makes_calls());
             if past.handled.is_none() && occurrence.workflow == workflow.id {
                 past.reverted += 1;
-                if past.reverted >= REVERTS {
+                if past.reverted >= super::reverts::suspending_reverts(workflow) {
                     break;
                 }
             }

@@ -171,14 +171,19 @@ impl ReadCache {
 
     /// Reads at any block. `Failed` means that this operator cannot read it.
     pub async fn at(&self, pin: Pin, read: Read) -> ReadAnswer {
-        if let Some(answer) = answer::known(&read, &pin) {
-            return answer;
-        }
-        self.fetch(read, pin, false).await.unwrap_or_else(|error| {
-            self.meters.failed.increment(1);
+        self.try_at(pin, read).await.unwrap_or_else(|error| {
             tracing::warn!(chain = pin.chain_id, block = pin.number, %error, "a read failed");
             ReadAnswer::Failed
         })
+    }
+
+    /// As [`Self::at`], with the endpoint's error.
+    #[doc(hidden)]
+    pub async fn try_at(&self, pin: Pin, read: Read) -> Result<ReadAnswer, Arc<RpcError>> {
+        if let Some(answer) = answer::known(&read, &pin) {
+            return Ok(answer);
+        }
+        self.fetch(read, pin, false).await.inspect_err(|_| self.meters.failed.increment(1))
     }
 
     /// The answer from the cache, a pending request, or a new one.
@@ -286,13 +291,23 @@ impl SlotReads {
 
     /// Reads at the slot's pin of that chain. `Failed` means that this operator cannot read it.
     pub async fn read(&self, chain_id: u64, read: Read) -> ReadAnswer {
+        self.try_read(chain_id, read).await.unwrap_or_else(|error| {
+            if self.warned.swap(true, Ordering::Relaxed) {
+                tracing::debug!(chain = chain_id, %error, "a read failed");
+            } else {
+                tracing::warn!(chain = chain_id, %error, "a read failed; further failures in this slot are only counted");
+            }
+            ReadAnswer::Failed
+        })
+    }
+
+    /// As [`Self::read`], with the endpoint's error.
+    #[doc(hidden)]
+    pub async fn try_read(&self, chain_id: u64, read: Read) -> Result<ReadAnswer, Arc<RpcError>> {
         let Some(pin) = self.pins.get(&chain_id) else {
             self.cache.meters.refused.increment(1);
-            return ReadAnswer::Failed;
+            return Ok(ReadAnswer::Failed);
         };
-        if let Some(answer) = answer::known(&read, pin) {
-            return answer;
-        }
         if recurs(&read) {
             let mut used = self.used.lock();
             let used = used.entry(chain_id).or_default();
@@ -300,18 +315,7 @@ impl SlotReads {
                 used.insert(read.clone());
             }
         }
-        match self.cache.fetch(read, *pin, false).await {
-            Ok(answer) => answer,
-            Err(error) => {
-                self.cache.meters.failed.increment(1);
-                if self.warned.swap(true, Ordering::Relaxed) {
-                    tracing::debug!(chain = chain_id, %error, "a read failed");
-                } else {
-                    tracing::warn!(chain = chain_id, %error, "a read failed; further failures in this slot are only counted");
-                }
-                ReadAnswer::Failed
-            }
-        }
+        self.cache.try_at(*pin, read).await
     }
 
     async fn answer(&self, request: ReadRequest) -> ReadAnswer {

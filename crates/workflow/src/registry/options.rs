@@ -161,7 +161,7 @@ impl Options {
         let of_runs = RunOptions::take(&mut value).map_err(shape)?;
         let options: Self = serde_json::from_value(value).map_err(shape)?;
         if options.overlap && of_runs != RunOptions::default() {
-            let problem = "`skip_failures` and `unexpired_since` cannot be combined with `overlap`";
+            let problem = "skipping, `unexpired_since`, a tip, spare gas and pauses cannot be combined with `overlap`";
             return Err(OptionsError::Shape(problem.to_owned()));
         }
         if options.replaces.len() > MAX_REPLACES {

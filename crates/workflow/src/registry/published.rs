@@ -146,6 +146,7 @@ impl Workflow {
         let knows_options = (rules.third_sdk || !self.keeps_state())
             && (rules.crossings || !self.has_crossing())
             && (rules.feeds || !self.uses_feeds())
+            && (rules.urgency || !RunOptions::of(self).has_urgency())
             && (rules.parts || RunOptions::of(self) == RunOptions::default());
         let declares_zone =
             |trigger: &Trigger| matches!(trigger, Trigger::Calendar(of) if declared_rules(of).is_some());

@@ -1,4 +1,4 @@
-//! The options that the fifth edition adds under [`KEY`]. They have their own type, because the fields of
+//! The options that the fifth and sixth editions add under [`KEY`]. They have their own type, because the fields of
 //! [`Options`](super::options::Options) are released.
 
 use serde::{Deserialize, Serialize};
@@ -7,9 +7,9 @@ use serde_json::{Map, Value};
 /// The arguments' key for operators.
 pub const KEY: &str = "$ditto";
 /// The keys of [`RunOptions`].
-const KEYS: [&str; 2] = ["skip_failures", "unexpired_since"];
+const KEYS: [&str; 5] = ["skip_failures", "unexpired_since", "tip_wei", "spare_call_gas", "pause_after_reverts"];
 
-/// How a workflow's runs treat failures and old events.
+/// How a workflow's runs treat failures, old events and competition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RunOptions {
@@ -19,9 +19,24 @@ pub struct RunOptions {
     /// The Unix time up to which the replaced version's events had expired. Later ones keep waiting after an edit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unexpired_since: Option<u64>,
+    /// The tip of its operations while the pin is crowded, in wei per gas.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tip_wei: Option<u64>,
+    /// Call gas beyond the usual margin, for calls whose gas depends on a market.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub spare_call_gas: Option<u64>,
+    /// Whether consecutive reverts cause a growing pause instead of a suspension.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub pause_after_reverts: bool,
 }
 
 impl RunOptions {
+    /// Whether it has an option of the sixth edition.
+    #[must_use]
+    pub fn has_urgency(&self) -> bool {
+        self.tip_wei.is_some() || self.spare_call_gas.is_some() || self.pause_after_reverts
+    }
+
     /// The options in published arguments; the defaults if they are invalid, in which case the workflow is never due.
     #[must_use]
     pub fn read(args: &str) -> Self {
@@ -73,13 +88,22 @@ mod tests {
     #[test]
     fn they_travel_beside_the_other_options_and_need_the_fifth_edition() {
         let options = Options { late_hours: 3, ..Options::default() };
-        let own = RunOptions { skip_failures: true, unexpired_since: Some(7) };
+        let own = RunOptions { skip_failures: true, unexpired_since: Some(7), ..RunOptions::default() };
         let args = own.write(&options.write(r#"{"amount":"5"}"#).unwrap()).unwrap();
         assert_eq!(Options::read(&args).unwrap(), options);
         assert_eq!(for_script(&args), r#"{"amount":"5"}"#);
         let workflow = Workflow { args, ..Workflow::bare(1) };
         assert_eq!(RunOptions::of(&workflow), own);
         assert!(workflow.is_known_in(Edition::Five) && !workflow.is_known_in(Edition::Four));
+    }
+
+    #[test]
+    fn the_options_for_urgency_need_the_sixth_edition() {
+        for option in [r#""tip_wei":3"#, r#""spare_call_gas":3"#, r#""pause_after_reverts":true"#] {
+            let workflow = Workflow { args: format!(r#"{{"$ditto":{{{option}}}}}"#), ..Workflow::bare(1) };
+            assert!(Options::read(&workflow.args).is_ok());
+            assert!(workflow.is_known_in(Edition::Six) && !workflow.is_known_in(Edition::Five), "{option}");
+        }
     }
 
     #[test]
