@@ -231,6 +231,7 @@ impl OperatorConfig {
         }
         layers.presets("standby.submission")?.defaults("stages", &StagesConfig::default())?;
         let mut loaded = layers.load_node::<Self>()?;
+        loaded.value.standby.submission.resolve(loaded.origins.contains_key("standby.submission.max_fee_wei"));
         if let Some(stake) = &mut loaded.value.stake {
             stake.is_announced =
                 matches!(loaded.origins.get("stake.governance"), Some(ditto_core::config::Origin::Contract(_)));

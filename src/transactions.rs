@@ -188,7 +188,7 @@ pub(crate) async fn carry_out(
     let base_fee = block.base_fee_per_gas.saturating_to::<u128>();
     // Without a key, the sender is only used for its fee estimate; a Safe chooses its own fees.
     let sender = match &caller.key {
-        Some(key) => Some(view.sender(key.clone()).await?),
+        Some(key) => Some(view.sender(key.clone()).await?.for_command()),
         None => None,
     };
     let price = sender.as_ref().map_or(base_fee.saturating_mul(2), |sender| sender.fees().max.into());

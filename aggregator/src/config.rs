@@ -209,7 +209,8 @@ impl AggregatorConfig {
             });
         }
         layers.presets("submission")?.defaults("stages", &StagesConfig::default())?;
-        let loaded = layers.load_node::<Self>()?;
+        let mut loaded = layers.load_node::<Self>()?;
+        loaded.value.submission.resolve(loaded.origins.contains_key("submission.max_fee_wei"));
         check(&loaded)?;
         if let Some(announcement) = announcement {
             announcement.adopt(&loaded.value.network);

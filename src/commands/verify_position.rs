@@ -2,9 +2,9 @@
 //!
 //! The file holds that block's number in decimal. Verification goes on without it, with a warning.
 
+use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
-use std::{env, fs};
 
 use alloy::primitives::Address;
 use ditto_core::internal::with_priority;
@@ -51,9 +51,7 @@ impl Position {
 }
 
 fn default_directory() -> Option<PathBuf> {
-    let configured = env::var_os("XDG_STATE_HOME").map(PathBuf::from);
-    let home = env::home_dir().map(|home| home.join(".local/state"));
-    configured.into_iter().chain(home).find(|base| base.is_absolute()).map(|base| base.join("ditto-verifier"))
+    ditto_runtime::internal::state_home("ditto-verifier")
 }
 
 fn warn(message: &str) {

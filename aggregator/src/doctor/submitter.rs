@@ -73,6 +73,11 @@ async fn accepts_ether(findings: &mut Findings, rpc: &Rpc, address: Address, hea
                 fix,
             );
         }
-        _ => findings.warn(SECTION, "code", format!("{address} has code, which runs in every submission"), fix),
+        _ => findings.warn(
+            SECTION,
+            "code",
+            format!("{address} has code, which runs in every submission, and limits it to one batch per block"),
+            fix,
+        ),
     }
 }

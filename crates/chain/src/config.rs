@@ -123,6 +123,8 @@ pub struct RpcLimits {
     pub backoff_max_ms: u64,
     /// Milliseconds that the other endpoints have to report their block at a pin.
     pub agree_ms: u64,
+    /// The endpoint's cap on one transaction's fee, in whole coins, as in geth's `--rpc.txfeecap`. 0: none.
+    pub tx_fee_cap: u32,
 }
 
 impl Default for RpcLimits {
@@ -142,6 +144,7 @@ impl Default for RpcLimits {
             backoff_ms: 100,
             backoff_max_ms: 10_000,
             agree_ms: 500,
+            tx_fee_cap: 1,
         }
     }
 }

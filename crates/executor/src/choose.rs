@@ -6,6 +6,7 @@ use alloy::primitives::U256;
 use ditto_chain::{Heads, RpcError};
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::Fees;
+use ditto_tx::internal::{Pool, offered_data_gas};
 use parking_lot::Mutex;
 
 use crate::backoff::RefusalBackoff;
@@ -16,7 +17,7 @@ use crate::flight::{InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
 use crate::observe::ObservedBlock;
 use crate::order::Order;
-use crate::packing::{MOST_GAS, Success, affordable, needed, smallest};
+use crate::packing::{LEAST_GAS, MOST_GAS, Success, affordable, needed, smallest};
 use crate::prices::{asked, earns, rule};
 use crate::selection::Selection;
 use crate::situation::{Role, Situation};
@@ -89,7 +90,8 @@ impl Actor for Choose {
         let fees = match self.flying.outlook(now.nonce, now.head.number, self.config.patience_blocks) {
             Outlook::Clear => fees,
             Outlook::Wait => return "in_flight",
-            Outlook::Replace(last) => match rule(&self.config).replacement(fees, &last, MOST_GAS) {
+            // The new list is sized for the new fee.
+            Outlook::Replace(last) => match self.pool().replacement(rule(&self.config), fees, &last, LEAST_GAS) {
                 Some(fees) => fees,
                 None => return "too_dear",
             },
@@ -164,7 +166,7 @@ impl Choose {
             return Ok(None);
         }
         // The call lists each workflow in three words.
-        let data_gas = ditto_tx::internal::offered_data_gas(self.node.chain.rpc().chain(), 96 * found.len(), fees);
+        let data_gas = offered_data_gas(self.node.chain.rpc().chain(), 96 * found.len(), fees);
         let reserved = U256::from(data_gas).saturating_mul(U256::from(fees.max));
         let gas = affordable(now.balance.saturating_sub(reserved), fees.max);
         let balance_for = |gas: u64| U256::from(gas).saturating_mul(U256::from(fees.max)).saturating_add(reserved);
@@ -178,8 +180,15 @@ impl Choose {
             balance: now.balance,
             needed: balance_for(gas),
         }));
+        // A run above the cap is offered alone once no other is due. The node may allow more, and a refusal is free.
+        let capped = self.pool().cap.most_gas(fees.max).saturating_sub(data_gas);
+        let gas = gas.min(capped.max(smallest(&found)));
         let selection = Selection { records: &self.doubts, block, method: now.method, gas };
         selection.select(found, |batch| check_batch(&self.node, now, fees, batch)).await.map_err(NotFound::Rpc)
+    }
+
+    fn pool(&self) -> Pool {
+        Pool::of(self.node.chain.rpc())
     }
 
     /// Whether a transaction that is sent now would arrive after this executor's duty, and revert.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
+use ditto_protocol::internal::FeeCap;
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
 
 use crate::batch::Method;
@@ -13,6 +14,7 @@ use crate::checks::{Check, Checks};
 use crate::contracts::DittoEntryPoint::{executorAtCall, getAssignedOperatorCall};
 use crate::contracts::Workflow;
 use crate::node::{Node, decoded};
+use crate::packing::needed;
 use crate::prices::expected;
 use crate::situation::Situation;
 use crate::trial::search;
@@ -66,7 +68,9 @@ impl Observe {
                 let node = Node { signer: executor, ..self.node.clone() };
                 let now = Situation { method: Method::Uncapped, ..(*now).clone() };
                 let found = search(&node, &now, fees, workflows, u64::MAX, &self.budget).await?;
-                found.into_iter().map(|success| success.workflow).collect()
+                // No executor is expected to send what a default node refuses.
+                let most = FeeCap::DEFAULT.most_gas(fees.max);
+                found.into_iter().filter(|success| needed(&[success]) <= most).map(|success| success.workflow).collect()
             }
             None => Vec::new(),
         };

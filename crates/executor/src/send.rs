@@ -9,7 +9,7 @@ use alloy::primitives::{B256, Bytes, U256};
 use ditto_chain::Heads;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::stage::{Actor, Deadline, Outcome};
-use ditto_tx::internal::{Private, release_nonce};
+use ditto_tx::internal::{Pool, Private, SenderState, release_nonce, upfront_cost};
 use ditto_tx::{Account, Broadcast, Call, Fees, NodeReply, Poll, Receipt, Status, Tracker};
 use metrics::counter;
 
@@ -121,6 +121,9 @@ impl Transactions {
                 return "unanswered";
             }
         };
+        if turn.nonce() > now.nonce && !self.fits_behind_others(turn.nonce(), &payload, fees).await {
+            return "in_flight";
+        }
         let flight = Flight::new(turn.nonce(), payload.clone(), now.head.number);
         let (outcome, reply) = self.push(now, flight, payload, fees).await;
         match reply {
@@ -130,6 +133,18 @@ impl Transactions {
             Some(NodeReply::NoFunds | NodeReply::TooDear) | None => {}
         }
         outcome
+    }
+
+    /// Whether the pool holds this transaction behind those of the account's other senders.
+    async fn fits_behind_others(&self, nonce: u64, payload: &Payload, fees: Fees) -> bool {
+        let cost = upfront_cost(&self.account, &payload.call(), fees);
+        let state = SenderState::read(self.node.chain.rpc(), self.node.signer).await;
+        match state.map(|state| state.admit(&self.account, nonce, cost)) {
+            Ok(Ok(())) => return true,
+            Ok(Err(reason)) => tracing::warn!(%reason, "a transaction waits for an earlier one"),
+            Err(error) => self.turn.hindered(SkipReason::Silent(error.to_string())),
+        }
+        false
     }
 
     /// Signs for the nonce of this flight, which may have transactions already, and sends.
@@ -169,6 +184,7 @@ impl Transactions {
     /// Updates the turn's state from the node's reply to a run.
     fn note(&self, now: &Situation, reply: NodeReply, gas: u64, fees: Fees) {
         let signer = self.node.signer;
+        let most = Pool::of(self.node.chain.rpc()).cap.most_fee(gas);
         match reply {
             // It counts once it has landed.
             NodeReply::Yes | NodeReply::Underpriced => {}
@@ -176,6 +192,7 @@ impl Transactions {
                 let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
                 self.turn.hindered(SkipReason::NoFunds { signer, balance: now.balance, needed });
             }
+            NodeReply::TooDear if fees.max > most => self.turn.exceeds_fee_cap(gas, most),
             // It may be mined all the same, and then the turn is not missed.
             NodeReply::No | NodeReply::NonceTaken | NodeReply::TooDear => {
                 self.turn.hindered(SkipReason::NotTaken { signer });
@@ -255,7 +272,10 @@ impl Transactions {
         let current = fees(now, &self.config).unwrap_or(Fees { max: 0, priority: 0 });
         // A run in its turn is replaced with a new list, by the stage that finds it.
         let replaced = payload.purpose != Purpose::Run;
-        match rule(&self.config).replacement(current, last, payload.gas).filter(|_| replaced) {
+        match Pool::of(self.node.chain.rpc())
+            .replacement(rule(&self.config), current, last, payload.gas)
+            .filter(|_| replaced)
+        {
             Some(fees) => {
                 self.push(now, flight, payload, fees).await;
             }

@@ -118,7 +118,8 @@ impl SkipReason {
                 "use a node that answers `eth_call` with state and block overrides, and in time".into()
             }
             Self::NotTaken { .. } => {
-                "the log has the node's error; does something else send with this key? Otherwise use another node"
+                "the log has the node's error; does something else send with this key, or is the node's cap on fees below \
+                 `limits.tx_fee_cap`? Otherwise use another node"
                     .into()
             }
             Self::Inactive(_) => "the executor then resumes automatically".into(),

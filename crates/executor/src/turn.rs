@@ -53,6 +53,8 @@ struct State {
     warning: Option<String>,
     /// Why due workflows were left out at the last search, although others could run.
     left_out: Option<SkipReason>,
+    /// The run that the node has refused since then, because of its cap on fees.
+    above_cap: Option<String>,
     /// The problem at the second entry point.
     second: Option<Problem>,
 }
@@ -215,7 +217,22 @@ impl Turn {
 
     /// Records why the last search left out a due workflow, if it did.
     pub(crate) fn leaves_out(&self, why: Option<SkipReason>) {
-        self.0.state.lock().left_out = why;
+        let mut state = self.0.state.lock();
+        state.left_out = why;
+        state.above_cap = None;
+    }
+
+    /// Records that even the smallest due run exceeds the cap on fees. Its vault chose that size, so no turn is missed.
+    pub(crate) fn exceeds_fee_cap(&self, gas: u64, most_fee: u64) {
+        let mut state = self.0.state.lock();
+        let gwei = most_fee / 1_000_000_000;
+        state.above_cap = Some(format!(
+            "a due workflow needs {gas} gas, which exceeds the node's cap on one transaction's fee above {gwei} gwei: \
+             raise its --rpc.txfeecap and `limits.tx_fee_cap`, or wait"
+        ));
+        if let Some(seen) = state.seen.as_mut() {
+            seen.wanted = seen.sent || seen.skip_reason.is_some();
+        }
     }
 
     /// Records that a workflow is due.
@@ -290,7 +307,13 @@ impl Turn {
             (None, Some((count, why))) => Some(Problem::Failure(format!("the last {count} turns were missed: {why}"))),
             (None, None) => {
                 let left_out = state.left_out.as_ref().map(|why| format!("a due workflow is left out: {why}"));
-                state.left.clone().or(state.warning.clone()).or(left_out).map(Problem::Warning)
+                state
+                    .left
+                    .clone()
+                    .or(state.warning.clone())
+                    .or(left_out)
+                    .or(state.above_cap.clone())
+                    .map(Problem::Warning)
             }
         };
         if let Some(main) = main {

@@ -17,6 +17,7 @@ pub mod panics;
 pub mod ports;
 mod released;
 pub mod stage;
+mod state_home;
 pub mod store;
 pub mod threads;
 
@@ -24,6 +25,7 @@ pub mod threads;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::condition::Condition;
+    pub use crate::state_home::state_home;
 
     /// Whether blocking work may run on other threads.
     #[must_use]

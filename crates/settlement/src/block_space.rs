@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{U64, U256};
+use ditto_chain::internal::CROWDED_PERCENT;
 use ditto_chain::{Anchor, Request, Rpc, RpcError};
 use serde::Deserialize;
 use serde_json::json;
@@ -18,9 +19,6 @@ const WINDOW: Duration = Duration::from_secs(4);
 const MIN_BLOCKS: usize = 3;
 /// The lower bound of the estimated block time, for blocks with equal timestamps.
 const MIN_BLOCK_TIME: Duration = Duration::from_millis(100);
-/// Blocks that are fuller than this may have left transactions out. EIP-1559 aims at half or less, and a builder
-/// stops early when the next gas limit does not fit.
-const CROWDED_PERCENT: u64 = 60;
 /// Tips are sampled in the middle of this many equal parts of a block's gas.
 const SAMPLES: u32 = 25;
 

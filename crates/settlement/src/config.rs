@@ -154,8 +154,12 @@ impl Default for VerificationConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct SubmissionConfig {
-    /// Highest fee ever offered, in wei per gas.
+    /// Highest fee offered, in wei per gas.
     pub max_fee_wei: u64,
+    /// Whether `max_fee_wei` limits only the part of a fee that operations do not repay. Default: true, unless
+    /// `max_fee_wei` is set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_fee_is_net: Option<bool>,
     /// Lowest priority fee, in wei per gas.
     pub min_priority_fee_wei: u64,
     /// By how many percent a replacement's fees exceed those of the replaced transaction. Nodes require at least
@@ -209,6 +213,7 @@ impl Default for SubmissionConfig {
     fn default() -> Self {
         Self {
             max_fee_wei: 200_000_000_000,
+            max_fee_is_net: None,
             min_priority_fee_wei: 1_000_000,
             fee_bump_percent: 15,
             stuck_ms: 6_000,
@@ -267,6 +272,20 @@ impl Default for EvidenceConfig {
 }
 
 impl SubmissionConfig {
+    /// Sets the defaults that depend on whether a source has set `max_fee_wei`.
+    #[doc(hidden)]
+    pub fn resolve(&mut self, is_max_fee_set: bool) {
+        if !is_max_fee_set {
+            self.max_fee_is_net.get_or_insert(true);
+        }
+    }
+
+    /// The highest fee of a transaction whose operations repay this much. Both are in wei per gas.
+    pub(crate) fn ceiling(&self, repaid: u128) -> u64 {
+        let repaid = if self.max_fee_is_net == Some(true) { repaid } else { 0 };
+        self.max_fee_wei.saturating_add(u64::try_from(repaid).unwrap_or(u64::MAX))
+    }
+
     /// Refuses values that are well-formed but cannot work; returns the key and the reason.
     ///
     /// # Errors

@@ -23,13 +23,14 @@ pub fn examine(
     network: &NetworkConfig,
     head: &Head,
 ) {
-    let (most, base) = (u128::from(submission.max_fee_wei), head.base_fee);
+    let base = head.base_fee;
+    let most = u128::from(submission.ceiling(base));
     let detail = format!("the chain's fee is {} gwei per gas; the submitter offers at most {}", gwei(base), gwei(most));
     let key = format!("{table}.max_fee_wei");
     if base.saturating_add(u128::from(submission.min_priority_fee_wei)) > most {
         let fix = format!("Raise `{key}`. Otherwise nothing is submitted until the fee falls.");
         findings.fail(SECTION, key, detail, fix);
-    } else if base.saturating_mul(2) > most {
+    } else if base.saturating_mul(2) > u128::from(submission.ceiling(base.saturating_mul(2))) {
         let fix = format!("Raise `{key}`: fees can double within minutes.");
         findings.warn(SECTION, key, detail, fix);
     } else {

@@ -98,6 +98,12 @@ pub fn release_nonce(account: &Account, nonce: u64) {
     account.nonces().release(nonce);
 }
 
+/// The most that a call can cost its account, in wei. Pools require this balance.
+#[must_use]
+pub fn upfront_cost(account: &Account, call: &Call, fees: Fees) -> U256 {
+    (U256::from(account.gas_limit(call, fees)) * U256::from(fees.max)).saturating_add(call.value)
+}
+
 impl Account {
     /// The account of this key; `open` lists the nonces of an earlier run that may still be mined.
     #[must_use]
@@ -228,7 +234,7 @@ impl Account {
         let transaction = TxEip1559 {
             chain_id: self.chain_id,
             nonce,
-            gas_limit: call.gas.saturating_add(offered_data_gas(self.chain_id, call.data.len(), fees)),
+            gas_limit: self.gas_limit(call, fees),
             max_fee_per_gas: u128::from(fees.max),
             max_priority_fee_per_gas: u128::from(fees.priority),
             to: call.to,
@@ -274,7 +280,11 @@ impl Account {
         Ok(transaction.into_signed(signature).into())
     }
 
-    fn nonces(&self) -> StdMutexGuard<'_, Nonces> {
+    fn gas_limit(&self, call: &Call, fees: Fees) -> u64 {
+        call.gas.saturating_add(offered_data_gas(self.chain_id, call.data.len(), fees))
+    }
+
+    pub(crate) fn nonces(&self) -> StdMutexGuard<'_, Nonces> {
         self.nonces.lock()
     }
 }

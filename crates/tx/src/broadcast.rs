@@ -18,7 +18,7 @@ use crate::submission::Signed;
 /// Sends transactions. Clones share their clients and bundles.
 #[derive(Clone, Debug)]
 pub struct Broadcast {
-    rpc: Arc<Rpc>,
+    pub(crate) rpc: Arc<Rpc>,
     relays: Arc<[Relay]>,
     bundles: Option<Arc<Bundles>>,
     /// Known to the caller, which saves a round trip before a bundle.

@@ -1,5 +1,7 @@
 //! The fees of a transaction, and of its replacements.
 
+use ditto_protocol::internal::FeeCap;
+
 use crate::submission::Signed;
 
 /// How a sender raises the fees of a transaction.
@@ -33,10 +35,6 @@ pub struct Fees {
 /// Least fee of a replacement that endpoints accept, in percent of the replaced one: the default of geth and anvil.
 const LEAST_BUMP: u64 = 110;
 
-/// Highest total cost of a transaction that endpoints accept by default, in wei: geth, erigon and besu refuse more
-/// than one coin (`--rpc.txfeecap`).
-const MAX_TOTAL_FEE: u128 = 1_000_000_000_000_000_000;
-
 impl Fees {
     /// The present fees: enough for six full blocks (twice the base fee), up to the ceiling.
     #[must_use]
@@ -59,25 +57,33 @@ impl Fees {
     /// for a rising base fee is smaller: a transaction that no endpoint accepts would block every later nonce.
     #[must_use]
     pub fn for_gas(self, gas: u64, base: u128) -> Self {
+        self.trimmed_to(FeeCap::DEFAULT.most_fee(gas), base)
+    }
+
+    /// `accepted` is the highest fee per gas that the endpoint's cap allows.
+    pub(crate) fn trimmed_to(self, accepted: u64, base: u128) -> Self {
         // A fee below the base fee would not be mined, while some endpoints accept a higher total.
         let least = u64::try_from(base).unwrap_or(u64::MAX).saturating_add(self.priority);
-        Self { max: self.max.min(taken_for(gas).max(least)), ..self }
+        Self { max: self.max.min(accepted.max(least)), ..self }
     }
 
     /// Whether this much gas would cost more than endpoints accept by default.
     #[must_use]
     pub fn are_too_dear_for(self, gas: u64) -> bool {
-        self.max > taken_for(gas)
+        self.max > FeeCap::DEFAULT.most_fee(gas)
     }
 
     /// Fees with which endpoints accept a replacement of `before`: both higher by `percent`, or in the last step as
     /// high as the ceiling allows. `None` when that is less than endpoints require.
     #[must_use]
     pub fn replacing(self, before: &Signed, gas: u64, percent: u64, ceiling: u64) -> Option<Self> {
+        self.outbidding(before, FeeCap::DEFAULT.most_fee(gas), percent, ceiling)
+    }
+
+    pub(crate) fn outbidding(self, before: &Signed, accepted: u64, percent: u64, ceiling: u64) -> Option<Self> {
         // A replacement that no endpoint accepts would be sent from then on instead of `before`. So the limit is
         // exceeded only if `before` cannot be mined.
-        let taken = taken_for(gas);
-        let ceiling = if self.max > taken.max(before.max_fee) { ceiling } else { ceiling.min(taken) };
+        let ceiling = if self.max > accepted.max(before.max_fee) { ceiling } else { ceiling.min(accepted) };
         // Rounded up, and by at least one wei, because endpoints compare exactly.
         let more = |fee: u64| fee.saturating_add((fee.saturating_mul(percent)).div_ceil(100).max(1));
         let max = self.max.max(more(before.max_fee)).min(ceiling);
@@ -85,11 +91,6 @@ impl Fees {
         let enough = |now: u64, then: u64| u128::from(now) * 100 >= u128::from(then) * u128::from(LEAST_BUMP);
         (enough(max, before.max_fee) && enough(priority, before.priority_fee)).then_some(Self { max, priority })
     }
-}
-
-/// Highest fee in wei per gas that endpoints accept by default for this much gas.
-fn taken_for(gas: u64) -> u64 {
-    u64::try_from(MAX_TOTAL_FEE / u128::from(gas.max(1))).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]

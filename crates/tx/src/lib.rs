@@ -2,7 +2,7 @@
 //!
 //! A [`Submission`] is one nonce and every transaction signed for it. It takes these steps:
 //!
-//! 1. [`Account`] assigns the nonce, and finds gaps among the nonces.
+//! 1. [`Account`] assigns the nonce, and finds gaps among the nonces. `pool.rs` says whether a node would hold it.
 //! 2. [`Transmitter`] signs a [`Call`], writes it to a [`Store`], and sends it through [`Broadcast`]. [`NodeReply`]
 //!    classifies the response.
 //! 3. [`Poll`] reads the receipts of any number of submissions in one batch, and a [`Tracker`] turns that into the
@@ -21,6 +21,7 @@ mod fees;
 mod lookup;
 mod node_reply;
 mod nonces;
+mod pool;
 mod receipt;
 mod relay;
 mod released;
@@ -51,9 +52,10 @@ pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::account::release_nonce;
+    pub use crate::account::{release_nonce, upfront_cost};
     pub use crate::broadcast::Private;
     pub use crate::bundles::{NextBlock, probe_builder};
     pub use crate::data_gas::{data_gas, offered_data_gas};
     pub use crate::lookup::decode;
+    pub use crate::pool::{Pool, PoolFull, SenderState};
 }

@@ -1,6 +1,8 @@
 //! The account's nonces: the next one, open ones and gaps. Pure state, and the only place that tracks them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+
+use alloy::primitives::U256;
 
 #[derive(Debug, Default)]
 pub(crate) struct Nonces {
@@ -8,6 +10,8 @@ pub(crate) struct Nonces {
     next: Option<u64>,
     /// Nonces whose transactions are in flight.
     open: BTreeSet<u64>,
+    /// The most that the last transaction of each nonce can cost, in wei. Unknown for those of an earlier run.
+    costs: BTreeMap<u64, U256>,
     /// Nonces below `next` that are assigned again, because their transactions can no longer be mined.
     released: BTreeSet<u64>,
     /// Gaps that the last poll also found.
@@ -36,6 +40,7 @@ impl Nonces {
     pub fn mined(&mut self, mined: u64) {
         self.mined = mined;
         self.released.retain(|nonce| *nonce >= mined);
+        self.costs.retain(|nonce, _| *nonce >= mined || self.open.contains(nonce));
         let after_open = self.open.last().map_or(0, |last| last.saturating_add(1));
         self.next = Some(self.next.unwrap_or_default().max(mined).max(after_open));
     }
@@ -60,6 +65,16 @@ impl Nonces {
         self.next = Some(self.next.unwrap_or_default().max(nonce.saturating_add(1)));
     }
 
+    pub fn reserve(&mut self, nonce: u64, cost: U256) {
+        self.costs.insert(nonce, cost);
+    }
+
+    /// The wei that the unmined transactions can cost, besides the one with this nonce.
+    pub fn reserved(&self, mined: u64, besides: u64) -> U256 {
+        let others = self.open.range(mined..).filter(|nonce| **nonce != besides);
+        others.filter_map(|nonce| self.costs.get(nonce).copied()).fold(U256::ZERO, U256::saturating_add)
+    }
+
     pub fn is_open(&self, nonce: u64) -> bool {
         self.open.contains(&nonce)
     }
@@ -67,6 +82,7 @@ impl Nonces {
     /// The nonce's transaction is final, or another one replaced it.
     pub fn settled(&mut self, nonce: u64) {
         self.open.remove(&nonce);
+        self.costs.remove(&nonce);
     }
 
     /// No transaction with this nonce can be mined, so the next one takes it.

@@ -4,9 +4,11 @@
 //! activate` runs beside it. A transaction whose nonce was taken is signed again with a fresh one. Within one
 //! process, one owner assigns the nonces, and every sender gets them from it ([`Sender::sharing`]).
 //!
-//! Commands store nothing, so a repeated command finds the pending transaction of its earlier attempt at the endpoint.
+//! A repeated command continues the pending transaction of its earlier attempt (`earlier.rs`).
 
+mod attempts;
 mod earlier;
+mod follow;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -18,15 +20,19 @@ use anyhow::{Context, anyhow, bail};
 pub use ditto_chain::internal::Intent;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_protocol::internal::FeeCap;
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
+use crate::account::upfront_cost;
+use crate::pool::{Pool, SenderState};
 use crate::{
-    Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, NonceUser, Poll, Response, SentAt, Signer, Status,
-    Submission, Tracker, Transmitter, lookup,
+    Account, Broadcast, Call, FeeRule, Fees, NodeReply, NonceGuard, NonceUser, Response, Signed, Signer, Submission,
+    Transmitter, lookup,
 };
-use earlier::Earlier;
+use attempts::{Attempts, Recorder};
+use earlier::{Continued, Earlier};
 
 /// Most signatures of one transaction when others take its nonces, and most tries of a search.
 const TRIES: usize = 5;
@@ -64,6 +70,7 @@ pub struct Sent {
 pub struct Payer {
     rpc: Arc<Rpc>,
     address: Address,
+    base_fee: u128,
     fees: Fees,
 }
 
@@ -74,7 +81,7 @@ impl Payer {
         // Some clients lack the method. A tip of one gwei is enough on every chain.
         let priority = asked.map_or(1_000_000_000, |wei| wei.saturating_to());
         let fees = Fees::now(base_fee, priority, 0, u64::MAX);
-        Self { rpc, address, fees }
+        Self { rpc, address, base_fee, fees }
     }
 
     #[must_use]
@@ -117,6 +124,7 @@ pub struct Sender {
     account: Account,
     shared: Option<Arc<Account>>,
     earlier: Mutex<Earlier>,
+    attempts: Attempts,
     timing: Timing,
 }
 
@@ -140,7 +148,24 @@ impl Sender {
         let mut earlier = Earlier::default();
         earlier.note_pending(earlier::pending(&rpc, key.address()).await.unwrap_or_default());
         let (account, broadcast) = (Account::with_signer(key, rpc.chain(), []), Broadcast::public(rpc.clone()));
-        Ok(Self { rpc, broadcast, payer, account, shared: None, earlier: Mutex::new(earlier), timing: TIMING })
+        Ok(Self {
+            rpc,
+            broadcast,
+            payer,
+            account,
+            shared: None,
+            earlier: Mutex::new(earlier),
+            attempts: Attempts::NONE,
+            timing: TIMING,
+        })
+    }
+
+    /// Makes it a command's sender: it records its pending transaction for a repetition, and may ask on the terminal.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_command(self) -> Self {
+        let name = format!("{}-{}.json", self.rpc.chain(), self.address());
+        Self { attempts: Attempts::of_command(&name), ..self }
     }
 
     /// The address that it sends from, for estimates.
@@ -210,10 +235,11 @@ impl Sender {
     /// earlier transaction stays pending. The error names it.
     pub async fn send(&self, intent: &Intent, gas: u64) -> anyhow::Result<TransactionReceipt> {
         let earlier = if self.shared.is_none() { self.earlier_attempt(intent, gas).await? } else { None };
+        let rival = earlier.as_ref().and_then(|earlier| earlier.rival);
         let submission = match earlier {
-            Some(submission) => {
-                let (tx, nonce) = (submission.last_hash(), submission.nonce);
-                tracing::info!(%tx, nonce, what = intent.what, "continuing the transaction of an earlier attempt");
+            Some(Continued { submission, .. }) => {
+                let nonce = submission.nonce;
+                tracing::info!(tx = %submission.last_hash(), nonce, what = intent.what, "continuing an earlier nonce");
                 self.earlier.lock().note_own(nonce);
                 submission
             }
@@ -225,7 +251,17 @@ impl Sender {
         if let Some(account) = &self.shared {
             account.settled(nonce);
         }
-        mined
+        let receipt = mined?;
+        self.attempts.forget();
+        if rival == Some(receipt.transaction_hash) {
+            bail!(
+                "{}: transaction {} of the earlier attempt was mined first, and nothing else was. Check what it did \
+                 before you try again",
+                intent.what,
+                receipt.transaction_hash
+            );
+        }
+        Ok(receipt)
     }
 
     /// Whether gas for new state is exempt from the cap on a transaction (EIP-8037).
@@ -241,11 +277,12 @@ impl Sender {
         if gas > TRANSACTION_GAS && !self.has_state_gas().await {
             bail!("{what}: it takes {gas} gas, and a transaction may use at most {TRANSACTION_GAS} (EIP-7825)");
         }
-        let (mut fees, mut tries) = (self.fees(), 1);
+        let mut fees = self.first_fees(gas);
+        let mut tries = 1;
         loop {
             // Until an endpoint has the transaction, no other sender in this process gets a nonce.
             let guard = match &self.shared {
-                Some(account) => Some(account.turn(&self.rpc).await?),
+                Some(account) => Some(self.turn_in_pool(account, intent, gas, fees).await?),
                 None => None,
             };
             let nonce = match &guard {
@@ -274,6 +311,7 @@ impl Sender {
                     "no endpoint confirmed that it accepted transaction {}; look it up before you send it again",
                     submission.last_hash()
                 )),
+                NonceUser::Other if reply == NodeReply::TooDear => Some(self.above_fee_cap(gas)),
                 NonceUser::Other => (!again).then(|| "the endpoint does not accept the transaction".to_owned()),
             };
             if let Some(problem) = problem {
@@ -286,10 +324,49 @@ impl Sender {
                 }
             } else if lookup::count_at(&self.rpc, address, "pending").await? <= nonce {
                 // No other transaction has the nonce, so the fee is below the endpoint's minimum.
-                let more = submission.signed.last().and_then(|last| self.rule().replacement(fees, last, gas));
+                let more = submission.signed.last().and_then(|last| self.replacement(fees, last, gas));
                 fees = more.unwrap_or(fees);
             }
             tries += 1;
+            sleep(self.timing.poll).await;
+        }
+    }
+
+    /// The fees that the user was shown, with less room for a rising base fee if the cap on fees requires that.
+    fn first_fees(&self, gas: u64) -> Fees {
+        Pool::of(&self.rpc).trim(self.fees(), gas, self.payer.base_fee)
+    }
+
+    fn replacement(&self, current: Fees, before: &Signed, gas: u64) -> Option<Fees> {
+        Pool::of(&self.rpc).replacement(self.rule(), current, before, gas)
+    }
+
+    fn above_fee_cap(&self, gas: u64) -> String {
+        let gwei = FeeCap::DEFAULT.most_fee(gas).saturating_sub(self.fees().priority) / 1_000_000_000;
+        format!(
+            "its {gas} gas exceed the endpoint's cap on one transaction's fee. With the default cap, it fits up to a base \
+             fee of {gwei} gwei. Wait for that, or use a node with a higher `--rpc.txfeecap`"
+        )
+    }
+
+    /// Waits without a nonce until the pool has room behind the transactions of this process's other senders.
+    async fn turn_in_pool<'a>(
+        &self,
+        account: &'a Account,
+        intent: &Intent,
+        gas: u64,
+        fees: Fees,
+    ) -> anyhow::Result<NonceGuard<'a>> {
+        let cost = upfront_cost(account, &call_of(intent, gas), fees);
+        let deadline = Instant::now() + self.timing.timeout;
+        loop {
+            let state = SenderState::read(&self.rpc, self.address()).await?;
+            let guard = account.turn(&self.rpc).await?;
+            match state.admit(account, guard.nonce(), cost) {
+                Ok(()) => return Ok(guard),
+                Err(full) if Instant::now() >= deadline => bail!("{}: not sent, because {full}", intent.what),
+                Err(_) => drop(guard),
+            }
             sleep(self.timing.poll).await;
         }
     }
@@ -306,83 +383,13 @@ impl Sender {
         NonceUser::Unknown
     }
 
-    /// Waits for the receipt, and replaces the transaction while it is stuck.
-    async fn follow(&self, intent: &Intent, mut submission: Submission) -> anyhow::Result<TransactionReceipt> {
-        let (what, nonce, timeout) = (&intent.what, submission.nonce, self.timing.timeout);
-        let (deadline, mut check_at) = (Instant::now() + timeout, Instant::now());
-        let (mut tracker, mut sent_at) = (Tracker::default(), None);
-        loop {
-            let (hash, late) = (submission.last_hash(), Instant::now() >= deadline);
-            let poll = match Poll::<TransactionReceipt>::ask(&self.rpc, self.address(), submission.hashes()).await {
-                Ok(poll) => poll,
-                Err(error) if late => return Err(error).with_context(|| format!("{what}: no receipt of {hash}")),
-                Err(_) => {
-                    sleep(self.timing.poll).await;
-                    continue;
-                }
-            };
-            match tracker.status(&self.rpc, &poll, &submission).await {
-                Status::Mined(receipt) if receipt.status() => return Ok(receipt.clone()),
-                Status::Mined(receipt) => bail!("{what}: transaction {} failed on the chain", receipt.transaction_hash),
-                Status::Lost => match self.mined_with(nonce).await {
-                    // A wallet, or another attempt, raised the fee of the same call.
-                    Some(other) if other.fulfils(intent) && !late => {
-                        (submission, tracker) = (other.adopt(nonce, submission.gas), Tracker::default());
-                    }
-                    // Not sent again automatically: the other transaction may have had the same purpose.
-                    _ => bail!(
-                        "{what}: another transaction took the nonce {nonce} of {hash}. Look it up before you try again"
-                    ),
-                },
-                Status::AwaitingReceipt if !late => {}
-                Status::AwaitingReceipt | Status::NoReceipt => bail!(
-                    "{what}: transaction {hash} is probably mined, but the endpoint has no receipt for its nonce \
-                     {nonce}. Look it up before you try again"
-                ),
-                Status::Pending if late => {
-                    bail!("{what}: transaction {hash} is in no block after {timeout:?}; it may still get in")
-                }
-                // Behind another transaction, a higher fee would not help.
-                Status::Pending if poll.mined == nonce && Instant::now() >= check_at => {
-                    check_at = Instant::now() + self.timing.stuck;
-                    self.replace_if_stuck(intent, &mut submission, &mut sent_at).await;
-                }
-                Status::Pending => {}
-            }
-            sleep(self.timing.poll).await;
-        }
-    }
-
-    /// Replaces a transaction that a block has left out. The first call only notes the head in `sent_at`.
-    async fn replace_if_stuck(&self, intent: &Intent, submission: &mut Submission, sent_at: &mut Option<SentAt>) {
-        let Ok((head, mined)) = lookup::latest(&self.rpc, self.address()).await else { return };
-        let now = SentAt { block: head.number, ms: SystemClock.now_ms() };
-        if mined != submission.nonce || !sent_at.get_or_insert(now).is_left_out(head.number, head.timestamp) {
-            return;
-        }
-        *sent_at = Some(now);
-        let Some(last) = submission.signed.last().cloned() else { return };
-        let (rule, base) = (self.rule(), head.base_fee_per_gas.unwrap_or_default());
-        let tip = Payer::new(self.rpc.clone(), self.address(), base).await.fees.priority;
-        match rule.replacement(Fees::now(base, tip, 0, rule.ceiling), &last, submission.gas) {
-            Some(fees) => {
-                // While a remote signer is down, the previous transaction may still be mined.
-                let Ok(Response { reply, .. }) = self.transmit(intent, submission, fees).await else { return };
-                // No endpoint has it, so the previous transaction is still the one to wait for.
-                if matches!(reply, NodeReply::NoFunds | NodeReply::TooDear) {
-                    submission.signed.pop();
-                }
-            }
-            // Nodes forget transactions.
-            None if !last.raw.is_empty() => drop(self.broadcast.send(&[&last]).await),
-            None => {}
-        }
-    }
-
     async fn transmit(&self, intent: &Intent, submission: &mut Submission, fees: Fees) -> anyhow::Result<Response> {
-        let call = Call { value: intent.value, ..Call::new(intent.to, intent.data.clone(), submission.gas) };
-        let (account, broadcast) = (&self.account, &self.broadcast);
-        let transmitter = Transmitter { account, broadcast, store: InMemory, rule: self.rule() };
+        let call = call_of(intent, submission.gas);
+        if let Some(shared) = &self.shared {
+            shared.nonces().reserve(submission.nonce, upfront_cost(shared, &call, fees));
+        }
+        let store = Recorder { attempts: &self.attempts, intent };
+        let transmitter = Transmitter { account: &self.account, broadcast: &self.broadcast, store, rule: self.rule() };
         let sent = transmitter.send(None, submission, &call, fees, SystemClock.now_ms()).await;
         sent.with_context(|| intent.what.clone())
     }
@@ -392,6 +399,10 @@ impl Sender {
         let ceiling = self.fees().max.saturating_mul(CEILING_FACTOR);
         FeeRule { bump_percent: BUMP_PERCENT, ceiling, underpriced_retries: 0 }
     }
+}
+
+fn call_of(intent: &Intent, gas: u64) -> Call {
+    Call { value: intent.value, ..Call::new(intent.to, intent.data.clone(), gas) }
 }
 
 #[cfg(test)]

@@ -5,10 +5,11 @@ use std::fmt::Display;
 
 use ditto_chain::RpcError;
 
-use crate::account::{Account, Call, NonceGuard};
+use crate::account::{Account, Call, NonceGuard, upfront_cost};
 use crate::broadcast::Broadcast;
 use crate::fees::{FeeRule, Fees};
 use crate::node_reply::NodeReply;
+use crate::pool::Pool;
 use crate::signer::SignError;
 use crate::state::Seen;
 use crate::submission::Submission;
@@ -88,13 +89,14 @@ impl<S: Store> Transmitter<'_, S> {
                 submission.signed.pop();
                 return Err(TransmitError::Store(error));
             }
+            self.account.nonces().reserve(submission.nonce, upfront_cost(self.account, call, fees));
             if let Some(guard) = guard.take() {
                 guard.used();
             }
             let answer = self.broadcast.send(&[&signed]).await.pop();
             let error = answer.as_ref().and_then(|answer| answer.as_ref().err().cloned());
             let reply = answer.map_or(NodeReply::No, |answer| NodeReply::said(&signed, answer));
-            match self.rule.replacement(fees, &signed, call.gas) {
+            match Pool::of(&self.broadcast.rpc).replacement(self.rule, fees, &signed, call.gas) {
                 Some(more) if reply == NodeReply::Underpriced && retries > 0 => (fees, retries) = (more, retries - 1),
                 _ => break Response { reply, error },
             }

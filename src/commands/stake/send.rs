@@ -50,7 +50,7 @@ pub(super) async fn show_and_send(
     options.write_safe_file(&l1.rpc, &steps.iter().map(|step| step.intent.clone()).collect::<Vec<_>>()).await?;
     if let Some(key) = caller.key.clone().filter(|_| flags.send) {
         ensure!(balance >= cost, "send the controller {} ether more on chain {chain}", format_ether(cost - balance));
-        let sender = view.sender(key).await?;
+        let sender = view.sender(key).await?.for_command();
         ensure!(flags.yes || confirmed(flags.json)?, "nothing was sent");
         for (step, shown) in steps.iter().zip(&mut transactions) {
             let hash = step.send(&sender).await?;

@@ -1,6 +1,5 @@
 //! The attester's commands, `key` and `vote`.
 
-use std::env;
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, B256};
@@ -107,7 +106,5 @@ pub(super) fn vote(options: &VoteOptions) -> anyhow::Result<()> {
 
 /// Independent of the working directory and of the key file's location, so that copies of a key share one journal.
 fn default_state_dir() -> Option<PathBuf> {
-    let configured = env::var_os("XDG_STATE_HOME").map(PathBuf::from);
-    let home = env::home_dir().map(|home| home.join(".local/state"));
-    configured.into_iter().chain(home).find(|base| base.is_absolute()).map(|base| base.join("ditto-othentic"))
+    ditto_runtime::internal::state_home("ditto-othentic")
 }

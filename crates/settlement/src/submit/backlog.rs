@@ -19,6 +19,7 @@ use tokio::sync::OnceCell;
 
 use super::SubmitError;
 use super::nonce_order::NonceOrder;
+use super::reverting::Reverting;
 use super::stranded::Unmined;
 use crate::batch::{Certified, PartId};
 use crate::block_space::BlockSpace;
@@ -56,6 +57,7 @@ pub struct Backlog {
     held: Mutex<HashMap<PartId, (Bid, u64)>>,
     pub(super) unmined: Unmined,
     pub(super) order: NonceOrder,
+    pub(super) reverting: Reverting,
 }
 
 impl Backlog {

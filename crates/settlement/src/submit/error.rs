@@ -51,7 +51,8 @@ pub enum SubmitError {
     },
     /// Nodes refuse transactions with such a total fee.
     #[error(
-        "{gas} gas at {fee} wei is more than 1 ETH in total, which nodes refuse: wait for lower fees, or raise --rpc.txfeecap of your own"
+        "{gas} gas at {fee} wei exceeds the endpoint's cap on one transaction's fee: wait for lower fees, or raise its \
+         --rpc.txfeecap and `limits.tx_fee_cap`"
     )]
     TooDear {
         /// The gas limit.
@@ -68,7 +69,7 @@ pub enum SubmitError {
         wait_ms: u64,
     },
     /// Blocks or the endpoint's pool have no room for it yet.
-    #[error("the chain is full")]
+    #[error("the chain is full, or the pool holds no further transaction of the submitter")]
     ChainFull {
         /// The block that showed it. The next one may have arrived since.
         head: u64,

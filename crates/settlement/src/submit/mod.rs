@@ -20,6 +20,7 @@ pub(crate) mod pin;
 mod preflight;
 mod pricing;
 mod replace;
+mod reverting;
 pub(crate) mod right_of_way;
 mod stranded;
 mod trial;
@@ -35,9 +36,9 @@ use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
-use ditto_tx::internal::{NextBlock, Private, offered_data_gas};
+use ditto_tx::internal::{NextBlock, Pool, Private, release_nonce, upfront_cost};
 use ditto_tx::{
-    Account, Broadcast, Call, Fees, NodeReply, NonceGuard, NonceUser, Store, Submission, TransmitError, Transmitter,
+    Account, Broadcast, Call, NodeReply, NonceGuard, NonceUser, Stage, Store, Submission, TransmitError, Transmitter,
 };
 use metrics::counter;
 use parking_lot::Mutex;
@@ -52,6 +53,7 @@ pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
 
 use backlog::{Bid, ChainView};
 use preflight::Preflight;
+use pricing::Offer;
 
 use crate::batch::{Certified, PartId};
 use crate::block_times::BlockTimes;
@@ -60,6 +62,8 @@ use crate::ledger::{Ledger, LedgerError};
 
 /// Most times that one order replaces a nonce that the endpoint reports as used.
 const NONCE_TRIES: usize = 4;
+/// A certificate waits for earlier ones during at most one of this many parts of a slot.
+const ORDER_PARTS: u32 = 4;
 
 pub struct Submit {
     /// The target chain.
@@ -150,7 +154,7 @@ impl Submit {
     async fn submit(&self, certified: &Arc<Certified>, attempt: u32) -> Result<Submission, SubmitError> {
         self.ensure_in_time(certified)?;
         self.is_behind()?;
-        let mut place = Some(self.backlog.order.join(certified.batch.valid_until()));
+        let mut place = Some(self.backlog.order.join(certified.batch.id, certified.batch.valid_until()));
         let turn = self.ensure_may_submit(certified).await?;
         let data = call::submit(certified);
         let inherited = match turn {
@@ -165,22 +169,31 @@ impl Submit {
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let checked = Instant::now();
-            let Preflight { view, trial, tip, balance, next_block } = self.preflight(certified, &data).await?;
+            let Preflight { view, trial, tip, sender, next_block } = self.preflight(certified, &data).await?;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;
             self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees)?;
-            self.can_pay(balance, gas.saturating_add(offered_data_gas(self.rpc.chain(), data.len(), fees)), fees)?;
-            if let Some(place) = place.as_ref().filter(|_| next_block.is_some()) {
-                // Limited, because an older certificate's request may hang while this one's simulation ages.
-                tokio::time::timeout(Duration::from_millis(self.config.retry_ms), place.until_first()).await.ok();
+            let ceiling = self.ceiling(&trial);
+            let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
+            let needed = upfront_cost(&self.account, &call, fees);
+            if sender.balance < needed {
+                return Err(SubmitError::Funds { submitter: self.account.address(), balance: sender.balance, needed });
+            }
+            if let Some(place) = &place {
+                // Limited, because an earlier certificate may never come, while this one's simulation ages.
+                let slot_part = Duration::from_secs(self.clock.schedule().slot_seconds) / ORDER_PARTS;
+                let patience = Duration::from_millis(self.config.retry_ms).min(slot_part);
+                tokio::time::timeout(patience, place.until_first(next_block.is_some())).await.ok();
             }
             let guard = self.account.turn(&self.rpc).await?;
             drop(place.take());
             pin::ensure_still_canonical(&self.rpc, &self.heads, certified, checked).await?;
             // The simulation and the wait for a nonce may have taken the rest of the validity.
             self.ensure_in_time(certified)?;
-            let outbid = |(nonce, last)| Some((nonce, self.fee_rule().replacement(fees, &last, gas)?));
+            let outbid = |(nonce, last)| {
+                Some((nonce, Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, gas)?))
+            };
             let (nonce, fees) = self.backlog.unmined.stranded().and_then(outbid).unwrap_or((guard.nonce(), fees));
             // An endpoint without state overrides does not report the gas used.
             let bid = Bid {
@@ -189,21 +202,37 @@ impl Submit {
                 tip: fees.priority,
             };
             self.ensure_room(certified, &view, nonce, bid, inherited)?;
+            // A builder executes a bundle in order, without a pool.
+            if let (None, Err(reason)) = (next_block, sender.admit(&self.account, nonce, needed)) {
+                if self.backlog.held(certified.id()).is_none() {
+                    tracing::warn!(%reason, "a certificate waits for an earlier transaction");
+                }
+                return Err(self.backlog.hold(certified, bid, view.head.number));
+            }
             self.backlog.sent(nonce, bid);
             let mut submission = Submission::prepared(nonce, gas, attempt);
-            let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
             // A stranded nonce counts as free until the transaction is sent, so others wait for that.
             let (guard, kept) = if nonce == guard.nonce() { (Some(guard), None) } else { (None, Some(guard)) };
-            let reply = self.push(Some(certified.id()), guard, &mut submission, &call, fees, next_block).await?;
+            let reply = self
+                .push(Some(certified.id()), guard, &mut submission, &call, Offer { fees, ceiling }, next_block)
+                .await?;
+            let is_new_nonce = kept.is_none();
             drop(kept);
             if reply == NodeReply::NonceTaken && !self.is_ours(&submission).await? {
                 tracing::warn!(nonce, "another transaction has used the nonce; trying the next one");
                 continue;
             }
-            if reply == NodeReply::TooDear {
-                // No endpoint has this nonce now, and later ones would wait for it.
-                self.capped.store(true, Ordering::Relaxed);
-                self.give_up(certified.id(), &mut submission).await;
+            self.capped.fetch_or(reply == NodeReply::TooDear, Ordering::Relaxed);
+            let refusal = match reply {
+                NodeReply::TooDear => Some(SubmitError::TooDear { gas, fee: fees.max }),
+                // The pool has transactions that this process does not know, such as those from before a restart.
+                NodeReply::NoFunds => Some(SubmitError::ChainFull { head: view.head.number }),
+                _ => None,
+            };
+            // A stranded transaction is still in the pool, so its nonce needs a cancellation in the end.
+            if let Some(refusal) = refusal.filter(|_| is_new_nonce) {
+                self.withdraw(certified.id(), submission).await?;
+                return Err(refusal);
             }
             tracing::debug!(
                 attempt, nonce = submission.nonce, gas, max_fee_wei = fees.max, ?reply,
@@ -322,11 +351,12 @@ impl Submit {
         }
     }
 
-    /// Uses up the nonce of a transaction that no endpoint accepts.
-    async fn give_up(&self, id: PartId, submission: &mut Submission) {
-        if let Err(error) = self.cancel(Some(id), submission).await {
-            tracing::warn!(nonce = submission.nonce, %error, "a transaction that no endpoint accepts is not cancelled yet");
-        }
+    /// Ends a submission that no pool has accepted, and gives its nonce to the next one.
+    async fn withdraw(&self, id: PartId, submission: Submission) -> Result<(), LedgerError> {
+        let ended = Submission { stage: Stage::Expired, ..submission };
+        let stored = self.ledger.submit(id, &ended).await;
+        release_nonce(&self.account, ended.nonce);
+        stored
     }
 
     fn head(&self) -> Option<B256> {
@@ -340,10 +370,11 @@ impl Submit {
         guard: Option<NonceGuard<'_>>,
         submission: &mut Submission,
         call: &Call,
-        fees: Fees,
+        Offer { fees, ceiling }: Offer,
         next_block: Option<NextBlock>,
     ) -> Result<NodeReply, SubmitError> {
-        let (store, rule) = (Record(&self.ledger, batch), self.fee_rule());
+        let store = Record(&self.ledger, batch);
+        let rule = self.fee_rule(ceiling);
         let broadcast = &self.broadcast.for_block(next_block);
         let transmitter = Transmitter { account: &self.account, broadcast, store, rule };
         let sent = transmitter.send(guard, submission, call, fees, self.clock.now_ms()).await;
@@ -358,13 +389,6 @@ impl Submit {
             }
             Err(TransmitError::Store(error)) => Err(error.into()),
         }
-    }
-
-    /// Uses up the submission's nonce, at the present fees.
-    async fn cancel(&self, batch: Option<PartId>, submission: &mut Submission) -> Result<NodeReply, SubmitError> {
-        let call = Call::cancel(self.account.address());
-        let fees = self.fees(call.gas).await?;
-        self.push(batch, None, submission, &call, fees, None).await
     }
 
     /// Checks whether a nonce that the endpoint reports as used was used by one of the submission's own

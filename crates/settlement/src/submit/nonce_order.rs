@@ -1,59 +1,112 @@
-//! Gives nonces to bundled certificates in the order in which they expire.
+//! The order in which certificates get their nonces.
 //!
-//! The oldest one falls back to the public pool first, where it could not be mined behind a private transaction.
+//! A proposal's batches follow each other, because their performer has simulated them in that order. Bundled certificates
+//! also follow those that expire sooner: the oldest one falls back to the public pool first, where it could not be mined
+//! behind a private transaction.
 
+use std::collections::VecDeque;
+
+use ditto_protocol::proposal::{BatchId, MAX_BATCHES};
 use tokio::sync::watch;
 
-/// The end of the validity of each certificate that a worker is preparing.
+/// Batches that are remembered as tried: those of several full proposals.
+const REMEMBERED: usize = 8 * MAX_BATCHES;
+
 #[derive(Debug, Default)]
-pub(super) struct NonceOrder(watch::Sender<Vec<u64>>);
+pub(super) struct NonceOrder(watch::Sender<State>);
+
+#[derive(Debug, Default)]
+struct State {
+    /// The certificates that workers are preparing.
+    preparing: Vec<Entry>,
+    /// The latest batches that have got a nonce or failed to.
+    tried: VecDeque<BatchId>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Entry {
+    batch: BatchId,
+    valid_until: u64,
+}
 
 /// A certificate's place in the order, until it is dropped.
 pub(super) struct Place<'a> {
     order: &'a NonceOrder,
-    valid_until: u64,
+    entry: Entry,
 }
 
 impl NonceOrder {
-    pub fn join(&self, valid_until: u64) -> Place<'_> {
-        self.0.send_modify(|all| all.push(valid_until));
-        Place { order: self, valid_until }
+    pub fn join(&self, batch: BatchId, valid_until: u64) -> Place<'_> {
+        let entry = Entry { batch, valid_until };
+        self.0.send_modify(|state| state.preparing.push(entry));
+        Place { order: self, entry }
     }
 }
 
 impl Place<'_> {
-    /// Waits until no older certificate is being prepared.
-    pub async fn until_first(&self) {
+    /// Waits for the certificates that come first. The caller limits the wait, because a batch may get no certificate.
+    pub async fn until_first(&self, is_bundled: bool) {
+        let Entry { batch, valid_until } = self.entry;
+        let precedes = |other: &Entry| {
+            (other.batch.proposal == batch.proposal && other.batch.index < batch.index)
+                || (is_bundled && other.valid_until < valid_until)
+        };
+        let is_first = |state: &State| {
+            let was_tried = |index| state.tried.contains(&BatchId { index, ..batch });
+            // A batch that was tried before has had its wait.
+            let follows = batch.index.checked_sub(1).is_none_or(was_tried) || was_tried(batch.index);
+            follows && !state.preparing.iter().any(precedes)
+        };
         // The sender outlives this place, so the wait cannot fail.
-        drop(self.order.0.subscribe().wait_for(|all| all.iter().all(|other| *other >= self.valid_until)).await);
+        drop(self.order.0.subscribe().wait_for(is_first).await);
     }
 }
 
 impl Drop for Place<'_> {
     fn drop(&mut self) {
-        self.order.0.send_modify(|all| {
-            if let Some(index) = all.iter().position(|other| *other == self.valid_until) {
-                all.swap_remove(index);
+        self.order.0.send_modify(|state| {
+            if let Some(index) = state.preparing.iter().position(|other| *other == self.entry) {
+                state.preparing.swap_remove(index);
             }
+            state.tried.push_front(self.entry.batch);
+            state.tried.truncate(REMEMBERED);
         });
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::B256;
     use futures::FutureExt;
 
     use super::*;
 
+    fn batch(proposal: u8, index: u16) -> BatchId {
+        BatchId { proposal: B256::repeat_byte(proposal), index }
+    }
+
     #[test]
-    fn a_certificate_waits_only_for_older_ones() {
+    fn a_bundled_certificate_waits_only_for_older_ones() {
         let order = NonceOrder::default();
-        let is_first = |place: &Place<'_>| place.until_first().now_or_never().is_some();
-        let [young, old, same_slot] = [24, 12, 12].map(|until| order.join(until));
+        let is_first = |place: &Place<'_>| place.until_first(true).now_or_never().is_some();
+        let [young, old, same_slot] = [(1, 24), (2, 12), (3, 12)].map(|(id, until)| order.join(batch(id, 0), until));
         assert_eq!([&young, &old, &same_slot].map(is_first), [false, true, true]);
         drop(old);
         assert!(!is_first(&young));
         drop(same_slot);
         assert!(is_first(&young));
+    }
+
+    #[test]
+    fn a_batch_waits_for_its_predecessor_even_before_that_is_certified() {
+        let order = NonceOrder::default();
+        let is_first = |place: &Place<'_>| place.until_first(false).now_or_never().is_some();
+        let second = order.join(batch(1, 1), 12);
+        drop(order.join(batch(2, 0), 12));
+        assert!(!is_first(&second));
+        let first = order.join(batch(1, 0), 12);
+        assert_eq!([&first, &second].map(is_first), [true, false]);
+        drop(first);
+        assert!(is_first(&second));
     }
 }

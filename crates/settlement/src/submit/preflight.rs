@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Bytes, U256};
-use ditto_tx::internal::{NextBlock, Private, decode};
+use alloy::primitives::Bytes;
+use ditto_tx::internal::{NextBlock, Private, SenderState, decode};
 
 use super::backlog::ChainView;
 use super::trial::Trial;
-use super::{Submit, SubmitError, pin, pricing};
+use super::{Submit, SubmitError, pin, pricing, reverting};
 use crate::batch::Certified;
 use crate::block_times::BlockTimes;
 
@@ -20,8 +20,7 @@ pub(super) struct Preflight {
     pub trial: Trial,
     /// The tip that the endpoint suggests, in wei per gas.
     pub tip: u64,
-    /// The submitter's balance, in wei.
-    pub balance: U256,
+    pub sender: SenderState,
     /// `None` without builders.
     pub next_block: Option<NextBlock>,
 }
@@ -47,7 +46,8 @@ impl Submit {
 
     async fn read_all(&self, certified: &Certified, data: &Bytes) -> Result<Preflight, SubmitError> {
         let has_builders = self.broadcast.has_builders();
-        let mut requests = vec![pricing::tip_request(), self.balance_request()];
+        let mut requests = vec![reverting::request(certified, self.contracts.entry_point), pricing::tip_request()];
+        requests.extend(SenderState::requests(self.account.address()));
         if has_builders {
             requests.extend(NextBlock::requests(&self.account));
         }
@@ -55,13 +55,14 @@ impl Submit {
         let view = view?;
         let (trial, answers) = attempt?;
         let mut answers = answers.into_iter();
+        self.backlog.reverting.check(certified, decode(&self.rpc, answers.next()))?;
         let tip = pricing::suggested_tip(decode(&self.rpc, answers.next()));
-        let balance = decode(&self.rpc, answers.next())?;
+        let sender = SenderState::decode(&self.rpc, &mut answers)?;
         let mut next_block = has_builders.then(|| NextBlock::decode(&self.rpc, answers)).transpose()?;
         if let Some(next) = &mut next_block {
             let now = self.clock.now_ms() / 1000;
             next.is_last_chance = BlockTimes::of(&self.heads).remaining(certified.batch.valid_until(), now) <= 1;
         }
-        Ok(Preflight { view, trial, tip, balance, next_block })
+        Ok(Preflight { view, trial, tip, sender, next_block })
     }
 }

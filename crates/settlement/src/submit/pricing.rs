@@ -5,14 +5,14 @@ use std::sync::atomic::Ordering;
 use alloy::primitives::U256;
 use ditto_chain::{Request, RpcError};
 use ditto_protocol::terms::DataPrice;
-use ditto_tx::{FeeRule, Fees};
+use ditto_tx::internal::Pool;
+use ditto_tx::{FeeRule, Fees, Submission};
 use serde_json::json;
 
 use super::trial::Trial;
 use super::{Submit, SubmitError, worth};
 use crate::batch::Certified;
 use crate::block_space::BlockSpace;
-use crate::config::SubmissionConfig;
 
 /// Most times that one order raises its fee because the endpoint has another transaction with this nonce.
 const BUMPS: usize = 7;
@@ -28,6 +28,13 @@ pub(super) fn suggested_tip(answer: Result<U256, RpcError>) -> u64 {
     answer.map_or(0, |tip| tip.saturating_to())
 }
 
+/// A transaction's fees, and the highest total fee to which they may be raised.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Offer {
+    pub fees: Fees,
+    pub ceiling: u64,
+}
+
 impl Submit {
     /// The fees of a certificate's first transaction. In crowded blocks it outbids others as far as its operations pay.
     pub(super) fn first_fees(
@@ -37,21 +44,25 @@ impl Submit {
         space: &BlockSpace,
         tip: u64,
     ) -> Result<Fees, SubmitError> {
-        let (earned, floor) = (self.earned_price(trial), self.config.min_priority_fee_wei);
-        let Some(earned) = earned.filter(|_| space.is_contested()) else {
+        let floor = self.config.min_priority_fee_wei;
+        let paid = certified.approved_operations().map(|op| op.max_priority_fee).min().unwrap_or_default();
+        let paid = u64::try_from(paid).unwrap_or(u64::MAX);
+        // The operations' own tip is passed on whole, because an owner may have raised it.
+        let most =
+            self.earned_price(trial).map(|earned| (earned.saturating_mul(BID_PERCENT) / 100).max(paid.min(earned)));
+        let tip = match most {
+            Some(most) if space.is_contested() => tip.max(space.sufficient_tip(most)),
             // On a rollup, the surplus beyond the operations' own tip is for the data fee, which no trial measures.
-            let own = certified.approved_operations().map(|op| op.max_priority_fee).max();
-            let own = own.filter(|_| DataPrice::of(self.rpc.chain()).is_some()).and_then(|tip| u64::try_from(tip).ok());
-            return Ok(self.fees_with(trial.gas, tip)?.within(earned, floor).within(own, floor));
+            _ if DataPrice::of(self.rpc.chain()).is_some() => paid,
+            _ => tip,
         };
-        let most = earned.saturating_mul(BID_PERCENT) / 100;
-        Ok(self.fees_with(trial.gas, tip.max(space.sufficient_tip(most)))?.within(Some(most), floor))
+        Ok(self.fees_with(trial.gas, tip.max(paid), self.ceiling(trial))?.within(most, floor))
     }
 
     /// Refuses operations whose fee limits the base fee has passed since their pin, if the submitter would pay the
     /// difference.
     pub(super) fn covers_base_fee(&self, certified: &Certified, trial: &Trial) -> Result<(), SubmitError> {
-        let base = self.heads.latest().map_or(0, |head| head.base_fee);
+        let base = self.base_fee();
         let (gas, offered) = certified.approved_operations().fold((0_u128, 0_u128), |(gas, offered), op| {
             (gas + u128::from(op.gas()), offered.saturating_add(op.max_fee.saturating_mul(op.gas().into())))
         });
@@ -64,14 +75,14 @@ impl Submit {
     /// The amount in wei that operations pay above the base fee for each unit of gas of their submission. `None` if
     /// no endpoint answers.
     pub(super) fn earned_price(&self, trial: &Trial) -> Option<u64> {
-        let base = self.heads.latest().map_or(0, |head| head.base_fee);
+        let base = self.base_fee();
         let price = trial.earned.checked_div(U256::from(trial.used))?;
         Some(u64::try_from(price.saturating_to::<u128>().saturating_sub(base)).unwrap_or(u64::MAX))
     }
 
     /// A submission that earns too little may wait for lower fees.
     pub(super) fn is_worth_it(&self, certified: &Certified, trial: &Trial, fees: Fees) -> Result<(), SubmitError> {
-        let base = self.heads.latest().map_or(0, |head| head.base_fee);
+        let base = self.base_fee();
         let cost = u128::from(trial.used).saturating_mul(base.saturating_add(u128::from(fees.priority)));
         // An endpoint that cannot try the submission cannot report its cost either.
         if cost == 0 {
@@ -86,43 +97,52 @@ impl Submit {
         }
     }
 
-    /// The present fees for a transaction with this much gas.
-    pub(super) async fn fees(&self, gas: u64) -> Result<Fees, SubmitError> {
-        self.fees_from(gas, 0).await
-    }
-
-    /// The same, with at least this tip.
-    pub(super) async fn fees_from(&self, gas: u64, least_tip: u64) -> Result<Fees, SubmitError> {
+    /// The present fees for a transaction with this much gas, with at least this tip.
+    pub(super) async fn fees(&self, gas: u64, least_tip: u64, ceiling: u64) -> Result<Fees, SubmitError> {
         let offered = self.offered.get(self.head(), self.rpc.ask_for(tip_request())).await;
-        self.fees_with(gas, suggested_tip(offered).max(least_tip))
+        self.fees_with(gas, suggested_tip(offered).max(least_tip), ceiling)
     }
 
-    fn fees_with(&self, gas: u64, tip: u64) -> Result<Fees, SubmitError> {
-        let (base, ceiling) = (self.heads.latest().map_or(0, |head| head.base_fee), self.config.max_fee_wei);
+    fn fees_with(&self, gas: u64, tip: u64, ceiling: u64) -> Result<Fees, SubmitError> {
+        let base = self.base_fee();
         // A fee below the base fee is not mined, and would only block a nonce.
         if base > u128::from(ceiling) {
-            return Err(SubmitError::Fees { table: self.right_of_way.table(), base, ceiling });
+            return Err(SubmitError::Fees { table: self.right_of_way.table(), base, ceiling: self.config.max_fee_wei });
         }
-        let fees = Fees::now(base, tip, self.config.min_priority_fee_wei, ceiling).for_gas(gas, base);
-        if self.capped.load(Ordering::Relaxed) && fees.are_too_dear_for(gas) {
+        let pool = Pool::of(&self.rpc);
+        let fees = pool.trim(Fees::now(base, tip, self.config.min_priority_fee_wei, ceiling), gas, base);
+        // A certificate cannot be split, so it is offered until an endpoint has shown that it enforces a cap.
+        if self.capped.load(Ordering::Relaxed) && fees.max > pool.cap.most_fee(gas) {
             return Err(SubmitError::TooDear { gas, fee: fees.max });
         }
         Ok(fees)
     }
 
-    pub(super) fn balance_request(&self) -> Request {
-        Request::new("eth_getBalance", &json!([self.account.address(), "latest"]))
+    /// The highest fee for a submission. Without a measurement, its operations are assumed to repay the base fee.
+    pub(super) fn ceiling(&self, trial: &Trial) -> u64 {
+        let repaid = trial.earned.checked_div(U256::from(trial.used));
+        self.config.ceiling(repaid.map_or(self.base_fee(), |repaid| repaid.saturating_to()))
     }
 
-    /// Checked before a nonce is taken: without funds, all further transactions would wait.
-    pub(super) fn can_pay(&self, balance: U256, gas: u64, fees: Fees) -> Result<(), SubmitError> {
-        let submitter = self.account.address();
-        let needed = U256::from(gas).saturating_mul(U256::from(fees.max));
-        if balance < needed { Err(SubmitError::Funds { submitter, balance, needed }) } else { Ok(()) }
+    /// The highest fee for using up a nonce. Repaid submissions wait behind it, so the default ceiling lets it outbid both
+    /// the base fee and the transaction that it cancels.
+    pub(super) fn cancel_ceiling(&self, submission: &Submission) -> u64 {
+        let calls = submission.signed.iter().filter(|signed| !signed.cancels);
+        let outbid = calls.map(|signed| u128::from(signed.max_fee)).fold(self.base_fee(), u128::max);
+        self.config.ceiling(outbid.saturating_add(outbid.saturating_mul(self.config.fee_bump_percent.into()) / 100))
     }
 
-    pub(super) fn fee_rule(&self) -> FeeRule {
-        let SubmissionConfig { fee_bump_percent, max_fee_wei, .. } = self.config;
-        FeeRule { bump_percent: fee_bump_percent, ceiling: max_fee_wei, underpriced_retries: BUMPS }
+    /// The gas limit that the cap on fees allows at present.
+    pub(super) fn gas_within_fee_cap(&self, certified: &Certified) -> u64 {
+        let tip = certified.approved_operations().map(|op| op.max_priority_fee).max().unwrap_or_default();
+        Pool::of(&self.rpc).cap.planned_gas(self.base_fee(), tip)
+    }
+
+    pub(super) fn fee_rule(&self, ceiling: u64) -> FeeRule {
+        FeeRule { bump_percent: self.config.fee_bump_percent, ceiling, underpriced_retries: BUMPS }
+    }
+
+    fn base_fee(&self) -> u128 {
+        self.heads.latest().map_or(0, |head| head.base_fee)
     }
 }

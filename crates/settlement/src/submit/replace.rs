@@ -1,11 +1,21 @@
 //! Replaces and cancels stuck transactions, and fills gaps among the nonces.
 
 use ditto_runtime::stage::Outcome;
+use ditto_tx::internal::Pool;
 use ditto_tx::{Call, Fees, NodeReply, Submission};
 
 use super::backlog::Bid;
+use super::pricing::Offer;
 use super::{InFlight, Submit, Watch, call, count, pin};
 use crate::batch::Certified;
+
+/// The call that replaces a stuck transaction, and the limits of its fees in wei per gas.
+struct Replacement {
+    call: Call,
+    /// On a crowded chain, where every transaction may get stuck, the tip that its operations pay for.
+    most_tip: Option<u64>,
+    ceiling: u64,
+}
 
 impl Submit {
     pub(super) async fn replace(&self, mut flight: InFlight) -> Outcome {
@@ -24,8 +34,8 @@ impl Submit {
         if self.passes_nonce_on(flight, &last, wanted.is_none()).await {
             return "not_replaced";
         }
-        let (call, most_tip) = wanted.unwrap_or_else(|| (Call::cancel(self.account.address()), None));
-        let (batch, ceiling) = (flight.batch(), self.config.max_fee_wei);
+        let Replacement { call, most_tip, ceiling } = wanted.unwrap_or_else(|| self.cancellation(&flight.submission));
+        let batch = flight.batch();
         // All later nonces wait for this one, so it outbids the competition in one step.
         let least_tip = self.view().await.map_or(0, |view| match most_tip {
             Some(most) => view.space.sufficient_tip(most),
@@ -34,11 +44,12 @@ impl Submit {
         });
         // If the base fee exceeds the ceiling, a higher fee does not help.
         let fees = self
-            .fees_from(call.gas, least_tip)
+            .fees(call.gas, least_tip, ceiling)
             .await
             .ok()
             .map(|fees| fees.within(most_tip, self.config.min_priority_fee_wei));
-        let mut fees = fees.and_then(|fees| self.fee_rule().replacement(fees, &last, call.gas));
+        let mut fees =
+            fees.and_then(|fees| Pool::of(&self.rpc).replacement(self.fee_rule(ceiling), fees, &last, call.gas));
         if fees.is_none() && call.cancels && !pin::may_resend(&self.rpc, flight).await {
             // If endpoints have lost it, nothing else would ever use its nonce.
             fees = Some(Fees { max: last.max_fee, priority: last.priority_fee });
@@ -48,7 +59,7 @@ impl Submit {
                 nonce,
                 max_fee_wei = last.max_fee,
                 ceiling,
-                "stuck transaction already pays the maximum (`{}.max_fee_wei`, or one coin in total)",
+                "stuck transaction already pays the maximum (`{}.max_fee_wei`, or `limits.tx_fee_cap` in total)",
                 self.right_of_way.table()
             );
             return "not_replaced";
@@ -60,7 +71,7 @@ impl Submit {
         if !call.cancels && !pin::may_resend(&self.rpc, flight).await {
             return "not_replaced";
         }
-        match self.push(batch, None, &mut flight.submission, &call, fees, None).await {
+        match self.push(batch, None, &mut flight.submission, &call, Offer { fees, ceiling }, None).await {
             // It is in a block that has not arrived here yet.
             Ok(NodeReply::NonceTaken) => return "not_replaced",
             Ok(_) => {}
@@ -80,13 +91,13 @@ impl Submit {
     }
 
     /// The transaction with which a stuck submission is replaced; `None` when it is too late, or when it would
-    /// settle nothing any more. On a crowded chain it comes with the highest tip that its operations pay for, because
-    /// every transaction may get stuck there.
-    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<(Call, Option<u64>)> {
+    /// settle nothing any more.
+    async fn is_wanted(&self, certified: &Certified, gas: u64) -> Option<Replacement> {
         if self.too_late(certified) {
             return None;
         }
         let data = call::submit(certified);
+        let call = Call::new(self.contracts.attestation_center, data.clone(), gas);
         match self.attempt(certified, &data, Vec::new()).await {
             Err(cause) if cause.is_of_the_chain() => {
                 tracing::info!(%cause, "a stuck submission is not needed any more");
@@ -96,17 +107,30 @@ impl Submit {
                 self.covers_base_fee(certified, &trial).ok()?;
                 let is_contested = self.view().await.is_ok_and(|view| view.space.is_contested());
                 let most_tip = self.earned_price(&trial).filter(|_| is_contested);
-                Some((Call::new(self.contracts.attestation_center, data, gas), most_tip))
+                Some(Replacement { call, most_tip, ceiling: self.ceiling(&trial) })
             }
             // If no endpoint responds, the transaction stays unchanged.
-            Err(_) => Some((Call::new(self.contracts.attestation_center, data, gas), None)),
+            Err(_) => Some(Replacement { call, most_tip: None, ceiling: self.config.max_fee_wei }),
+        }
+    }
+
+    fn cancellation(&self, submission: &Submission) -> Replacement {
+        Replacement {
+            call: Call::cancel(self.account.address()),
+            most_tip: None,
+            ceiling: self.cancel_ceiling(submission),
         }
     }
 
     /// Uses up a nonce that nothing else will use.
     pub(super) async fn fill(&self, nonce: u64) -> Outcome {
         let mut submission = Submission::prepared(nonce, Call::CANCEL_GAS, 1);
-        match self.cancel(None, &mut submission).await {
+        let Replacement { call, ceiling, .. } = self.cancellation(&submission);
+        let sending = async {
+            let fees = self.fees(call.gas, 0, ceiling).await?;
+            self.push(None, None, &mut submission, &call, Offer { fees, ceiling }, None).await
+        };
+        match sending.await {
             // The gap is closed, whichever transaction used the nonce.
             Ok(NodeReply::NonceTaken) => "not_replaced",
             Ok(_) => {

@@ -92,7 +92,10 @@ impl Submit {
         };
         self.gas_terms.lock().clone_from(&terms);
         let mut outcome = self.read_probe(certified, data, given, answers.next()).await?;
-        let gas = call::gas_limit(certified, data, required, self.config.gas_margin_percent);
+        let with_margin = |percent| call::gas_limit(certified, data, required, percent);
+        // The margin must not lift the transaction above the cap on fees.
+        let gas =
+            with_margin(self.config.gas_margin_percent).min(self.gas_within_fee_cap(certified).max(with_margin(0)));
         if let Some(terms) = terms {
             // The assumed terms may be out of date. What works with less gas works with more.
             let right = measuring_gas(certified, data, &terms);

@@ -36,6 +36,29 @@ pub async fn certificates_beyond_the_pools_limit_wait_without_a_nonce(fixture: &
     fixture.executes(&rig, &second).await;
 }
 
+pub async fn certificates_wait_without_a_nonce_for_the_balance_and_for_a_delegated_key(fixture: &mut Fixture) {
+    for is_delegated in [false, true] {
+        let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
+        let [first, second] = [fixture.certificate(), fixture.certificate()];
+        rig.submit(&first).await;
+        until_sent(&rig, &first).await;
+        let sent = rig.submission(&first).unwrap();
+        let for_one = U256::from(sent.gas) * U256::from(sent.signed[0].max_fee / 2 * 3);
+        let (method, limiting, usual) = match is_delegated {
+            true => ("anvil_setCode", json!(format!("0xef0100{}", "ab".repeat(20))), json!("0x")),
+            false => ("anvil_setBalance", json!(for_one), json!(U256::from(10_u128.pow(21)))),
+        };
+        fixture.chain.ask(method, json!([fixture.chain.submitter.address(), limiting])).await;
+        rig.submit(&second).await;
+        rig.until("the reason is noted", || notes(&rig, &second).contains("the pool holds no further")).await;
+        assert!(rig.submission(&second).is_none());
+        fixture.executed += 1;
+        fixture.executes(&rig, &second).await;
+        assert_eq!(rig.submission(&second).unwrap().nonce, sent.nonce + 1);
+        fixture.chain.ask(method, json!([fixture.chain.submitter.address(), usual])).await;
+    }
+}
+
 /// The endpoint accepts transactions and does not answer for longer than this test lasts.
 pub async fn the_next_submission_does_not_wait_for_a_nodes_answer(fixture: &mut Fixture, node: &Proxy) {
     node.set(Fault::LosesTheAnswerToTransactions);

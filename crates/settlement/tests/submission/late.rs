@@ -19,8 +19,16 @@ pub async fn a_base_fee_above_the_ceiling_is_waited_for(fixture: &mut Fixture) {
     assert_eq!(fixture.nonce().await, next + 1);
 }
 
-/// Its nonce is used up by an empty transaction, so that others do not wait for a transaction that no endpoint
-/// accepts.
+pub async fn a_net_ceiling_does_not_limit_what_operations_repay(fixture: &mut Fixture) {
+    let config = SubmissionConfig { max_fee_wei: 1, min_priority_fee_wei: 1, max_fee_is_net: Some(true), ..quick() };
+    let rig = Rig::start(&fixture.chain, &Setting { config, ..Setting::of(&fixture.chain) });
+    fixture.chain.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(1_000)])).await;
+    fixture.mine(1).await;
+    let certificate = fixture.certificate();
+    rig.submit(&certificate).await;
+    fixture.executes(&rig, &certificate).await;
+}
+
 pub async fn a_transaction_above_the_nodes_fee_cap_blocks_no_other(fixture: &mut Fixture) {
     let node = Proxy::start(&fixture.chain.anvil.url).await;
     let setting = Setting { endpoints: vec![node.url.clone()], ..Setting::of(&fixture.chain) };
@@ -32,16 +40,18 @@ pub async fn a_transaction_above_the_nodes_fee_cap_blocks_no_other(fixture: &mut
     node.set(Fault::FindsLargeTransactionsTooDear);
     let expensive = fixture.certificate();
     rig.submit(&expensive).await;
-    let given_up = || rig.submission(&expensive).is_some_and(|sent| sent.signed.last().unwrap().cancels);
+    let given_up = || rig.submission(&expensive).is_some_and(|sent| !sent.is_in_flight());
     rig.until("it is given up", given_up).await;
     let nonce = rig.submission(&expensive).unwrap().nonce;
     node.set(Fault::None);
     let next = fixture.certificate();
     rig.submit(&next).await;
     until_sent(&rig, &next).await;
-    assert_eq!(rig.submission(&next).unwrap().nonce, nonce + 1);
     fixture.mines_until_executed(&rig, &next).await;
     fixture.mines_until_executed(&rig, &expensive).await;
+    let mut nonces = [&expensive, &next].map(|certificate| rig.submission(certificate).unwrap().nonce);
+    nonces.sort_unstable();
+    assert_eq!(nonces, [nonce, nonce + 1], "the refusal has used no nonce");
     fixture.executed += 2;
     assert_eq!(fixture.chain.executions().await, fixture.executed);
 }

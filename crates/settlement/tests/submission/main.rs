@@ -133,6 +133,7 @@ async fn nonces_fees_and_funds_heal_without_a_restart() {
     let mut fixture = Fixture::new(Rules { validity_slots: 60, ..Rules::default() }).await;
     at_once::several_submissions_are_in_flight(&mut fixture).await;
     at_once::certificates_beyond_the_pools_limit_wait_without_a_nonce(&mut fixture).await;
+    at_once::certificates_wait_without_a_nonce_for_the_balance_and_for_a_delegated_key(&mut fixture).await;
     a_stuck_transaction_pays_more_up_to_the_ceiling(&mut fixture).await;
     a_forgotten_transaction_is_sent_again(&mut fixture).await;
     missing_data::a_transaction_without_a_receipt_is_resent(&mut fixture).await;
@@ -142,6 +143,7 @@ async fn nonces_fees_and_funds_heal_without_a_restart() {
     an_empty_account_waits_for_funds(&mut fixture).await;
     a_transaction_prepared_before_a_crash_is_sent(&mut fixture).await;
     late::a_base_fee_above_the_ceiling_is_waited_for(&mut fixture).await;
+    late::a_net_ceiling_does_not_limit_what_operations_repay(&mut fixture).await;
     late::a_transaction_above_the_nodes_fee_cap_blocks_no_other(&mut fixture).await;
     late::a_certificate_that_expires_during_its_simulation_is_not_sent(&mut fixture).await;
     let (over, before) = late::a_transaction_not_mined_in_time_is_cancelled(&mut fixture).await;

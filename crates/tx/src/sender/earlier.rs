@@ -12,10 +12,21 @@ use tokio::time::{Instant, sleep};
 
 use super::{Intent, Sender, TRIES};
 use crate::lookup::{self, Search, decode};
+use crate::pool::Pool;
 use crate::submission::{Signed, Submission};
+use crate::{Fees, NodeReply, Response};
 
 /// Most pending transactions that are noted at once. Pools keep 16 executable ones per account by default.
 const MOST_PENDING: usize = 64;
+/// The user is asked about an unknown transaction after this many checks: more than two blocks of Ethereum.
+const CHECKS_BEFORE_ASKING: u32 = 3;
+
+/// A submission with the nonce of an earlier transaction, so that only one of the two can be mined.
+pub(super) struct Continued {
+    pub submission: Submission,
+    /// The earlier transaction, if it is part of the submission although it has other data.
+    pub rival: Option<B256>,
+}
 
 /// The fields of a pending or mined transaction that are used. System transactions of rollups omit some.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -36,6 +47,10 @@ impl Transaction {
     /// Whether it makes the same call.
     pub fn fulfils(&self, intent: &Intent) -> bool {
         self.to == Some(intent.to) && self.value == intent.value && self.input == intent.data
+    }
+
+    fn continued(&self, intent: &Intent, nonce: u64, gas: u64) -> Continued {
+        Continued { submission: self.adopt(nonce, gas), rival: (!self.fulfils(intent)).then_some(self.hash) }
     }
 
     /// A submission that continues it. Its signed bytes are unknown, so it can be replaced but not sent again.
@@ -77,11 +92,11 @@ pub(super) async fn pending(rpc: &Rpc, address: Address) -> Result<Range<u64>, R
 }
 
 impl Sender {
-    /// The earlier transaction that makes the same call, if there is one.
+    /// The earlier transaction that makes the same call or comes from the same command, if there is one.
     ///
     /// Without one in the pool, waits until all earlier transactions are mined: many endpoints do not show their
     /// pool, and a transaction with other bytes may have the same purpose.
-    pub(super) async fn earlier_attempt(&self, intent: &Intent, gas: u64) -> anyhow::Result<Option<Submission>> {
+    pub(super) async fn earlier_attempt(&self, intent: &Intent, gas: u64) -> anyhow::Result<Option<Continued>> {
         let (what, address) = (&intent.what, self.address());
         let pending = pending(&self.rpc, address).await.with_context(|| format!("{what}: cannot fetch the nonce"))?;
         let earlier = {
@@ -92,18 +107,29 @@ impl Sender {
         if earlier.is_empty() {
             return Ok(None);
         }
+        if let Some(own) = self.recorded(intent).await
+            && let Some(nonce) = own.nonce.map(|nonce| nonce.to()).filter(|nonce| earlier.contains_key(nonce))
+        {
+            return Ok(Some(own.continued(intent, nonce, gas)));
+        }
         let pool = self.pool(earlier.keys().copied().collect()).await;
         if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| transaction.fulfils(intent)) {
-            return Ok(Some(same.adopt(*nonce, gas)));
+            return Ok(Some(same.continued(intent, *nonce, gas)));
         }
         let deadline = Instant::now() + self.timing.timeout;
+        // Among several, another one may make the same call.
+        if let Some((&nonce, None)) = earlier.first_key_value().filter(|_| earlier.len() == 1)
+            && self.may_displace(nonce).await
+        {
+            return Ok(Some(Continued { submission: self.displace(intent, nonce, gas).await?, rival: None }));
+        }
         for (nonce, known) in earlier {
             let transaction = match known {
                 Some(transaction) => transaction,
                 None => self.await_earlier(what, nonce, deadline).await?,
             };
             if transaction.fulfils(intent) {
-                return Ok(Some(transaction.adopt(nonce, gas)));
+                return Ok(Some(transaction.continued(intent, nonce, gas)));
             }
             self.earlier.lock().nonces.insert(nonce, Some(transaction));
         }
@@ -111,6 +137,64 @@ impl Sender {
         estimate
             .with_context(|| format!("{what}: not sent, because it fails after an earlier transaction of {address}"))?;
         Ok(None)
+    }
+
+    /// The recorded transaction of an earlier attempt at this intent, if the endpoint still has it.
+    async fn recorded(&self, intent: &Intent) -> Option<Transaction> {
+        let record = self.attempts.read()?;
+        let found = self.by_hash(&record.hashes).await?;
+        (found.fulfils(intent) || record.purpose == self.attempts.purpose(intent)).then_some(found)
+    }
+
+    /// The last of the account's transactions with these hashes that the endpoint returns. A pool forgets one that was
+    /// replaced.
+    pub(super) async fn by_hash(&self, hashes: &[B256]) -> Option<Transaction> {
+        let request = |hash| Request::new("eth_getTransactionByHash", &json!([hash]));
+        let answers = self.rpc.ask_all(hashes.iter().rev().map(request).collect()).await;
+        let mut found = answers.into_iter().filter_map(|answer| decode::<Transaction>(&self.rpc, Some(answer)).ok());
+        found.find(|transaction| transaction.from == self.address())
+    }
+
+    /// Whether an unknown transaction stays pending, and the user agrees to lose it.
+    async fn may_displace(&self, nonce: u64) -> bool {
+        let question = format!(
+            "The transaction of {} with nonce {nonce} is still pending, and this command has to wait for it. It may come \
+             from a wallet or another command. Replace it, so that it never executes?",
+            self.address()
+        );
+        let patience = Instant::now() + self.timing.stuck * CHECKS_BEFORE_ASKING;
+        !self.is_mined_by(nonce, patience).await && (self.attempts.ask)(&question)
+    }
+
+    /// Outbids a transaction whose fees are unknown: doubles the tip until the pool accepts the replacement.
+    async fn displace(&self, intent: &Intent, nonce: u64, gas: u64) -> anyhow::Result<Submission> {
+        let mut fees = self.first_fees(gas);
+        let ceiling = self.rule().ceiling.min(Pool::of(&self.rpc).cap.most_fee(gas)).max(fees.max);
+        loop {
+            let mut submission = Submission::prepared(nonce, gas, 1);
+            let Response { reply, error } = self.transmit(intent, &mut submission, fees).await?;
+            match error {
+                Some(_) if reply == NodeReply::Underpriced && fees.priority < ceiling => {
+                    fees = Fees { max: ceiling, priority: fees.priority.saturating_mul(2).clamp(1, ceiling) };
+                }
+                Some(error) if reply != NodeReply::Yes => {
+                    let problem =
+                        format!("cannot replace the transaction with nonce {nonce}. Look it up before you try again");
+                    return Err(error).context(problem).context(intent.what.clone());
+                }
+                _ => return Ok(submission),
+            }
+        }
+    }
+
+    async fn is_mined_by(&self, nonce: u64, deadline: Instant) -> bool {
+        while !lookup::count_at(&self.rpc, self.address(), "latest").await.is_ok_and(|mined| mined > nonce) {
+            if Instant::now() >= deadline {
+                return false;
+            }
+            sleep(self.timing.poll).await;
+        }
+        true
     }
 
     /// The account's transactions with these nonces, as far as the endpoint shows its pool. Clients differ: geth has
@@ -133,14 +217,12 @@ impl Sender {
 
     async fn await_earlier(&self, what: &str, nonce: u64, deadline: Instant) -> anyhow::Result<Transaction> {
         let address = self.address();
-        while !lookup::count_at(&self.rpc, address, "latest").await.is_ok_and(|mined| mined > nonce) {
-            if Instant::now() >= deadline {
-                bail!(
-                    "{what}: not sent, because an earlier transaction of {address} with nonce {nonce} is still \
-                     pending. Wait until it is mined, or replace it from a wallet"
-                );
-            }
-            sleep(self.timing.poll).await;
+        if !self.is_mined_by(nonce, deadline).await {
+            bail!(
+                "{what}: not sent, because an earlier transaction of {address} with nonce {nonce} is still pending. \
+                 Repeat the command that sent it, or replace it from a wallet. On a terminal, this command offers to \
+                 replace a single one"
+            );
         }
         self.mined_with(nonce).await.with_context(|| {
             format!(

@@ -201,3 +201,114 @@ async fn nonces_of_one_process_have_one_owner() {
     assert_eq!(sender.submit(&deposit(), GAS).await.unwrap().nonce, 4);
     assert_eq!(account.turn(&node.rpc).await.unwrap().nonce(), 5);
 }
+
+/// The sender of a command that keeps its record in `home`, at an endpoint that does not list its pool.
+async fn command(node: &Node, home: &tempfile::TempDir, name: u8) -> Sender {
+    node.faults().refuses = Some(BY_NONCE);
+    let file = Some(home.path().join("record.json"));
+    Sender { attempts: Attempts { file, command: B256::repeat_byte(name), ..Attempts::NONE }, ..sender(node).await }
+}
+
+/// Leaves command 1's deposit pending. Its data differs from that of a repetition.
+async fn interrupted(node: &Node) -> tempfile::TempDir {
+    let home = tempfile::tempdir().unwrap();
+    let intent = Intent { data: vec![1].into(), ..deposit() };
+    command(node, &home, 1).await.submit(&intent, 2 * GAS).await.unwrap();
+    home
+}
+
+/// Mines a block whose base fee is above a first offer.
+async fn leave_out(node: &Node) {
+    node.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(offers(node)[0].1 + 1)])).await;
+    node.mine(1).await;
+}
+
+#[tokio::test]
+async fn a_repeated_command_replaces_its_recorded_transaction() {
+    let node = Node::start().await;
+    let home = interrupted(&node).await;
+    let spike = until(async || {
+        leave_out(&node).await;
+        node.count("latest").await == 1
+    });
+    send(&command(&node, &home, 1).await, spike).await.unwrap();
+    assert_eq!((node.paid().await, node.count("pending").await), (100, 1));
+    assert_eq!(home.path().read_dir().unwrap().count(), 0);
+}
+
+#[tokio::test]
+async fn a_repetition_sends_nothing_if_the_recorded_transaction_is_mined_first() {
+    let node = Node::start().await;
+    let home = interrupted(&node).await;
+    let repetition = command(&node, &home, 1).await;
+    node.mine(1).await;
+    let error = repetition.send(&deposit(), GAS).await.unwrap_err();
+    assert!(error.to_string().contains("of the earlier attempt was mined first"), "{error}");
+    assert_eq!((node.paid().await, offers(&node).len()), (100, 1));
+}
+
+#[tokio::test]
+async fn a_transaction_that_is_not_provably_the_commands_own_is_left_alone() {
+    let node = Node::start().await;
+    let home = interrupted(&node).await;
+    let waits = async |name| {
+        let mut sender = command(&node, &home, name).await;
+        sender.timing.timeout = Duration::ZERO;
+        sender.send(&deposit(), GAS).await.unwrap_err().to_string().contains("nonce 0 is still pending")
+    };
+    assert!(waits(2).await, "another command");
+    let file = home.path().join("record.json");
+    let record = std::fs::read(&file).unwrap();
+    std::fs::write(&file, &record[..record.len() / 2]).unwrap();
+    assert!(waits(1).await, "a damaged record");
+    std::fs::write(&file, record).unwrap();
+    node.transfer(0, 1, 4).await;
+    assert!(waits(1).await, "a wallet has replaced it");
+    assert_eq!(offers(&node).len(), 1);
+}
+
+#[tokio::test]
+async fn a_waiting_command_does_not_outbid_the_wallet_that_replaced_its_transaction() {
+    let node = Node::start().await;
+    let wallet = async {
+        node.until_asked("eth_getTransactionByHash", 2).await;
+        node.transfer(0, 1, 4).await;
+        for _ in 0..3 {
+            node.until_asked("eth_getTransactionByHash", 2).await;
+            node.ask("anvil_setNextBlockBaseFeePerGas", json!([U64::from(5 * GWEI)])).await;
+            node.mine(1).await;
+        }
+        node.ask("anvil_setNextBlockBaseFeePerGas", json!([U64::from(GWEI)])).await;
+        node.mine(1).await;
+    };
+    send(&sender(&node).await, wallet).await.unwrap_err();
+    assert_eq!((node.paid().await, offers(&node).len()), (1, 1));
+}
+
+#[tokio::test]
+async fn an_unknown_transaction_is_replaced_if_the_user_agrees() {
+    let node = Node::start().await;
+    node.transfer(0, 1, 4).await;
+    let sender = Sender { attempts: Attempts { ask: |_| true, ..Attempts::NONE }, ..sender(&node).await };
+    let meanwhile = async {
+        node.until_asked(RECEIPT, 1).await;
+        node.mine(1).await;
+    };
+    send(&sender, meanwhile).await.unwrap();
+    assert_eq!((node.paid().await, node.count("pending").await), (100, 1));
+}
+
+#[tokio::test]
+async fn a_shared_sender_waits_without_a_nonce_until_the_balance_covers_it() {
+    let node = Node::start().await;
+    let account = Arc::new(Account::new(key(), CHAIN, []));
+    let mut sender = sender(&node).await.sharing(Some(account.clone()));
+    sender.timing.timeout = Duration::ZERO;
+    let large = 10 * GAS;
+    node.ask("anvil_setBalance", json!([key().address(), U64::from(large * sender.fees().max * 3 / 2)])).await;
+    sender.submit(&deposit(), large).await.unwrap();
+    let error = sender.submit(&deposit(), large).await.unwrap_err();
+    assert!(error.to_string().contains("all of its unmined transactions together"), "{error}");
+    node.mine(1).await;
+    assert_eq!(sender.submit(&deposit(), large).await.unwrap().nonce, 1);
+}

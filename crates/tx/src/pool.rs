@@ -1,0 +1,151 @@
+//! What a node's pool accepts from one sender, by geth's rules.
+//!
+//! - One transaction's fee has a cap.
+//! - The balance must cover all of the sender's unmined transactions together, at their highest fees.
+//! - A key with an EIP-7702 delegation has one unmined transaction. geth returns a hash for further ones, but does not
+//!   pool them.
+//!
+//! Senders ask before they take a nonce, because a transaction that no pool holds blocks all later ones.
+
+use alloy::primitives::{Address, Bytes, U64, U256};
+use ditto_chain::{Answer, Request, Rpc, RpcError};
+use ditto_protocol::internal::FeeCap;
+use serde_json::json;
+
+use crate::account::Account;
+use crate::fees::{FeeRule, Fees};
+use crate::lookup::{self, decode};
+use crate::submission::Signed;
+
+/// The pool behind a chain's endpoints.
+#[derive(Clone, Copy, Debug)]
+pub struct Pool {
+    /// From the configuration. No answer of an endpoint raises it.
+    pub cap: FeeCap,
+}
+
+impl Pool {
+    #[must_use]
+    pub fn of(rpc: &Rpc) -> Self {
+        Self { cap: FeeCap::of_coins(rpc.limits().tx_fee_cap) }
+    }
+
+    /// [`Fees::for_gas`] under this pool's cap.
+    #[must_use]
+    pub fn trim(self, fees: Fees, gas: u64, base: u128) -> Fees {
+        fees.trimmed_to(self.cap.most_fee(gas), base)
+    }
+
+    /// [`FeeRule::replacement`] under this pool's cap.
+    #[must_use]
+    pub fn replacement(self, rule: FeeRule, current: Fees, before: &Signed, gas: u64) -> Option<Fees> {
+        current.outbidding(before, self.cap.most_fee(gas), rule.bump_percent, rule.ceiling)
+    }
+}
+
+/// Why a transaction has to wait until an earlier one is mined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PoolFull {
+    #[error("the key has {balance} wei, and pools require {needed} for all of its unmined transactions together")]
+    Funds { balance: U256, needed: U256 },
+    #[error("the key has an EIP-7702 delegation, so pools hold only one of its transactions")]
+    Delegated,
+}
+
+/// What a pool reads about a sender from the latest block.
+#[derive(Clone, Copy, Debug)]
+pub struct SenderState {
+    mined: u64,
+    /// In wei.
+    pub balance: U256,
+    is_delegated: bool,
+}
+
+impl SenderState {
+    /// The count comes first, so a transaction that is mined between two answers still counts as unmined.
+    #[must_use]
+    pub fn requests(address: Address) -> [Request; 3] {
+        let latest = |method| Request::new(method, &json!([address, "latest"]));
+        [lookup::count(address, "latest"), latest("eth_getBalance"), latest("eth_getCode")]
+    }
+
+    /// Takes the answers to [`Self::requests`].
+    ///
+    /// # Errors
+    /// When one is an error.
+    pub fn decode(rpc: &Rpc, answers: &mut impl Iterator<Item = Answer>) -> Result<Self, RpcError> {
+        Ok(Self {
+            mined: decode::<U64>(rpc, answers.next())?.to(),
+            balance: decode(rpc, answers.next())?,
+            is_delegated: !decode::<Bytes>(rpc, answers.next())?.is_empty(),
+        })
+    }
+
+    /// Reads it in one round trip.
+    ///
+    /// # Errors
+    /// When the endpoint does not answer.
+    pub async fn read(rpc: &Rpc, address: Address) -> Result<Self, RpcError> {
+        let answers = rpc.ask_all(Self::requests(address).into()).await;
+        Self::decode(rpc, &mut answers.into_iter())
+    }
+
+    /// Checks that a transaction fits behind the account's unmined ones. The first in line always passes, because
+    /// waiting would free nothing for it.
+    ///
+    /// # Errors
+    /// When it has to wait.
+    pub fn admit(&self, account: &Account, nonce: u64, cost: U256) -> Result<(), PoolFull> {
+        if nonce <= self.mined {
+            return Ok(());
+        }
+        if self.is_delegated {
+            return Err(PoolFull::Delegated);
+        }
+        let needed = account.nonces().reserved(self.mined, nonce).saturating_add(cost);
+        if needed > self.balance { Err(PoolFull::Funds { balance: self.balance, needed }) } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{CHAIN, key};
+
+    /// Nonces 5 and 6 are in flight, and cost 40 wei each.
+    fn account() -> Account {
+        let account = Account::new(key(), CHAIN, [5, 6]);
+        for nonce in [5, 6] {
+            account.nonces().reserve(nonce, U256::from(40));
+        }
+        account
+    }
+
+    fn state(mined: u64, is_delegated: bool) -> SenderState {
+        SenderState { mined, balance: U256::from(100), is_delegated }
+    }
+
+    #[test]
+    fn the_balance_covers_all_unmined_transactions_together() {
+        let account = account();
+        let admits = |mined, nonce, cost: u64| state(mined, false).admit(&account, nonce, U256::from(cost)).is_ok();
+        assert!(admits(5, 7, 20) && !admits(5, 7, 21));
+        assert!(admits(6, 7, 60), "a mined transaction reserves nothing");
+        assert!(admits(5, 6, 60) && !admits(5, 6, 61), "neither does one that is replaced");
+        account.settled(6);
+        assert!(admits(5, 7, 60), "nor one that is lost");
+    }
+
+    #[test]
+    fn a_delegated_key_can_only_replace_its_unmined_transaction() {
+        let admit = |nonce| state(6, true).admit(&account(), nonce, U256::ONE);
+        assert_eq!([6, 7].map(admit), [Ok(()), Err(PoolFull::Delegated)]);
+    }
+
+    #[test]
+    fn a_raised_cap_leaves_room_for_a_rising_base_fee() {
+        let fees = Fees { max: 200_000_000_000, priority: 0 };
+        let offered = |coins| Pool { cap: FeeCap::of_coins(coins) }.trim(fees, 8_000_000, 100_000_000_000).max;
+        assert_eq!([1, 2, 0].map(offered), [125_000_000_000, fees.max, fees.max]);
+    }
+}
