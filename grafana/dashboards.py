@@ -183,7 +183,8 @@ def operator():
         graph("Watched reads", "Reads that sleeping workflows depend on. Stale ones were not reached in the last slot. Differences from full evaluation must stay at 0.", [(f"ditto_operator_watched_reads{{{O}}}", "{{instance}}, {{state}}"), (f"sum by (instance) (ditto_operator_sleep_differences_total{{{O}}})", "{{instance}}, differences")], "short"),
         graph("Runs by outcome", "Outcomes of simulated workflows. The sandbox's dashboard has details.", rates("ditto_operator_simulations_total", O, "outcome"), "ops"),
         row("Proposing and attesting"),
-        graph("Proposed", "Tasks that this operator proposed.", [(rate("ditto_operator_proposed_total", O), "proposed")], "ops"),
+        graph("Proposed", "Tasks that this operator proposed, and those that would have reverted behind others.",
+              [(rate("ditto_operator_proposed_total", O), "proposed"), (rate("ditto_operator_left_out_total", O), "left out")], "ops"),
         graph("From the pinned block to each step", "Time from the pin's timestamp until its block was seen, runs were due, were simulated, and were proposed. The aggregator's dashboard continues.", quantiles("ditto_operator_reaction_seconds", O, "step"), "s"),
         graph("From a slot's start to this operator's proposal", "Later ranks wait longer, as intended.", quantiles("ditto_operator_proposal_delay_seconds", O), "s"),
         graph("Proposals received, by outcome", "How this operator judged others' proposals. Parked ones arrived before the slot was planned here.",
@@ -191,7 +192,8 @@ def operator():
               + [(f"sum by (outcome) (rate(ditto_operator_parked_proposals_total{{{O}}}[$__rate_interval]))", "parked, {{outcome}}")], "ops"),
         graph("Verdicts", "Verdicts on tasks. An abstention costs the reward.",
               rates("ditto_operator_verdicts_total", O, "verdict")
-              + [(rate("ditto_operator_listed_abstentions_total", O), "abstain, because listed")], "ops"),
+              + [(rate("ditto_operator_listed_abstentions_total", O), "abstain, because listed"),
+                 (rate("ditto_operator_split_abstentions_total", O), "needlessly split batches")], "ops"),
         row("Votes and evidence"),
         graph("Votes by route", "Votes sent to the aggregator directly or by gossip, votes accepted when sent again, and missed votes by reason.",
               rates("ditto_stage_items_total", cast, "outcome") + [(rate("ditto_operator_votes_resent_total", O), "accepted when sent again")]

@@ -347,6 +347,25 @@ contract ModuleTest is Network {
         eq(held[2].balance, 7, "the last account's ether");
     }
 
+    function test_call_sequence() public {
+        address once = address(new Once());
+        vm.prank(once);
+        (bool ok,) = ENTRY_POINT.call(abi.encodeWithSignature("incrementNonce(uint192)", 7));
+        check(ok, "the real EntryPoint uses a nonce");
+        ICallSequence.Step[] memory steps = new ICallSequence.Step[](6);
+        steps[0] = ICallSequence.Step(once, 7 << 64, 100_000, hex"01");
+        steps[1] = ICallSequence.Step(once, 8 << 64, 1_000, hex"01");
+        steps[2] = ICallSequence.Step(once, 7 << 64 | 1, 100_000, hex"01");
+        steps[3] = ICallSequence.Step(once, 9 << 64, 100_000, hex"01");
+        steps[4] = ICallSequence.Step(once, 10 << 64, 0, "");
+        steps[5] = ICallSequence.Step(once, 11 << 64, 2_000_000, hex"01");
+        vm.etch(ENTRY_POINT, vm.getDeployedCode("CallSequence.sol:CallSequence"));
+        bytes memory results = ICallSequence(ENTRY_POINT).run{gas: 1_000_000}(steps, false);
+        check(keccak256(results) == keccak256(hex"0302010201"), "steps share a state, and stop when the gas runs out");
+        results = ICallSequence(ENTRY_POINT).run(steps, true);
+        check(keccak256(results) == keccak256(hex"0302020201"), "or at the first success");
+    }
+
     function test_call_meter() public {
         ICallMeter.Execution[] memory executions = new ICallMeter.Execution[](4);
         executions[0] = ICallMeter.Execution(accounts[0], recordOperation(0).callData, 1_000_000);
@@ -361,6 +380,16 @@ contract ModuleTest is Network {
         check(metered[3].ok && metered[3].gasUsed == metered[0].gasUsed && recorded(0) == 0, "each trial starts from the same state");
         metered = ICallMeter(ENTRY_POINT).meter{gas: 1_300_000}(executions);
         check(metered.length == 2, "the trials stop when the gas runs out");
+    }
+}
+
+/// Accepts one call.
+contract Once {
+    bool private _isUsed;
+
+    fallback() external {
+        require(!_isUsed);
+        _isUsed = true;
     }
 }
 

@@ -49,3 +49,15 @@ interface ICallMeter {
 
     function meter(Execution[] calldata executions) external returns (Tried[] memory);
 }
+
+/// The function of src/sim/CallSequence.sol.
+interface ICallSequence {
+    struct Step {
+        address account;
+        uint256 nonce;
+        uint256 callGas;
+        bytes callData;
+    }
+
+    function run(Step[] calldata steps, bool untilSuccess) external returns (bytes memory results);
+}

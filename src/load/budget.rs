@@ -9,6 +9,7 @@ use ditto_protocol::clock::SlotClock;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::internal::RunOptions;
 
 use crate::load::control::{Deferral, LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
@@ -88,6 +89,10 @@ impl Budget {
     pub(crate) async fn take(&self, due: &Due) -> Result<(Permit, CostPermit<'_>), Deferral> {
         let context = &due.context;
         let name = (context.slot, due.occurrence);
+        // A tip buys other room, which the performer divides.
+        if RunOptions::of(&due.workflow).tip_wei.is_some() {
+            self.control.exempt_from_room(context.slot, due.occurrence);
+        }
         let permit = self.control.acquire(name, context.proposed_until, context.results_until).await?;
         Ok((permit, self.costs.acquire(due.workflow.id, context.end).await.ok_or(Deferral::NoTime)?))
     }

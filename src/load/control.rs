@@ -78,6 +78,8 @@ struct State {
 struct SlotState {
     room: Arc<Room>,
     proposed: HashSet<Occurrence>,
+    /// Those that offer a tip.
+    tipped: HashSet<Occurrence>,
     /// The time that its runs may wait for a remote endpoint.
     waiting: Duration,
 }
@@ -113,6 +115,11 @@ impl LoadControl {
         let previous = state.slots.range(..slot).next_back().map(|(_, previous)| previous.room.clone());
         room.follow(&previous.unwrap_or_default(), validity_slots);
         state.slot(slot).room = room;
+    }
+
+    /// Lets an occurrence run although others have filled its slot's room.
+    pub(super) fn exempt_from_room(&self, slot: Slot, occurrence: Occurrence) {
+        self.state.lock().slots.entry(slot).and_modify(|of_slot| of_slot.tipped.extend([occurrence]));
     }
 
     /// Lets a slot's runs wait this long for their endpoint, although later slots begin.
@@ -191,7 +198,10 @@ impl LoadControl {
         // A run that waits for its endpoint needs no processor.
         let waiting = state.waiting(slot).div_duration_f64(self.slot);
         let base = base + (waiting * (BASE + state.done[1] / WAITING_PARTS as usize) as f64) as usize;
-        let limited = state.slots.get(&slot).filter(|of_slot| !of_slot.proposed.contains(&occurrence));
+        let limited = state
+            .slots
+            .get(&slot)
+            .filter(|of_slot| !of_slot.proposed.contains(&occurrence) && !of_slot.tipped.contains(&occurrence));
         let room = limited.map_or(usize::MAX, |of_slot| of_slot.room.operations_left());
         if room == 0 {
             return Err(Deferral::NoRoom);

@@ -11,7 +11,7 @@ use alloy::primitives::Address;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Batcher, Head, LogFilter, RpcError};
-use ditto_protocol::task::Occurrence;
+use ditto_protocol::task::{Occurrence, Task};
 use ditto_settlement::block_space::BlockSpace;
 use parking_lot::Mutex;
 
@@ -32,6 +32,8 @@ const MIN_GAS: u64 = 1_000_000;
 const SLACK: f64 = 1.1;
 /// A batch may always have this worst-case gas if a block has room for it. Smaller ones do not pay for their certificates.
 const ECONOMIC_BATCH_GAS: u64 = 5_000_000;
+/// The share of the room at their tip that tipped operations may take while others wait.
+const TIPPED_SHARE: f64 = 0.75;
 
 /// The gas that the chain has for the network.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,6 +54,15 @@ impl Supply {
     }
 }
 
+/// The recent blocks, from which the supply at any tip follows.
+#[derive(Debug)]
+struct Measured {
+    space: BlockSpace,
+    /// The gas of the network's operations in them.
+    included: u64,
+    slot: Duration,
+}
+
 /// The room of one slot, and the operations that fill it. It is unlimited until the supply is known.
 #[derive(Debug, Default)]
 pub struct Room(Mutex<State>);
@@ -66,6 +77,9 @@ struct State {
     /// The gas of each operation in its dry run, and the sum.
     operations: HashMap<Occurrence, u64>,
     built: u64,
+    /// The same for tipped operations, which do not count towards the sum.
+    tipped: HashMap<Occurrence, u64>,
+    measured: Option<Measured>,
     /// The average gas of earlier slots' operations.
     usual_gas: Option<u64>,
     /// The number of slots, from this one on, in which room counts as scarce.
@@ -76,6 +90,11 @@ impl State {
     fn set_supply(&mut self, supply: Supply) {
         metrics::gauge!("ditto_operator_chain_room_gas").set(supply.per_slot as f64);
         self.supply = Some(supply);
+    }
+
+    fn supply_at(&self, tip: u128) -> Option<Supply> {
+        let Measured { space, included, slot } = self.measured.as_ref()?;
+        Some(Supply::new(space, *included, u64::try_from(tip).unwrap_or(u64::MAX), 0, *slot))
     }
 
     fn budget(&self) -> f64 {
@@ -137,6 +156,7 @@ impl Room {
         let included = state.usual_gas.unwrap_or(USUAL_OPERATION_GAS).saturating_mul(operations);
         state.set_supply(Supply::new(&space, included, tip, pin.base_fee, slot));
         state.without_bid = Some(Supply::new(&space, included, tip, 0, slot));
+        state.measured = Some(Measured { space, included, slot });
         Ok(())
     }
 
@@ -150,6 +170,25 @@ impl Room {
         let mut state = self.0.lock();
         state.operations.insert(occurrence, gas);
         state.built = state.built.saturating_add(gas);
+    }
+
+    /// Records an operation that offers more than the network's tip.
+    pub(crate) fn add_tipped(&self, occurrence: Occurrence, gas: u64) {
+        self.0.lock().tipped.insert(occurrence, gas);
+    }
+
+    /// How many of these tipped operations are proposed. Each must fit the room at its own tip, behind those before it.
+    pub(crate) fn fitting_tipped<'a>(&self, by_tip: impl Iterator<Item = &'a Task>) -> usize {
+        let state = self.0.lock();
+        let mut used = 0;
+        let fits = |task: &&Task| {
+            let supply =
+                state.supply_at(task.op.max_priority_fee).map_or(f64::INFINITY, |supply| supply.per_slot as f64);
+            let has_room = (used as f64) < (supply - state.built as f64).max(supply * TIPPED_SHARE);
+            used += state.tipped.get(&task.occurrence).copied().unwrap_or_default();
+            has_room
+        };
+        by_tip.take_while(fits).count()
     }
 
     /// How many more operations are worth building.
@@ -188,7 +227,18 @@ impl Room {
 
     /// The most worst-case gas of a batch. Builders skip a transaction whose gas limit exceeds the rest of the block.
     pub fn batch_gas(&self) -> u64 {
-        let Some(Supply { per_block, .. }) = self.0.lock().supply else { return u64::MAX };
+        let supply = self.0.lock().supply;
+        self.batch_gas_with(supply)
+    }
+
+    /// The same for a batch with this tip.
+    pub(crate) fn tipped_batch_gas(&self, tip: u128) -> u64 {
+        let supply = self.0.lock().supply_at(tip);
+        self.batch_gas_with(supply)
+    }
+
+    fn batch_gas_with(&self, supply: Option<Supply>) -> u64 {
+        let Some(Supply { per_block, .. }) = supply else { return u64::MAX };
         // The rest of a full block stays unused, so smaller batches gain as much there as their certificates cost.
         let parts = if self.is_full() { 4 } else { 2 };
         // Less than all of the room, because submitters may add a margin.

@@ -24,6 +24,8 @@ use ditto_runtime::store::{
 };
 use parking_lot::Mutex;
 
+use super::unexecuted::Unexecuted;
+
 /// Workflow -> the slot of the last due time at which there was nothing to do.
 const NOTHING: TableDefinition<'static, u64, u64> = TableDefinition::new("nothing");
 /// The slots and workflows of recent occurrences with `overlap` at which there was nothing to do.
@@ -42,12 +44,15 @@ pub(super) const REPLACEABLE_SLOTS: Slot = 64;
 pub struct InFlight {
     known: Mutex<Records>,
     writer: Option<Writer>,
+    pub(super) unexecuted: Unexecuted,
 }
 
 #[derive(Default)]
 struct Records {
     /// The first and last slot with an approved operation since the chain last showed one. All have the same nonce.
     under_way: HashMap<WorkflowId, (Slot, Slot)>,
+    /// The last slot in which a workflow had an operation here, unless one was approved since.
+    unproposed: HashMap<WorkflowId, Slot>,
     /// The last overloaded slot, and the workflows that were attempted in it.
     attempted: (Slot, HashSet<WorkflowId>),
     nothing: HashMap<WorkflowId, Slot>,
@@ -86,7 +91,7 @@ impl InFlight {
             Err(error) => Err(error.into()),
         });
         let known = Records { nothing: nothing?, occurrences: occurrences?, ..Records::default() };
-        Ok(Self { known: Mutex::new(known), writer: Some(writer) })
+        Ok(Self { known: Mutex::new(known), writer: Some(writer), unexecuted: Unexecuted::default() })
     }
 
     /// Starts with an empty file, and renames the old one.
@@ -103,8 +108,19 @@ impl InFlight {
     /// Records that this operator approved an operation of a workflow in a slot.
     pub fn approved(&self, workflow: WorkflowId, slot: Slot) {
         let mut known = self.known();
+        known.unproposed.remove(&workflow);
         let (first, last) = known.under_way.entry(workflow).or_insert((slot, slot));
         (*first, *last) = (slot.min(*first), slot.max(*last));
+    }
+
+    /// Records that a workflow has an operation in a slot.
+    pub(super) fn built(&self, workflow: WorkflowId, slot: Slot) {
+        self.known().unproposed.insert(workflow, slot);
+    }
+
+    /// Whether a workflow had an operation in slot `since` or later, which no performer proposed.
+    pub(super) fn is_unproposed(&self, workflow: WorkflowId, since: Slot) -> bool {
+        self.known().unproposed.get(&workflow).is_some_and(|built| *built >= since)
     }
 
     /// Records the workflows that this operator attempts in an overloaded slot.
@@ -183,6 +199,7 @@ impl InFlight {
 
     /// Undoes the records of the slots from `first` on, whose pins were replaced. Returns the workflows that had some.
     pub(super) fn forget_from(&self, first: Slot) -> Vec<WorkflowId> {
+        self.unexecuted.forget_from(first);
         let known = &mut *self.known();
         let mut undone = Vec::new();
         for &(_, workflow, before) in known.undo.iter().rev().filter(|(slot, ..)| *slot >= first) {

@@ -4,10 +4,13 @@
 //! waits r delays longer, and then proposes those of its own results that nobody has proposed: all of them if the
 //! earlier ranks are silent, otherwise those that were not ready in time. An operator makes one proposal per slot,
 //! ever, because two would be a fault. Together the ranks propose no more than the [chain's room](crate::load::room).
-//! Occurrences in no proposal are carried over.
+//! Every rank leaves out the operations that would revert behind others ([`sequence`]). Occurrences in no proposal are
+//! carried over.
 
 mod batches;
 mod prices;
+mod selection;
+pub(super) mod sequence;
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
@@ -24,14 +27,18 @@ use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 use ditto_protocol::wire;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
 use ditto_tx::Signer;
+use tokio::task::JoinHandle;
 use tracing::Instrument;
 
-use self::batches::{OwnTask, covered};
+use self::batches::{Cutter, OwnTask};
 use self::prices::Prices;
+use self::selection::Selection;
+use self::sequence::Sequencer;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::engines::Engines;
+use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
 use crate::slashing_protection::Journal;
@@ -43,8 +50,10 @@ const CUT_OFF_PERCENT: u64 = 85;
 const STEP_PERCENT: u64 = 25;
 /// Attesters get no results after [`SlotContext::results_until`], and need some time themselves.
 const LAST_PERCENT: u64 = 140;
-/// A later rank adds nothing to proposals that fill this much of the chain's room.
-const FILLED_PERCENT: usize = 75;
+/// Simulating a proposal in order takes at most one of this many parts of a slot, besides a remote endpoint's extension.
+const SEQUENCE_PARTS: u32 = 2;
+/// Pause between two checks whether that has finished.
+const SEQUENCE_POLL: Duration = Duration::from_millis(2);
 /// Pause before a proposal is gossiped again.
 const GOSSIP_RETRY_DELAY: Duration = Duration::from_millis(10);
 /// Longest pause between two checks of open slots, so that a changed clock is noticed.
@@ -72,6 +81,10 @@ pub struct Propose {
     /// Our own proposals are judged like others', because gossip does not return them. This queue leads backwards,
     /// so it must not keep the judge stage open.
     pub judge: Outbox<JudgeInput>,
+    /// The operations that this operator has approved.
+    pub(super) in_flight: Arc<InFlight>,
+    /// `None` without a chain, in tests.
+    pub(super) sequencer: Option<Sequencer>,
     /// Open slots.
     pub open: BTreeMap<Slot, OpenSlot>,
 }
@@ -90,7 +103,18 @@ pub struct OpenSlot {
     covered: HashMap<Occurrence, Vec<SeenTask>>,
     rank: u64,
     completed: Option<Instant>,
+    /// Whether the operations in flight were checked at its pin.
+    is_pruned: bool,
+    simulating: Option<Simulating>,
     done: bool,
+}
+
+/// A proposal that is being simulated in order. The stage meanwhile hears of other proposals.
+struct Simulating {
+    passing: JoinHandle<Vec<OwnTask>>,
+    candidates: usize,
+    /// The number of occurrences in other proposals when it began.
+    covered: usize,
 }
 
 impl OpenSlot {
@@ -110,7 +134,7 @@ impl Actor for Propose {
             ProposeInput::Note(Note::Planned { context, due, is_listed, .. }) => {
                 let Some(rank) = context.own_rank else { return "not_performer" };
                 let slot = context.slot;
-                self.open.retain(|_, open| !open.context.results_until.expired());
+                self.open.retain(|_, open| open.simulating.is_some() || !open.context.results_until.expired());
                 while self.open.len() >= OPEN_SLOTS {
                     self.open.pop_first();
                 }
@@ -122,6 +146,8 @@ impl Actor for Propose {
                         covered: HashMap::new(),
                         rank: rank as u64,
                         completed: None,
+                        is_pruned: false,
+                        simulating: None,
                         done: due.is_empty() && is_listed,
                         pending: due.iter().copied().collect(),
                         due: due.to_vec(),
@@ -163,7 +189,9 @@ impl Actor for Propose {
 
     fn next_tick(&self) -> Option<Instant> {
         let open = self.open.iter().filter(|(_, open)| !open.done);
-        open.map(|(slot, open)| self.opens_in(*slot, open)).min().map(|left| Instant::now() + left.min(TICK_INTERVAL))
+        open.map(|(slot, open)| if open.simulating.is_some() { SEQUENCE_POLL } else { self.opens_in(*slot, open) })
+            .min()
+            .map(|left| Instant::now() + left.min(TICK_INTERVAL))
     }
 
     async fn tick(&mut self) {
@@ -189,44 +217,79 @@ impl Propose {
 
     /// Proposes in every slot whose time has come.
     async fn perform(&mut self) {
-        let ready = |(slot, open): &(&Slot, &OpenSlot)| !open.done && self.opens_in(**slot, open).is_zero();
+        self.prune();
+        let ready = |(slot, open): &(&Slot, &OpenSlot)| match &open.simulating {
+            Some(simulating) => simulating.passing.is_finished(),
+            None => !open.done && self.opens_in(**slot, open).is_zero(),
+        };
         let ready: Vec<Slot> = self.open.iter().filter(ready).map(|(slot, _)| *slot).collect();
         for slot in ready {
+            let Some(tasks) = self.tasks_of(slot).await else { continue };
             let Some(open) = self.open.get_mut(&slot) else { continue };
             open.done = true;
-            if open.context.results_until.expired() {
-                continue;
-            }
-            // In the order of the work: attesters that are behind, or have a smaller quota, can vote on the first batches.
-            let mut tasks: Vec<OwnTask> = open
-                .due
-                .iter()
-                .filter_map(|occurrence| {
-                    let result = open.results.get(occurrence)?;
-                    let LocalResult::Operation { task, hash, .. } = result.as_ref() else { return None };
-                    let hashes = TaskHashes { operation: *hash, proof: task.proof() };
-                    Some((task.as_ref().clone(), hashes))
-                })
-                .collect();
-            let fitting = open.context.room.fitting(tasks.iter().map(|(task, _)| task.occurrence));
-            let all = tasks.len();
-            let prices = Prices { domain: &self.domain, results: &open.results };
-            tasks.retain(|task| !prices.is_proposed(task, &open.covered));
-            let proposed = all - tasks.len();
-            // Estimates of the room differ a little, which is not worth another batch.
-            let is_filled = fitting < all && proposed * 100 >= fitting * FILLED_PERCENT;
-            tasks.truncate(fitting.saturating_sub(proposed));
-            if tasks.is_empty() || is_filled {
+            if tasks.is_empty() {
                 continue;
             }
             let context = open.context.clone();
             let rank = open.rank;
             let rules = self.network.at(slot);
-            let mut batches = batches::cut(&rules, &context, self.max_message_bytes, covered(tasks, &context));
+            let prices = Prices { domain: &self.domain, results: &open.results };
+            let surcharge = tasks.iter().map(|(task, _)| prices.binding_surcharge(task)).max().unwrap_or_default();
+            let cutter =
+                Cutter { rules: &rules, context: &context, max_message_bytes: self.max_message_bytes, surcharge };
+            let mut batches = cutter.cut(&tasks);
             prices.apply(&rules, &context, &mut batches);
             // Otherwise the log would show it as part of the last result.
             self.propose(&context, rank, batches).instrument(spans::slot(slot)).await;
         }
+    }
+
+    /// Checks which approved operations have executed, while the runs of a slot are still in progress.
+    fn prune(&mut self) {
+        for open in self.open.values_mut().filter(|open| !open.is_pruned && !open.due.is_empty()) {
+            open.is_pruned = true;
+            let steps = self.in_flight.unexecuted.steps(open.context.head.timestamp);
+            let Some(sequencer) = self.sequencer.clone().filter(|_| !steps.is_empty()) else { continue };
+            let context = open.context.clone();
+            let in_flight = self.in_flight.clone();
+            tokio::spawn(async move {
+                let pruning = sequencer.prune(&in_flight.unexecuted, &steps, context.head.hash);
+                if let Some(Err(error)) = context.results_until.within(pruning).await {
+                    tracing::debug!(%error, "cannot check the operations in flight");
+                }
+            });
+        }
+    }
+
+    /// The tasks of a slot's proposal; `None` while they are being simulated.
+    async fn tasks_of(&mut self, slot: Slot) -> Option<Vec<OwnTask>> {
+        let open = self.open.get_mut(&slot)?;
+        // If another proposal has arrived meanwhile, its operations come first, and the simulation starts again.
+        if let Some(simulated) = open.simulating.take().filter(|simulated| simulated.covered == open.covered.len()) {
+            let tasks = simulated.passing.await.unwrap_or_default();
+            metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
+            return Some(tasks);
+        }
+        let context = &open.context;
+        if context.results_until.expired() {
+            return Some(Vec::new());
+        }
+        let prices = Prices { domain: &self.domain, results: &open.results };
+        let unexecuted = &self.in_flight.unexecuted;
+        let selection = Selection { context, prices, due: &open.due, seen: &open.covered, unexecuted };
+        let tasks = selection.candidates();
+        let candidates = tasks.len();
+        let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(&tasks) };
+        let Some(sequencer) = self.sequencer.clone().filter(|_| candidates + earlier.len() > 1) else {
+            return Some(tasks);
+        };
+        let pin = context.head.hash;
+        let until =
+            Deadline::after(Duration::from_secs(self.network.slot_seconds) / SEQUENCE_PARTS + context.extension);
+        let passing = async move { sequencer.passing(earlier, tasks, pin, until).await };
+        let passing = tokio::spawn(passing.instrument(spans::slot(slot)));
+        open.simulating = Some(Simulating { passing, candidates, covered: open.covered.len() });
+        None
     }
 
     async fn propose(&self, context: &Arc<SlotContext>, rank: u64, batches: Vec<Vec<OwnTask>>) {

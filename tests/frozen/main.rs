@@ -16,6 +16,7 @@ const EXEMPT: &[&str] = &[
     "EntryPoint",
     // Overrides for `eth_call`, which are never deployed.
     "CallMeter",
+    "CallSequence",
     "DryRun",
     "ItemMeter",
     "RunMeter",

@@ -19,14 +19,14 @@ pub(super) fn verdict_in(
     let proposed = task.op.pre_verification_gas;
     if let Some(LocalResult::Operation { task: own, hash: own_hash, certificate, .. }) = result
         && let usual = own.op.pre_verification_gas
-        && proposed != usual
+        && (proposed != usual || !certificate.allows(usual, proposed, batch))
         && own.op == (UserOperation { pre_verification_gas: usual, ..task.op.clone() })
     {
         if certificate.allows(usual, proposed, batch) {
             return verdict(task, *own_hash, result, planned);
         }
         // A rejection would bind this operator in the batch where the same operation is correct.
-        if certificate.allows_in_any_batch(usual, proposed) {
+        if proposed == usual || certificate.allows_in_any_batch(usual, proposed) {
             return Verdict::Abstain;
         }
     }

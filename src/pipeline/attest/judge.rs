@@ -31,6 +31,7 @@ use super::cast::missed;
 use super::compare;
 use super::partial_votes::{AGGREGATOR, Voted};
 use super::reruns::Reruns;
+use super::splits::Splits;
 use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
@@ -94,6 +95,9 @@ pub struct OpenSlot {
     unfinished: HashSet<Occurrence>,
     reruns: Reruns,
     unplanned: Vec<(Checked, Option<MessageToken>)>,
+    splits: Splits,
+    /// Small batches that wait for their neighbours.
+    incomplete: Vec<Checked>,
     waiting: Vec<Checked>,
     voted: HashMap<BatchId, Voted>,
     /// The occurrence for which this operator gave a verdict on an operation, by userOpHash.
@@ -373,12 +377,30 @@ impl Judge {
             return "too_large";
         }
         self.answer(token, Acceptance::Accept);
-        self.cover(context, &checked);
-        if let Some(open) = self.open.get_mut(&slot) {
-            open.request_unplanned(&checked.batch);
-            open.waiting.push(checked);
-        }
+        self.take(context, checked);
         "taken"
+    }
+
+    /// Lets an accepted batch, and those that waited for it, wait for their results if they are cut correctly.
+    fn take(&mut self, context: &SlotContext, checked: Checked) {
+        let Some(mut open) = self.open.remove(&context.slot) else { return };
+        open.splits.add(&self.network.at(context.slot), context, checked.id, &checked.batch);
+        for checked in std::mem::take(&mut open.incomplete).into_iter().chain([checked]) {
+            match open.splits.is_sound(checked.id) {
+                None => open.incomplete.push(checked),
+                Some(true) => {
+                    self.cover(context, &checked);
+                    open.request_unplanned(&checked.batch);
+                    open.waiting.push(checked);
+                }
+                Some(false) => {
+                    let performer = checked.batch.proposal.performer;
+                    tracing::warn!(%performer, "abstaining from a batch that is split needlessly, or mixes tips");
+                    metrics::counter!("ditto_operator_split_abstentions_total").increment(1);
+                }
+            }
+        }
+        self.open.insert(context.slot, open);
     }
 
     /// Whether the batch names another engine. The performer does not sign its engine's id, so any forwarder can
@@ -500,6 +522,7 @@ impl Judge {
                         && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
                     if verdict == Verdict::Approve && !elsewhere {
                         self.in_flight.approved(task.occurrence.workflow, context.slot);
+                        self.in_flight.unexecuted.add(task, context.slot, context.start_seconds);
                         open.unfinished.remove(&task.occurrence);
                         open.reruns.approved(task.occurrence);
                     }

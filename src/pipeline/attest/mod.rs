@@ -13,6 +13,7 @@ mod partial_votes;
 mod reruns;
 pub mod resend;
 mod sign;
+mod splits;
 
 pub use cast::Cast;
 #[cfg(test)]

@@ -148,9 +148,14 @@ impl Build {
         };
         task.run = run.hash();
         self.remember_call_gas(due, task.op.call_gas);
-        context.room.add(due.occurrence, gas_used);
-        if context.room.is_scarce() {
-            self.finish.in_flight.attempts(context.slot, [workflow.id]);
+        self.finish.in_flight.built(workflow.id, context.slot);
+        if context.is_tipped(&task) {
+            context.room.add_tipped(due.occurrence, gas_used);
+        } else {
+            context.room.add(due.occurrence, gas_used);
+            if context.room.is_scarce() {
+                self.finish.in_flight.attempts(context.slot, [workflow.id]);
+            }
         }
         if workflow.paymaster(context.edition).is_some() {
             context.sponsors.accepted(workflow.id, true);

@@ -1,7 +1,7 @@
 //! Gives a proposal's operations the `preVerificationGas` of their batch's size.
 //!
-//! That amount is the only part of an operation that does not follow from the pins. Attesters also approve the usual one,
-//! so the performer decides where a surcharge is affordable, and where a discount is safe for the submitter.
+//! That amount is the only part of an operation that does not follow from the pins. The performer decides where a
+//! discount is safe for the submitter, and where a surcharge that is not binding is affordable.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -38,17 +38,26 @@ impl Prices<'_> {
         let is_only_batch = batches.len() == 1;
         for batch in batches {
             let size = BatchSize { tasks: batch.len(), is_only_batch };
-            let has_surcharge =
-                is_only_batch && batch.iter().any(|(task, _)| self.cost(task).surcharge(size.tasks) > 0);
+            let price = |task: &Task| self.cost(task).price(task.op.pre_verification_gas, size);
+            let has_surcharge = batch.iter().any(|(task, _)| price(task) > task.op.pre_verification_gas);
             if !has_surcharge && !self.may_discount(batch, context) {
                 continue;
             }
-            let price = |task: &Task| self.cost(task).price(task.op.pre_verification_gas, size);
             let priced: Vec<OwnTask> = batch.iter().map(|own| self.priced(own, price(&own.0))).collect();
             if !has_surcharge || is_affordable(&priced, rules, context) {
                 *batch = priced;
+                continue;
+            }
+            for (own, priced) in batch.iter_mut().zip(priced).filter(|(own, _)| self.cost(&own.0).is_binding()) {
+                *own = priced;
             }
         }
+    }
+
+    /// The highest surcharge that a task cannot avoid.
+    pub(super) fn binding_surcharge(&self, task: &Task) -> u64 {
+        let cost = self.cost(task);
+        if cost.is_binding() { cost.surcharge(1) } else { 0 }
     }
 
     /// A discount leaves too little margin for an operation that does not execute, or for a higher tip on a full chain.
@@ -84,5 +93,5 @@ impl Prices<'_> {
 /// Whether a batch with surcharges stays within its limits and its payers' funds.
 fn is_affordable(batch: &[OwnTask], rules: &NetworkConfig, context: &SlotContext) -> bool {
     let tasks: Vec<Task> = batch.iter().map(|(task, _)| task.clone()).collect();
-    rules.fits(&tasks) && covered(batch.to_vec(), context).len() == batch.len()
+    rules.fits(&tasks) && covered(batch.to_vec(), context, |_| 0).len() == batch.len()
 }

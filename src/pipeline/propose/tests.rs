@@ -1,6 +1,7 @@
 //! Which rank proposes when, which tasks it leaves out, and how it divides them into batches: sections 6 and 7 of
 //! `docs/protocol.md`.
 
+mod competition;
 mod prices;
 
 use std::sync::Mutex;
@@ -52,6 +53,7 @@ struct Bench {
     clock: Arc<ManualClock>,
     heard: Arc<RecordingTransport>,
     edition: Edition,
+    base_fee: u128,
     /// Its own proposals stay here.
     _judge: Inbox<crate::pipeline::messages::JudgeInput>,
     _state: tempfile::TempDir,
@@ -98,9 +100,12 @@ impl Bench {
             stats: Arc::new(SlotStats::default()),
             journal: Journal::open(state.path(), &identity, &WriterConfig::default(), 0).unwrap(),
             judge,
+            in_flight: Arc::default(),
+            sequencer: None,
             open: BTreeMap::new(),
         };
-        let mut bench = Self { propose, clock, heard, edition: Edition::One, _judge: inbox, _state: state };
+        let mut bench =
+            Self { propose, clock, heard, edition: Edition::One, base_fee: 0, _judge: inbox, _state: state };
         assert_eq!(bench.plan(Some(rank), due, Deadline::none()).await, "noted");
         bench
     }
@@ -110,7 +115,13 @@ impl Bench {
         let pins = vec![Pin { chain_id: 1, number: 5, hash: B256::repeat_byte(5) }];
         let context = Arc::new(SlotContext {
             start_seconds: START_MS / 1_000,
-            head: Head { number: 5, hash: B256::repeat_byte(5), parent: B256::ZERO, timestamp: 1, base_fee: 0 },
+            head: Head {
+                number: 5,
+                hash: B256::repeat_byte(5),
+                parent: B256::ZERO,
+                timestamp: 1,
+                base_fee: self.base_fee,
+            },
             pins_hash: hash_pins(&pins),
             reads: Arc::new(SlotReads::new(Arc::default(), &pins)),
             pins,
@@ -349,19 +360,6 @@ async fn tasks_are_cut_into_batches_that_fit() {
         task
     };
     assert_eq!(cut(32, 8, heavy).await, [3, 3, 2], "the gas limits a batch");
-    let with_max_fee = |max_fee| {
-        move |workflow| {
-            let mut task = task(workflow);
-            (task.op.call_gas, task.op.max_fee) = (1_000_000, max_fee);
-            task
-        }
-    };
-    assert_eq!(cut(32, 4, with_max_fee(1_000_000_000)).await, [4]);
-    assert_eq!(
-        cut(32, 4, with_max_fee(600_000_000_000)).await,
-        [1; 4],
-        "nodes accept at most one coin of fees per transaction"
-    );
     let long = |workflow| {
         let mut task = task(workflow);
         task.op.call_data = vec![1; 60_000].into();

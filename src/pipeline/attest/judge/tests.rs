@@ -32,6 +32,7 @@ mod conflicts;
 mod feeds;
 mod gossip;
 mod questions;
+mod splits;
 
 const SLOT: Slot = 10;
 const ENGINE: B256 = B256::repeat_byte(0xee);

@@ -42,7 +42,7 @@ impl Occurrences {
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };
         let spans = due_slot.map(Span::of).into_iter().collect();
-        Some(TriggerCheck { occurrence, workflow: workflow.clone(), spans, is_heavy: false })
+        Some(TriggerCheck::new(occurrence, workflow.clone(), spans))
     }
 
     /// A workflow's latest due time, unless that is too old in a slot.
@@ -84,8 +84,16 @@ impl Occurrences {
         };
         // Further attempts would only add to an overload.
         let has_time = || !self.in_flight.was_overloaded(first);
+        // An operation that lost its place to others keeps trying. The scheduler asks up to a period ahead.
+        let recently = slot.saturating_sub(every + 1);
+        let was_left_out = || {
+            self.in_flight.is_unproposed(workflow.id, recently.max(first))
+                && !self.in_flight.was_overloaded(recently)
+                && executed.flatten() < Some(recently.max(first))
+        };
         let is_attempt = is_attempt(edition, workflow.id, first, slot, every)
-            || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed());
+            || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed())
+            || (edition.rules().retries_unproposed && was_left_out());
         // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
         let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
         let predecessors = workflow.predecessors.iter().filter(|_| inherits).map(|publication| publication.id);
@@ -150,7 +158,7 @@ impl Occurrences {
     async fn due(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, Stop> {
         let workflow = &check.workflow;
         let slot = context.slot;
-        let rules = self.at(context);
+        let rules = self.checking(check, context);
         if rules.is_idle(workflow).await {
             return Err(NotDue::Idle.into());
         }

@@ -1,0 +1,75 @@
+//! Selects the operations that a performer would propose, in the order in which they would execute.
+
+use std::cmp::Reverse;
+use std::collections::{HashMap, HashSet};
+
+use ditto_chain::internal::CallSequence::Step;
+use ditto_protocol::task::{Occurrence, TaskHashes};
+
+use super::batches::{OwnTask, covered};
+use super::prices::Prices;
+use crate::pipeline::messages::{LocalResult, SlotContext};
+use crate::pipeline::seen_task::SeenTask;
+use crate::pipeline::unexecuted::Unexecuted;
+
+/// A later rank adds nothing to proposals that fill this much of the chain's room.
+const FILLED_PERCENT: usize = 75;
+
+/// A slot's results, and what others have proposed.
+pub(super) struct Selection<'a> {
+    pub context: &'a SlotContext,
+    pub prices: Prices<'a>,
+    /// In the slot's fair order. Attesters that are behind, or have a smaller quota, can then vote on the first batches.
+    pub due: &'a [Occurrence],
+    pub seen: &'a HashMap<Occurrence, Vec<SeenTask>>,
+    pub unexecuted: &'a Unexecuted,
+}
+
+impl Selection<'_> {
+    /// The tasks that nobody has proposed and that the chain has room for: higher tips first, and equal ones in the fair order.
+    pub fn candidates(&self) -> Vec<OwnTask> {
+        let context = self.context;
+        let is_awaited =
+            |(task, _): &OwnTask| self.unexecuted.is_awaited(&task.op, context.slot, context.head.timestamp);
+        let mut routine: Vec<OwnTask> = self.own_tasks().filter(|own| !is_awaited(own)).collect();
+        let mut tipped: Vec<OwnTask> = routine.extract_if(.., |(task, _)| context.is_tipped(task)).collect();
+        tipped.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
+        let tipped_room = context.room.fitting_tipped(tipped.iter().map(|(task, _)| task));
+        let routine_room = context.room.fitting(routine.iter().map(|(task, _)| task.occurrence));
+        let mut tasks = self.unproposed(tipped, tipped_room);
+        tasks.extend(self.unproposed(routine, routine_room));
+        covered(tasks, context, |task| self.prices.binding_surcharge(task))
+    }
+
+    /// The operations that may execute before these: those in flight, and those that earlier ranks have proposed.
+    pub fn earlier(&self, candidates: &[OwnTask]) -> Vec<Step> {
+        let mut nonces: HashSet<_> = candidates.iter().map(|(task, _)| (task.op.sender, task.op.nonce)).collect();
+        let mut steps = self.unexecuted.steps(self.context.head.timestamp);
+        if !self.seen.is_empty() {
+            let proposed = self.own_tasks().filter(|own| self.prices.is_proposed(own, self.seen));
+            steps.extend(proposed.map(|(task, _)| Step::from(&task.op)));
+        }
+        steps.retain(|step| nonces.insert((step.account, step.nonce)));
+        steps
+    }
+
+    fn own_tasks(&self) -> impl Iterator<Item = OwnTask> {
+        self.due.iter().filter_map(|occurrence| {
+            let LocalResult::Operation { task, hash, .. } = self.prices.results.get(occurrence)?.as_ref() else {
+                return None;
+            };
+            Some((task.as_ref().clone(), TaskHashes { operation: *hash, proof: task.proof() }))
+        })
+    }
+
+    /// The first tasks that other proposals lack, up to `fitting` together with theirs.
+    fn unproposed(&self, mut tasks: Vec<OwnTask>, fitting: usize) -> Vec<OwnTask> {
+        let all = tasks.len();
+        tasks.retain(|task| !self.prices.is_proposed(task, self.seen));
+        let proposed = all - tasks.len();
+        // Estimates of the room differ a little, which is not worth another batch.
+        let is_filled = fitting < all && proposed * 100 >= fitting * FILLED_PERCENT;
+        tasks.truncate(if is_filled { 0 } else { fitting.saturating_sub(proposed) });
+        tasks
+    }
+}

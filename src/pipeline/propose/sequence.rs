@@ -1,0 +1,151 @@
+//! Simulates a proposal as it will execute: in order, on the pin's state, after the operations in flight.
+//!
+//! Each operation has passed its dry run alone, but many may sell into one pool or spend one balance. Those that would
+//! revert are left out, and wait for a later slot. This decides no verdict.
+
+use alloy::primitives::{Address, B256};
+use ditto_chain::internal::CallSequence::{self, Step};
+use ditto_chain::internal::StepResult;
+use ditto_chain::{Batcher, RpcError};
+use ditto_runtime::stage::Deadline;
+use ditto_workflow::dry_run::DryRuns;
+
+use super::batches::OwnTask;
+use crate::pipeline::unexecuted::Unexecuted;
+
+/// Most bytes of new steps in one call, and of repeated ones. In hexadecimal, both fit a request of a megabyte.
+const MOST_BYTES: usize = 192 * 1024;
+/// The encoding of a step, besides its call data.
+const STEP_BYTES: usize = 7 * 32;
+/// Repeated steps use about one of this many parts of a call's gas, so that each call tries new ones.
+const REPEATED_PARTS: u64 = 2;
+
+/// Runs `CallSequence` on the target chain.
+#[derive(Clone)]
+pub(crate) struct Sequencer {
+    pub node: Batcher,
+    pub dry_runs: DryRuns,
+    pub entry_point: Address,
+}
+
+impl Sequencer {
+    /// Forgets the operations that a pin shows as executed, and loads the others' state before the proposal needs it.
+    pub(super) async fn prune(&self, unexecuted: &Unexecuted, steps: &[Step], pin: B256) -> Result<(), RpcError> {
+        let gas = self.dry_runs.storage_price(pin).await?.trial_gas();
+        let mut rest = steps;
+        while !rest.is_empty() {
+            let results = self.run(rest[..fitting(rest.iter(), u64::MAX).max(1)].to_vec(), pin, gas).await?;
+            let used = rest.iter().zip(&results).filter(|(_, result)| **result == StepResult::NonceUsed);
+            used.for_each(|(step, _)| unexecuted.executed(step));
+            rest = &rest[results.len().clamp(1, rest.len())..];
+        }
+        Ok(())
+    }
+
+    /// The candidates that succeed after the `earlier` steps and each other.
+    pub(super) async fn passing(
+        &self,
+        earlier: Vec<Step>,
+        mut candidates: Vec<OwnTask>,
+        pin: B256,
+        until: Deadline,
+    ) -> Vec<OwnTask> {
+        let steps: Vec<Step> = candidates.iter().map(|(task, _)| Step::from(&task.op)).collect();
+        let mut passes = Vec::new();
+        let simulating = async {
+            let gas = self.dry_runs.storage_price(pin).await?.trial_gas();
+            simulate(earlier, &steps, gas, |steps| self.run(steps, pin, gas), &mut passes).await
+        };
+        match until.within(simulating).await {
+            Some(Ok(())) => {}
+            Some(Err(error)) => tracing::warn!(%error, "cannot simulate a proposal in order"),
+            None => tracing::warn!("no time to simulate a whole proposal in order"),
+        }
+        // A slow endpoint must not stop the network. So the rest is proposed, unless operations are known to compete.
+        let keeps_rest = !passes.contains(&false);
+        let mut passes = passes.into_iter();
+        candidates.retain(|_| passes.next().unwrap_or(keeps_rest));
+        candidates
+    }
+
+    async fn run(&self, steps: Vec<Step>, pin: B256, gas: u64) -> Result<Vec<StepResult>, RpcError> {
+        let call = CallSequence::runCall { steps, untilSuccess: false };
+        let code = Some(&CallSequence::DEPLOYED_BYTECODE);
+        let returned = self.node.call_with(self.entry_point, &call, pin, code, &format!("{gas:#x}")).await?;
+        Ok(StepResult::read(&returned))
+    }
+}
+
+/// Appends to `passes` whether each step succeeds. If one call's gas does not suffice, each further call first repeats the
+/// latest steps that succeeded.
+async fn simulate<F: Future<Output = Result<Vec<StepResult>, RpcError>>>(
+    mut earlier: Vec<Step>,
+    steps: &[Step],
+    gas: u64,
+    run: impl Fn(Vec<Step>) -> F,
+    passes: &mut Vec<bool>,
+) -> Result<(), RpcError> {
+    while passes.len() < steps.len() {
+        let open = &steps[passes.len()..];
+        let new = &open[..fitting(open.iter(), u64::MAX).max(1)];
+        let repeated = fitting(earlier.iter().rev(), gas / REPEATED_PARTS);
+        let mut results = run([&earlier[earlier.len() - repeated..], new].concat()).await?;
+        // A step that is too large to follow the others stands on its own dry run.
+        results.resize(results.len().max(repeated + 1), StepResult::Succeeds);
+        for (step, result) in new.iter().zip(&results[repeated..]) {
+            // So does the first one, which guarantees progress.
+            let succeeds = *result != StepResult::Reverts || earlier.is_empty();
+            earlier.extend(succeeds.then(|| step.clone()));
+            passes.push(succeeds);
+        }
+    }
+    Ok(())
+}
+
+/// The number of first steps within [`MOST_BYTES`], and within this sum of gas limits.
+fn fitting<'a>(steps: impl Iterator<Item = &'a Step>, most_gas: u64) -> usize {
+    let mut bytes = 0;
+    let mut gas = 0_u64;
+    let fits = |step: &&Step| {
+        bytes += STEP_BYTES + step.callData.len();
+        gas = gas.saturating_add(step.callGas.saturating_to());
+        bytes <= MOST_BYTES && gas <= most_gas
+    };
+    steps.take_while(fits).count()
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::{Bytes, U256};
+    use futures::FutureExt;
+
+    use super::*;
+
+    fn sales(count: usize) -> Vec<Step> {
+        vec![Step { account: Address::ZERO, nonce: U256::ZERO, callGas: U256::ONE, callData: Bytes::new() }; count]
+    }
+
+    /// The sales that pass in a pool of this depth, if one call has gas for 20.
+    fn passing(in_flight: usize, due: usize, depth: usize) -> Vec<usize> {
+        let result = move |index| if index < depth { StepResult::Succeeds } else { StepResult::Reverts };
+        let run = |steps: Vec<Step>| async move { Ok((0..steps.len().min(20)).map(result).collect()) };
+        let mut passes = Vec::new();
+        simulate(sales(in_flight), &sales(due), 20, run, &mut passes).now_or_never().unwrap().unwrap();
+        assert_eq!(passes.len(), due);
+        (0..due).filter(|index| passes[*index]).collect()
+    }
+
+    #[test]
+    fn the_first_operations_get_the_scarce_places_however_many_calls_that_takes() {
+        assert_eq!(passing(0, 600, 7), Vec::from_iter(0..7));
+        assert_eq!(passing(0, 600, usize::MAX).len(), 600);
+    }
+
+    #[test]
+    fn operations_in_flight_keep_their_places() {
+        assert_eq!(passing(5, 60, 7), [0, 1]);
+        assert!(passing(7, 60, 7).is_empty());
+    }
+}

@@ -1,0 +1,99 @@
+//! Operations that compete for a resource, for a place in a block, or with their own earlier version.
+
+use alloy::primitives::Bytes;
+use alloy::sol_types::SolCall;
+use alloy::transports::http::reqwest::Url;
+use ditto_chain::internal::{CallSequence, StepResult};
+use ditto_chain::{Batcher, CallsAt, ChainConfig, MockTransport, Rpc};
+use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
+use serde_json::{Value, json};
+
+use super::*;
+
+/// An endpoint at which the first three operations of a sequence succeed.
+#[derive(Debug)]
+struct ShallowPool;
+
+impl MockTransport for ShallowPool {
+    fn answer<'a>(&'a self, _: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let answer = |request: &Value| {
+            let data: Bytes = serde_json::from_value(request["params"][0]["data"].clone()).unwrap_or_default();
+            let at = |index| if index < 3 { StepResult::Succeeds as u8 } else { StepResult::Reverts as u8 };
+            let result = match CallSequence::runCall::abi_decode(&data) {
+                Ok(call) => json!(Bytes::from(CallSequence::runCall::abi_encode_returns(
+                    &(0..call.steps.len()).map(at).collect()
+                ))),
+                Err(_) if request["method"] == "eth_chainId" => json!("0x1"),
+                Err(_) => json!(B256::ZERO),
+            };
+            json!({ "jsonrpc": "2.0", "id": request["id"], "result": result })
+        };
+        let body: Value = serde_json::from_str(&body).unwrap();
+        let answers = body.as_array().map_or_else(|| answer(&body), |all| all.iter().map(answer).collect());
+        Box::pin(async move { Ok(answers.to_string().into_bytes()) })
+    }
+}
+
+/// The proposal of a rank for which five operations are due.
+async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<Vec<u64>> {
+    let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
+    config.evm.calls = CallsAt::Node;
+    config.timeout_ms = ditto_testing::PATIENCE_MS;
+    let node = Batcher::start(Arc::new(Rpc::with_transport(1, &config, Arc::new(ShallowPool)).unwrap()), 100);
+    let names = ["entry_point", "attestation_center", "obls", "hook", "validator_module", "registry"];
+    let contracts =
+        serde_json::from_value(names.into_iter().map(|name| (name, json!(Address::repeat_byte(2)))).collect()).unwrap();
+    let dry_runs = DryRuns::start(&node, contracts, BENEFICIARY);
+    let mut bench = Bench::new(rank, 5).await;
+    bench.propose.sequencer = Some(Sequencer { node, dry_runs, entry_point: Address::repeat_byte(2) });
+    in_flight.iter().for_each(|task| bench.propose.in_flight.unexecuted.add(task, SLOT - 1, 0));
+    for workflow in 1..=5 {
+        bench.find(task(workflow)).await;
+    }
+    bench.at(1_400_000).await;
+    // It arrives during the simulation.
+    bench.seen(seen).await;
+    while let Some(tick) = bench.propose.next_tick() {
+        tokio::time::sleep_until(tick.into()).await;
+        bench.propose.tick().await;
+    }
+    bench.proposed()
+}
+
+#[tokio::test]
+async fn every_rank_leaves_out_what_would_revert() {
+    let counted = || ditto_core::telemetry::measured("ditto_operator_left_out_total", &[]) as u64;
+    let before = counted();
+    assert_eq!(in_shallow_pool(0, &[], &[]).await, [[1, 2, 3]]);
+    assert_eq!(counted() - before, 2);
+    assert_eq!(in_shallow_pool(0, &[task(1), task(9)], &[]).await, [[2]], "operations in flight keep their places");
+    assert_eq!(in_shallow_pool(1, &[], &[task(2), task(5)]).await, [[1]]);
+    assert!(in_shallow_pool(1, &[], &[task(3), task(4), task(5)]).await.is_empty());
+}
+
+#[tokio::test]
+async fn each_tip_has_its_own_batch_and_the_highest_comes_first() {
+    let mut bench = Bench::new(0, 5).await;
+    bench.edition = Edition::Six;
+    bench.plan(Some(0), 5, Deadline::none()).await;
+    for (workflow, gwei) in (1..).zip([0, 3, 0, 9, 3]) {
+        let mut task = task(workflow);
+        task.op.max_priority_fee = gwei * 1_000_000_000;
+        bench.find(task).await;
+    }
+    assert_eq!(bench.proposed(), [vec![4], vec![2, 5], vec![1, 3]]);
+}
+
+#[tokio::test]
+async fn the_pins_base_fee_limits_a_batch_whatever_its_operations_offer() {
+    for (gwei, batches) in [(1, 1), (92, 2), (300, 4)] {
+        let mut bench = Bench::new(0, 4).await;
+        bench.base_fee = gwei * 1_000_000_000;
+        bench.plan(Some(0), 4, Deadline::none()).await;
+        for mut task in (1..=4).map(task) {
+            task.op.call_gas = 2_000_000;
+            bench.find(task).await;
+        }
+        assert_eq!(bench.proposed().len(), batches, "{gwei} gwei");
+    }
+}
