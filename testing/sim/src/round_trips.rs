@@ -47,7 +47,9 @@ impl Cause {
         }
         let mut story = vec![Step { second: EARLY, act: Act::Publish(FIRST_NAME, spec.into()) }];
         let events = if self == Self::Script { 2 } else { 1 };
-        for slot in (0..SLOTS).step_by(if self == Self::Repetition { 1 } else { 2 }) {
+        // The first event runs a slot late, because operators that have just started may not sign yet.
+        let later = (3..SLOTS).step_by(if self == Self::Repetition { 1 } else { 2 });
+        for slot in [0].into_iter().chain(later) {
             story.push(Step { second: (slot * SLOT_SECONDS).cast_signed(), act: Act::Emit(TARGET, TOPIC, events) });
         }
         Setting {

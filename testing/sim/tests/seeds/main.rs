@@ -25,12 +25,7 @@ fn a_workflow_that_has_run_before_takes_five_round_trips_if_the_node_runs_the_ca
         let text = sim(&["--seed", "1", "--count-round-trips", cause]);
         let counts = text.lines().find_map(|line| line.strip_prefix("round trips: ")).unwrap();
         let counts: Vec<u64> = serde_json::from_str(counts).unwrap();
-        assert!(counts.len() >= 5, "{cause}: {text}");
-        for (run, count) in counts.into_iter().enumerate() {
-            // The first event waits until operators may sign, so it executes in the block that the second run pins.
-            let most = if cause == "event" && run == 1 { most + 1 } else { most };
-            assert!(count <= most, "{cause}: {text}");
-        }
+        assert!(counts.len() >= 5 && counts.iter().all(|count| *count <= most), "{cause}: {text}");
         assert!(!text.contains("BROKEN"), "{cause}: {text}");
     }
 }
