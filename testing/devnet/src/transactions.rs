@@ -4,6 +4,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use alloy::eips::BlockId;
 use alloy::primitives::{Address, B256, Bytes, TxKind, U256};
 use alloy::providers::Provider;
 use alloy::providers::ext::DebugApi;
@@ -13,6 +14,7 @@ use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, bail, ensure};
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_operator::membership::Step;
+use ditto_protocol::network::NetworkConfig;
 use ditto_tx::{Account, Broadcast, Call, FeeRule, Fees, InMemory, NodeReply, Poll, Submission, Transmitter};
 
 use crate::anvil::{CHAIN_ID, Chain, is_unknown_method};
@@ -22,6 +24,10 @@ const FEES: Fees = Fees { max: 50_000_000_000, priority: 1_000_000_000 };
 const FEE_RULE: FeeRule = FeeRule { bump_percent: 0, ceiling: FEES.max, underpriced_retries: 0 };
 /// The gas limit of the setup's largest transaction.
 pub(crate) const LARGEST_GAS: u64 = 15_000_000;
+/// Under Glamsterdam, stored code costs up to this many times as much gas as before. Storage slots rise by less.
+const STORAGE_FACTOR: u64 = 8;
+/// geth refuses a transaction that offers more than this in fees.
+const FEE_CAP: u64 = 10_u64.pow(18);
 /// Initial funds of a setup account: enough for everything, including deposits.
 const FUNDS: u128 = 1_000_000 * 10_u128.pow(18);
 /// Timeout for a request, and for the next transaction of a group.
@@ -31,6 +37,8 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 pub struct Sender {
     rpc: Arc<Rpc>,
     account: Account,
+    /// The block gas limit, if the chain has Glamsterdam's rules.
+    forked_block_gas: Option<u64>,
 }
 
 /// A transaction in flight.
@@ -97,7 +105,9 @@ impl Sender {
         fund(chain, key.address()).await?;
         let config = ChainConfig::new(vec![chain.url.clone().into()]);
         let rpc = Arc::new(Rpc::new(CHAIN_ID, &ChainConfig { timeout_ms: TIMEOUT.as_secs() * 1000, ..config })?);
-        let sender = Self { rpc, account: Account::new(key, CHAIN_ID, []) };
+        let head = chain.provider.get_block(BlockId::latest()).await?.context("the chain has no block")?.header;
+        let forked_block_gas = head.block_access_list_hash.map(|_| head.gas_limit);
+        let sender = Self { rpc, account: Account::new(key, CHAIN_ID, []), forked_block_gas };
         sender.read_nonce().await.map(|()| sender)
     }
 
@@ -152,12 +162,20 @@ impl Sender {
         Ok((at, self.send(format!("deploy {what}"), call).await?))
     }
 
+    /// Adapts a limit that suffices before Glamsterdam. Afterwards, the gas beyond the transaction cap pays for
+    /// storage, so the limits of inner calls can stay as they are.
+    fn gas_limit(&self, gas: u64) -> u64 {
+        self.forked_block_gas.map_or(gas, |block| block.min(NetworkConfig::TRANSACTION_GAS + STORAGE_FACTOR * gas))
+    }
+
     async fn send(&self, what: String, call: Call) -> anyhow::Result<Pending> {
+        let call = Call { gas: self.gas_limit(call.gas), ..call };
+        let fees = Fees { max: FEES.max.min(FEE_CAP / call.gas.max(1)), ..FEES };
         let (account, broadcast) = (&self.account, &Broadcast::public(self.rpc.clone()));
         let guard = account.turn(&self.rpc).await?;
         let mut submission = Submission::prepared(guard.nonce(), call.gas, 1);
         let transmitter = Transmitter { account, broadcast, store: InMemory, rule: FEE_RULE };
-        let response = transmitter.send(None, &mut submission, &call, FEES, 0).await.with_context(|| what.clone())?;
+        let response = transmitter.send(None, &mut submission, &call, fees, 0).await.with_context(|| what.clone())?;
         if let Some(error) = response.error.filter(|_| response.reply != NodeReply::Yes) {
             return Err(error).with_context(|| format!("the chain rejected: {what}"));
         }
@@ -198,6 +216,8 @@ pub async fn fund(chain: &Chain, address: Address) -> anyhow::Result<()> {
 async fn transfer_funds(chain: &Chain, to: Address) -> anyhow::Result<()> {
     let from = *chain.provider.get_accounts().await?.first().context("it has no unlocked account")?;
     let transfer = TransactionRequest::default().from(from).to(to).value(U256::from(FUNDS));
+    // A script may send from the same account. With a lower tip, its transaction cannot take this one's nonce.
+    let transfer = transfer.max_priority_fee_per_gas(FEES.priority.into());
     let receipt = chain.provider.send_transaction(transfer).await?.with_timeout(Some(TIMEOUT)).get_receipt().await?;
     ensure!(receipt.status(), "the transfer reverted");
     Ok(())

@@ -13,10 +13,12 @@ use super::{Account, Network};
 use crate::anvil::CHAIN_ID;
 use crate::bindings::account::DittoAccount;
 use crate::bindings::token::DemoToken;
-use crate::transactions::{LARGEST_GAS, Sender, TxGroup};
+use crate::transactions::{Sender, TxGroup};
 
 const CODE: &str = include_str!("watcher.ts");
 const PUBLISH_GAS: u64 = 500_000;
+/// So many publications fit a block at Glamsterdam's prices too.
+const PER_TRANSACTION: usize = 15;
 const MINT_GAS: u64 = 80_000;
 /// One in this many watchers sees a change in each slot, as in the benchmark.
 const TOUCHED: u64 = 100;
@@ -72,7 +74,7 @@ pub(crate) async fn publish_each(
     for (first, account) in (0..count).zip(&network.accounts) {
         let mut owner = Sender::funded(&network.chain, account.owner.clone()).await?;
         let numbers: Vec<u64> = (first..count).step_by(network.accounts.len()).collect();
-        for some in numbers.chunks((LARGEST_GAS / PUBLISH_GAS) as usize) {
+        for some in numbers.chunks(PER_TRANSACTION) {
             let publish = |number: &u64| {
                 let call = WorkflowRegistry::publishCall { workflow: workflow(*number, account) };
                 (registry, U256::ZERO, Bytes::from(call.abi_encode()))
