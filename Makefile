@@ -33,9 +33,13 @@ help:
 	@echo "make fmt        format the Rust code"
 	@echo
 	@echo "make jobs       payroll, billing, orders and other jobs at their real size, judged by balances"
+	@echo "make geth-jobs  only its payroll, billing and vaults on geth: at GWEI=92, and across Glamsterdam"
+	@echo "make crash      only its market crash, on the bytecode of Uniswap and Aave"
 	@echo "make soak       simulated networks from SEEDS=5000 other seeds, starting with FROM=1000"
 	@echo "make chaos      real processes under faults from SEED=1, for MINUTES=20"
-	@echo "make client     a network on ethrex, across Glamsterdam, judged by the reference model"
+	@echo "make client     a network on geth, across Glamsterdam, judged by the reference model"
+	@echo "make access-lists    the same on ethrex, whose block access lists the operators must follow"
+	@echo "make geth-network    the test network on geth, until Ctrl-C; FLAGS=--help lists its flags"
 	@echo "make bench      what is fast and what it is compared with, into target/bench.json"
 	@echo "make coverage   the lines of the contracts that their tests reach"
 	@echo "make slither    static analysis of the contracts (needs slither-analyzer from PyPI)"
@@ -219,6 +223,28 @@ jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs.round_trips
 	$(PYTHON) -m scenarios.jobs.vaults
 	$(PYTHON) -m scenarios.jobs.successor
+	@$(MAKE) --no-print-directory crash
+	@$(MAKE) --no-print-directory geth-jobs
+
+# docs/crash.md.
+.PHONY: crash
+crash: setup-scenarios setup-geth programs
+	$(PYTHON) -m scenarios.crash --preset ethereum
+	$(PYTHON) -m scenarios.crash --preset base
+	$(PYTHON) -m scenarios.crash.on_geth
+
+GWEI ?= 92
+.PHONY: geth-jobs
+geth-jobs: setup-scenarios setup-geth programs
+	$(PYTHON) -m scenarios.jobs --geth --operators 2 --base-fee $(GWEI)
+	$(PYTHON) -m scenarios.jobs --geth --operators 2 --fork
+	$(PYTHON) -m scenarios.jobs.vaults --geth --base-fee $(GWEI)
+	$(PYTHON) -m scenarios.jobs.vaults --geth --fork
+
+# docs/test-network.md.
+.PHONY: geth-network
+geth-network: setup-geth programs
+	python3 -m scenarios.geth $(FLAGS)
 
 SEEDS ?= 5000
 FROM ?= 1000
@@ -237,13 +263,16 @@ chaos:
 	cargo build --workspace --bins
 	$(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/f9175a91)"
 
-# Builds an execution client, and waits five minutes for the fork.
 .PHONY: client
-client: setup
-	@scripts/setup.sh client
-	cargo build --workspace --bins
+client: setup-geth programs
+	tests/client/scenario.py target/debug
+
+# geth lacks `eth_getBlockAccessList`. This builds ethrex, and waits five minutes for the fork.
+.PHONY: access-lists
+access-lists: programs
+	@scripts/setup.sh ethrex
 	cd tests/client/node && cargo fmt --check && cargo build --locked --target-dir $(CURDIR)/target/client
-	tests/client/scenario.py target/debug target/client/debug/ethrex-dev-node '{port}' 330
+	tests/client/scenario.py --access-lists target/debug target/client/debug/ethrex-dev-node '{port}' 330
 
 .PHONY: bench
 bench: setup
@@ -319,6 +348,10 @@ setup-lint:
 .PHONY: setup-scenarios
 setup-scenarios:
 	@scripts/setup.sh scenarios
+
+.PHONY: setup-geth
+setup-geth:
+	@scripts/setup.sh geth
 
 .PHONY: setup-browser
 setup-browser:

@@ -5,6 +5,7 @@ They share these modules, which need only the standard library:
 - `processes` starts programs, and waits for conditions.
 - `sockets` reserves ports, and makes HTTP requests.
 - `chain` is a chain's JSON-RPC endpoint.
+- `geth` runs a chain on geth instead of anvil.
 - `proxy` puts latency and faults between a node and its chain.
 - `network` has one run's chains, keys and nodes. `ditto-devnet` founds its contracts.
 - `deployment` founds contracts with the users' commands instead.

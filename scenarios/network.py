@@ -97,12 +97,13 @@ class Network(Processes):
             else:
                 shutil.rmtree(directory)
 
-    def start_devnet(self, *options: object) -> Founding:
-        """Lets `ditto-devnet` start the target chain, found a network on it, and write the nodes' files."""
+    def start_devnet(self, *options: object, chain: Chain | None = None) -> Founding:
+        """Lets `ditto-devnet` found a network on this chain or a new anvil, and write the nodes' files."""
         # The keys derive from the seed, and an operator stops signing if another process has its keys.
-        fixed = ("--no-nodes", "--dir", self.directory / "network", "--seed", secrets.token_hex(), "--anvil", ANVIL)
-        answer = self.start_with_answer("devnet", "ditto-devnet", *fixed, *options)
-        self.chain = Chain(answer["rpc"])
+        fixed = ("--no-nodes", "--dir", self.directory / "network", "--seed", secrets.token_hex())
+        target = ("--rpc", chain.url) if chain else ("--anvil", ANVIL)
+        answer = self.start_with_answer("devnet", "ditto-devnet", *fixed, *target, *options)
+        self.chain = chain or Chain(answer["rpc"])
         self.nodes |= {node["name"]: Node(node["role"], Path(node["config_file"])) for node in answer["nodes"]}
         return Founding(
             file=Path(answer["network_file"]),

@@ -9,7 +9,8 @@
 #                                     prove: also halmos
 #                                     scenarios: also the Python packages that scenarios/ imports
 #                                     chaos: those, iproute2 and libfaketime
-#                                     client: also OpenSSL's headers, for ethrex
+#                                     geth: also geth, and Go to build it
+#                                     ethrex: also OpenSSL's headers
 #                                     browser: also Chromium, for the tests of the web page
 set -euo pipefail
 root="$(cd "$(dirname "$0")/.." && pwd)"
@@ -39,7 +40,10 @@ if [ "${1:-}" = chaos ]; then
   command -v ip >/dev/null || packages+=(iproute2)
   compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || packages+=(libfaketime)
 fi
-if [ "${1:-}" = client ]; then
+if [ "${1:-}" = geth ]; then
+  command -v geth go >/dev/null || packages+=(golang-go ca-certificates)
+fi
+if [ "${1:-}" = ethrex ]; then
   pkg-config --exists openssl 2>/dev/null || packages+=(pkg-config libssl-dev)
 fi
 if [ "${1:-}" = browser ]; then
@@ -85,6 +89,8 @@ command -v cargo >/dev/null || {
 
 "$root/scripts/setup-node.sh"
 PATH="$root/target/node/bin:$PATH"
+
+[ "${1:-}" != geth ] || "$root/scripts/setup-geth.sh"
 
 if [ "${1:-}" = lint ] && ! { cargo fmt --version && cargo clippy --version; } >/dev/null 2>&1; then
   # An unreachable server would otherwise keep rustup waiting for minutes.

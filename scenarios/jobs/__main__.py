@@ -14,9 +14,11 @@ from scenarios.jobs import report
 from scenarios.jobs.billing import Billing
 from scenarios.jobs.bridge_payouts import BridgePayouts
 from scenarios.jobs.contracts import artifacts
+from scenarios.jobs.geth_network import GethNetwork, parse_with_geth_flags
 from scenarios.jobs.job import Job, Size
 from scenarios.jobs.network import AGE_DAYS, DAY, HOUR, JobNetwork
 from scenarios.jobs.old_network import PAID_PLAN, OldNetwork, age_in_days
+from scenarios.jobs.operations import operations
 from scenarios.jobs.orders import Orders
 from scenarios.jobs.orders_at_a_price import OrdersAtAPrice
 from scenarios.jobs.payroll import Payroll
@@ -44,6 +46,8 @@ KINDS: tuple[type[Job], ...] = (
 )
 # The others need the devnet's second chain, or its chain id in their examples.
 KINDS_ON_ROLLUP: tuple[type[Job], ...] = (Predictions, Prices)
+# These need neither a past nor anvil's methods.
+KINDS_ON_GETH: tuple[type[Job], ...] = (Payroll, Billing)
 # Time to publish the schedules and start the nodes. If that takes longer, the nodes catch up on the due time.
 LEAD_SECONDS = 20
 BEGAN = time.monotonic()
@@ -73,15 +77,17 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--rollup", action="store_true", help="run `predictions` and `prices` with Arbitrum's preset")
     parser.add_argument("--age-days", type=age_in_days, metavar="N", help="an old chain behind a provider, with an upgrade")
     parser.add_argument("--provider", metavar="PRESET", help=f"the old chain's provider (default: {PAID_PLAN})")
-    arguments = parser.parse_args()
+    arguments = parse_with_geth_flags(parser)
+    if arguments.geth and (arguments.age_days or arguments.rollup):
+        parser.error("--geth excludes --age-days and --rollup")
     if arguments.age_days and arguments.rollup:
         parser.error("--rollup has no old chain")
     if arguments.provider and not arguments.age_days:
         parser.error("--provider needs --age-days")
-    kinds = KINDS_ON_ROLLUP if arguments.rollup else KINDS
+    kinds = KINDS_ON_ROLLUP if arguments.rollup else KINDS_ON_GETH if arguments.geth else KINDS
     arguments.kinds = [kind for kind in kinds if not arguments.only or kind.name in arguments.only]
     if not arguments.kinds:
-        parser.error("--rollup runs only `predictions` and `prices`")
+        parser.error(f"this chain runs only {' and '.join(kind.name for kind in kinds)}")
     return arguments
 
 
@@ -138,7 +144,9 @@ def run_jobs(network: JobNetwork, kinds: Sequence[type[Job]], size: Size) -> boo
     due = datetime.fromtimestamp(math.ceil((time.time() + LEAD_SECONDS) / 60) * 60, UTC)
     side_by_side(network, jobs, lambda job: job.publish(due))
     say("the jobs are published")
-    for days_ago in reversed(range(AGE_DAYS)):
+    if isinstance(network, GethNetwork):
+        network.set_conditions(due)
+    for days_ago in reversed(range(min(AGE_DAYS, network.age_days))):
         # Even the last day's events are hours old when the nodes see them.
         network.pass_time(int(time.time()) - days_ago * DAY - 2 * HOUR)
         side_by_side(network, jobs, lambda job: job.on_past_day())
@@ -162,6 +170,10 @@ def run_jobs(network: JobNetwork, kinds: Sequence[type[Job]], size: Size) -> boo
         for name, endpoint in network.endpoints.items():
             print(f"{name}: {endpoint.counts()}")
         print(f"{network.check_tips()} batches paid the newly announced tip")
+    if isinstance(network, GethNetwork) and not failed:
+        for job in jobs:
+            blocks = (one.block for one in operations(network) if one.account in job.workflows)
+            print(f"{job.name} paid in {network.chain.check_conditions(blocks)}")
     return not failed and gain > 0
 
 
@@ -172,6 +184,9 @@ def main() -> None:
     if arguments.age_days:
         kind = OldNetwork
         shape |= {"age_days": arguments.age_days, "provider": arguments.provider or PAID_PLAN}
+    if arguments.geth:
+        kind = GethNetwork
+        shape |= {"base_fee": arguments.base_fee, "fork_offset": arguments.fork_offset}
     with kind.temporary("jobs", arguments.bin, **shape) as network:
         if not run_jobs(network, arguments.kinds, Size(arguments.small, arguments.scale)):
             sys.exit(1)

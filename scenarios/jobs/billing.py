@@ -13,6 +13,8 @@ FEE = 10 * DOLLAR
 FUNDS = 5 * FEE
 # So many customers join during the run, leave after their charge, and leave before it.
 CHANGES = 5
+# Each takes two storage slots, and Osaka limits a transaction's gas.
+ADDED_AT_ONCE = 250
 
 
 class Billing(Job):
@@ -33,7 +35,7 @@ class Billing(Job):
         self.sender.send(self.token.address, "failQuietly(address[])", self.insolvent[::2])
         for chunk in chunks(self.customers + self.newcomers):
             self.sender.send(self.token.address, "approveFor(address[],address,uint256)", chunk, self.owner.account, FUNDS)
-        for chunk in chunks(self.customers):
+        for chunk in chunks(self.customers, ADDED_AT_ONCE):
             self.sender.send(self.subscriptions, "add(address[])", chunk)
 
     def publish(self, due: datetime) -> None:

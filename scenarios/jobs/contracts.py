@@ -5,7 +5,6 @@ import hashlib
 import json
 import os
 import subprocess
-import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
@@ -14,7 +13,6 @@ from scenarios.abi import Artifact, calldata, read
 from scenarios.chain import Chain, address
 from scenarios.processes import COMMAND_SECONDS, ROOT, Failure
 
-RECEIPT_SECONDS = 120
 # So many addresses fit into one transaction or call.
 CHUNK = 500
 
@@ -25,8 +23,8 @@ def addresses(name: str, count: int) -> list[str]:
     return [address(first + index) for index in range(count)]
 
 
-def chunks(holders: Sequence[str]) -> Iterator[Sequence[str]]:
-    return (holders[start : start + CHUNK] for start in range(0, len(holders), CHUNK))
+def chunks(holders: Sequence[str], size: int = CHUNK) -> Iterator[Sequence[str]]:
+    return (holders[start : start + size] for start in range(0, len(holders), size))
 
 
 @functools.cache
@@ -61,24 +59,11 @@ class Sender:
 
     def __init__(self, chain: Chain, name: str) -> None:
         self.chain = chain
-        self.address = addresses(f"sender of {name}", 1)[0]
-        chain.ask("anvil_impersonateAccount", self.address)
-        chain.fund(self.address)
+        self.address = chain.unlocked_account(addresses(f"sender of {name}", 1)[0])
 
     def transact(self, to: str | None, data: bytes) -> Any:
         transaction = {"from": self.address, "to": to, "data": f"0x{data.hex()}"}
-        return self.receipt(self.chain.ask("eth_sendTransaction", transaction))
-
-    def receipt(self, sent: str) -> Any:
-        """Waits for a transaction that must succeed."""
-        deadline = time.monotonic() + RECEIPT_SECONDS
-        while not (receipt := self.chain.ask("eth_getTransactionReceipt", sent)):
-            if time.monotonic() > deadline:
-                raise Failure(f"transaction {sent} was not mined")
-            time.sleep(0.1)
-        if receipt["status"] != "0x1":
-            raise Failure(f"transaction {sent} to {receipt['to']} reverted")
-        return receipt
+        return self.chain.receipt(self.chain.send(transaction))
 
     def send(self, to: str, signature: str, *values: object) -> None:
         self.transact(to, calldata(signature, *values))

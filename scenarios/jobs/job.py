@@ -121,12 +121,14 @@ class Job(ABC):
                 raise Failure(f"the example {self.name} no longer contains {old}")
             manifest = manifest.replace(old, new)
         file.write_text(manifest)
+        self.network.allow_fees(file)
         return file.parent
 
     def import_project(self, account: str, *arguments: str | Path) -> Path:
         out = self.directory / "imported"
         self.command("import", *arguments, "--account", account, "--out", out)
         (manifest,) = out.glob("*/workflow.toml")
+        self.network.allow_fees(manifest)
         return manifest.parent
 
     def publish_project(self, owner: Owner, project: Path) -> None:

@@ -105,6 +105,9 @@ class JobNetwork(Network):
     def chains(self) -> dict[int, Chain]:
         return {self.chain_id: self.chain, OTHER_CHAIN_ID: self.other_chain}
 
+    def allow_fees(self, manifest: Path) -> None:
+        """Raises a manifest's fee limit if the chain's base fee will exceed it. anvil's stays low."""
+
     def pass_time(self, until: int) -> None:
         """Mines up to this Unix time, and continues from there with a block per second."""
         self.chain.mine_every(0)
@@ -122,6 +125,9 @@ class JobNetwork(Network):
         self.chain.ask("evm_mine")
         start_of_second()
         self.chain.mine_every(1)
+        self.record_start()
+
+    def record_start(self) -> None:
         self.last_past_block = self.chain.block().number
         self.submitter_funds = self.submitter_balance()
 

@@ -2,12 +2,11 @@
 
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 from scenarios.chain import GWEI, Chain
-from scenarios.processes import Failure
 
 # Turns are shorter than the presets' 96 seconds, so that several pass in a run. The contract requires eight blocks.
 TURN_SECONDS = 16
@@ -98,19 +97,15 @@ class PacedChain(Chain):
                 self.mine_block()
         return depth
 
-    def send_all(self, sender: str, calls: Sequence[tuple[str | None, bytes]], gas: int) -> list[Any]:
-        """Mines these calls in as few blocks as possible, and returns their receipts."""
+    def send_all(self, transactions: Sequence[Mapping[str, object]], gas: int) -> list[Any]:
+        """Mines one sender's transactions in as few blocks as possible, and returns their receipts."""
         with self.lock:
-            nonce = int(self.ask("eth_getTransactionCount", sender, "latest"), 16)
+            nonce = int(self.ask("eth_getTransactionCount", transactions[0]["from"], "latest"), 16)
             # anvil admits a transaction by its own estimate of the next base fee.
             price = max(2 * self.base_fee, int(self.ask("eth_gasPrice"), 16))
             hashes = []
-            for index, (to, data) in enumerate(calls):
-                transaction = {"from": sender, "to": to, "data": f"0x{data.hex()}", "gas": hex(gas), "nonce": hex(nonce + index)}
-                hashes.append(self.ask("eth_sendTransaction", transaction | {"gasPrice": hex(price)}))
+            for index, transaction in enumerate(transactions):
+                hashes.append(self.send({**transaction, "gas": hex(gas), "nonce": hex(nonce + index), "gasPrice": hex(price)}))
             while not self.ask("eth_getTransactionReceipt", hashes[-1]):
                 self.mine_block()
-        receipts = [self.ask("eth_getTransactionReceipt", one) for one in hashes]
-        if reverted := [receipt for receipt in receipts if receipt["status"] != "0x1"]:
-            raise Failure(f"{len(reverted)} of {len(receipts)} transactions reverted, such as {reverted[0]['transactionHash']}")
-        return receipts
+        return [self.receipt(sent) for sent in hashes]

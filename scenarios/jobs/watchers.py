@@ -76,4 +76,4 @@ call = "transfer(address to, uint256 amount)"
             data = from_hex(topic(PUBLISH))[:4] + copy
             sent.append(network.chain.ask("eth_sendTransaction", {"from": account, "to": registry, "data": f"0x{data.hex()}"}))
         for transaction in sent:
-            self.job.sender.receipt(transaction)
+            self.job.sender.chain.receipt(transaction)

@@ -122,6 +122,7 @@ def release_steps(checkout: Checkout) -> list[Step]:
         Step(checkout, "jobs"),
         Step(checkout, "prove"),
         Step(checkout, "client"),
+        Step(checkout, "access-lists"),
         Step(checkout, "chaos"),
         Step(checkout, "packages-test", *debian),
         Step(checkout, "book", "target/book"),

@@ -11,7 +11,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-STEPS = ["test", "ci", "test-full", "jobs", "prove", "client", "chaos", "packages-test", "book"]
+STEPS = ["test", "ci", "test-full", "jobs", "prove", "client", "access-lists", "chaos", "packages-test", "book"]
 TARBALL = "ditto-workflow-1.0.0-rc.1.tgz"
 MAKEFILE = f"""
 MINUTES ?= 20

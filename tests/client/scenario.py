@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Founds a network on a development node, runs four workflows before and after Glamsterdam, and lets the model judge them.
+"""Founds a network on geth, runs four workflows before and after Glamsterdam, and lets the model judge them.
 
 It then founds a second network, whose gas terms must fit the fork.
 
-NODE is a command, in which `{port}` stands for its HTTP port on 127.0.0.1. It runs in a temporary directory, without the
-user's variables. Its chain needs id 1, a block in every second, the deterministic deployment proxy, ether for the test mnemonic's
-first account, and the fork about six minutes after the start. anvil cannot cross the fork, but runs the rest:
+NODE is the command of another client, in which `{port}` stands for its HTTP port on 127.0.0.1. It runs in a temporary directory,
+without the user's variables. Its chain needs id 1, a block in every second, the deterministic deployment proxy, ether for the
+test mnemonic's first account, and the fork about six minutes after the start. anvil cannot cross the fork, but runs the rest:
 
     scenario.py --without-fork target/debug "$(which anvil)" --port {port} --chain-id 1 --hardfork osaka --block-time 1
 
@@ -27,6 +27,8 @@ from typing import Any
 
 from scenarios import deployment
 from scenarios.chain import Chain
+from scenarios.geth.chain import Geth
+from scenarios.geth.devnet import GLAMSTERDAM_TERMS
 from scenarios.network import Network
 from scenarios.processes import ROOT
 from scenarios.sockets import REQUEST_SECONDS, free_port, listens
@@ -48,7 +50,8 @@ OPERATION = "UserOperationEvent(bytes32,address,address,uint256,bool,uint256,uin
 # For harnesses that run the founder's commands themselves.
 SENDING = ("--key", deployment.FOUNDER_KEY, "--yes")
 DEFAULT_TERMS = [60_000, 8_000, 120_000, 40_000, 150_000]
-GLAMSTERDAM_TERMS = [170_000, 8_000, 320_000, 40_000, 350_000]
+# The nodes reconnect to the restarted geth before it forks.
+FORK_NOTICE_SECONDS = 15
 Json = Any
 
 
@@ -138,9 +141,14 @@ class Client(Network):
 
 
 def start_node(net: Client, command: list[str]) -> None:
-    program = Path(shutil.which(command[0]) or command[0]).absolute()
-    net.start("node", program, *(part.replace("{port}", str(net.port)) for part in command[1:]))
-    net.wait_for("a chain", lambda: listens(net.port))
+    """Starts geth if the command is empty."""
+    if command:
+        program = Path(shutil.which(command[0]) or command[0]).absolute()
+        net.start("node", program, *(part.replace("{port}", str(net.port)) for part in command[1:]))
+        net.wait_for("a chain", lambda: listens(net.port))
+    else:
+        net.chain = Geth(net, chain_id=1, port=net.port)
+        net.chain.fund(net.cast("wallet", "address", "--mnemonic", MNEMONIC))
     net.variables["ETH_RPC_URL"] = net.variables["DITTO_NODE_URL"] = net.chain.url
     net.secret = net.cast("wallet", "private-key", "--mnemonic", MNEMONIC)
     net.sender = net.cast("wallet", "address", net.secret).lower()
@@ -384,7 +392,7 @@ def build_judge(directory: Path) -> Path:
     return directory / "judge"
 
 
-def serve(net: Client, node: list[str], crosses_fork: bool) -> None:
+def serve(net: Client, node: list[str], crosses_fork: bool, has_access_lists: bool = False) -> None:
     judge = build_judge(net.directory)
     start_node(net, node)
     found(net)
@@ -395,8 +403,10 @@ def serve(net: Client, node: list[str], crosses_fork: bool) -> None:
     exercise(net, None)
     if crosses_fork:
         assert not net.has_forked(), "the fork came before the first round ended; schedule it later"
+        if isinstance(net.chain, Geth):
+            net.chain.schedule_fork(net.time() + FORK_NOTICE_SECONDS)
         net.wait_for("the fork", net.has_forked)
-    exercise(net, "access_lists" if crosses_fork else None)
+    exercise(net, "access_lists" if has_access_lists else None)
     (net.directory / "history.log").write_text(history(net, healthy_since))
     print(net.run(judge, "history.log"))
     found_another(net)
@@ -405,13 +415,12 @@ def serve(net: Client, node: list[str], crosses_fork: bool) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--without-fork", action="store_true", help="run both rounds under the chain's first rules")
+    parser.add_argument("--access-lists", action="store_true", help="operators must use `eth_getBlockAccessList` after the fork")
     parser.add_argument("binaries", type=Path, metavar="BIN_DIR")
     parser.add_argument("node", nargs=argparse.REMAINDER, metavar="NODE")
     options = parser.parse_args()
-    if not options.node:
-        parser.error("name the node's command")
     with Client.temporary("client", options.binaries) as net:
-        serve(net, options.node, not options.without_fork)
+        serve(net, options.node, not options.without_fork, options.access_lists)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,1 @@
+"""An unmodified geth as a private chain: docs/test-network.md."""
