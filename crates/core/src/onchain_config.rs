@@ -266,9 +266,7 @@ impl Announcement {
             center.read(AttestationCenter::announcementCall {}),
         )?;
         let of_hook = Reader { contract: hook, ..center };
-        let (module, announced_at) = futures::try_join!(of_hook.read(DittoHook::moduleCall {}), async {
-            reads::optional(rpc, contract, AttestationCenter::announcedAtCall {}, block).await.map_err(unanswered)
-        })?;
+        let (module, announced_at) = futures::try_join!(of_hook.read(DittoHook::moduleCall {}), center.announced_at())?;
         let of_chain = |key: &str| format!("chains.{chain}.contracts.{key}");
         let facts = vec![
             ("network.target_chain".to_owned(), json!(chain)),
@@ -290,11 +288,20 @@ impl Announcement {
             text: Some(text),
             broken: None,
             notice: None,
-            announced_at: announced_at.map(|time| time.saturating_to()),
+            announced_at,
             entries: Vec::new(),
             is_for_report: false,
             foreign_registry: None,
         })
+    }
+
+    /// As [`Self::stored`], at another block. Only the text and its time can change.
+    #[cfg(not(target_family = "wasm"))]
+    async fn stored_again(&self, rpc: &Rpc, block: B256) -> Result<Self, AnnouncementError> {
+        let center = Reader { rpc, contract: self.contract, block };
+        let (text, announced_at) =
+            futures::try_join!(center.read(AttestationCenter::announcementCall {}), center.announced_at())?;
+        Ok(Self { text: Some(text), announced_at, ..self.clone() })
     }
 
     /// The text in force.
@@ -535,6 +542,11 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
+    async fn announced_at(&self) -> Result<Option<u64>, AnnouncementError> {
+        let time = reads::optional(self.rpc, self.contract, AttestationCenter::announcedAtCall {}, self.block).await;
+        Ok(time.map_err(unanswered)?.map(|time| time.saturating_to()))
+    }
+
     async fn read<C: SolCall>(&self, call: C) -> Result<C::Return, AnnouncementError> {
         self.rpc.call(self.contract, &call, self.block).await.map_err(|cause| match cause {
             // The contract has no such function, or the address has no contract.

@@ -43,7 +43,9 @@ const RESULTS_PERMILLE: u64 = 1_500;
 pub(super) enum NoPlan {
     #[error("{0}")]
     NoPin(String),
-    #[error("this operator cannot establish the slot's rules: see the check `announcement`")]
+    #[error(
+        "this operator has not read the announcement recently enough to know the slot's rules: see the check `announcement`"
+    )]
     NoRules,
     #[error("it has ended, and later slots are waiting")]
     Behind,
@@ -120,9 +122,6 @@ impl Opener {
         (head, pins): (Head, Vec<Pin>),
         delay: Delay,
     ) -> Result<Opened, NoPlan> {
-        if !ditto_protocol::internal::knows_rules(&self.network, slot) {
-            return Err(NoPlan::NoRules);
-        }
         let target = &self.chains[&self.network.target_chain];
         let reading = async {
             futures::try_join!(

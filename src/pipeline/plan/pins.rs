@@ -18,7 +18,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_chain::internal::{head_arrival, unconfirmed_pin};
 use ditto_chain::{Head, Heads, Rpc, RpcError};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::reads_chain;
+use ditto_protocol::internal::{knows_rules, reads_chain};
 use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 
@@ -44,12 +44,29 @@ const OVERDUE_PERMILLE: u64 = 1_150;
 const REQUEST_ROUND_TRIPS: u32 = 2;
 /// The same for a contract's first call, which loads its account and code.
 const FIRST_CALL_ROUND_TRIPS: u32 = 6;
+/// Pause between two looks at whether the announcement has been read. A look makes no request.
+const RULES_PAUSE: Duration = Duration::from_millis(10);
 
 impl Opener {
-    /// The pins of all chains, and the target chain's with its header.
-    ///
-    /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
+    /// The pins of all chains, and the target chain's with its header. A slot whose rules are unknown has none, so nothing
+    /// is signed in it.
     pub(super) async fn pins(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
+        if !knows_rules(&self.network, slot) {
+            // The block that gives the slot a pin also starts a reading of the announcement, which may change the pins.
+            Box::pin(self.pins_by_adopted_rules(slot, deadline)).await?;
+            tracing::debug!(slot, "waiting for the announcement");
+            let known = async {
+                while !knows_rules(&self.network, slot) {
+                    tokio::time::sleep(RULES_PAUSE).await;
+                }
+            };
+            deadline.within(known).await.ok_or(NoPlan::NoRules)?;
+        }
+        self.pins_by_adopted_rules(slot, deadline).await
+    }
+
+    /// In the second edition a paused chain has no pin, and stops only the workflows that read it.
+    async fn pins_by_adopted_rules(&self, slot: Slot, deadline: Deadline) -> Result<(Head, Vec<Pin>), NoPlan> {
         let read = self.heads.iter().filter(|(chain, _)| reads_chain(&self.network, **chain, slot));
         let waits = read.map(|(chain_id, heads)| async move {
             let at = self.pin_time(*chain_id, slot);

@@ -1,4 +1,8 @@
 //! Keeps a running node's rules up to date with the announcement.
+//!
+//! A reading establishes the rules of the four slots after its block's, because no later text applies sooner. A slot's pin
+//! lags by at most two slots. So the next reading begins as soon as the head is three slots further, which is no later than
+//! the first slot without rules gets its pin.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -6,20 +10,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
-use ditto_chain::{Heads, Rpc};
-use ditto_protocol::internal::{adopt_route, announced_route, await_route, set_rules_unknown_from};
+use ditto_chain::{Head, Heads, Rpc};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::{adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from};
 use ditto_protocol::network::{Later, NetworkConfig};
 use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
 
 use super::extensions::Extensions;
 use super::search::Depth;
-use super::tracker::{FILE, Tracker};
+use super::tracker::{FILE, Tracker, Unread};
 use super::validation::NOTICE_SLOTS;
 use super::with_state::missing_history;
 use super::{Announcement, AnnouncementError, NO_HISTORY};
 use crate::config::Origin;
 
+/// Slots between two readings, by the clock or by the head, whichever is faster.
+const POLL_SLOTS: u64 = NOTICE_SLOTS / 3;
 /// Pause after an endpoint did not answer.
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Pause after a search that did not find the earlier texts. Only time or another endpoint changes its result.
@@ -46,8 +53,32 @@ struct Polling {
     has_rules: CancellationToken,
 }
 
+/// The wait between two readings.
+struct Pause {
+    longest: Duration,
+    /// A head of at least this Unix time ends it sooner.
+    until_head: u64,
+}
+
+impl Pause {
+    fn fixed(longest: Duration) -> Self {
+        Self { longest, until_head: u64::MAX }
+    }
+
+    async fn wait(self, mut heads: Heads) {
+        let reached = async {
+            while heads.latest().is_none_or(|head| head.timestamp < self.until_head) {
+                if !heads.changed().await {
+                    std::future::pending::<()>().await;
+                }
+            }
+        };
+        tokio::time::timeout(self.longest, reached).await.ok();
+    }
+}
+
 /// As [`Follower::start`], for a node that signs votes. It stores the texts, and returns only once its rules are
-/// established, or at `stop`. Later, it marks the slots whose rules it cannot establish.
+/// established, or at `stop`. After each reading, it marks the first slot whose rules are still unknown.
 pub async fn follow_for_signing(
     follower: Follower,
     state_dir: &Path,
@@ -75,6 +106,7 @@ pub fn follow_announced_editions(network: &mut NetworkConfig, origins: &BTreeMap
         (3, &mut network.edition_3_from, &mut later.edition_3_from),
         (4, &mut network.edition_4_from, &mut later.edition_4_from),
         (5, &mut network.edition_5_from, &mut later.edition_5_from),
+        (6, &mut network.edition_6_from, &mut later.edition_6_from),
     ] {
         if matches!(origins.get(&format!("network.edition_{number}_from")), Some(Origin::Contract(_))) {
             *adopted = configured.take();
@@ -120,67 +152,101 @@ impl Follower {
             }
             loop {
                 let pause = self.poll(&mut state, &on_change).await;
-                tokio::time::sleep(pause).await;
+                pause.wait(self.heads.clone()).await;
             }
         }));
         has_rules
     }
 
     /// Returns the pause before the next poll.
-    async fn poll(
-        &self,
-        state: &mut Polling,
-        on_change: &impl Fn(Result<&Announcement, &AnnouncementError>),
-    ) -> Duration {
-        let interval = Duration::from_secs(self.network.slot_seconds.saturating_mul(NOTICE_SLOTS / 3));
-        let Some(head) = self.heads.latest() else { return RETRY_DELAY };
-        let stored = match Announcement::stored(&self.rpc, self.contract, head.hash).await {
-            Ok(stored) => stored,
+    async fn poll(&self, state: &mut Polling, on_change: &impl Fn(Result<&Announcement, &AnnouncementError>)) -> Pause {
+        let Some(head) = self.heads.latest() else { return Pause::fixed(RETRY_DELAY) };
+        let stored = match &state.last {
+            Some(last) => last.stored_again(&self.rpc, head.hash).await,
+            None => Announcement::stored(&self.rpc, self.contract, head.hash).await,
+        };
+        match stored {
+            Ok(stored) if state.last.as_ref() == Some(&stored) => {
+                state.tracker.confirm(&stored, head.number, head.timestamp).await;
+                self.mark_known(state, &stored);
+                self.usual_pause(&head)
+            }
+            Ok(stored) => self.establish(state, stored, &head, on_change).await,
             Err(error @ AnnouncementError::Contract { .. }) => {
                 adopt_route(&self.network.adopted, announced_route(&self.network.adopted).unwrap_or_default());
                 on_change(Err(&error));
+                state.last = None;
                 // The node starts, so that its other checks can name the wrong address.
                 state.has_rules.cancel();
-                return interval;
+                self.usual_pause(&head)
             }
-            Err(_) => return RETRY_DELAY,
-        };
-        if state.last.as_ref() == Some(&stored) {
-            state.tracker.confirm(&stored, head.number, head.timestamp).await;
-            return interval;
+            Err(AnnouncementError::Node(cause) | AnnouncementError::Url(cause)) => {
+                if state.signs && !knows_rules(&self.network, self.slot_of(&head)) {
+                    self.report(&format!("cannot read the network's announcement: {cause}"));
+                    // The next reading then resets the check.
+                    state.last = None;
+                }
+                Pause::fixed(RETRY_DELAY)
+            }
         }
+    }
+
+    /// Reads the texts up to `stored`, the contract's state at `head`, and adopts their rules.
+    async fn establish(
+        &self,
+        state: &mut Polling,
+        stored: Announcement,
+        head: &Head,
+        on_change: &impl Fn(Result<&Announcement, &AnnouncementError>),
+    ) -> Pause {
         let read = state.tracker.read(&self.rpc, &stored, head.hash).await;
         let problem = match &read {
             Ok(read) => missing_history(read).map(str::to_owned),
-            Err(error) => Some(format!("cannot read the network's earlier announcements: {error}")),
+            Err(error) => Some(error.to_string()),
         };
         if let Some(problem) = problem.as_ref().filter(|_| state.signs) {
-            self.stop_signing(state, &stored, problem);
+            self.report(problem);
         } else if let Ok(announcement) = &read {
             self.adopt(announcement);
             on_change(Ok(announcement));
-            set_rules_unknown_from(&self.network, None);
+            self.mark_known(state, &stored);
             state.has_rules.cancel();
         } else if announced_route(&self.network.adopted).is_none() {
             // Submissions wait for the route, which needs no earlier text.
             stored.adopt_route(&self.network);
         }
-        if problem.is_none() {
-            state.last = Some(stored);
-            return interval;
-        }
-        state.last = None;
-        // A new text's log may only be late.
         let age = head.timestamp.saturating_sub(stored.announced_at.unwrap_or(head.timestamp));
-        if read.is_ok() { Duration::from_secs(age).clamp(RETRY_DELAY, SEARCH_DELAY) } else { RETRY_DELAY }
+        state.last = problem.is_none().then_some(stored);
+        match read {
+            Ok(_) if problem.is_none() => self.usual_pause(head),
+            // A new text's log may only be late.
+            Ok(_) => Pause::fixed(Duration::from_secs(age).clamp(RETRY_DELAY, SEARCH_DELAY)),
+            Err(Unread::Behind { announced_at }) => Pause { until_head: announced_at, ..self.usual_pause(head) },
+            Err(Unread::Rpc(_)) => Pause::fixed(RETRY_DELAY),
+        }
     }
 
-    /// Slots that were signed under the stored rules could otherwise get other rules when the text is established.
-    fn stop_signing(&self, state: &Polling, stored: &Announcement, problem: &str) {
-        // An operator that has not adopted any text knows no slot's rules.
-        if state.last.is_some() {
+    fn slot_of(&self, head: &Head) -> Slot {
+        self.network.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default()
+    }
+
+    fn usual_pause(&self, head: &Head) -> Pause {
+        let next = self.network.schedule().start_seconds(self.slot_of(head).saturating_add(POLL_SLOTS));
+        Pause {
+            longest: Duration::from_secs(self.network.slot_seconds.saturating_mul(POLL_SLOTS)),
+            until_head: next.max(head.timestamp.saturating_add(1)),
+        }
+    }
+
+    /// Lets the node sign in the slots that the last reading covers. Call it after adopting that reading's rules.
+    fn mark_known(&self, state: &Polling, stored: &Announcement) {
+        if state.signs {
             set_rules_unknown_from(&self.network, Some(state.tracker.first_unknown_slot(stored)));
         }
+    }
+
+    /// Says why no further slot's rules become known.
+    fn report(&self, problem: &str) {
         let reason = format!("this operator signs nothing: {problem}");
         if self.check.failure().as_ref() != Some(&reason) {
             tracing::warn!("{reason}");

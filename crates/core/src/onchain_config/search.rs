@@ -74,7 +74,8 @@ pub(super) struct Search<'a> {
     of: &'a Announcement,
     rpc: &'a Rpc,
     head: BlockNumHash,
-    now: u64,
+    /// The Unix time of that block.
+    pub now: u64,
     needs_notice: bool,
     /// The block of the first operator set; the largest number before there is one.
     founded: u64,

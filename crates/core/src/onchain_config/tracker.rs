@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{Rpc, RpcError};
-use ditto_protocol::clock::Slot;
+use ditto_protocol::clock::{Clock, Slot, SystemClock};
 use serde::{Deserialize, Serialize};
 
 use super::history::History;
@@ -18,6 +18,17 @@ pub(super) const FILE: &str = "announcements.json";
 const VERSION: u32 = 1;
 /// An unchanged history is written this often. After a restart, the logs since then are needed only if the text is new.
 const SAVE_SECONDS: u64 = 600;
+/// A text that is dated further ahead of the clock came from a faulty endpoint. Waiting for its time could take forever.
+const CLOCK_TOLERANCE_SECONDS: u64 = 60;
+
+/// Why the history is not continued to a block.
+#[derive(Debug, thiserror::Error)]
+pub(super) enum Unread {
+    #[error("its endpoint is behind the last known announcement, and has to catch up")]
+    Behind { announced_at: u64 },
+    #[error("cannot read the network's earlier announcements: {0}")]
+    Rpc(#[from] RpcError),
+}
 
 #[derive(Serialize, Deserialize)]
 struct File {
@@ -42,27 +53,26 @@ impl Tracker {
     }
 
     /// Reads the texts up to `stored`, the contract's state at this block. It stores them unless the result lacks history.
-    pub(super) async fn read(
-        &mut self,
-        rpc: &Rpc,
-        stored: &Announcement,
-        block: B256,
-    ) -> Result<Announcement, RpcError> {
+    pub(super) async fn read(&mut self, rpc: &Rpc, stored: &Announcement, block: B256) -> Result<Announcement, Unread> {
         let state_dir = self.file.as_deref().and_then(Path::parent);
-        let search = || Search::at(stored, rpc, block, state_dir);
+        let search = Search::at(stored, rpc, block, state_dir).await?;
         if self.established.is_none()
             && let Some(mut history) = self.file.as_ref().and_then(|file| load(file, stored))
         {
+            require_newest_text(&history, search.now)?;
             // This endpoint may have the texts that an earlier one lacked.
             if history.has_gap() {
-                let again = search().await?.read(Depth::Node).await?;
+                let again = search.clone().read(Depth::Node).await?;
                 history = if again.has_gap() { history } else { again };
             }
             self.established = Some(history);
         }
         let history = match &self.established {
-            Some(known) => search().await?.resume(known).await?,
-            None => search().await?.read(self.depth).await?,
+            Some(known) => {
+                require_newest_text(known, search.now)?;
+                search.resume(known).await?
+            }
+            None => search.read(self.depth).await?,
         };
         let announcement = stored.clone().with_history(&history);
         if !announcement.lacks_history() {
@@ -92,6 +102,14 @@ impl Tracker {
         self.saved = history.time;
         files::save(path, &File { version: VERSION, network: of.network(), history }).await;
     }
+}
+
+/// Refuses a head from before the newest text, as after a node has rewound. Only a later block can show that a
+/// reorganisation has removed the text.
+fn require_newest_text(history: &History, head_time: u64) -> Result<(), Unread> {
+    let announced_at = history.announced_at.or(history.entries.last().map(|entry| entry.time)).unwrap_or_default();
+    let is_plausible = announced_at <= SystemClock.now_ms() / 1_000 + CLOCK_TOLERANCE_SECONDS;
+    if head_time < announced_at && is_plausible { Err(Unread::Behind { announced_at }) } else { Ok(()) }
 }
 
 /// The history in a file, if it is this network's.

@@ -99,7 +99,7 @@ impl Chain {
 }
 
 #[derive(Debug)]
-struct Served(Chain, Endpoint, Arc<AtomicUsize>);
+pub struct Served(pub Chain, pub Endpoint, pub Arc<AtomicUsize>);
 
 impl Served {
     fn result(&self, method: &str, params: &Value) -> Result<Value, &'static str> {
@@ -122,7 +122,7 @@ impl Served {
                 let block = number(first).unwrap_or(chain.head);
                 json!({
                     "number": U64::from(block), "hash": chain.hash(block), "timestamp": U64::from(time(block)),
-                    "logsBloom": Bloom::with_last_byte(1),
+                    "logsBloom": Bloom::with_last_byte(1), "parentHash": chain.hash(block.saturating_sub(1)),
                 })
             }
             "eth_getLogs" => {

@@ -1,5 +1,6 @@
 //! Draws governance's texts, restarts and faulty endpoints, and judges an operator's rules from an owner's side.
 
+mod catching_up;
 mod chain;
 mod old_chain;
 
