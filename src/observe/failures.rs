@@ -10,9 +10,11 @@ use std::time::{Duration, Instant};
 
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_protocol::task::WorkflowId;
 use parking_lot::Mutex;
 use tokio_util::sync::CancellationToken;
 
+use super::old_state::OldState;
 use crate::pipeline::delay::OPEN_SLOTS;
 
 /// Slots in a row in which most of a kind of work must fail. One lost request does not make an operator unready.
@@ -79,6 +81,7 @@ struct State {
     index_delay: Option<String>,
     /// By chain.
     unknown_events: BTreeMap<u64, Option<String>>,
+    old_state: OldState,
 }
 
 impl Failures {
@@ -131,6 +134,11 @@ impl Failures {
         self.0.lock().unknown_events.insert(chain, warning);
     }
 
+    /// Records that a workflow's condition is unknown at an earlier block. That is only a warning.
+    pub(crate) fn lacks_old_state(&self, workflow: WorkflowId, slot: Slot, cause: String) {
+        self.0.lock().old_state.note(workflow, slot, cause);
+    }
+
     fn report(&self, now: Slot, triggers: &Check, trials: &Check) {
         let state = self.0.lock();
         let problem = |work: Work, cause: &str| {
@@ -147,7 +155,8 @@ impl Failures {
         };
         let problem =
             [Work::Schedules, Work::Events, Work::Conditions].into_iter().find_map(|work| problem(work, &cause));
-        let warnings = state.unknown_events.values().chain([&state.index_delay]);
+        let old_state = state.old_state.warning(now);
+        let warnings = state.unknown_events.values().chain([&state.index_delay, &old_state]);
         let warnings: Vec<&str> = warnings.filter_map(Option::as_deref).collect();
         match problem {
             None if !warnings.is_empty() => triggers.warn(warnings.join("; ")),

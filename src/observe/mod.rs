@@ -12,6 +12,7 @@ pub(crate) mod governance;
 pub mod history;
 pub mod income;
 pub mod metrics;
+mod old_state;
 pub(crate) mod participation;
 pub mod performances;
 pub(crate) mod reaction;

@@ -40,6 +40,8 @@ pub(crate) struct Record {
     unpinned: Option<u64>,
     /// An abstention was intended, or concerns only the workflows that read another chain.
     pub may_abstain: bool,
+    /// A condition needed older state than the endpoint has. Operators with archive nodes may still execute it.
+    pub lacks_old_state: bool,
     /// Another readiness check failed, and named the cause.
     pub is_explained: bool,
     pub has_operation: bool,
@@ -100,7 +102,7 @@ impl Record {
             let unpinned = self.unpinned.filter(|_| !self.may_abstain);
             return had_work.then_some(unpinned.map_or(Loss::Refused { reason }, Loss::Unpinned));
         }
-        if !is_certified || self.may_abstain {
+        if !is_certified || self.may_abstain || (self.lacks_old_state && self.has_accepted) {
             return None;
         }
         Some(match self.eligibility {
@@ -209,6 +211,17 @@ mod tests {
         assert_eq!(cause(&[BATCH], |record| record.may_abstain = true), None);
         assert_eq!(cause(&[BATCH], |record| record.is_explained = true), None);
         assert_eq!(cause(&[], |record| record.refusal = Some("wrong_pin")), None, "one faulty performer, and no work");
+    }
+
+    #[test]
+    fn missing_old_state_excuses_only_an_abstention() {
+        for (has_accepted, expected) in [(true, None), (false, Some(Loss::Unheard))] {
+            let found = cause(&[BATCH], |record| {
+                record.lacks_old_state = true;
+                record.has_accepted = has_accepted;
+            });
+            assert_eq!(found, expected);
+        }
     }
 
     #[test]

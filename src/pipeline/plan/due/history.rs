@@ -21,7 +21,8 @@ use ditto_workflow::registry::{Publication, Workflow};
 use super::blocks::Purpose;
 use super::events::Unread;
 use super::executions::Needs;
-use super::{Occurrences, Unknown, pin_of, returned};
+use super::old_reads::OldReads;
+use super::{Occurrences, TriggerCheck, Unknown, pin_of, returned};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
 
@@ -35,6 +36,7 @@ pub(super) struct Indexed<'a> {
     context: &'a SlotContext,
     /// Whether the number of executions matters, and not only the last ones.
     pub needs_count: bool,
+    old_reads: Option<&'a OldReads>,
 }
 
 #[derive(serde::Deserialize)]
@@ -45,8 +47,15 @@ struct Block {
 impl Occurrences {
     /// The evaluator's rules in a slot.
     pub(super) fn at<'a>(&'a self, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
-        let history = Indexed { of: self, context, needs_count: true };
+        let history = Indexed { of: self, context, needs_count: true, old_reads: None };
         AtSlot { history, network: &self.network, slot: context.slot, edition: context.edition, pins: &context.pins }
+    }
+
+    /// The same for a check that evaluates conditions.
+    pub(super) fn checking<'a>(&'a self, check: &'a TriggerCheck, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
+        let mut rules = self.at(context);
+        rules.history.old_reads = Some(&check.old_reads);
+        rules
     }
 }
 
@@ -149,12 +158,14 @@ impl History for Indexed<'_> {
         let Self { of, context, .. } = *self;
         let read = Read::Call { to: condition.target, data: condition.data.clone() };
         if pin_of(context, block.chain_id) != Some(block) {
-            return returned(of.reads.at(block, read).await);
+            // Boxed, so that the checks of other workflows stay small.
+            let reading = Box::pin(of.reads.try_at(block, read));
+            return returned(self.old_reads.unwrap_or(&OldReads::default()).track(reading).await.ok_or(Unknown)?);
         }
-        returned(context.reads.read(block.chain_id, read).await).inspect_err(|_| {
-            let call = format!("the endpoint of chain {} fails `eth_call` to {}", block.chain_id, condition.target);
-            of.failures.explain("cannot evaluate a condition", &call);
-        })
+        returned(context.reads.try_read(block.chain_id, read).await.map_err(|error| {
+            of.failures.explain(&format!("cannot evaluate a condition on {}", condition.target), &error);
+            Unknown
+        })?)
     }
 
     async fn is_final(&self, chain: u64, number: u64) -> bool {

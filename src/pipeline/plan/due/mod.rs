@@ -18,6 +18,7 @@ mod feeds;
 mod following;
 mod history;
 mod logs;
+mod old_reads;
 mod order;
 mod overlap;
 mod serial;
@@ -59,6 +60,7 @@ use due_slots::DueSlots;
 use events::EventIndex;
 use executions::Executions;
 pub(crate) use executions::{IndexOptions, open_index};
+use old_reads::OldReads;
 pub use order::Position;
 pub(super) use order::sort;
 
@@ -216,11 +218,20 @@ impl Occurrences {
         // An author can make a condition fail, and a sleeper's check needs few reads: neither shows whether due work can be done.
         let only_watches =
             matches!(decided, Err(Stop::Condition | Stop::NotFinal)) || context.hints.is_rechecked(check.workflow.id);
-        match only_watches {
+        let old_state = match decided {
+            _ if is_known => None,
+            // Where finality takes longer than nodes keep state, every block that can be read ends here.
+            Err(Stop::NotFinal) if check.workflow.conditions().next().is_some() => {
+                Some("the endpoint has not finalized the block that was read".to_owned())
+            }
+            _ => check.old_reads.failure(),
+        };
+        match old_state {
+            Some(cause) => self.failures.lacks_old_state(check.workflow.id, context.slot, cause),
             // A gap concerns this workflow alone, and has a warning of its own.
-            _ if !is_known && self.awaits_events(&check.workflow) => {}
-            true => self.failures.count_watched(check.work(), context.slot, succeeded, failed),
-            false => self.failures.count(check.work(), context.slot, succeeded, failed),
+            None if !is_known && self.awaits_events(&check.workflow) => {}
+            None if only_watches => self.failures.count_watched(check.work(), context.slot, succeeded, failed),
+            None => self.failures.count(check.work(), context.slot, succeeded, failed),
         }
         match decided {
             Ok(due) => Ok(due),
@@ -277,9 +288,19 @@ pub struct TriggerCheck {
     spans: Vec<Span>,
     /// One of its conditions needs much gas.
     pub(super) is_heavy: bool,
+    old_reads: OldReads,
 }
 
 impl TriggerCheck {
+    fn new(occurrence: Occurrence, workflow: Arc<Workflow>, spans: Vec<Span>) -> Self {
+        Self { occurrence, workflow, spans, is_heavy: false, old_reads: OldReads::default() }
+    }
+
+    /// Whether it has called a condition at an earlier block in vain.
+    pub(super) fn lacks_old_state(&self) -> bool {
+        self.old_reads.failure().is_some()
+    }
+
     pub(super) fn weighted(self, is_heavy: bool) -> Self {
         Self { is_heavy, ..self }
     }

@@ -33,12 +33,7 @@ impl Occurrences {
         let schedule = self.network.schedule();
         let lag = self.pace(workflow).pin_lag;
         let attempts = self.network.attempts_in(slot, workflow.events().next().is_some());
-        let check = |occurrence, spans: Vec<Span>| TriggerCheck {
-            occurrence,
-            workflow: workflow.clone(),
-            spans,
-            is_heavy: false,
-        };
+        let check = |occurrence, spans| TriggerCheck::new(occurrence, workflow.clone(), spans);
         let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
         if let Some(limit) = workflow.limit() {
             // Most workflows with a count have used it up, and stay in the registry.
@@ -72,13 +67,13 @@ impl Occurrences {
     async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
         let Some(limit) = check.workflow.limit() else {
             return match check.spans.as_slice() {
-                [span] => self.fired(&check.workflow, *span, context).await,
+                [span] => self.fired(check, *span, context).await,
                 _ => Ok(None),
             };
         };
         for span in &check.spans {
             // The latest one decides: an execution that counts against an earlier one also counts against this one.
-            if let Some(evidence) = self.fired(&check.workflow, *span, context).await? {
+            if let Some(evidence) = self.fired(check, *span, context).await? {
                 let allowed = self.allowed(&check.workflow, limit, *span, context).await?;
                 return Ok(allowed.then_some(evidence));
             }
@@ -107,13 +102,14 @@ impl Occurrences {
 
     /// The result of the triggers that read a chain, for a span. Called after the others have fired. A trigger that
     /// did not fire decides, even if others are unknown.
-    async fn fired(&self, workflow: &Workflow, span: Span, context: &SlotContext) -> Result<Fired, Unknown> {
+    async fn fired(&self, check: &TriggerCheck, span: Span, context: &SlotContext) -> Result<Fired, Unknown> {
+        let workflow = &check.workflow;
         let events = workflow.events().map(|(at, event)| async move {
             let window = self.window(event.chain_id, span, context).await?;
             let seen = logs::seen(&self.reads, event, at, window).await?;
             Ok((!seen.is_empty()).then_some(seen))
         });
-        let rules = self.at(context);
+        let rules = self.checking(check, context);
         let conditions = workflow.conditions().map(|(at, condition)| rules.holds(condition, at, span.last, 0));
         let (events, conditions) =
             tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));

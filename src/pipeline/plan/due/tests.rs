@@ -43,6 +43,7 @@ mod executed;
 mod feeds;
 mod indexes;
 mod old_chain;
+mod old_state;
 mod serial;
 mod sleep;
 
@@ -410,6 +411,6 @@ impl TriggerCheck {
     /// A serial workflow's check of a slot's own due time.
     pub(crate) fn bare(workflow: Arc<Workflow>, slot: Slot) -> Self {
         let occurrence = Occurrence { workflow: workflow.id, slot };
-        Self { occurrence, workflow, spans: vec![Span::of(slot)], is_heavy: false }
+        Self::new(occurrence, workflow, vec![Span::of(slot)])
     }
 }

@@ -35,6 +35,8 @@ pub struct Chain {
     pub pruned_before: u64,
     /// A call by number gets the state of at least this block.
     pub state_from: u64,
+    /// A call by hash fails at earlier blocks.
+    pub kept_state_from: u64,
     pub asked: usize,
     /// The number of further calls that the endpoint answers, if it is limited.
     pub calls_left: Option<usize>,
@@ -144,6 +146,10 @@ impl Chain {
             }
             "eth_call" if params[1].is_string() => self.call(&params[0], number(&params[1]).max(self.state_from)),
             "eth_call" => match numbered(&params[1]["blockHash"]) {
+                Some(block) if block < self.kept_state_from => {
+                    let error = json!({ "code": -32000, "message": "historical state is not available" });
+                    return json!({ "jsonrpc": "2.0", "id": id, "error": error });
+                }
                 Some(block) => self.call(&params[0], block),
                 None => {
                     return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32001, "message": "header not found" } });
