@@ -4,6 +4,7 @@ mod fault;
 mod kept_logs;
 mod merging;
 mod pace;
+mod quoting;
 mod round_trips;
 mod selection;
 mod waiting;
@@ -23,6 +24,7 @@ use self::kept_logs::KeptLogs;
 pub(super) use self::kept_logs::excluded;
 use self::merging::Queue;
 use self::pace::Pace;
+use self::quoting::{quote, without_credentials};
 use self::round_trips::RoundTrips;
 pub(super) use self::selection::{batches, next};
 use super::chain_id_check::{CHAIN_ID_TTL, ChainIdCheck};
@@ -447,7 +449,7 @@ impl Endpoint {
     pub(super) async fn verify_chain_id(&self) -> Result<(), Fault> {
         let was_on_wrong_chain = self.chain_id_check.wrong_chain().is_some();
         let found = self.chain_id().await.inspect_err(|fault| {
-            if matches!(fault, Fault::Unreachable(..) | Fault::Status(..)) {
+            if matches!(fault, Fault::Unreachable(..) | Fault::Status { .. }) {
                 self.meters.up.set(0.0);
             }
         })?;
@@ -510,24 +512,26 @@ impl Endpoint {
         };
         self.meters.bytes.increment(answer.len() as u64);
         match jsonrpc::replies(&answer, first, requests.len()) {
-            Ok(replies) => Ok(replies),
+            Ok(mut replies) => {
+                for reply in &mut replies {
+                    if let Reply::Error(error) = reply {
+                        error.message = without_credentials(&error.message, &self.url);
+                    }
+                }
+                Ok(replies)
+            }
             Err(Refusal::InParts(InParts::TooLong)) => Err(Fault::TooLarge),
             Err(Refusal::InParts(InParts::TooMany(reported_limit))) => {
                 self.lower_batch_limit(requests.len(), reported_limit);
                 Err(Fault::TooMany)
             }
             // Some endpoints send JSON-RPC errors with an HTTP status, others only the status.
-            Err(Refusal::Garbled(_)) if !status.is_success() => {
-                let is_denied = fault::is_denied(status);
-                let hint =
-                    http::proxy_of(&self.url).or_else(|| is_denied.then(|| "is the key in its URL right?".into()));
-                Err(Fault::Status(status, hint.map(|hint| format!(": {hint}")).unwrap_or_default()))
-            }
-            Err(Refusal::Garbled(_)) if answer.trim_ascii_start().starts_with(b"<") => Err(Fault::WebPage),
-            Err(Refusal::Garbled(cause)) => Err(Fault::Garbled(cause.chars().take(200).collect())),
+            Err(Refusal::Garbled(_)) if !status.is_success() => Err(Fault::status(status, &answer, &self.url)),
+            Err(Refusal::Garbled(_)) if fault::is_web_page(&answer) => Err(Fault::WebPage),
+            Err(Refusal::Garbled(cause)) => Err(Fault::Garbled(quote(&cause, &self.url))),
             Err(Refusal::Error(error)) if error.kind == Kind::RateLimit => Err(Fault::Limited(None)),
             Err(Refusal::Error(error)) => {
-                Err(Fault::Refused(format!("{} {}", error.code, error.message).chars().take(200).collect()))
+                Err(Fault::Refused(quote(&format!("{} {}", error.code, error.message), &self.url)))
             }
         }
     }

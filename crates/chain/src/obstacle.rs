@@ -7,6 +7,8 @@ pub enum Obstacle {
     RateLimit,
     /// It refuses the client's credentials.
     Denied,
+    /// It refuses the host name in its URL.
+    HostName,
     /// Its URL leads to a web page.
     WebPage,
     /// Its URL says https, and it speaks plain HTTP.

@@ -2,20 +2,24 @@
 
 use std::time::Duration;
 
-use alloy::transports::http::reqwest::{self, StatusCode};
+use alloy::transports::http::reqwest::{self, StatusCode, Url};
 
+use super::quoting::quote;
 use crate::http;
 use crate::obstacle::Obstacle;
 use crate::request::RATE_LIMITED;
+
+/// The body with which geth and its forks refuse a host name (`node/rpcstack.go`).
+const INVALID_HOST: &[u8] = b"invalid host specified";
 
 /// Why an endpoint gave no answers.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Fault {
     #[error("{0}")]
     Unreachable(String, Option<Obstacle>),
-    /// With a hint, which may be empty.
-    #[error("it answered HTTP {0}{1}")]
-    Status(StatusCode, String),
+    /// `detail` has the endpoint's words and a hint, and may be empty.
+    #[error("it answered HTTP {status}{detail}")]
+    Status { status: StatusCode, detail: String, obstacle: Option<Obstacle> },
     #[error("its answer is not JSON-RPC: {0}")]
     Garbled(String),
     #[error("its answer is not JSON-RPC: it is a web page; is the URL complete?")]
@@ -53,7 +57,7 @@ impl Fault {
     pub(super) fn kind(&self) -> usize {
         match self {
             Self::Unreachable(..) => 0,
-            Self::Status(..) => 1,
+            Self::Status { .. } => 1,
             Self::Garbled(_) | Self::WebPage => 2,
             Self::Refused(_) => 3,
             Self::Incomplete => 4,
@@ -71,10 +75,27 @@ impl Fault {
         Self::Unreachable(http::explain(error), obstacle)
     }
 
+    /// The fault of a response that has an error's status, and is not JSON-RPC.
+    pub(super) fn status(status: StatusCode, body: &[u8], url: &Url) -> Self {
+        let obstacle = match status {
+            StatusCode::FORBIDDEN if body.starts_with(INVALID_HOST) => Some(Obstacle::HostName),
+            StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => Some(Obstacle::Denied),
+            _ => None,
+        };
+        let hint = match obstacle {
+            Some(Obstacle::HostName) => Some("add the URL's host name to the node's `--http.vhosts`".to_owned()),
+            Some(_) => http::proxy_of(url).or_else(|| Some("is the key in its URL right?".to_owned())),
+            None => http::proxy_of(url),
+        };
+        let words = quote(&String::from_utf8_lossy(body), url);
+        let mut detail = if words.is_empty() || is_web_page(body) { String::new() } else { format!(" ({words})") };
+        detail.extend(hint.map(|hint| format!(": {hint}")));
+        Self::Status { status, detail, obstacle }
+    }
+
     pub(super) fn obstacle(&self) -> Option<Obstacle> {
         match self {
-            Self::Unreachable(_, obstacle) => *obstacle,
-            Self::Status(status, _) if is_denied(*status) => Some(Obstacle::Denied),
+            Self::Unreachable(_, obstacle) | Self::Status { obstacle, .. } => *obstacle,
             Self::WebPage => Some(Obstacle::WebPage),
             Self::Limited(_) => Some(Obstacle::RateLimit),
             _ => None,
@@ -82,7 +103,6 @@ impl Fault {
     }
 }
 
-/// Whether the endpoint refuses the client's credentials.
-pub(super) fn is_denied(status: StatusCode) -> bool {
-    matches!(status, StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN)
+pub(super) fn is_web_page(body: &[u8]) -> bool {
+    body.trim_ascii_start().starts_with(b"<")
 }

@@ -102,7 +102,8 @@ impl ForkGuard {
                 chain,
                 number,
                 "the chain's nodes run calls by rules that this release does not know, as after a fork. They run all calls now: \
-                 nothing is wrong, but it costs more requests. Look for an update"
+                 nothing is wrong, but it costs more requests. Look for an update, or run `doctor`: a low gas cap has the \
+                 same effect"
             );
         }
     }

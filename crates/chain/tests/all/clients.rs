@@ -228,7 +228,8 @@ async fn a_failing_endpoint_is_reported_with_the_reason() {
     for (manner, named) in [
         (spared(429), "rate limit"),
         (spared(503), "rate limit"),
-        (page(503, "down for maintenance"), "HTTP 503"),
+        (page(503, "down for maintenance"), "HTTP 503 Service Unavailable (down for maintenance)"),
+        (page(403, "invalid host specified\n"), "(invalid host specified): add the URL's host name"),
         (page(401, "{\"message\":\"no such key\"}"), "is the key in its URL right"),
         (page(200, "\n<!DOCTYPE html><html>"), "web page"),
         (page(200, ""), "not JSON-RPC"),

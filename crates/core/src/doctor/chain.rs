@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{Address, B256, Bytes, U64, address, bytes};
+use alloy::eips::eip7825::MAX_TX_GAS_LIMIT_OSAKA;
+use alloy::primitives::{Address, B256, Bytes, U64, bytes};
 use ditto_chain::internal::{Obstacle, obstacle};
 use ditto_chain::{CallsAt, ChainConfig, ContractsConfig, Head, OwnCalls, Request, Rpc, RpcError, at, still};
 use futures::future::join_all;
@@ -12,8 +13,8 @@ use serde::Deserialize;
 use serde_json::json;
 
 use crate::doctor::finding::Findings;
+use crate::doctor::limits::{self, SECTION, UNUSED_ADDRESS};
 
-const SECTION: &str = "chains";
 /// The configured chains, by EIP-155 id.
 pub type Chains = BTreeMap<u64, ChainConfig>;
 /// The newest block of each chain, from its most advanced node.
@@ -26,8 +27,6 @@ const BEHIND: u64 = 3;
 const GOOD_LATENCY: Duration = Duration::from_millis(250);
 /// Blocks per request for events, as the operator uses.
 const LOG_RANGE: u64 = 2_000;
-/// An unused address, where test code is placed.
-const UNUSED_ADDRESS: Address = address!("d177000000000000000000000000000000000001");
 /// Returns the number 42: PUSH1 42, PUSH1 0, MSTORE, PUSH1 32, PUSH1 0, RETURN.
 const ANSWERS_42: Bytes = bytes!("602a60005260206000f3");
 
@@ -135,7 +134,12 @@ async fn node(id: u64, chain: &ChainConfig, index: usize, contracts: Option<Cont
         findings.ok(SECTION, what.clone(), detail);
     }
     methods(&mut findings, &rpc, &what, &head, contracts).await;
-    own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
+    let gas_cap = limits::gas_cap(&mut findings, &rpc, &what, head.hash).await;
+    // The test of the chain's rules needs this much gas. With less, the node would seem to have had a fork.
+    if gas_cap.is_none_or(|cap| cap >= MAX_TX_GAS_LIMIT_OSAKA) {
+        own_calls(&mut findings, &rpc, &what, &head, chain.evm.calls).await;
+    }
+    limits::state_depth(&mut findings, &rpc, &what, head.number).await;
     Node { host: what, findings, head: Some(head), stalled: still.is_some() }
 }
 
@@ -146,6 +150,9 @@ fn remedy(obstacle: Option<Obstacle>) -> &'static str {
             "Wait, ask its provider for more, or ask it for less with `requests_per_second` in `[chains.ID.limits]`."
         }
         Some(Obstacle::Denied) => "Correct the key in the URL: the provider refuses this one.",
+        Some(Obstacle::HostName) => {
+            "Restart the node with this name in `--http.vhosts`, or write its IP address in the URL."
+        }
         Some(Obstacle::WebPage) => "Copy the URL again: the host is there, and this is not its JSON-RPC.",
         Some(Obstacle::PlainHttp) => "Correct the URL's scheme.",
         Some(Obstacle::Certificate) => "Do what it says, or use another endpoint until then.",

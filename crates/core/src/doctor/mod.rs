@@ -8,6 +8,7 @@ pub mod config;
 pub mod disk;
 mod finding;
 mod holder;
+mod limits;
 pub mod network;
 pub mod pace;
 pub mod ports;
