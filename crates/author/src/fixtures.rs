@@ -1,15 +1,23 @@
-//! A manifest and a published workflow for this crate's tests.
+//! A manifest, a published workflow and an endpoint for this crate's tests.
 
 #![allow(clippy::unwrap_used)]
 
+use std::sync::Arc;
+
 use alloy::primitives::{Address, B256, U256, Uint};
 use alloy::sol_types::SolValue;
+use alloy::transports::http::reqwest::Url;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
+use ditto_chain::{CallsAt, ChainConfig, MockTransport, Rpc, StoragePrice};
 use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
+use futures::future::BoxFuture;
+use serde_json::{Value, json};
 
 use crate::chain::published::Found;
 use crate::model::manifest::Manifest;
+
+pub(crate) const GLAMSTERDAM: StoragePrice = StoragePrice(110_020);
 
 pub(crate) const GOOD: &str = r#"
     name = "top-up"
@@ -75,4 +83,44 @@ pub(crate) fn twice() -> Found {
         balance,
         paymaster: None,
     }
+}
+
+struct Endpoint<F>(F);
+
+impl<F> std::fmt::Debug for Endpoint<F> {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        out.write_str("Endpoint")
+    }
+}
+
+impl<F: Fn(&str, &Value) -> Result<Value, Value> + Send + Sync + 'static> MockTransport for Endpoint<F> {
+    fn answer<'a>(&'a self, _: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+        let reply = |request: &Value| {
+            let answer = match request["method"].as_str().unwrap() {
+                "eth_chainId" => Ok(json!("0x1")),
+                method => self.0(method, &request["params"]),
+            };
+            match answer {
+                Ok(result) => json!({ "jsonrpc": "2.0", "id": request["id"], "result": result }),
+                Err(error) => json!({ "jsonrpc": "2.0", "id": request["id"], "error": error }),
+            }
+        };
+        let answer: Value = match serde_json::from_str(&body).unwrap() {
+            Value::Array(requests) => requests.iter().map(reply).collect(),
+            request => reply(&request),
+        };
+        Box::pin(std::future::ready(Ok(answer.to_string().into_bytes())))
+    }
+}
+
+/// A client without a connection. `answer` gets each request's method and parameters.
+pub(crate) fn endpoint(answer: impl Fn(&str, &Value) -> Result<Value, Value> + Send + Sync + 'static) -> Rpc {
+    let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
+    config.evm.calls = CallsAt::Node;
+    Rpc::playing(1, &config, Arc::new(Endpoint(answer))).unwrap()
+}
+
+/// An endpoint's error for a call that reverts.
+pub(crate) fn revert(data: &[u8]) -> Value {
+    json!({ "code": 3, "message": "execution reverted", "data": alloy::hex::encode_prefixed(data) })
 }

@@ -6,6 +6,7 @@ pub mod closing;
 pub mod direct;
 pub mod exit;
 pub(crate) mod first_run;
+pub mod gas_limit;
 pub(crate) mod in_flight;
 pub mod onchain;
 pub(crate) mod opening;

@@ -252,7 +252,7 @@ async fn as_operation(network: &Network, request: &Request, lane: Address, execu
         return Ok(Step::Sign { hash: unsigned.hash(contracts.entry_point, rpc.chain()) });
     };
     let operation::Signed { intent, gas, .. } =
-        operation::with_signature(network, &unsigned, signature, from, String::new());
+        operation::with_signature(network, &unsigned, gas, signature, from, String::new());
     Ok(match optional(call_from(rpc, from, intent.to, &intent.data, network.block.hash).await)? {
         // A wallet's estimate could leave the calls too little gas, because their failure does not revert.
         Some(_) => send(network, from, intent.to, intent.data, Some(gas)),

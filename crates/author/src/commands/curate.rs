@@ -22,11 +22,13 @@ use crate::chain::block::Block;
 use crate::chain::curators::{name, versions};
 use crate::chain::nodes::{self, At, RpcFlag};
 use crate::commands::sending::confirmed;
+use crate::model::decoder::Decoder;
 use crate::model::project::Project;
 use crate::model::publication;
 use crate::model::units::counted;
 use crate::send::options::SigningFlags;
 use crate::send::owner;
+use crate::send::steps::transaction_gas;
 use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards::{self, Severity};
@@ -89,7 +91,9 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
     let rpc = nodes::connect(&project.manifest).await?.remove(&target).context("the target chain is not connected")?;
     let block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
     let sender = match key {
-        Some(key) => Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?),
+        Some(key) => {
+            Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command())
+        }
         None => None,
     };
     let curator = sender.as_ref().map(Sender::address).or(options.curator);
@@ -140,7 +144,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         }
         for step in &steps {
             // Earlier steps are needed for later ones.
-            let gas = sender.estimate(step).await.with_context(|| format!("{}: it would fail", step.what))?;
+            let gas = transaction_gas(&rpc, step, sender.payer(), &Decoder::standard()).await?;
             let hash = sender.send(step, gas).await?.transaction_hash;
             if !options.json {
                 println!("  {GOOD}done{GOOD:#}  {}  {hash}", step.what);

@@ -6,6 +6,7 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolError;
 use anstream::println;
 use anyhow::{Context, ensure};
+use ditto_chain::bindings::registry::WorkflowRegistry::DeploymentFailed;
 use ditto_chain::{Request, Rpc, RpcError};
 use ditto_sandbox::Call;
 use ditto_tx::safe::Batch;
@@ -16,6 +17,7 @@ use crate::chain::rehearsal::{self, SentCall};
 use crate::model::decoder::Decoder;
 use crate::model::units::counted;
 use crate::send::options::SigningFlags;
+use crate::send::{gas, gas_limit};
 
 mod registry {
     alloy::sol! {
@@ -56,6 +58,8 @@ pub async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Res
             "the Safe's module registry has no attestation of this module. Get one from its attesters, change the \
              registry with the adapter's `setRegistry`, or use `workflow account new --owner {from}`"
         )
+    } else if reason.starts_with(&DeploymentFailed::SELECTOR) {
+        format!("the batch runs out of gas. {}. `publish --payer-key FILE` stores code and policy first", gas::LIMITS)
     } else {
         Decoder::standard().revert(&reason)
     };
@@ -73,9 +77,9 @@ pub(crate) async fn next_nonce(rpc: &Rpc, from: Address) -> Result<Option<U256>,
     rpc.ask_for(Request::new("eth_getTransactionCount", &params)).await.map(Some)
 }
 
-pub(crate) fn write_unsigned(
+async fn write_unsigned(
     path: &Path,
-    chain: u64,
+    rpc: &Rpc,
     Origin { from, nonce, delegate }: Origin,
     calls: &[Intent],
 ) -> anyhow::Result<()> {
@@ -83,8 +87,14 @@ pub(crate) fn write_unsigned(
     if path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
         ensure!(has_transactions(path), "the file exists, and has other content");
     }
+    let chain = rpc.chain();
     let transaction = |call: &Intent| json!({ "chainId": U256::from(chain), "from": from, "to": call.to, "value": call.value, "data": call.data });
     let mut transactions: Vec<Value> = calls.iter().map(transaction).collect();
+    for (transaction, call) in transactions.iter_mut().zip(calls) {
+        if let Some(gas) = gas_limit::of_large_upload(rpc, call).await? {
+            transaction["gas"] = json!(U256::from(gas));
+        }
+    }
     if let Some(first) = nonce {
         for (index, transaction) in transactions.iter_mut().enumerate() {
             transaction["nonce"] = json!(first + U256::from(index));
@@ -141,7 +151,7 @@ impl SigningFlags {
         }
         let written = match self.safe_file {
             Some(_) => Batch { chain, safe: from, name: "Ditto workflow", calls }.write(path).map_err(Into::into),
-            None => write_unsigned(path, chain, origin, calls),
+            None => write_unsigned(path, rpc, origin, calls).await,
         };
         written.with_context(|| format!("cannot write {}", path.display()))?;
         if !quiet {

@@ -14,6 +14,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limi
 use ditto_core::terminal::{DIM, WARNING};
 use ditto_evaluator::internal::{Key, Simulator, Spent, amounts, item_meter_call};
 use ditto_sandbox_api::Call;
+use ditto_tx::internal::Pool;
+use ditto_tx::sender::Payer;
 use ditto_workflow::policy::Policy;
 use serde_json::json;
 
@@ -31,8 +33,13 @@ use crate::trial::{open_items, report};
 
 /// Most items of one transaction. Their guard is a contract's initcode, which has at most 48 KiB (EIP-3860).
 const MAX_ITEMS: usize = 100;
-/// The gas for the items' calls. With their guard and nonces, they stay below a transaction's 16.7 million (EIP-7825).
+/// The gas for the items' calls. With their guard and nonces, they stay below a transaction's 16.7 million (EIP-7825),
+/// except for Glamsterdam's gas for storage.
 const GAS: u64 = 8_000_000;
+/// An item's call data and its part of the guard. Its nonce also takes a new storage slot.
+const ITEM_GAS: u64 = 20_000;
+/// The guard's contract, validation and the EntryPoint, at Glamsterdam's prices.
+const FIXED_GAS: u64 = 1_000_000;
 
 #[derive(Subcommand)]
 pub(crate) enum RetryCommand {
@@ -188,13 +195,23 @@ async fn choose<'a>(
         }
     }
     let chain = Assumed { rpc, block, contracts: *contracts, policy: Arc::new(policy.clone()), limits, session: None };
+    let base_fee = block.base_fee_per_gas.unwrap_or_default();
+    let tip = Payer::new(rpc.clone(), account, base_fee).await.fees().priority;
+    let most_gas = Pool::of(rpc).cap.planned_gas(base_fee, tip.into());
     let mut tried = 0;
     // Failing items have no effect, so the search continues behind them until some can be paid.
     while tried < allowed.len() && choice.paid.is_empty() {
         let next = &allowed[tried..allowed.len().min(tried + MAX_ITEMS)];
         let calls: Vec<&[Call]> = next.iter().map(|(.., calls)| *calls).collect();
-        let outcomes = chain.try_items(account, &item_meter_call(&calls, GAS, None)).await?;
+        let mut outcomes = chain.try_items(account, &item_meter_call(&calls, GAS, None)).await?;
         ensure!(!outcomes.is_empty(), "the endpoint gives a call too little gas to try an item");
+        let overhead = ITEM_GAS + block.rules.storage.0;
+        let gas = outcomes.iter().map(|outcome| match outcome.ok {
+            true => outcome.gasUsed.saturating_to::<u64>().saturating_add(overhead),
+            false => 0,
+        });
+        let count = fitting(gas, most_gas);
+        outcomes.truncate(count);
         tried += outcomes.len();
         for ((run, item, calls), outcome) in next.iter().zip(outcomes) {
             let is_paid =
@@ -216,6 +233,13 @@ async fn choose<'a>(
         .left
         .extend(allowed[tried..].iter().map(|(_, item, _)| (*item, "it does not fit this transaction".to_owned())));
     Ok(choice)
+}
+
+/// How many of the first items fit a transaction with this gas limit, with the estimate's margin. At least one.
+fn fitting(items: impl Iterator<Item = u64>, most_gas: u64) -> usize {
+    let room = most_gas.saturating_sub(FIXED_GAS) / 4 * 3;
+    let remaining = items.scan(room, |room, gas| room.checked_sub(gas).map(|rest| *room = rest));
+    remaining.count().max(1)
 }
 
 fn skipped(run: &Run) -> impl Iterator<Item = (&Item, &[Call])> {
@@ -278,6 +302,12 @@ fn show(choice: &Choice<'_>, known: &Decoder) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_high_fee_leaves_items_for_another_transaction() {
+        let count = |most_gas| fitting([250_000; MAX_ITEMS].into_iter(), most_gas);
+        assert_eq!([u64::MAX, 9_000_000, 0].map(count), [MAX_ITEMS, 24, 1]);
+    }
 
     #[test]
     fn a_later_payment_counts_with_what_its_run_has_spent() {

@@ -2,10 +2,14 @@
 
 use ditto_chain::StoragePrice;
 
+use crate::send::gas_limit;
+
 /// Gas per stored byte: 200 as contract code, and the rest for call data, memory and the event.
 const PER_BYTE: u64 = 230;
-/// The part of a new slot's price under Glamsterdam that pays for access. The rest pays for 64 bytes of state.
-const SLOT_ACCESS: u64 = 12_100;
+
+/// What bounds a large transaction under Glamsterdam.
+pub(crate) const LIMITS: &str = "A transaction must fit a block and the endpoint's gas cap (geth's `--rpc.gascap`, 50,000,000 \
+    by default), and gas above 14,000,000 pays only for storage. Split the work, or use an endpoint with a higher cap";
 
 /// Storing code or a policy.
 pub(crate) fn content(storage: StoragePrice, bytes: usize) -> u64 {
@@ -26,7 +30,7 @@ fn estimate(storage: StoragePrice, fixed: u64, bytes: usize) -> u64 {
     if !storage.is_dear() {
         return fixed + PER_BYTE * bytes as u64;
     }
-    let per_byte = PER_BYTE + (storage.0 - SLOT_ACCESS) / 64;
+    let per_byte = PER_BYTE + gas_limit::state_byte(storage);
     (fixed.saturating_mul(storage.0) / StoragePrice::CHEAP.0).saturating_add(per_byte.saturating_mul(bytes as u64))
 }
 

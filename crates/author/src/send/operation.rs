@@ -4,28 +4,32 @@
 //! The owner signs the plain userOpHash with ECDSA. DittoAccount, OpenZeppelin's accounts and Kernel check that under
 //! the nonce key zero. A Nexus has the owner's validator in the key. A wallet that delegates to Kernel expects the
 //! prefix of EIP-191.
+//!
+//! Under Glamsterdam, contracts see at most 2^24 gas, and the rest of a transaction's gas is a reservoir for new state
+//! (EIP-8037). A large operation therefore has a `callGasLimit` below its need, and takes the rest from the reservoir.
+
+mod outcome;
 
 use alloy::primitives::{Address, B256, Bytes, U64, U256, keccak256};
-use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use alloy::sol_types::{SolCall, SolError, SolValue};
-use anyhow::{Context, bail};
+use alloy::sol_types::{SolCall, SolValue};
+use anyhow::Context;
 use ditto_chain::bindings::EntryPoint as EntryPointReads;
-use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder, Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::{ContractsConfig, Request, Rpc, RpcError, StoragePrice};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::userop::{UserOperation, handleOpsCall};
 use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
-use ditto_tx::sender::Intent;
+use ditto_tx::sender::{Intent, TRANSACTION_GAS};
 use ditto_workflow::policy::account;
 use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::owners::{self, optional};
 use crate::chain::wallet::{Maker, Wallet};
-use crate::model::decoder::Decoder;
 use crate::send::direct::call_from;
+use crate::send::gas_limit;
 
 /// Gas for checking the owner's signature; an ECDSA signer takes about 40,000.
 const VERIFICATION_GAS: u64 = 150_000;
@@ -33,6 +37,8 @@ const VERIFICATION_GAS: u64 = 150_000;
 const PRE_VERIFICATION_GAS: u64 = 60_000;
 /// Gas that the EntryPoint itself uses for each operation.
 const HANDLING_GAS: u64 = 100_000;
+/// The largest margin on an estimate. Larger operations mostly store data, whose gas does not vary.
+const MOST_MARGIN: u64 = 3_000_000;
 
 /// The selector of an account's `validateUserOp`.
 const VALIDATE: [u8; 4] = [0x19, 0x82, 0x2f, 0x7c];
@@ -45,6 +51,7 @@ pub(crate) struct Signed {
     pub gas: u64,
     hash: B256,
     entry_point: Address,
+    storage: StoragePrice,
 }
 
 /// Bytes of the transaction that submits an operation, besides its call data.
@@ -53,6 +60,11 @@ const SUBMISSION_BYTES: u64 = 1_000;
 /// Validation may create the nonce and the deposit, so its gas follows the price of storage.
 fn verification_gas(storage: StoragePrice) -> u64 {
     storage.validation_gas(VERIFICATION_GAS, true)
+}
+
+/// The part of the calls' gas that comes from the reservoir. The EntryPoint cannot charge the account for it.
+pub(crate) fn reservoir_gas(storage: StoragePrice, call_gas: u64) -> u64 {
+    call_gas - storage.most_call_gas(call_gas)
 }
 
 /// Wei that the account needs for an operation with this much gas.
@@ -70,6 +82,11 @@ pub(crate) fn submission_gas(storage: StoragePrice, call_gas: u64, call_data: &[
 
 /// A call passes on 63 of 64 parts of its gas (EIP-150), so the transaction needs slightly more than the sum.
 fn with_handling(storage: StoragePrice, call_gas: u64, data_gas: u64) -> u64 {
+    let reservoir = reservoir_gas(storage, call_gas);
+    if reservoir > 0 {
+        // Validation draws on the reservoir first.
+        return reservoir.saturating_add(TRANSACTION_GAS + verification_gas(storage));
+    }
     let inner = call_gas + verification_gas(storage) + HANDLING_GAS;
     inner + inner / 32 + 21_000 + data_gas
 }
@@ -80,7 +97,7 @@ pub(crate) fn call_data(calls: &[Call]) -> Bytes {
     account::execute(calls)
 }
 
-/// Estimates the gas that the account's calls take, and adds a quarter.
+/// Estimates the gas that the account's calls take, and adds a margin of up to a quarter.
 ///
 /// # Errors
 /// When the calls would fail.
@@ -92,7 +109,7 @@ pub(crate) async fn estimate(
 ) -> Result<u64, RpcError> {
     let request = json!([{ "from": contracts.entry_point, "to": account, "data": data }]);
     let gas = rpc.ask_for::<U64>(Request::new("eth_estimateGas", &request)).await?.to::<u64>();
-    Ok(gas.saturating_add(gas / 4))
+    Ok(gas.saturating_add(MOST_MARGIN.min(gas / 4)))
 }
 
 /// Signs an operation of these calls. Its fee goes to `submitter`.
@@ -114,7 +131,12 @@ pub(crate) async fn sign(
         lane_for(rpc, (account, entry_point), owner, network.block.hash).await?.unwrap_or_default();
     let operation = unsigned(network, (account, lane), data, call_gas, fees).await?;
     let signature = signature(owner, operation.hash(entry_point, rpc.chain()), is_prefixed)?;
-    Ok(with_signature(network, &operation, signature, submitter, what))
+    let mut signed = with_signature(network, &operation, call_gas, signature, submitter, what);
+    if signed.gas > TRANSACTION_GAS {
+        // The rehearsal shows whether this takes more than the margin.
+        signed.gas = signed.gas.min(gas_limit::of_block(rpc).await?);
+    }
+    Ok(signed)
 }
 
 fn signature(key: &PrivateKeySigner, hash: B256, is_prefixed: bool) -> anyhow::Result<Bytes> {
@@ -161,7 +183,8 @@ pub(crate) async fn unsigned(
     let request = json!([{ "to": network.contracts.entry_point, "data": Bytes::from(next.abi_encode()) }, "latest"]);
     let nonce = network.rpc.ask_for(Request::new("eth_call", &request)).await;
     let nonce = nonce.context("cannot fetch the nonce from the EntryPoint")?;
-    Ok(build(account, nonce, data, (verification_gas(network.block.rules.storage), call_gas), fees))
+    let storage = network.block.rules.storage;
+    Ok(build(account, nonce, data, (verification_gas(storage), storage.most_call_gas(call_gas)), fees))
 }
 
 fn build(
@@ -184,10 +207,11 @@ fn build(
     }
 }
 
-/// The submission of an operation with its owner's signature.
+/// The submission of an operation with its owner's signature. `call_gas` includes the reservoir's part.
 pub(crate) fn with_signature(
     network: &Network,
     operation: &UserOperation,
+    call_gas: u64,
     signature: Bytes,
     submitter: Address,
     what: String,
@@ -195,65 +219,9 @@ pub(crate) fn with_signature(
     let entry_point = network.contracts.entry_point;
     let call = handleOpsCall { ops: vec![operation.signed(signature)], beneficiary: submitter };
     let intent = Intent { what, to: entry_point, value: U256::ZERO, data: call.abi_encode().into() };
-    let gas = with_handling(network.block.rules.storage, operation.call_gas, NetworkConfig::calldata_gas(&intent.data));
-    Signed { intent, gas, hash: operation.hash(entry_point, network.rpc.chain()), entry_point }
-}
-
-impl Signed {
-    /// Tries the submission with `eth_call`, which changes nothing.
-    ///
-    /// # Errors
-    /// When the EntryPoint would reject the operation. The error gives the reason and the fix.
-    pub(crate) async fn rehearse(&self, rpc: &Rpc, from: Address) -> anyhow::Result<()> {
-        let request = json!([{ "from": from, "to": self.intent.to, "data": self.intent.data }, "latest"]);
-        match rpc.ask(Request::new("eth_call", &request)).await {
-            Ok(_) => Ok(()),
-            Err(RpcError::Reverted(data)) => bail!("{}: {}", self.intent.what, refusal(&data)),
-            Err(error) => Err(error).with_context(|| self.intent.what.clone()),
-        }
-    }
-
-    /// Checks that the account's calls succeeded: a transaction succeeds even when the operation in it reverts.
-    ///
-    /// # Errors
-    /// When the calls reverted. The error gives the reason.
-    pub(crate) fn succeeded(&self, receipt: &TransactionReceipt, known: &Decoder) -> anyhow::Result<()> {
-        let mut decoder = OutcomeDecoder::default();
-        let logs = receipt.logs().iter().filter(|log| log.address() == self.entry_point);
-        let outcome = logs
-            .filter_map(|log| decoder.decode(log.topics(), &log.data().data))
-            .find(|outcome| outcome.operation == self.hash)
-            .context("the receipt holds no result of the operation from the EntryPoint")?;
-        let why = match outcome.failure {
-            None => return Ok(()),
-            Some(OperationFailure::Calls(data) | OperationFailure::Paymaster(data)) => known.revert(&data),
-            Some(OperationFailure::NoReason) => "it ran out of gas".to_owned(),
-        };
-        bail!("{}: the account's calls reverted: {why}", self.intent.what)
-    }
-}
-
-/// Explains the EntryPoint's error codes.
-fn refusal(data: &[u8]) -> String {
-    let (reason, inner) =
-        match (EntryPointReads::FailedOp::abi_decode(data), EntryPointReads::FailedOpWithRevert::abi_decode(data)) {
-            (Ok(failed), _) => (failed.reason, Bytes::new()),
-            (_, Ok(failed)) => (failed.reason, failed.inner),
-            _ => return format!("the EntryPoint refuses the operation: {}", Decoder::default().revert(data)),
-        };
-    let meaning = match reason.get(..4) {
-        Some("AA20") => "there is no account at that address; is it deployed on this chain?",
-        Some("AA21") => "the account cannot pay for its gas; give it a deposit with `--deposit AMOUNT`",
-        Some("AA23") => {
-            "the account does not accept a signature of this kind; is it a DittoAccount, or one whose ECDSA owner signs? Others make \
-             the calls with their own wallet: `--unsigned FILE` writes them"
-        }
-        Some("AA24") => "this is not the key of the account's owner",
-        Some("AA25") => "another operation of the account used the nonce; try again",
-        _ => "see EIP-4337 for what the code means",
-    };
-    let inner = if inner.is_empty() { String::new() } else { format!(" ({})", Decoder::default().revert(&inner)) };
-    format!("the EntryPoint says {reason:?}{inner}: {meaning}")
+    let storage = network.block.rules.storage;
+    let gas = with_handling(storage, call_gas, NetworkConfig::calldata_gas(&intent.data));
+    Signed { intent, gas, hash: operation.hash(entry_point, network.rpc.chain()), entry_point, storage }
 }
 
 /// Asks a Kernel or Nexus whether this key can sign its operations.
@@ -271,24 +239,5 @@ pub(crate) async fn try_key(
 
 #[cfg(test)]
 mod fork_tests;
-
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn entry_point_error_codes_are_explained() {
-        let failed =
-            |reason: &str| EntryPointReads::FailedOp { opIndex: U256::ZERO, reason: reason.into() }.abi_encode();
-        assert!(refusal(&failed("AA24 signature error")).contains("owner"));
-        assert!(refusal(&failed("AA21 didn't pay prefund")).contains("--deposit"));
-        let inner = EntryPointReads::FailedOpWithRevert {
-            opIndex: U256::ZERO,
-            reason: "AA23 reverted".into(),
-            inner: vec![1, 2].into(),
-        };
-        assert!(refusal(&inner.abi_encode()).contains("0x0102"));
-        assert!(refusal(&[]).contains("refuses"));
-        assert!(refusal(&failed("ä")).contains("EIP-4337"), "the message has no code");
-    }
-}
+mod tests;

@@ -1,17 +1,22 @@
 //! A plan as the command line sends it: its transactions with their gas, the deposit, and what they cost.
 
 use alloy::primitives::{Address, Bytes, U256};
+use alloy::sol_types::SolError;
 use anyhow::bail;
-use ditto_chain::{RpcError, StoragePrice};
+use ditto_chain::bindings::registry::WorkflowRegistry::DeploymentFailed;
+use ditto_chain::{Rpc, RpcError, StoragePrice};
 use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
+use ditto_tx::internal::Pool;
 use ditto_tx::sender::{Intent, Payer, TRANSACTION_GAS};
 use serde_json::json;
 
+use crate::chain::network::Network;
 use crate::chain::repeated;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::units::grouped;
+use crate::send::gas_limit::{self, SMALLER_UPLOAD};
 use crate::send::options::PublishOptions;
 use crate::send::plan::{Inputs, Plan, Upload};
 use crate::send::{gas, operation};
@@ -68,6 +73,9 @@ pub(crate) struct Steps {
     pub all: Vec<Step>,
     /// Whether the account's calls are sent as an operation, and not by a wallet.
     pub sends_operation: bool,
+    /// The fees with which the account repays the sender for its operation. They are zero if the EntryPoint cannot
+    /// measure its gas.
+    pub operation_fees: Fees,
     storage: StoragePrice,
     fees: Fees,
     value: U256,
@@ -87,25 +95,43 @@ impl Steps {
         for upload in &plan.uploads {
             all.push(Step::Transaction {
                 intent: upload.intent.clone(),
-                gas: upload_gas(upload, storage, payer, known).await?,
+                gas: upload_gas(upload, network, payer, known).await?,
             });
         }
+        let mut operation_fees = payer.fees();
         if !plan.calls.is_empty() {
             let data = operation::call_data(&plan.calls);
             // The registry accepts a workflow only if it has the code. Until then the gas can only be estimated.
             let gas = match found.code {
-                true => operation::estimate(&network.rpc, &network.contracts, account, &data)
-                    .await
-                    .map_err(|error| would_fail(&plan.what, error, known))?,
+                true => operation_gas(network, account, &plan.what, &data, known).await?,
                 false => gas::operation(storage, data.len()),
             };
+            if operation::reservoir_gas(storage, gas) > 0 {
+                operation_fees = Fees { max: 0, priority: 0 };
+            }
             all.push(Step::Operation { what: plan.what.clone(), calls: plan.calls.clone(), gas });
         }
         let sends_operation = plan.wanted.wallet.signs_here() && options.signing.file().is_none();
-        let mut steps = Self { all, sends_operation, storage, fees: payer.fees(), value: U256::ZERO };
+        let mut steps = Self { all, sends_operation, operation_fees, storage, fees: payer.fees(), value: U256::ZERO };
         let deposit = deposit(plan, inputs, options).await?;
         steps.pay(account, deposit, inputs, payer)?;
+        if options.signing.safe_file.is_some() && options.payer_key.is_none() && !plan.uploads.is_empty() {
+            steps.fit_one_batch(&network.rpc).await?;
+        }
         Ok(steps)
+    }
+
+    /// A Safe sends all steps in one transaction.
+    async fn fit_one_batch(&self, rpc: &Rpc) -> anyhow::Result<()> {
+        let gas = self.all.iter().map(Step::gas).fold(0, u64::saturating_add);
+        if self.storage.is_dear() && gas > gas_limit::of_block(rpc).await? {
+            bail!(
+                "--safe-file: the batch takes about {} gas, which is more than a block has. With `--payer-key FILE`, any \
+                 funded key stores code and policy first",
+                grouped(gas)
+            );
+        }
+        Ok(())
     }
 
     /// Checks that the account can pay for its operation.
@@ -118,7 +144,7 @@ impl Steps {
     ) -> anyhow::Result<()> {
         let needed = self.all.iter().find_map(|step| match step {
             Step::Operation { calls, gas, .. } if self.sends_operation => {
-                Some(operation::prefund(self.storage, *gas, &operation::call_data(calls), payer.fees()))
+                Some(operation::prefund(self.storage, *gas, &operation::call_data(calls), self.operation_fees))
             }
             Step::Operation { .. } | Step::Transaction { .. } => None,
         });
@@ -145,22 +171,43 @@ impl Steps {
         Ok(())
     }
 
-    /// Maximum wei that the sender needs. It gets the gas of the account's operation back.
+    /// Maximum wei that the sender needs. It usually gets the gas of the account's operation back.
     #[must_use]
     pub(crate) fn cost(&self) -> U256 {
-        let gas = self.all.iter().map(|step| match step {
-            Step::Transaction { gas, .. } => *gas,
-            Step::Operation { .. } if !self.sends_operation => 0,
-            Step::Operation { calls, gas, .. } => {
+        let sent = self.all.iter().filter(|step| self.sends_operation || matches!(step, Step::Transaction { .. }));
+        self.price(sent.map(|step| self.limit(step)).fold(0, u64::saturating_add)).saturating_add(self.value)
+    }
+
+    /// The gas limit of a step's transaction.
+    fn limit(&self, step: &Step) -> u64 {
+        match step {
+            Step::Operation { calls, gas, .. } if self.sends_operation => {
                 operation::submission_gas(self.storage, *gas, &operation::call_data(calls))
             }
-        });
-        self.price(gas.fold(0, u64::saturating_add)).saturating_add(self.value)
+            _ => step.gas(),
+        }
+    }
+
+    /// Warns before the first step if the endpoint may refuse a later one.
+    pub(crate) fn above_fee_cap(&self, network: &Network) -> Option<String> {
+        let gas = self.all.iter().map(|step| self.limit(step)).max()?;
+        let most = Pool::of(&network.rpc).cap.most_fee(gas).saturating_sub(self.fees.priority);
+        (network.block.base_fee_per_gas? > u128::from(most)).then(|| {
+            format!(
+                "the largest transaction takes up to {} gas, which fits a node's cap on one transaction's fee only up to \
+                 a base fee of {}. Wait for that, or use a node with a higher `--rpc.txfeecap`",
+                grouped(gas),
+                Amount(U256::from(most)).rounded()
+            )
+        })
     }
 
     /// Maximum wei that the owner pays in the end: for its own transactions, and the deposit.
     #[must_use]
     pub(crate) fn owner_pays(&self) -> U256 {
+        if self.operation_fees.max == 0 {
+            return self.cost();
+        }
         let gas = self.all.iter().map(|step| match step {
             Step::Transaction { gas, .. } => *gas,
             Step::Operation { .. } => 0,
@@ -175,7 +222,7 @@ impl Steps {
             Step::Transaction { .. } => U256::ZERO,
             Step::Operation { .. } if !self.sends_operation => U256::ZERO,
             Step::Operation { calls, gas, .. } => {
-                operation::prefund(self.storage, *gas, &operation::call_data(calls), self.fees)
+                operation::prefund(self.storage, *gas, &operation::call_data(calls), self.operation_fees)
             }
         });
         costs.fold(U256::ZERO, U256::saturating_add)
@@ -202,25 +249,45 @@ impl Steps {
     }
 }
 
-async fn upload_gas(upload: &Upload, storage: StoragePrice, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
-    const REMEDY: &str =
-        "`publish = \"compiled\"` leaves types and comments out, and a list of payments can be split between workflows";
+async fn upload_gas(upload: &Upload, network: &Network, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
+    let storage = network.block.rules.storage;
     let Upload { content: what, intent } = upload;
     let estimate = gas::content(storage, intent.data.len());
     // Under Glamsterdam, gas for state does not count towards the cap.
     if estimate > TRANSACTION_GAS && !storage.is_dear() {
         bail!(
-            "{what}: storing it takes about {} gas, and a transaction may use at most {} (EIP-7825). {REMEDY}",
+            "{what}: storing it takes about {} gas, and a transaction may use at most {} (EIP-7825). {SMALLER_UPLOAD}",
             grouped(estimate),
             grouped(TRANSACTION_GAS)
         );
     }
-    payer.estimate(intent).await.map_err(|error| match would_fail(&intent.what, error, known) {
-        error if estimate <= TRANSACTION_GAS => error,
-        error => error.context(format!(
-            "storing {what} takes about {} gas, more than the endpoint or a block allows. {REMEDY}",
-            grouped(estimate)
-        )),
+    transaction_gas(&network.rpc, intent, payer, known).await
+}
+
+/// The gas limit of a transaction that may store content.
+pub(crate) async fn transaction_gas(rpc: &Rpc, intent: &Intent, payer: &Payer, known: &Decoder) -> anyhow::Result<u64> {
+    match gas_limit::of_large_upload(rpc, intent).await? {
+        Some(gas) => Ok(gas),
+        None => payer.estimate(intent).await.map_err(|error| would_fail(&intent.what, error, known)),
+    }
+}
+
+/// The gas for the account's calls of a publication.
+pub(crate) async fn operation_gas(
+    network: &Network,
+    account: Address,
+    what: &str,
+    data: &Bytes,
+    known: &Decoder,
+) -> anyhow::Result<u64> {
+    let estimate = operation::estimate(&network.rpc, &network.contracts, account, data).await;
+    estimate.map_err(|error| match error {
+        // The contracts store data as code, which fails only for lack of gas.
+        RpcError::Reverted(reason) if reason.starts_with(&DeploymentFailed::SELECTOR) => {
+            let most = gas::operation(network.block.rules.storage, data.len());
+            anyhow::anyhow!("{what}: it would run out of gas, and may need {}. {}", grouped(most), gas::LIMITS)
+        }
+        error => would_fail(what, error, known),
     })
 }
 
@@ -258,7 +325,32 @@ fn round_up(wei: U256) -> U256 {
 
 #[cfg(test)]
 mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use alloy::primitives::{B256, U64};
+    use alloy::sol_types::SolCall;
+    use ditto_chain::bindings::registry::WorkflowRegistry::publishCodeCall;
+
     use super::*;
+    use crate::fixtures::{GLAMSTERDAM, endpoint, revert};
+
+    #[tokio::test]
+    async fn an_upload_beyond_the_endpoint_s_gas_cap_is_limited_only_by_the_block() {
+        let rpc = std::sync::Arc::new(endpoint(|method, _| match method {
+            "eth_getBlockByNumber" => Ok(json!({ "hash": B256::ZERO, "gasLimit": U64::from(60_000_000) })),
+            "eth_call" => Ok(json!(B256::from(U256::from(GLAMSTERDAM.0)))),
+            "eth_estimateGas" => Err(revert(&DeploymentFailed::SELECTOR)),
+            _ => Ok(json!("0x1")),
+        }));
+        let payer = Payer::new(rpc.clone(), Address::ZERO, 1).await;
+        let gas = async |bytes: usize| {
+            let data = publishCodeCall { code: vec![1; bytes].into() }.abi_encode().into();
+            let intent = Intent { what: "publish".into(), to: Address::ZERO, value: U256::ZERO, data };
+            transaction_gas(&rpc, &intent, &payer, &Decoder::standard()).await
+        };
+        assert!((56_700_000..57_500_000).contains(&gas(36_000).await.unwrap()));
+        assert!(gas(40_000).await.unwrap_err().to_string().contains("a block of this chain"));
+    }
 
     #[test]
     fn amounts_are_rounded_up_to_two_digits() {

@@ -27,6 +27,8 @@ const SLOTS: usize = 6;
 /// estimate would give the endpoint a signed authorization before the owner agrees.
 const SETUP_GAS: u64 = 1_200_000;
 const SETUP_SLOTS: u64 = 8;
+/// Under Glamsterdam, ending each of 64 sessions takes about 30,000 gas more.
+const DEAR_SESSIONS_GAS: u64 = 64 * 30_000;
 
 alloy::sol! {
     function setOwner(address owner);
@@ -48,6 +50,7 @@ pub(crate) struct Delegation {
     pub delegate: Address,
     pub steps: Vec<Intent>,
     pub warnings: Vec<String>,
+    ends_sessions: bool,
 }
 
 impl Delegation {
@@ -92,7 +95,7 @@ impl Delegation {
         ];
         let replaced = wallet.delegate.filter(|old| *old != delegate);
         warnings.extend(replaced.map(|old| format!("what relies on the present delegate {old} stops working")));
-        Ok(Some(Self { delegate, steps, warnings }))
+        Ok(Some(Self { delegate, steps, warnings, ends_sessions: is_known }))
     }
 
     /// Shows the cost, and sends unless this is a dry run. Returns the last transaction.
@@ -104,12 +107,14 @@ impl Delegation {
     ) -> anyhow::Result<Option<B256>> {
         let Network { rpc, block, .. } = network;
         let (setup, deployment) = self.steps.split_last().context("there is nothing to send")?;
-        let sender = Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?;
+        let sender = Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command();
         let deployment = match deployment.first() {
             Some(step) => Some((step, sender.estimate(step).await.context("the deployment would fail")?)),
             None => None,
         };
-        let gas = SETUP_GAS + SETUP_SLOTS * block.rules.storage.0;
+        let storage = block.rules.storage;
+        let sessions_gas = if self.ends_sessions && storage.is_dear() { DEAR_SESSIONS_GAS } else { 0 };
+        let gas = SETUP_GAS + SETUP_SLOTS * storage.0 + sessions_gas;
         let cost = U256::from(gas + deployment.map_or(0, |(_, gas)| gas)) * U256::from(sender.fees().max);
         let balance: U256 = sender.balance().await?;
         ensure!(

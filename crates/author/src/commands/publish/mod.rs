@@ -11,7 +11,7 @@ use alloy::primitives::B256;
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolEvent;
 use anstream::println;
-use anyhow::{Context, bail};
+use anyhow::bail;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
@@ -32,7 +32,7 @@ use crate::send::operation;
 use crate::send::options::{PublishOptions, SigningFlags};
 use crate::send::plan::Plan;
 use crate::send::preparation::{Keys, Prepared};
-use crate::send::steps::{Step, Steps, would_fail};
+use crate::send::steps::{Step, Steps, operation_gas, transaction_gas};
 
 /// Publishes the workflow.
 ///
@@ -62,7 +62,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
         for step in &steps.all {
             let Step::Operation { what, calls, gas } = step else { continue };
-            let (account, data, fees) = (plan.wanted.account, operation::call_data(calls), sender.fees());
+            let (account, data, fees) = (plan.wanted.account, operation::call_data(calls), steps.operation_fees);
             let signed =
                 operation::sign(&network, account, (owner, sender.address()), what.clone(), data, *gas, fees).await?;
             signed.rehearse(&rpc, sender.address()).await?;
@@ -194,16 +194,15 @@ async fn carry_out(
         let receipt = match step {
             Step::Transaction { intent, .. } => {
                 // Earlier steps may have changed the cost.
-                let gas = sender.estimate(intent).await.with_context(|| format!("{}: it would fail", intent.what))?;
+                let gas = transaction_gas(rpc, intent, sender.payer(), known).await?;
                 sender.send(intent, gas).await?
             }
             Step::Operation { what, calls, gas: _ } => {
                 let Some(owner) = owner.filter(|_| steps.sends_operation) else { continue };
                 let account = plan.wanted.account;
                 let data = operation::call_data(calls);
-                let gas = operation::estimate(rpc, contracts, account, &data).await;
-                let gas = gas.map_err(|error| would_fail(what, error, known))?;
-                let fees = sender.fees();
+                let gas = operation_gas(network, account, what, &data, known).await?;
+                let fees = steps.operation_fees;
                 let signed =
                     operation::sign(network, account, (owner, sender.address()), what.clone(), data, gas, fees).await?;
                 signed.rehearse(rpc, sender.address()).await?;

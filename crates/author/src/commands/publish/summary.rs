@@ -98,7 +98,8 @@ fn payments(steps: &Steps, payer: &Payer, balance: Option<U256>) -> Vec<String> 
     }
     if let Some(balance) = balance {
         let (needs, has) = (Amount(steps.cost()).rounded(), Amount(balance).rounded());
-        lines.push(format!("sending takes at most {needs} until it is refunded; the sender has {has}"));
+        let until = if steps.operation_fees.max == 0 { "" } else { " until it is refunded" };
+        lines.push(format!("sending takes at most {needs}{until}; the sender has {has}"));
         lines.push(REPLACEMENT_NOTE.to_owned());
     }
     lines

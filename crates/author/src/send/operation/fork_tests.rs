@@ -2,6 +2,7 @@
 
 #![allow(clippy::unwrap_used)]
 
+use ditto_chain::OutcomeDecoder;
 use ditto_chain::storage_price::{PROBE, PROBE_GAS};
 use ditto_forks::{GAS_PRICE, Recorded, SpecId, Transaction};
 
