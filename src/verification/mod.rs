@@ -7,16 +7,17 @@ mod rerun;
 
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, U64};
 use anyhow::Context;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::internal::read_head;
-use ditto_chain::{Batcher, ContractsConfig, Request, SetReader};
+use ditto_chain::{Batcher, ContractsConfig, Request, RpcError, SetReader};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::slot::Chains;
 use serde::Serialize;
+use serde_json::json;
 
 use self::certificate::Certificates;
 use self::rerun::Reruns;
@@ -85,6 +86,22 @@ impl Verifier {
 
     /// Fails if the certificate is invalid or cannot be read.
     pub(crate) async fn verify(&mut self, location: &Location) -> anyhow::Result<Batch> {
+        let result = self.check(location).await;
+        if result.is_err() && self.lacks_state(location.block.saturating_sub(1)).await {
+            return result.context("the endpoint lacks this batch's state, so give `--node-url` an archive node");
+        }
+        result
+    }
+
+    /// Whether the endpoint refuses a block's state, although it serves the latest one's.
+    async fn lacks_state(&self, block: u64) -> bool {
+        let balance = |block| Request::new("eth_getBalance", &json!([Address::ZERO, block]));
+        let requests = [json!(U64::from(block)), json!("latest")].map(balance);
+        let answers = self.target.rpc().ask_all(requests.into()).await;
+        matches!(answers[..], [Err(RpcError::Node { .. }), Ok(_)])
+    }
+
+    async fn check(&mut self, location: &Location) -> anyhow::Result<Batch> {
         let Location { event, transaction, block } = location;
         let head = read_head(self.target.rpc(), Request::block(*block)).await?;
         let certified = self.certificates.verify(event, *transaction, &head).await?;
