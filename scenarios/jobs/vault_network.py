@@ -6,7 +6,7 @@ import tomllib
 from dataclasses import dataclass, field
 
 from scenarios.abi import read
-from scenarios.chain import ETHER
+from scenarios.chain import ETHER, GWEI
 from scenarios.deployment import Deployment
 from scenarios.geth.chain import Geth
 from scenarios.jobs.paced_chain import PacedChain, Preset
@@ -17,6 +17,8 @@ from scenarios.sockets import free_port
 # The chain begins in the past, because anvil gives each block of the setup a second of its own.
 SETUP_SECONDS = 600
 KEY_FUNDS = 10 * ETHER
+# The default of `executor.max_fee_wei`.
+FEE_LIMIT = 500 * GWEI
 
 
 @dataclass(frozen=True)
@@ -68,7 +70,8 @@ class VaultNetwork(Network):
         for step in (("register",), ("set-signer", "--address", executor.signer), ("activate",)):
             self.run("ditto-operator", *step, *options, variables=keys)
 
-    def start_executors(self, latency_ms: int) -> None:
+    def start_executors(self, latency_ms: int, highest_base_fee: int) -> None:
+        limit = f"--set=executor.max_fee_wei={max(FEE_LIMIT, 2 * highest_base_fee)}"
         if isinstance(self.chain, PacedChain):
             threading.Thread(target=self.chain.keep_pace, args=(self.stopping,), daemon=True).start()
         url = Proxy(self, "proxy", self.chain, round_trip_ms=latency_ms).url
@@ -76,7 +79,7 @@ class VaultNetwork(Network):
             state = self.directory / f"{executor.name}.alone"
             options = ("--node-url", url, "--contract-addr", self.entry_point, "--set", f"state_dir={state}")
             variables = {**self.signer_of(executor), "DITTO_TELEMETRY__LISTEN": executor.listen}
-            self.start(executor.name, "ditto-operator", "run", *options, variables=variables)
+            self.start(executor.name, "ditto-operator", "run", *options, limit, variables=variables)
         self.wait_for("the first epoch", lambda: self.on_duty(self.chain.head + 1))
 
     def on_duty(self, number: int) -> Executor | None:

@@ -213,7 +213,7 @@ def main() -> None:
         network.found(POWERS, Geth(network, preset.chain_id) if arguments.geth else None)
         job = VaultJob(network, arguments.workflows, terms)
         job.prepare()
-        network.start_executors(arguments.latency)
+        network.start_executors(arguments.latency, terms.spike)
         job.run()
 
 
