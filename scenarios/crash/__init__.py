@@ -1,0 +1,1 @@
+"""The shipped examples in a market crash: docs/crash.md."""
