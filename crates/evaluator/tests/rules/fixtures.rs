@@ -19,6 +19,7 @@ pub fn network(edition: Edition) -> NetworkConfig {
         "name": "test", "target_chain": TARGET, "genesis_seconds": 0, "slot_seconds": 10, "aggregator": Address::ZERO,
         "edition_2_from": from(Edition::Two), "edition_3_from": from(Edition::Three),
         "edition_4_from": from(Edition::Four), "edition_5_from": from(Edition::Five),
+        "edition_6_from": from(Edition::Six),
     }))
     .unwrap()
 }

@@ -3,6 +3,7 @@
 use alloy::primitives::Address;
 use ditto_chain::StoragePrice;
 use ditto_evaluator::internal::Refusal;
+use ditto_protocol::internal::BatchSize;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_workflow::policy::{Breach, rule_of_paymaster};
 use futures::executor::block_on;
@@ -170,6 +171,49 @@ fn a_workflow_from_before_the_fourth_edition_pays_no_surcharge() {
         run.workflow.published_at = published_at;
         assert_eq!(run.built().certificate.surcharge(1) > 0, pays);
     }
+}
+
+/// The sixth edition begins at second 50.
+fn published_at(second: u64) -> Run {
+    let mut run = Run::of_calls(payments(0..1));
+    run.network.edition_6_from = Some(5);
+    run.workflow.published_at = second;
+    run
+}
+
+#[test]
+fn only_a_publication_of_the_sixth_edition_has_to_pay_the_surcharge_in_every_batch() {
+    for (second, is_binding) in [(49, false), (50, true)] {
+        let built = published_at(second).built();
+        let usual = built.task.op.pre_verification_gas;
+        let lone = BatchSize { tasks: 1, is_only_batch: true };
+        assert_eq!(built.certificate.allows(usual, usual, lone), !is_binding);
+        assert_eq!(built.certificate.price(usual, BatchSize { is_only_batch: false, ..lone }) > usual, is_binding);
+    }
+}
+
+#[test]
+fn a_small_deposit_waives_the_surcharge_only_for_earlier_publications() {
+    let [earlier, later] = [49, 50].map(published_at).map(|mut run| {
+        let most = run.built().task.op.pre_verification_gas;
+        run.ledger.refusal = Box::new(move |op| (op.pre_verification_gas > most).then(|| failed_op("AA21")));
+        run
+    });
+    assert_eq!(earlier.built().certificate.surcharge(1), 0);
+    assert_eq!(later.refusal(), Refusal::Validation { data: failed_op("AA21") });
+}
+
+#[test]
+fn a_binding_surcharge_has_to_fit_the_transaction() {
+    let [earlier, later] = [49, 50].map(published_at).map(|run| {
+        // With their margin, the calls leave 100,000 gas of a transaction.
+        let mut run = Run { code: Run::of_calls(vec![work(11_850_000)]).code, ..run };
+        run.ledger.policy.maxCallGas = u128::MAX;
+        run.network.batch_gas = NetworkConfig::TRANSACTION_GAS;
+        run
+    });
+    assert_eq!(earlier.built().certificate.surcharge(1), 0);
+    assert!(matches!(later.refusal(), Refusal::Transaction { .. }));
 }
 
 #[test]

@@ -35,6 +35,7 @@ pub const VAULT: Address = Address::repeat_byte(0x7a);
 pub const POOL: Address = Address::repeat_byte(0x7b);
 pub const MODULE: Address = Address::repeat_byte(4);
 pub const REGISTRY: Address = Address::repeat_byte(5);
+pub const BASE_FEE: u128 = 1_000;
 /// The tokens that a redemption adds to the account.
 pub const GRANT: u64 = 100;
 /// `max_call_gas`: room for calls that use 552,000 gas, which is five of the token's.
@@ -76,6 +77,9 @@ pub struct Ledger {
     pub policy: Policy,
     pub limits: Limits,
     pub storage: StoragePrice,
+    /// The pin's base fee, and whether it is crowded; `None` if its header cannot be read.
+    pub base_fee: u128,
+    pub is_crowded: Option<bool>,
     /// The gas of the account's own code, which `ItemMeter` does not measure.
     pub account_gas: u64,
     /// The least verification gas of an operation.
@@ -176,6 +180,8 @@ impl Default for Ledger {
             policy,
             limits: Limits { rules: Vec::new(), budgets: Vec::new() },
             storage: StoragePrice::CHEAP,
+            base_fee: BASE_FEE,
+            is_crowded: Some(false),
             account_gas: 0,
             validation_gas: 50_000,
             refusal: Box::new(|_| None),
@@ -319,6 +325,10 @@ impl Simulator for Ledger {
 
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
         Ok(self.storage)
+    }
+
+    async fn is_crowded(&self) -> Result<bool, RpcError> {
+        self.is_crowded.ok_or(RpcError::Late { chain: 1 })
     }
 
     async fn meter(&self, _: Address, call_data: &Bytes, gas: u64) -> Result<Metered, RpcError> {

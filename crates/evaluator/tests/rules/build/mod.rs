@@ -2,6 +2,7 @@
 
 mod events;
 mod failures;
+mod fee_cap;
 mod gas;
 mod items;
 mod ledger;
@@ -10,4 +11,5 @@ mod lists;
 mod parts;
 mod run;
 mod session;
+mod urgency;
 mod without_script;

@@ -22,10 +22,9 @@ use serde_json::{Value, json};
 use super::ledger::{Ledger, MODULE, REGISTRY, pay, person};
 use crate::fixtures::{ACCOUNT, TARGET, WORKFLOW, cursor, network, workflow};
 
-/// The slot of every operation, and the timestamp and base fee of its pin.
+/// The slot of every operation, and the timestamp of its pin.
 pub const SLOT: Slot = 9;
 pub const TIMESTAMP: u64 = 90;
-pub const BASE_FEE: u128 = 1_000;
 pub const HOOK: Address = Address::repeat_byte(3);
 pub const ENTRY_POINT: Address = Address::repeat_byte(6);
 /// The block of all events.
@@ -270,7 +269,14 @@ impl Run {
                 registry: REGISTRY,
                 entry_point: ENTRY_POINT,
             },
-            pricing: Pricing { slot: SLOT, edition, terms, timestamp: TIMESTAMP, base_fee: BASE_FEE, members: 4 },
+            pricing: Pricing {
+                slot: SLOT,
+                edition,
+                terms,
+                timestamp: TIMESTAMP,
+                base_fee: self.ledger.base_fee,
+                members: 4,
+            },
             run: evaluator::Run {
                 workflow: &self.workflow,
                 occurrence: Occurrence { workflow: WORKFLOW, slot: SLOT },

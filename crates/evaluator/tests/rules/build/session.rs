@@ -9,8 +9,8 @@ use ditto_sandbox_api::Call;
 use ditto_workflow::policy::{Breach, Rule, account, rule_of_paymaster};
 use serde_json::json;
 
-use super::ledger::{MODULE, forbidden, padded, save_state, send, work};
-use super::run::{BASE_FEE, ENTRY_POINT, HOOK, Run, payments};
+use super::ledger::{BASE_FEE, MODULE, forbidden, padded, save_state, send, work};
+use super::run::{ENTRY_POINT, HOOK, Run, payments};
 use crate::fixtures::{ACCOUNT, SESSION_KEY};
 
 fn payment() -> Run {

@@ -8,5 +8,6 @@ mod events;
 mod executions;
 mod expiry;
 mod finality;
+mod pauses;
 mod scenario;
 mod serial;
