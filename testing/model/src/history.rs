@@ -16,6 +16,8 @@ pub struct History {
     pub added: BTreeMap<u64, u64>,
     /// `None` if the network stays in the fourth edition.
     pub fifth: Option<Fifth>,
+    /// The first slot of the sixth edition.
+    pub sixth: Option<u64>,
     /// The seconds after which a block is final.
     pub finality: u64,
     pub curator: Curator,
@@ -79,6 +81,8 @@ pub struct Workflow {
     pub failed_runs: Vec<u64>,
     /// Whether all operators are honest and able to run it, so that its due times need no retry.
     pub needs_no_retry: bool,
+    /// Whether only the network's own operations can make its calls revert, and performers know of all those.
+    pub has_foreseeable_reverts: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -148,6 +152,18 @@ pub struct Version {
     pub valid_until: u64,
     /// Payments of earlier slots do not disarm its crossing.
     pub armed_from: u64,
+    pub urgency: Urgency,
+}
+
+/// The options of the sixth edition.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Urgency {
+    /// What it offers while the pin is crowded, in wei per gas.
+    pub tip: u64,
+    /// Call gas beyond the usual margin.
+    pub spare_gas: u64,
+    /// Whether reverts cause a pause instead of a suspension.
+    pub pauses: bool,
 }
 
 /// What a script pays in a run.
@@ -267,6 +283,10 @@ impl History {
 
     pub(crate) fn fifth_in(&self, slot: u64) -> Option<Fifth> {
         self.fifth.filter(|fifth| fifth.from <= slot)
+    }
+
+    pub(crate) fn has_sixth(&self, slot: u64) -> bool {
+        self.sixth.is_some_and(|from| from <= slot)
     }
 
     /// Whether a slot's runs can have several operations.

@@ -51,7 +51,11 @@ impl History {
             self.check(workflow, execution, &run, &ledger)?;
             *ledger.charged.entry(self.pin_time(slot) / DAY).or_default() += run.paid_by(execution).len() as u64;
             if execution.effect == Effect::Reverted {
+                if workflow.has_foreseeable_reverts {
+                    return Err(Violation::ForeseeableRevert { slot });
+                }
                 ledger.reverts.push(execution.id);
+                ledger.reverted_in = slot;
             } else {
                 self.settle(&mut ledger, execution, &run);
                 handled.extend(run.consumed_by(execution));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::history::{Effect, Execution, History};
 use crate::run::{Listed, Open, Positions, Run, Waiting};
 
-/// Consecutive reverts after which a version is suspended.
+/// Consecutive reverts after which a version is suspended, or begins to pause.
 pub(crate) const REVERTS: usize = 5;
 
 #[derive(Clone, Debug, Default)]
@@ -33,7 +33,9 @@ pub(crate) struct Ledger {
     pub disarmed_in: Option<u64>,
     /// The versions of the reverts since the last success.
     pub reverts: Vec<u64>,
-    /// The version of the last success, if one more revert would have suspended it.
+    /// The slot of the last revert.
+    pub reverted_in: u64,
+    /// The version of the last success, if one more revert would have suspended or paused it.
     pub spared: Option<u64>,
     pub saves: u64,
     /// The payments since a grant was last redeemed, while the work for which it was redeemed is unfinished.
@@ -97,7 +99,7 @@ impl History {
         ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
         ledger.backlog = left.first().map(|_| slot);
         ledger.fired_for = (leaves && !has_parts).then_some(execution.id);
-        ledger.spared = (ledger.reverts_of(execution.id) + 1 == REVERTS).then_some(execution.id);
+        ledger.spared = (ledger.reverts_of(execution.id) + 1 >= REVERTS).then_some(execution.id);
         ledger.saves += u64::from(execution.state.is_some());
         ledger.reverts.clear();
     }

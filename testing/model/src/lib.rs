@@ -3,12 +3,12 @@
 //! [`History`] holds the final chains and the authors' actions. `owed` computes from scratch which run a workflow is
 //! owed in a slot, or why none is. `ledger` records what the executions have settled, `expiry` how long events wait, and
 //! `payments` what stops a payment. [`History::judge`] compares that with what executed. `curator` says which
-//! release a follower runs, and `overlap` judges the workflows that are not serial. `price` bounds what an operation pays for
-//! its certificate.
+//! release a follower runs, `pause` what follows reverts, and `overlap` judges the workflows that are not serial.
 //!
-//! The model says what executes, and not in which slot or in how many operations: retries, nonces, gas and load are the
-//! network's business.
+//! Those rules say what executes, and not in which slot or in how many operations: retries, nonces and load are the
+//! network's business. [`History::judge_batch`] checks on which terms it executes, with the bounds in `price`.
 
+mod batch;
 mod curator;
 mod expiry;
 mod history;
@@ -16,18 +16,19 @@ mod judge;
 mod ledger;
 mod overlap;
 mod owed;
+mod pause;
 mod payments;
 mod price;
 mod run;
 mod violation;
 
+pub use batch::{Batch, Operation, Pin, Receipt, Shape};
 pub use history::{
     Action, Block, Condition, Curator, Effect, Event, Execution, Fifth, Filter, History, Part, Payments, Release,
-    Schedule, Version, Workflow,
+    Schedule, Urgency, Version, Workflow,
 };
 pub use judge::Patience;
-pub use price::PricedBatch;
-pub use violation::{Reason, Violation};
+pub use violation::{BatchViolation, Reason, Violation};
 
 #[cfg(test)]
 mod tests;

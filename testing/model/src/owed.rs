@@ -1,7 +1,7 @@
 //! The rules: which run a workflow is owed in a slot.
 
 use crate::expiry::{DAY, HOUR};
-use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Version, Workflow};
+use crate::history::{Action, Execution, Filter, History, Payments, Schedule, Urgency, Version, Workflow};
 use crate::ledger::{Ledger, REVERTS};
 use crate::run::{Listed, Open, Positions, Run, Token, Waiting};
 use crate::violation::Reason;
@@ -63,7 +63,10 @@ impl History {
         let standing = self.standing(workflow, ledger, slot);
         let running = standing.running.ok_or(Reason::Cancelled)?;
         require(running.version.is_valid_at(self.start(slot)), Reason::NotValid)?;
-        require(ledger.reverts_of(running.id) < REVERTS, Reason::Suspended)?;
+        let urgency = running.version.urgency;
+        require(urgency == Urgency::default() || self.has_sixth(slot), Reason::UnknownOption)?;
+        let pause = self.pause(urgency, ledger.reverts_of(running.id)).ok_or(Reason::Suspended)?;
+        require(pause == 0 || ledger.reverted_in + pause <= slot, Reason::PausedByReverts)?;
         let delayed = execution.filter(|_| running.version.waits_for_finality && self.fifth_in(slot).is_some());
         let moment = Moment { history: self, standing: &standing, running, ledger, slot, delayed };
         let run = match moment.continuation() {

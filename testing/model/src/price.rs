@@ -15,7 +15,7 @@ const PAYMASTER_GAS: u64 = 1_000;
 
 /// The batch in which an operation was proposed.
 #[derive(Clone, Copy, Debug)]
-pub struct PricedBatch {
+pub(crate) struct PricedBatch {
     pub operations: u64,
     /// Whether its proposal had no other batch.
     pub is_only_batch: bool,
@@ -24,10 +24,13 @@ pub struct PricedBatch {
 impl PricedBatch {
     /// The bounds of an operation's `preVerificationGas`, without that for its call data. No account pays more than the
     /// usual amount unless its share needs that, and none pays less unless its share and the margin are covered.
-    #[must_use]
-    pub fn fair_prices(self) -> RangeInclusive<u64> {
-        let least = CERTIFICATE_GAS.start() / self.operations + OWN_GAS + MARGIN_GAS;
-        let most = if self.is_only_batch { CERTIFICATE_GAS.end() / self.operations + OWN_GAS } else { 0 };
-        least.min(USUAL_GAS)..=most.max(USUAL_GAS) + PAYMASTER_GAS
+    ///
+    /// A price `is_binding` for a publication of the sixth edition, which pays its share of any batch.
+    pub fn fair_prices(self, is_binding: bool) -> RangeInclusive<u64> {
+        let share = |certificate: &u64| certificate / self.operations + OWN_GAS;
+        let least = (share(CERTIFICATE_GAS.start()) + MARGIN_GAS).min(USUAL_GAS);
+        let least = if is_binding { least.max(share(CERTIFICATE_GAS.start())) } else { least };
+        let most = if self.is_only_batch || is_binding { share(CERTIFICATE_GAS.end()) } else { 0 };
+        least..=most.max(USUAL_GAS) + PAYMASTER_GAS
     }
 }

@@ -1,5 +1,7 @@
 //! Each violation is found in a small history, and its corrected form passes.
 
+mod sixth;
+
 use crate::*;
 
 /// Slot `n` begins at `GENESIS + n`, and sees the block with that time.

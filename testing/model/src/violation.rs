@@ -79,6 +79,10 @@ pub enum Violation {
     RevertIgnored {
         slot: u64,
     },
+    /// The account paid for a revert that the network's other operations caused.
+    ForeseeableRevert {
+        slot: u64,
+    },
     /// An operation without calls was not needed, or one with calls took the place of re-arming.
     WrongEffect {
         slot: u64,
@@ -107,6 +111,41 @@ pub enum Violation {
     },
 }
 
+/// What is wrong with the terms on which a batch executed. `id` is that of an operation's version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BatchViolation {
+    WrongTip {
+        id: u64,
+        paid: u128,
+        owed: u128,
+    },
+    /// The operation offers more than its policy allows, or too little for its tip.
+    WrongMaxFee {
+        id: u64,
+    },
+    WrongCallGas {
+        id: u64,
+        given: u64,
+        owed: u64,
+    },
+    /// The operation paid too much or too little gas for the certificate.
+    WrongPrice {
+        id: u64,
+        paid: u64,
+    },
+    /// The operation has several payments, and is too large for nodes at its pin's fee.
+    OverFeeCap {
+        id: u64,
+    },
+    MixedTips,
+    NeedlessSplit,
+    /// The operations did not repay the transaction's base fee. Both amounts are in wei.
+    NotRepaid {
+        earned: u128,
+        cost: u128,
+    },
+}
+
 /// Why no run is owed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
@@ -117,6 +156,9 @@ pub enum Reason {
     Unfunded,
     CountUsed,
     Suspended,
+    PausedByReverts,
+    /// It has an option of an edition that has not begun.
+    UnknownOption,
     /// It has no due time since its start and within `late_hours`.
     NoDueTime,
     /// A success has served its last due time, or its feed's value.

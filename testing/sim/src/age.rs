@@ -25,6 +25,8 @@ pub struct Age {
     pub fourth_edition_after: Option<u64>,
     /// The same for the fifth.
     pub fifth_edition_after: Option<u64>,
+    /// The same for the sixth.
+    pub sixth_edition_after: Option<u64>,
     /// Whether the module is from a release without cursors.
     pub has_old_module: bool,
 }
@@ -42,7 +44,7 @@ impl Age {
             _ => (None, None),
         };
         let has_old_module = random.happens(120);
-        Self { seconds, third_edition_after, fourth_edition_after, fifth_edition_after: None, has_old_module }
+        Self { seconds, third_edition_after, fourth_edition_after, has_old_module, ..Self::default() }
     }
 
     /// The times of the blocks of this past after `first`, each with whether the steady workflows execute in it.

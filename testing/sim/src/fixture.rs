@@ -156,6 +156,7 @@ impl Fixture {
             "edition_3_from": age.third_edition_after.map_or(0, |after| first_slot + after),
             "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
             "edition_5_from": age.fifth_edition_after.map_or(0, |after| first_slot + after),
+            "edition_6_from": age.sixth_edition_after.map_or(0, |after| first_slot + after),
         }))?;
         announce_source(
             &network,
@@ -208,13 +209,22 @@ impl Fixture {
     }
 
     fn submission(&self) -> SubmissionConfig {
-        SubmissionConfig { confirmations: DEEPEST, poll_ms: self.chain.poll_ms, ..SubmissionConfig::default() }
+        SubmissionConfig {
+            confirmations: DEEPEST,
+            poll_ms: self.chain.poll_ms,
+            max_fee_is_net: Some(true),
+            ..SubmissionConfig::default()
+        }
     }
 
     fn aggregators_submission(&self) -> SubmissionConfig {
         let submission = self.submission();
         // Less than the base fee of any block.
-        if self.mute { SubmissionConfig { max_fee_wei: 1, min_priority_fee_wei: 1, ..submission } } else { submission }
+        if self.mute {
+            SubmissionConfig { max_fee_wei: 1, max_fee_is_net: None, min_priority_fee_wei: 1, ..submission }
+        } else {
+            submission
+        }
     }
 
     fn config(&self, at: usize) -> anyhow::Result<OperatorConfig> {
@@ -334,6 +344,7 @@ impl Fixture {
     /// When the simulation itself has an error.
     pub fn world(&self, setting: &Setting, verbose: bool) -> anyhow::Result<World> {
         let mut chain = self.chain(TARGET, setting.seats, setting.finality);
+        chain.base_fee = setting.base_fee;
         let mut authors = Authors::new(self.keys[0].1.clone());
         let mut source = self.triggers.source.then(|| self.chain(SOURCE, 0, setting.finality));
         chain.actions.extend(self.has_announcements.then(|| AdminAction::Found(self.source_line())));

@@ -4,11 +4,12 @@
 //!    It neither proposes nor approves an operation of an account on its abstain list.
 //! 2. Nothing executes without the approval of more than two thirds, or without an honest run that produced it.
 //! 3. Every task that the aggregator accepted ends once, with its reason, even after crashes, and as the chain
-//!    shows. No submitter sends a batch whose pin has been replaced. No operation pays more than its share of its batch.
+//!    shows. No submitter sends a batch whose pin has been replaced.
 //!
 //! The run checks a fourth one at its end, by the stages' own metrics: every item of every stage is counted.
 //! [`crate::suspensions`] checks a fifth: a performer that proposes only wrong operations is suspended, and an honest
-//! operator with a correct RPC node never is. [`crate::verdict`] checks what executes.
+//! operator with a correct RPC node never is. [`crate::verdict`] checks what executes, and [`crate::prices`] on which
+//! terms.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -27,7 +28,6 @@ use ditto_settlement::ledger::{TaskRecord, TaskState};
 
 use crate::chain::{Block, Chain, Executed, token};
 use crate::os::{self, MS};
-use crate::prices;
 
 /// The time from a submitter's last look at a pin until its transaction arrives, without the endpoint's distance.
 const SENDING: u64 = 100 * MS;
@@ -242,18 +242,6 @@ impl InvariantChecker {
         ));
         for executed in block.state.executed.iter().skip(before) {
             self.executed(executed);
-            if let Some(announcement) = &block.state.announcement {
-                self.check_tip(executed, announcement.tip(executed.slot));
-            }
-        }
-    }
-
-    fn check_tip(&mut self, executed: &Executed, announced: u128) {
-        let batch = self.batches.get(&BatchId { proposal: executed.batch.0, index: executed.batch.1 });
-        let task =
-            batch.and_then(|batch| batch.tasks.iter().find(|task| self.domain.user_op_hash(task) == executed.hash));
-        if let Some(tip) = task.map(|task| task.op.max_priority_fee).filter(|tip| *tip != announced) {
-            self.violation(format!("WrongTip: slot {} paid {tip} wei, but {announced} was in force", executed.slot));
         }
     }
 
@@ -265,10 +253,6 @@ impl InvariantChecker {
             (0u16..).zip(&batch.tasks).find(|(_, task)| self.domain.user_op_hash(task) == executed.hash)
         });
         let index = index.map(|(index, _)| index);
-        let wrong_price = index.and_then(|index| prices::wrong_price(self.batches.get(&id)?, index.into()));
-        if let Some(what) = wrong_price {
-            self.violation(format!("(3) an operation of workflow {workflow} {what}"));
-        }
         let approving = index.and_then(|index| self.approvals.get(&(id, index))).cloned().unwrap_or_default();
         let approves = |signer: Address| approving.iter().any(|node| self.operators[*node].0 == signer);
         let signed = executed.quorum.signers.iter().filter(|(signer, _)| approves(*signer));

@@ -28,8 +28,10 @@ pub enum Lie {
     /// The same, without the correct operations: all its proposals are wrong.
     Wrong,
     /// It charges each operation the price of another batch size, in a second proposal that it sends first: that of a lone
-    /// operation in even slots, and that of the largest batch in odd ones.
+    /// operation in even slots, and in odd ones the usual price or that of the largest batch.
     Greedy,
+    /// It gives each operation a batch of its own, at the right price for that.
+    Splitting,
     /// It sends nothing.
     Silent,
     /// It rejects the workflows whose id has this remainder modulo three, and is honest about all others.
@@ -72,6 +74,7 @@ impl Liar {
             }
             (Lie::Greedy, Topic::Proposals) => self.propose_otherwise(&bytes).into_iter().chain([bytes]).collect(),
             (Lie::Wrong, Topic::Proposals) => vec![self.propose_otherwise(&bytes).unwrap_or(bytes)],
+            (Lie::Splitting, Topic::Proposals) => self.split(&bytes).unwrap_or_else(|| vec![bytes]),
             _ => vec![bytes],
         }
     }
@@ -96,13 +99,12 @@ impl Liar {
 
     /// Creates another proposal for the same slot, with other calls or fees.
     fn propose_otherwise(&self, bytes: &[u8]) -> Option<Vec<u8>> {
-        let domain = self.domain;
         let mut batch: ProposedBatch = decode_batch(bytes).ok()?;
-        let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
-        let cost = CertificateCost::new(domain.chain_id, Edition::Five, &terms, 1, self.members, 0);
+        let cost = self.cost();
         let tasks = batch.tasks.len();
-        let more = cost.surcharge(1) - cost.surcharge(tasks) + cost.discount(tasks);
-        let less = cost.surcharge(tasks) + cost.discount(MAX_TASKS) - cost.discount(tasks);
+        let more = self.lone_surcharge(tasks);
+        let discount = if batch.proposal.slot % 4 == 1 { 0 } else { cost.discount(MAX_TASKS) - cost.discount(tasks) };
+        let less = cost.surcharge(tasks) + discount;
         let is_even = batch.proposal.slot.is_multiple_of(2);
         for task in &mut batch.tasks {
             if self.lie == Lie::Greedy {
@@ -115,11 +117,38 @@ impl Liar {
             data[last] ^= 1;
             task.op.call_data = data.into();
         }
-        batch.batch_hashes = vec![hash_batch(&domain, &batch.tasks)];
-        batch.index = 0;
-        batch.proposal.tasks = hash_batches(&batch.batch_hashes);
-        let digest = domain.proposal_digest(&batch.proposal);
-        batch.signature = self.signer.sign_hash_sync(&digest).ok()?.as_bytes();
-        encode_batch(&batch).ok()
+        self.sign(&batch, tasks)?.pop()
+    }
+
+    /// Divides a proposal that has one batch.
+    fn split(&self, bytes: &[u8]) -> Option<Vec<Vec<u8>>> {
+        let mut batch: ProposedBatch = decode_batch(bytes).ok().filter(|batch| batch.batch_hashes.len() == 1)?;
+        let more = self.lone_surcharge(batch.tasks.len());
+        batch.tasks.iter_mut().for_each(|task| task.op.pre_verification_gas += more);
+        self.sign(&batch, 1)
+    }
+
+    /// The messages of a new proposal with this batch's tasks, in batches of a size.
+    fn sign(&self, whole: &ProposedBatch, size: usize) -> Option<Vec<Vec<u8>>> {
+        let mut signed = whole.clone();
+        signed.batch_hashes = whole.tasks.chunks(size).map(|tasks| hash_batch(&self.domain, tasks)).collect();
+        signed.proposal.tasks = hash_batches(&signed.batch_hashes);
+        let digest = self.domain.proposal_digest(&signed.proposal);
+        signed.signature = self.signer.sign_hash_sync(&digest).ok()?.as_bytes();
+        let batches = (0..).zip(whole.tasks.chunks(size));
+        batches
+            .map(|(index, tasks)| encode_batch(&ProposedBatch { index, tasks: tasks.to_vec(), ..signed.clone() }).ok())
+            .collect()
+    }
+
+    /// The gas that a lone operation pays more than one in a batch of this size.
+    fn lone_surcharge(&self, tasks: usize) -> u64 {
+        let cost = self.cost();
+        cost.surcharge(1) - cost.surcharge(tasks) + cost.discount(tasks)
+    }
+
+    fn cost(&self) -> CertificateCost {
+        let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
+        CertificateCost::new(self.domain.chain_id, Edition::Five, &terms, 1, self.members, 0)
     }
 }

@@ -375,6 +375,8 @@ impl World {
             }
             FaultEvent::Announce(change) => self.chain.actions.push(AdminAction::ChangeTip(change)),
             FaultEvent::Fee(fee) => self.chain.base_fee = fee,
+            FaultEvent::Crowd(demand) => self.chain.market.traffic = Vec::from_iter(demand),
+            FaultEvent::AggregatorKey(key) => self.chain.market.aggregator = key,
             FaultEvent::Halts(seconds) => self.halted[0] = os::now() + seconds * SECOND,
             FaultEvent::SourceReorganised(depth) => {
                 if let Some(source) = &mut self.source {

@@ -6,7 +6,6 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
-use ditto_model::Payments;
 use ditto_operator::pipeline::simulate::{Done, Runs};
 use ditto_sandbox::{
     Busy, Input, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report,
@@ -15,7 +14,7 @@ use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
 use crate::chain::token::{LARGE_PAYMENT, TOKEN, payeesOfCall, payment, redemption};
-use crate::chain::{Chain, GAUGE, REGISTRY, TARGET};
+use crate::chain::{Chain, GAUGE, REGISTRY, TARGET, exchange};
 use crate::invariants::Ran;
 use crate::workflows::{LEAST, PAYEE, Script, Spec, items, outcome_of};
 use crate::world::with;
@@ -109,6 +108,8 @@ impl Run {
             }
             Script::EventItems => Outcome::Calls(items(&events, &self.handled(), opening, pay)),
             Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled(), opening, pay)),
+            Script::Sells => Outcome::Calls(vec![exchange::sale()]),
+            Script::Swaps => Outcome::Calls(vec![exchange::swap()]),
             script => outcome_of((id, script), occurrence, self.input.timestamp_ms, &balance, &events),
         };
         let mut state = None;
@@ -117,8 +118,7 @@ impl Run {
             let store = Store { registry: REGISTRY, session_key: self.spec.session };
             calls.push(store.save((saves + 1).to_be_bytes().into()));
         }
-        if self.spec.script.payments() != Payments::Once && !Chain::is_true_balance(&balance) {
-            // These calls do not depend on the balance.
+        if !self.spec.script.uses_balance() && !Chain::is_true_balance(&balance) {
             with(|world| world.checker.ran(node, (id, slot), Ran { outcome: outcome.clone(), events, state }));
         } else if Chain::is_true_balance(&balance) {
             let balance = serde_json::from_str(&balance).unwrap_or_default();

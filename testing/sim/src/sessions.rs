@@ -12,6 +12,9 @@ use ditto_workflow::policy::{Policy, Rule};
 use crate::chain::REGISTRY;
 use crate::chain::token::{GRANTS, TOKEN, redeemDelegationsCall, transferCall};
 
+/// The usual limits of a policy: in gas, and in wei per gas.
+pub const MAX_CALL_GAS: u64 = 1_000_000;
+pub const MAX_FEE: u128 = 1_000_000_000_000;
 const CURATOR: Address = Address::repeat_byte(0xc0);
 /// The first bytes of such a session's key.
 const PREFIX: [u8; 4] = *b"job ";
@@ -54,5 +57,5 @@ fn policy(max_value: u64) -> Policy {
         Rule { target: GRANTS, selector: redeemDelegationsCall::SELECTOR.into(), maxValue: U256::ZERO },
         Rule { target: REGISTRY, selector: saveStateCall::SELECTOR.into(), maxValue: U256::ZERO },
     ];
-    Policy { rules, maxValuePerOp: U256::from(max_value), maxCallGas: 1_000_000, maxFeePerGas: 1_000_000_000_000 }
+    Policy { rules, maxValuePerOp: U256::from(max_value), maxCallGas: MAX_CALL_GAS.into(), maxFeePerGas: MAX_FEE }
 }

@@ -4,10 +4,10 @@ use std::mem::discriminant;
 use std::process::Command;
 
 use crate::link::LinkQuality;
-use crate::plan::{FaultEvent, Setting};
+use crate::plan::{FaultEvent, Setting, USUAL_FEE};
 
 /// Parts of a network that are left out as a whole. They come before the faults and the steps.
-const SWITCHES: [fn(&mut Setting); 7] = [
+const SWITCHES: [fn(&mut Setting); 8] = [
     |setting| setting.liars.clear(),
     |setting| setting.link_quality = LinkQuality::default(),
     |setting| setting.seats = 0,
@@ -15,6 +15,7 @@ const SWITCHES: [fn(&mut Setting); 7] = [
     |setting| setting.workflows = 0,
     |setting| setting.abstainer = None,
     |setting| setting.provider = None,
+    |setting| setting.base_fee = USUAL_FEE,
 ];
 
 impl Setting {
@@ -49,6 +50,7 @@ impl Setting {
         lines.extend(faults.map(|(ms, fault)| (ms.cast_signed(), format!("{fault:?}"))));
         lines.extend(self.abstainer.map(|(at, name)| (0, format!("operator {at} has {name} on its abstain list"))));
         lines.extend(self.provider.map(|provider| (0, format!("{provider:?}"))));
+        lines.extend((self.base_fee != USUAL_FEE).then(|| (0, format!("the base fee is {} wei", self.base_fee))));
         lines.sort_by_key(|(ms, _)| *ms);
         let head = format!(
             "{members} operators, {workflows} steady workflows, slots of {slot_seconds} s, blocks of {block_seconds} s, \

@@ -308,6 +308,7 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
         ("a feed", version.follows_feed),
         ("state", version.keeps_state),
         ("skipping", version.skips_failures),
+        ("pauses after reverts", version.urgency.pauses),
     ];
     parts.extend(flags.iter().filter(|(_, is_set)| *is_set).map(|(name, _)| (*name).to_owned()));
     let [after, until] = [version.valid_after, version.valid_until].map(|time| time.saturating_sub(BEGINNING));
@@ -317,6 +318,8 @@ fn describe(Spec { version, paymaster, script, .. }: &Spec) -> Vec<String> {
         ("per_day", version.per_day),
         ("max_value", version.max_value),
         ("a curator with notice", version.notice.unwrap_or(0)),
+        ("tip", version.urgency.tip),
+        ("spare gas", version.urgency.spare_gas),
         ("count", version.count),
         ("interval", version.interval),
         ("valid_after", after),

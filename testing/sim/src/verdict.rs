@@ -77,12 +77,17 @@ impl World {
                 self.checker.note(format_args!("workflow {}: {}", workflow.name, describe(execution)));
             }
             let mut versions = self.authors.published.iter().filter(|(name, _)| name.to_string() == workflow.name);
+            let script = versions.clone().next().map(|(_, spec)| spec.script);
+            // An edit waits for the old version's operations to expire.
+            let edit_slots = if versions.clone().count() > 1 { self.chain.terms.network.attempt_every() } else { 0 };
+            let urgent_slots = script.and_then(|script| setting.urgent_slots(script)).map(|slots| slots + edit_slots);
             let reads_source = versions.any(|(_, spec)| spec.reads(SOURCE));
             let is_listed = setting.abstainer.is_some_and(|(_, name)| name.to_string() == workflow.name);
             let lacks_operator = is_listed || (has_any_outage && reads_source);
             workflow.needs_no_retry = setting.is_healthy && !lacks_operator;
+            workflow.has_foreseeable_reverts = setting.is_healthy && script == Some(Script::Sells);
             // The other operators make up for one that is cut off.
-            let is_affected = has_outage && reads_source;
+            let is_affected = (has_outage && reads_source) || setting.has_limited_aggregator();
             let since = if setting.is_healthy && !is_affected {
                 first_slot + STARTING_SLOTS + remote_start
             } else {
@@ -90,7 +95,7 @@ impl World {
             };
             let patience = Patience {
                 healthy: since..self.healthy.end,
-                slots: self.scaled(PATIENCE_SLOTS),
+                slots: urgent_slots.unwrap_or(self.scaled(PATIENCE_SLOTS)),
                 max_age: RETRIED_SLOTS,
             };
             match history.judge(workflow, &patience) {
@@ -104,6 +109,11 @@ impl World {
                 }
             }
         }
+        let mut wrong = self.wrong_batches(&history);
+        if setting.is_healthy && history.sixth == Some(0) {
+            wrong.extend(self.submitters_losses());
+        }
+        wrong.into_iter().for_each(|what| self.checker.violation(what));
         first.unwrap_or_default()
     }
 
@@ -162,6 +172,7 @@ impl World {
                 period: network.attempt_every(),
                 has_parts: self.chain.terms.logs_cursors,
             }),
+            sixth: network.edition_6_from.max(network.edition_5_from).max(network.edition_4_from),
             finality: self.chain.terms.finality,
             curator: Curator {
                 chain: TARGET,

@@ -9,7 +9,7 @@ use alloy::primitives::{Address, B256, Bytes, FixedBytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::registry::WorkflowRegistry::{Trigger, Workflow, saveStateCall};
 use ditto_evaluator::internal::{Item, Key, List};
-use ditto_model::{Filter, Payments, Schedule, Version};
+use ditto_model::{Filter, Payments, Schedule, Urgency, Version};
 use ditto_protocol::paymaster::{Paymaster, validatePaymasterUserOpCall};
 use ditto_sandbox::{Call, Outcome};
 use ditto_workflow::feeds::Source;
@@ -22,10 +22,11 @@ use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
 
+use crate::chain::exchange::{EXCHANGE, sellCall, swapCall};
 use crate::chain::token::{TOKEN, transferCall};
 use crate::chain::{BELL, GAUGE, REGISTRY, REVERTS, SOURCE, SPONSORS, TARGET, rings};
 use crate::random::mix;
-use crate::sessions;
+use crate::sessions::{self, MAX_CALL_GAS, MAX_FEE};
 
 /// The contract that all workflows call.
 pub const PAYEE: Address = Address::repeat_byte(0x7a);
@@ -89,9 +90,19 @@ pub enum Script {
     EventItems,
     /// Returns an item for each payee that the token lists for its account.
     List,
+    /// Competes with others for the exchange.
+    Sells,
+    /// Reverts in every block, unless it has spare gas.
+    Swaps,
 }
 
 impl Script {
+    /// Whether its calls depend on the balance that it reads.
+    #[must_use]
+    pub fn uses_balance(self) -> bool {
+        self.payments() == Payments::Once && !matches!(self, Self::Sells | Self::Swaps)
+    }
+
     #[must_use]
     pub fn payments(self) -> Payments {
         match self {
@@ -172,7 +183,14 @@ impl Spec {
             feeds: version.follows_feed.then_some(feed).into_iter().collect(),
             ..inherited
         };
-        let run_options = RunOptions { skip_failures: version.skips_failures, unexpired_since: self.unexpired_since };
+        let Urgency { tip, spare_gas, pauses } = version.urgency;
+        let run_options = RunOptions {
+            skip_failures: version.skips_failures,
+            unexpired_since: self.unexpired_since,
+            tip_wei: (tip != 0).then_some(tip),
+            spare_call_gas: (spare_gas != 0).then_some(spare_gas),
+            pause_after_reverts: pauses,
+        };
         let args = options.write("{}").and_then(|args| run_options.write(&args));
         Ok(Workflow {
             account: self.account,
@@ -231,21 +249,32 @@ pub fn account(name: u64) -> Address {
     Address::from_word(keccak256(name.to_be_bytes()))
 }
 
+/// The highest fee that a session's policy allows, in wei per gas.
+#[must_use]
+pub fn max_fee(session: Address) -> u128 {
+    if session == FRUGAL_SESSION { 5_000_000_000 } else { MAX_FEE }
+}
+
 /// The policy of a session. Other tests cover its rules.
 #[must_use]
 pub fn policy(session: Address) -> Bytes {
     if let Some(signed) = sessions::signed(session) {
         return signed;
     }
-    let max_fee = if session == FRUGAL_SESSION { 5_000_000_000 } else { 1_000_000_000_000 };
     let sponsors = SPONSORS.map(|sponsor| (sponsor, validatePaymasterUserOpCall::SELECTOR));
     let rules = [(PAYEE, SELECTOR), (REGISTRY, saveStateCall::SELECTOR), (TOKEN, transferCall::SELECTOR)]
         .into_iter()
+        .chain([(EXCHANGE, sellCall::SELECTOR), (EXCHANGE, swapCall::SELECTOR)])
         .chain(sponsors);
     let rules = rules.map(|(target, selector)| Rule { target, selector: FixedBytes(selector), maxValue: U256::ZERO });
-    Policy { rules: rules.collect(), maxValuePerOp: U256::ZERO, maxCallGas: 1_000_000, maxFeePerGas: max_fee }
-        .abi_encode()
-        .into()
+    Policy {
+        rules: rules.collect(),
+        maxValuePerOp: U256::ZERO,
+        maxCallGas: MAX_CALL_GAS.into(),
+        maxFeePerGas: max_fee(session),
+    }
+    .abi_encode()
+    .into()
 }
 
 /// The published code. All scripts share theirs.

@@ -45,6 +45,7 @@ impl Announcement {
             "network.edition_2_from = 0".to_owned(),
         ];
         lines.extend((3..=5).map(|edition| format!("#: network.edition_{edition}_from = 0")));
+        lines.extend(network.edition_6_from.map(|from| format!("#: network.edition_6_from = {from}")));
         lines.push(more.to_owned());
         let founding_tip = network.terms(network.edition(0)).priority_fee_wei;
         Self { text: lines.join("\n"), time, founding_tip, lower_from: None }

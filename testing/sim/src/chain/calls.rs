@@ -13,11 +13,12 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::rests::PerformerRests::{Resting, restingCall};
 use ditto_chain::bindings::validator_module::DittoValidatorModule as Module;
+use ditto_chain::internal::CallSequence;
 use ditto_settlement::submit::call::intrinsic_gas;
 
 use super::submit::{NO_CODE, failed_op, refused};
 use super::token::{self, payeesOfCall};
-use super::{Block, Chain, GAUGE, State, market, operation};
+use super::{Block, Chain, GAUGE, State, market, operation, sequence};
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
 mod probe {
@@ -27,6 +28,13 @@ use probe::SubmitProbe;
 
 /// The power source of `OBLS`.
 const HANDLER: Address = Address::repeat_byte(0x17);
+const GAS_TERMS: Center::GasTerms = Center::GasTerms {
+    reserveBase: 60_000,
+    reservePerOperation: 8_000,
+    alone: 120_000,
+    perOperation: 40_000,
+    base: 150_000,
+};
 
 fn selector(data: &[u8]) -> [u8; 4] {
     data.first_chunk().copied().unwrap_or_default()
@@ -62,6 +70,18 @@ fn spent(state: &State, data: &[u8]) -> Result<Vec<u8>, Bytes> {
         }
         _ => return Err(Bytes::new()),
     })
+}
+
+/// Answers `requiredGas`.
+fn required_gas(operations: &[Center::PackedUserOperation]) -> U256 {
+    let mut sum = U256::from(GAS_TERMS.base);
+    for op in operations {
+        let limits =
+            op.accountGasLimits.chunks(16).chain(op.paymasterAndData.get(20..52).unwrap_or_default().chunks(16));
+        sum +=
+            limits.map(U256::from_be_slice).sum::<U256>() + op.preVerificationGas + U256::from(GAS_TERMS.perOperation);
+    }
+    sum + sum * U256::from(4) / U256::from(63)
 }
 
 /// Answers `Curators.versions`.
@@ -101,15 +121,9 @@ impl Chain {
             }
             Center::requiredGasCall::SELECTOR => {
                 let call = decoded::<Center::requiredGasCall>(data)?;
-                Center::requiredGasCall::abi_encode_returns(&U256::from(500_000 * call.operations.len()))
+                Center::requiredGasCall::abi_encode_returns(&required_gas(&call.operations))
             }
-            Center::gasTermsCall::SELECTOR => Center::gasTermsCall::abi_encode_returns(&Center::GasTerms {
-                reserveBase: 60_000,
-                reservePerOperation: 8_000,
-                alone: 120_000,
-                perOperation: 40_000,
-                base: 150_000,
-            }),
+            Center::gasTermsCall::SELECTOR => Center::gasTermsCall::abi_encode_returns(&GAS_TERMS),
             other => return Ok(state.announcement.as_ref().and_then(|text| text.view(&self.terms, other))),
         }))
     }
@@ -278,6 +292,9 @@ impl Chain {
                     CallMeter::Tried { ok, gasUsed: gas.min(execution.gasCap), reason: Bytes::new() }
                 };
                 CallMeter::meterCall::abi_encode_returns(&call.executions.iter().map(tried).collect())
+            }
+            CallSequence::runCall::SELECTOR => {
+                CallSequence::runCall::abi_encode_returns(&sequence::run(state, &decoded(data)?))
             }
             ItemMeter::tryItemsCall::SELECTOR => {
                 ItemMeter::tryItemsCall::abi_encode_returns(&state.payer(to).try_items(&decoded(data)?))

@@ -6,7 +6,7 @@ use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
 use serde_json::{Value, json};
 
-use super::{Block, Transaction};
+use super::{Block, Key, Transaction};
 
 /// The gas of a certificate and of an operation, and the part of the latter that the EntryPoint measures: about those of the
 /// demo.
@@ -29,7 +29,9 @@ pub struct Market {
     pub block_gas: u64,
     /// Most transactions of one sender in the pool.
     pub pool_limit: usize,
-    /// The number of transactions that the pool has refused for that reason.
+    /// The state of the aggregator's key.
+    pub aggregator: Key,
+    /// The number of transactions that exceeded a limit of the pool.
     pub refused: usize,
     /// Other people's demand in every block, the highest tip first.
     pub traffic: Vec<Demand>,
@@ -38,7 +40,7 @@ pub struct Market {
 impl Default for Market {
     fn default() -> Self {
         // Ethereum's blocks, and reth's pool.
-        Self { block_gas: 60_000_000, pool_limit: 16, refused: 0, traffic: Vec::new() }
+        Self { block_gas: 60_000_000, pool_limit: 16, aggregator: Key::Usual, refused: 0, traffic: Vec::new() }
     }
 }
 
@@ -96,7 +98,8 @@ pub(super) fn fee_history(blocks: &[Block], percentiles: &[u64]) -> Value {
 }
 
 impl Block {
-    pub(super) fn gas_used(&self) -> u64 {
+    #[must_use]
+    pub fn gas_used(&self) -> u64 {
         self.demand.iter().map(|demand| demand.gas).sum()
     }
 }

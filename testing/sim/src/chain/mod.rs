@@ -7,9 +7,12 @@
 mod announcement;
 mod calls;
 mod electorate;
+pub mod exchange;
 mod market;
 mod node;
 mod operation;
+mod pool;
+mod sequence;
 mod state;
 mod storage;
 mod submit;
@@ -30,6 +33,7 @@ use ditto_protocol::network::NetworkConfig;
 pub use announcement::{Announcement, TipChange};
 pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
+pub use pool::Key;
 pub use state::{Executed, State};
 pub use submit::{Certificate, REVERTS};
 pub use watched::{BELL, GAUGE, SELECTIVE, SPONSOR, SPONSORS, rings};
@@ -380,6 +384,7 @@ impl Chain {
                 earned,
             });
         }
+        state.exchange = exchange::Exchange::default();
         let state = Arc::new(state);
         let (base_fee, hash, header) = (self.base_fee, B256::ZERO, Rc::default());
         let (gas_limit, demand) = (self.market.block_gas, self.market.fill(demand));

@@ -147,7 +147,14 @@ impl Chain {
                 market::fee_history(blocks, &read::<Vec<u64>>(&params[2])?)
             }
             "eth_getBalance" => {
-                json!(self.storage(view, &params[1]).ok_or_else(missing)?.balance(read(&params[0])?))
+                let address = read(&params[0])?;
+                let storage = self.storage(view, &params[1]).ok_or_else(missing)?;
+                json!(self.key_of(address).balance().unwrap_or_else(|| storage.balance(address)))
+            }
+            "eth_getCode" => {
+                let address = read(&params[0])?;
+                let storage = self.storage(view, &params[1]).ok_or_else(missing)?;
+                json!(storage.code_at(address).map_or_else(|| self.key_of(address).code(), Bytes::from_static))
             }
             "eth_getStorageAt" => {
                 let storage = self.storage(view, &params[2]).ok_or_else(missing)?;
@@ -219,23 +226,8 @@ impl Chain {
         if let Ok(call) = submitCall::abi_decode(&transaction.data) {
             self.received.push((from, call.proposal.pins));
         }
-        if self.pool.iter().any(|known| known.hash == transaction.hash) {
-            return Err(refused("already known"));
-        }
-        if transaction.nonce < self.latest().state.nonces.get(&from).copied().unwrap_or_default() {
-            return Err(refused("nonce too low"));
-        }
-        let rival = |other: &Transaction| other.from == from && other.nonce == transaction.nonce;
-        if self.pool.iter().any(|other| rival(other) && other.max_fee * 11 > transaction.max_fee * 10) {
-            return Err(refused("replacement transaction underpriced"));
-        }
-        if self.pool.iter().filter(|other| other.from == from && !rival(other)).count() >= self.market.pool_limit {
-            self.market.refused += 1;
-            return Err(refused("txpool is full"));
-        }
-        self.pool.retain(|other| !rival(other));
         let hash = transaction.hash;
-        self.pool.push(transaction);
+        self.offer(transaction).map_err(refused)?;
         Ok(hash)
     }
 

@@ -13,6 +13,7 @@ use ditto_protocol::task::{Occurrence, Share};
 use ditto_protocol::userop::{lane_key, nonce_slot};
 use ditto_sandbox::Call;
 
+use crate::chain::exchange::Exchange;
 use crate::chain::token::{Payer, TOKEN};
 use crate::chain::watched::{BELL, ring};
 use crate::chain::{AdminAction, Announcement, Log, Member, REGISTRY, Terms};
@@ -119,6 +120,8 @@ pub struct State {
     pub payers: BTreeMap<Address, Payer>,
     /// The curator's releases, with the hashes of their code and policy.
     pub releases: Vec<(Release, [B256; 2])>,
+    /// The market in which workflows compete.
+    pub exchange: Exchange,
     /// The gauge's value.
     pub gauge: u64,
     /// The executed operations, in order.

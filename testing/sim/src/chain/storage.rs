@@ -47,6 +47,10 @@ impl Storage<'_> {
         ]
     }
 
+    pub(super) fn code_at(&self, address: Address) -> Option<&'static [u8]> {
+        self.codes().into_iter().find(|(at, _)| *at == address).map(|(_, code)| code)
+    }
+
     pub(super) fn balance(&self, account: Address) -> U256 {
         if self.block.state.drained.contains(&account) {
             return U256::ZERO;
@@ -98,7 +102,7 @@ impl ditto_evm::State for Storage<'_> {
         if [LOADER, PROBE].contains(&address) || address.starts_with(&[0; 18]) {
             return Some(Account::default());
         }
-        let code = self.codes().into_iter().find(|(at, _)| *at == address).map_or(&[][..], |(_, code)| code);
+        let code = self.code_at(address).unwrap_or_default();
         Some(Account { nonce: Some(1), balance: self.balance(address), code_hash: keccak256(code) })
     }
 

@@ -15,7 +15,7 @@ use ditto_workflow::policy::account::empty_batch;
 
 use crate::chain::state::{Executed, Quorum, Set};
 use crate::chain::watched::{REFUSER, SELECTIVE, SPONSOR};
-use crate::chain::{Chain, State, market, operation, token};
+use crate::chain::{Chain, State, exchange, market, operation, token};
 
 /// Calls with this last byte revert.
 pub const REVERTS: u8 = 0xbd;
@@ -304,10 +304,12 @@ impl Chain {
                 }
                 let saved = calls.last().and_then(|call| saveStateCall::abi_decode(&call.data).ok());
                 let has_gas = calls.is_empty()
-                    || U256::from_be_slice(&op.accountGasLimits[16..]) >= U256::from(token::call_gas(&calls));
+                    || U256::from_be_slice(&op.accountGasLimits[16..])
+                        >= U256::from(token::call_gas(&calls) + exchange::hidden_gas(&calls));
                 let success = has_gas
                     && calls.first().is_none_or(|call| call.data.last() != Some(&REVERTS))
-                    && !state.payer(op.sender).reverts(&calls, Some(self.fork));
+                    && !state.payer(op.sender).reverts(&calls, Some(self.fork))
+                    && state.exchange.trade(&calls);
                 state.saved.extend(saved.filter(|_| success).map(|call| (op.sender, call.state)));
                 state.use_nonce(op.sender, op.nonce >> 64);
                 state.spent.insert((op.sender, *occurrence));

@@ -120,7 +120,8 @@ fn payee(data: &[u8]) -> Option<u64> {
 }
 
 /// The gas of an operation's calls.
-pub(super) fn call_gas(calls: &[Call]) -> u64 {
+#[must_use]
+pub fn call_gas(calls: &[Call]) -> u64 {
     OTHER_GAS.max(TRANSFER_GAS * payees(calls).count() as u64)
 }
 

@@ -40,7 +40,7 @@ impl Setting {
                 self.finality = SLOW_FINALITY;
             }
             if has_jobs && random.happens(400) {
-                self.make_healthy(random);
+                self.make_healthy(random, HEALTHY_SLOTS);
             }
             if self.triggers.source && random.happens(if self.is_healthy { 800 } else { 400 }) {
                 self.add_source_outage(random);
@@ -59,7 +59,7 @@ impl Setting {
     }
 
     /// Puts the endpoints of some networks 100 ms away, and of others 500 ms with blocks 2 s late.
-    fn add_distance(&mut self, random: &mut Random) {
+    pub(super) fn add_distance(&mut self, random: &mut Random) {
         if !random.happens(if self.is_healthy { 400 } else { 150 }) {
             return;
         }
@@ -78,7 +78,7 @@ impl Setting {
     }
 
     /// Replaces the story by jobs.
-    fn add_jobs(&mut self, random: &mut Random) {
+    pub(super) fn add_jobs(&mut self, random: &mut Random) {
         self.slots = self.slots.max(JOB_SLOTS);
         // Jobs take the processor time of the other steady workflows.
         self.workflows = 2;
@@ -127,9 +127,9 @@ impl Setting {
     }
 
     /// Removes all faults but a missed block, so that the model judges losses while events come and conditions change.
-    fn make_healthy(&mut self, random: &mut Random) {
+    pub(super) fn make_healthy(&mut self, random: &mut Random, slots: u64) {
         self.is_healthy = true;
-        self.slots = HEALTHY_SLOTS;
+        self.slots = slots;
         self.operators = 4;
         self.members = 4;
         self.seats = 0;
@@ -140,7 +140,7 @@ impl Setting {
         if random.happens(400) {
             (self.slot_seconds, self.block_seconds, self.pin_lag) = random.pick(&PRESETS);
         }
-        let missed = random.within(4, HEALTHY_SLOTS) * self.slot_seconds * 1_000 - 1_500;
+        let missed = random.within(4, slots) * self.slot_seconds * 1_000 - 1_500;
         self.happenings = vec![(missed, FaultEvent::Halts(self.block_seconds))];
     }
 

@@ -1,15 +1,18 @@
 //! Derives a run from a seed: the size of the network, the quality of its connections, and the faults with their
 //! times.
 
+mod catching_up;
 mod faults;
 mod fifth;
 mod options;
+mod sixth;
 mod upgrade;
+mod urgent;
 
 use ditto_support::proxy::provider::Provider;
 
 use crate::age::{Age, FIRST_SLOT, NEVER};
-use crate::chain::{FINALITY, LogFaults, TipChange, View};
+use crate::chain::{Demand, FINALITY, Key, LogFaults, TipChange, View};
 use crate::liar::Lie;
 use crate::link::{Distance, LinkQuality};
 use crate::os::Disk;
@@ -42,6 +45,10 @@ pub enum FaultEvent {
     Reorganised(usize, bool),
     /// Changes the base fee, in wei per gas.
     Fee(u128),
+    /// Changes other people's demand in every block.
+    Crowd(Option<Demand>),
+    /// Changes the state of the aggregator's key.
+    AggregatorKey(Key),
     /// Stops the chain for this many seconds.
     Halts(u64),
     /// Commits an operator set with these members: a bit for each node.
@@ -65,6 +72,8 @@ impl FaultEvent {
         match self {
             Self::Start(_)
             | Self::Parts(0)
+            | Self::Crowd(None)
+            | Self::AggregatorKey(Key::Usual)
             | Self::SourceOutage(0)
             | Self::Disk(_, Disk::Works)
             | Self::Clock(_, 0)
@@ -159,6 +168,8 @@ pub struct Setting {
     pub has_announcements: bool,
     /// The slots for which operations are valid.
     pub validity_slots: u64,
+    /// The base fee at the beginning, in wei per gas.
+    pub base_fee: u128,
     /// The faults, with their times in milliseconds.
     pub happenings: Vec<(u64, FaultEvent)>,
     /// What authors do, in order.
@@ -166,7 +177,7 @@ pub struct Setting {
 }
 
 /// The base fee without a fault, in wei per gas.
-const USUAL_FEE: u128 = 1_000_000_000;
+pub const USUAL_FEE: u128 = 1_000_000_000;
 /// The most blocks that a reorganisation replaces. The aggregator waits for as many confirmations.
 pub const DEEPEST: u64 = 2;
 /// The slots for which a run may stay owed on a healthy network: operators may wait two periods for operations that they
@@ -189,6 +200,8 @@ impl Setting {
         let mut setting = Self::before_fifth(seed);
         setting.add_fifth_edition(&mut Random::new(seed, 27));
         setting.add_upgrade(&mut Random::new(seed, 31));
+        setting.add_catching_up(&mut Random::new(seed, 37));
+        setting.add_sixth_edition(&mut Random::new(seed, 40));
         setting
     }
 
@@ -233,6 +246,7 @@ impl Setting {
             provider: None,
             has_announcements: false,
             validity_slots: VALIDITY_SLOTS,
+            base_fee: USUAL_FEE,
             happenings: Vec::new(),
             story: Vec::new(),
         };
@@ -280,6 +294,7 @@ impl Setting {
         setting.mute = setting.standby && Random::new(seed, 6).happens(400);
         setting.happenings.sort_by_key(|(time, _)| *time);
         setting.age.fifth_edition_after = Some(NEVER);
+        setting.age.sixth_edition_after = Some(NEVER);
         setting
     }
 
@@ -314,6 +329,7 @@ impl Setting {
             provider: None,
             has_announcements: false,
             validity_slots: VALIDITY_SLOTS,
+            base_fee: USUAL_FEE,
             happenings: Vec::new(),
             story: Vec::new(),
         }

@@ -1,0 +1,168 @@
+//! The terms on which a batch executes: tips, gas limits, sizes, and what its submitter earns. Fees are in wei per gas.
+
+use crate::history::{History, Urgency};
+use crate::price::PricedBatch;
+use crate::violation::BatchViolation;
+
+/// Nodes refuse a transaction that offers more wei in fees.
+const FEE_CAP: u128 = 1_000_000_000_000_000_000;
+/// What a transaction's gas limit needs besides the limits of its operations.
+const TRANSACTION_GAS: u64 = 500_000;
+/// A block is crowded from this use of its gas limit on.
+const CROWDED_PERCENT: u64 = 61;
+/// Smaller batches do not pay for their certificate at the usual price.
+const ECONOMIC_OPERATIONS: u64 = 5;
+/// The highest gas limit of a transaction.
+const MOST_GAS: u64 = 16_000_000;
+/// Operators' estimates differ, so two batches must be one only if they would fit a transaction this many times.
+const LEEWAY: u64 = 4;
+
+/// The operations of one proposed batch that one transaction executed.
+#[derive(Clone, Debug, Default)]
+pub struct Batch {
+    pub slot: u64,
+    pub pin: Pin,
+    /// As it was proposed.
+    pub shape: Shape,
+    pub is_only_batch: bool,
+    /// The batches before and after it in its proposal.
+    pub neighbours: Vec<Shape>,
+    pub executed: Vec<Operation>,
+    pub receipt: Receipt,
+}
+
+/// The block on which a batch was computed.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Pin {
+    pub base_fee: u128,
+    /// The network's tip.
+    pub usual_tip: u128,
+    pub gas_used: u64,
+    pub gas_limit: u64,
+    /// Whether it and the blocks just before it had room for the largest transaction.
+    pub has_room: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Shape {
+    pub operations: u64,
+    /// The sum of their gas limits.
+    pub gas: u64,
+    /// That of the first one.
+    pub tip: u128,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Operation {
+    /// The id of its version, and the time of the block that published it.
+    pub id: u64,
+    pub published: u64,
+    pub urgency: Urgency,
+    /// The limits of its policy.
+    pub allowed_fee: u128,
+    pub allowed_call_gas: u64,
+    /// The number of events or items that it pays one by one.
+    pub payments: usize,
+    /// The gas of its calls at the pin; `None` without calls.
+    pub measured_gas: Option<u64>,
+    pub call_gas: u64,
+    /// Its `preVerificationGas`, without that for its call data.
+    pub price: u64,
+    /// The sum of its gas limits.
+    pub gas: u64,
+    pub tip: u128,
+    pub max_fee: u128,
+}
+
+/// A submitter's transaction.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Receipt {
+    /// That of its block.
+    pub base_fee: u128,
+    pub gas_used: u64,
+    /// The payments of its operations, in wei.
+    pub earned: u128,
+}
+
+impl History {
+    /// Checks the terms of a batch.
+    ///
+    /// # Errors
+    /// Its first violation.
+    pub fn judge_batch(&self, batch: &Batch) -> Result<(), BatchViolation> {
+        batch.executed.iter().try_for_each(|operation| self.check_operation(batch, operation))?;
+        if !self.has_sixth(batch.slot) {
+            return Ok(());
+        }
+        if batch.executed.iter().any(|operation| operation.tip != batch.shape.tip) {
+            return Err(BatchViolation::MixedTips);
+        }
+        if batch.neighbours.iter().any(|neighbour| batch.should_join(*neighbour)) {
+            return Err(BatchViolation::NeedlessSplit);
+        }
+        let Receipt { base_fee, gas_used, earned } = batch.receipt;
+        let cost = u128::from(gas_used) * base_fee;
+        // The base fee may pass an operation's limit after its transaction was sent.
+        let repays = |operation: &Operation| self.is_binding(operation) && operation.max_fee >= base_fee;
+        let is_whole = batch.executed.len() as u64 == batch.shape.operations;
+        if is_whole && batch.executed.iter().all(repays) && earned < cost {
+            return Err(BatchViolation::NotRepaid { earned, cost });
+        }
+        Ok(())
+    }
+
+    fn check_operation(&self, batch: &Batch, operation: &Operation) -> Result<(), BatchViolation> {
+        let Operation { id, tip, call_gas, price, .. } = *operation;
+        let owed = operation.owed_tip(batch.pin);
+        if tip != owed {
+            return Err(BatchViolation::WrongTip { id, paid: tip, owed });
+        }
+        let fee = batch.pin.base_fee + tip;
+        if !(fee..=operation.allowed_fee).contains(&operation.max_fee) {
+            return Err(BatchViolation::WrongMaxFee { id });
+        }
+        if let Some(owed) = operation.owed_call_gas().filter(|owed| *owed != call_gas) {
+            return Err(BatchViolation::WrongCallGas { id, given: call_gas, owed });
+        }
+        let size = PricedBatch { operations: batch.shape.operations, is_only_batch: batch.is_only_batch };
+        if !size.fair_prices(self.is_binding(operation)).contains(&price) {
+            return Err(BatchViolation::WrongPrice { id, paid: price });
+        }
+        // This assumes a fee at which a single payment fits.
+        let can_shrink = self.has_sixth(batch.slot) && self.has_parts(batch.slot) && operation.payments > 1;
+        if can_shrink && u128::from(TRANSACTION_GAS + operation.gas) * fee > FEE_CAP {
+            return Err(BatchViolation::OverFeeCap { id });
+        }
+        Ok(())
+    }
+
+    /// An edition needs no notice, so earlier publications keep their terms.
+    fn is_binding(&self, operation: &Operation) -> bool {
+        self.has_sixth(self.slot_at(operation.published))
+    }
+}
+
+impl Batch {
+    fn should_join(&self, neighbour: Shape) -> bool {
+        let gas = LEEWAY * (TRANSACTION_GAS + self.shape.gas + neighbour.gas);
+        let fits = gas <= MOST_GAS && u128::from(gas) * (self.pin.base_fee + neighbour.tip) <= FEE_CAP;
+        self.shape.operations < ECONOMIC_OPERATIONS && self.shape.tip == neighbour.tip && fits && self.pin.has_room
+    }
+}
+
+impl Operation {
+    fn owed_tip(&self, pin: Pin) -> u128 {
+        let is_crowded = 100 * pin.gas_used >= CROWDED_PERCENT * pin.gas_limit;
+        let offered = if is_crowded { u128::from(self.urgency.tip) } else { 0 };
+        offered.min(self.allowed_fee.saturating_sub(pin.base_fee)).max(pin.usual_tip)
+    }
+
+    /// The usual margin is a quarter and 10,000 gas, rounded up to 5,000.
+    fn owed_call_gas(&self) -> Option<u64> {
+        let usual = (self.measured_gas? * 5 / 4 + 10_000).next_multiple_of(5_000);
+        Some((usual + self.urgency.spare_gas).min(self.allowed_call_gas))
+    }
+}
+
+#[cfg(test)]
+mod tests;
