@@ -23,6 +23,7 @@ const PROBLEMS: Record<string, string> = {
   reverts: "The token would refuse this payment now.",
   last_run_reverted: "The last payment failed.",
   overdue: "This payment is late. It may still be made, so cancel it before you pay by hand.",
+  fee_headroom: "Your deposit would not cover higher network fees. Top it up.",
 };
 /** The summary says these in its own words. */
 const SUMMARISED = ["grant_open", "grant_wait"];

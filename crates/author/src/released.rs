@@ -57,8 +57,8 @@ pub mod workflow {
     }
     pub mod manifest {
         pub use crate::model::manifest::{
-            AllowTable, BudgetTable, EarlierTable, FollowTable, Form, Instant, Manifest, OnFailure, PolicyTable,
-            TriggerTable, session_of,
+            AfterReverts, AllowTable, BudgetTable, EarlierTable, FollowTable, Form, Instant, Manifest, OnFailure,
+            PolicyTable, TriggerTable, session_of,
         };
         pub use crate::model::payments::PaymentsTable;
     }

@@ -134,8 +134,8 @@ test("both find the same hindrances", async () => {
     for (const command of [["watch", "--once"], ["status", "--no-run"]]) expect(await workflow(".", ...command, `${id}`, "--network", file).then(() => false, () => true), `${command} ${id}`).toBe(failing);
   }
   const fee = 2n * ((await user.client.getBlock()).baseFeePerGas ?? 0n) + BigInt(network.priorityFeeWei ?? 0);
-  // The smallest call has a gas limit of 50,000.
-  const leastGas = BigInt(network.verificationGas + (network.preVerificationGas ?? 0) + 50_000);
+  // The smallest call has a gas limit of 50,000, and a lone operation pays a surcharge of 223,600.
+  const leastGas = BigInt(network.verificationGas + (network.preVerificationGas ?? 0) + 50_000 + 223_600);
   // The first workflow's two transfers need more than that.
   for (const [value, expected] of [[fee * (leastGas + 100_000n), ""], [fee * leastGas, "gas"], [fee * leastGas - 1n, "gas"]] as const) {
     await user.client.setBalance({ address: user.account, value });

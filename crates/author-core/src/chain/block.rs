@@ -48,7 +48,7 @@ pub struct Rules {
     /// The most gas of a batch.
     pub(crate) batch_gas: u64,
     /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
-    pub(crate) starts: [Option<(Edition, u64)>; 4],
+    pub(crate) starts: [Option<(Edition, u64)>; 5],
 }
 
 impl Default for Rules {
@@ -62,7 +62,7 @@ impl Rules {
     pub(crate) fn without_terms(chain: u64) -> Self {
         Self {
             edition: Edition::NEWEST,
-            starts: [Some((Edition::NEWEST, 0)), None, None, None],
+            starts: [Some((Edition::NEWEST, 0)), None, None, None, None],
             terms: Terms::default(),
             attempt_every: 5,
             pin_lag: 1,
@@ -83,6 +83,7 @@ impl Rules {
             (Edition::Three, later.edition_3_from),
             (Edition::Four, later.edition_4_from),
             (Edition::Five, later.edition_5_from),
+            (Edition::Six, later.edition_6_from),
         ];
         Self {
             edition,
@@ -113,10 +114,17 @@ impl Rules {
             "edition_3_from": from(Edition::Three),
             "edition_4_from": from(Edition::Four),
             "edition_5_from": from(Edition::Five),
+            "edition_6_from": from(Edition::Six),
         });
         let usual: NetworkConfig = serde_json::from_value(network).ok()?;
         let pause = usual.attempt_every() - usual.validity_slots;
         Some(NetworkConfig { validity_slots: self.attempt_every.saturating_sub(pause).max(1), ..usual })
+    }
+
+    /// The start of the sixth edition, if it is in force. Earlier publications keep their prices.
+    pub(crate) fn sixth_edition_since(&self) -> Option<u64> {
+        let (_, start) = self.starts.into_iter().flatten().find(|(edition, _)| *edition == Edition::Six)?;
+        (self.edition >= Edition::Six).then_some(start)
     }
 
     /// The gas that an operation has for its validation. From the fifth edition on, it gets what it needs.

@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use ditto_chain::bindings::EntryPoint;
 use ditto_chain::{Request, Rpc, RpcError, at};
-use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_evaluator::internal::{Built, Code, Diagnostic, Join};
 use ditto_protocol::internal::CertificateCost;
 use ditto_protocol::paymaster::Paymaster;
 use ditto_protocol::userop::UserOperation;
@@ -17,7 +17,7 @@ use crate::model::amount::Amount;
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
 /// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
 /// run, today's for every tenth. The gas limit for this is several times higher, because session limits may need it.
-const AROUND: u64 = 52_000;
+pub(super) const AROUND: u64 = 52_000;
 /// Data of a script's calls, if it is not known, in bytes: several calls with a few arguments.
 const USUAL_DATA: usize = 1_024;
 /// The size of the operator set that prices assume. Each further member adds 850 gas to a lone run.
@@ -102,13 +102,13 @@ pub fn runs(funds: U256, run: U256, prefund: U256) -> U256 {
 /// The funds that an operation needs: its gas limits, at the highest fee that it offers.
 #[must_use]
 pub fn prefund(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> U256 {
-    prefund_of(&operation(block, with_margin(call_gas), call_data, paymaster))
+    prefund_of(&alone(block, with_margin(call_gas), call_data, paymaster))
 }
 
 /// What an operation counts against a session's daily fee limit, under a policy's cap on the fee per unit of gas.
 #[must_use]
 pub fn offered(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>, cap: U256) -> U256 {
-    let operation = operation(block, with_margin(call_gas), call_data, paymaster);
+    let operation = alone(block, with_margin(call_gas), call_data, paymaster);
     U256::from(operation.gas()) * U256::from(operation.max_fee).min(cap)
 }
 
@@ -138,7 +138,42 @@ pub(crate) fn lacks_prefund(
 
 /// The funds that the EntryPoint takes before it runs an operation, which also count against a session's daily fee limit.
 #[must_use]
-pub fn prefund_of(operation: &UserOperation) -> U256 {
+pub fn lone_prefund(built: &Built) -> U256 {
+    U256::from(prefunded_gas(built)) * U256::from(built.task.op.max_fee)
+}
+
+/// The same for the smallest call of that operation's workflow, without a tip of its own.
+pub(crate) fn least_prefund(built: &Built, block: &Block) -> U256 {
+    let own = &built.task.op;
+    let least = operation(block, with_margin(LEAST_CALL_GAS), &[], own.paymaster.as_ref());
+    let surcharge = prefunded_gas(built) - own.gas();
+    U256::from(least.gas().saturating_add(surcharge)) * U256::from(least.max_fee.min(own.max_fee))
+}
+
+/// An operation's gas limits, with the surcharge of a lone one if it cannot run without that.
+pub(crate) fn prefunded_gas(built: &Built) -> u64 {
+    let surcharge = if built.certificate.is_binding() { built.certificate.surcharge(1) } else { 0 };
+    built.task.op.gas().saturating_add(surcharge)
+}
+
+/// What an operation pays for a unit of gas at this block, with its own tip.
+pub(crate) fn fee_of(built: &Built, block: &Block) -> U256 {
+    let operation = &built.task.op;
+    U256::from(
+        block.base_fee_per_gas.unwrap_or_default().saturating_add(operation.max_priority_fee).min(operation.max_fee),
+    )
+}
+
+/// As [`operation`], with the surcharge of a lone one if a new publication cannot run without that.
+pub(crate) fn alone(block: &Block, call_gas: u64, call_data: &[u8], paymaster: Option<&Paymaster>) -> UserOperation {
+    let mut alone = operation(block, call_gas, call_data, paymaster);
+    if block.rules.edition.rules().binding_prices {
+        alone.pre_verification_gas = alone.pre_verification_gas.saturating_add(certificate_cost(block).surcharge(1));
+    }
+    alone
+}
+
+fn prefund_of(operation: &UserOperation) -> U256 {
     U256::from(operation.gas()).saturating_mul(U256::from(operation.max_fee))
 }
 
@@ -209,6 +244,13 @@ mod tests {
     fn the_prefund_covers_expensive_storage() {
         let gas = |storage| operation(&block(Rules { storage, ..Rules::default() }), 40_000, &[], None).gas();
         assert_eq!(gas(StoragePrice(110_020)) - gas(StoragePrice::CHEAP), 264_000);
+    }
+
+    #[test]
+    fn from_the_sixth_edition_the_prefund_covers_the_lone_surcharge() {
+        use ditto_protocol::network::Edition;
+        let gas = |edition| offered(&block(Rules { edition, ..Rules::default() }), 40_000, &[], None, U256::ONE);
+        assert_eq!(gas(Edition::Six) - gas(Edition::Five), U256::from(223_600));
     }
 
     #[test]

@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::rpc::types::Log;
+use alloy::sol_types::{SolError, SolEvent};
 use anyhow::Context;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::{OperationFailure, OperationOutcome, OutcomeDecoder, Request, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::task::{ConsentTerms, Occurrence, Region, Share, WorkflowId};
@@ -21,7 +23,7 @@ use crate::chain::network::Network;
 use crate::chain::spent::executed;
 use crate::chain::{block_search, logs, operation_logs};
 use crate::model::decoder::Decoder;
-use crate::model::units::maybe_digits;
+use crate::model::units::{grouped, maybe_digits};
 
 /// Maximum number of requests for events, if an endpoint does not return them at once.
 const MAX_REQUESTS: usize = 64;
@@ -29,6 +31,13 @@ const MAX_REQUESTS: usize = 64;
 const TRANSACTIONS: usize = 200;
 /// An execution can precede the last block at its slot's start, because timestamps repeat or lag behind the clock.
 const EARLIER_BLOCKS: u64 = 64;
+/// The least gas that the EntryPoint measures for an operation besides its calls.
+const LEAST_VALIDATION_GAS: u64 = 34_000;
+
+alloy::sol! {
+    /// What accounts report for a call that failed without data.
+    error FailedCall();
+}
 
 /// Result of an execution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -196,7 +205,14 @@ impl Operations {
             execution.transaction = log.transaction_hash;
             execution.at = log.block_timestamp;
             execution.cost_wei = Some(outcome.gas_cost);
-            execution.reason = outcome.failure.as_ref().map(|failure| reason(failure, known));
+            let input = log.transaction_hash.and_then(|hash| self.inputs.get(&hash));
+            execution.reason = match input.and_then(|input| exhausted_limit(input, log, outcome)) {
+                Some(limit) => Some(format!(
+                    "it probably ran out of gas: its calls had {} gas, and gave no reason (`spare_call_gas` adds more)",
+                    grouped(limit)
+                )),
+                None => outcome.failure.as_ref().map(|failure| reason(failure, known)),
+            };
         }
         execution
     }
@@ -241,6 +257,21 @@ fn outcomes(logs: Vec<Log>) -> Vec<(Log, OperationOutcome)> {
     logs.into_iter()
         .filter_map(|log| decoder.decode(log.topics(), &log.data().data).map(|outcome| (log, outcome)))
         .collect()
+}
+
+/// The gas limit of calls that failed without a reason, if the operation was charged enough to have used it up. Only a
+/// trace could prove that, because the charge includes the validation.
+fn exhausted_limit(input: &[u8], log: &Log, outcome: &OperationOutcome) -> Option<u64> {
+    if !matches!(&outcome.failure, Some(OperationFailure::Calls(data)) if data[..] == FailedCall::SELECTOR) {
+        return None;
+    }
+    // The fifth word of a `PackedUserOperation` ends with the calls' limit, and the sixth is `preVerificationGas`.
+    let mut words = input.get(start(input, outcome.sender, outcome)?..)?.chunks_exact(32).map(U256::from_be_slice);
+    let limit: u64 = words.nth(4)?.wrapping_to();
+    let charged = UserOperationEvent::decode_log_data(log.data()).ok()?.actualGasUsed;
+    let measured: u64 = charged.saturating_sub(words.next()?).saturating_to();
+    // Each caller keeps a 64th of its gas.
+    (measured.saturating_sub(LEAST_VALIDATION_GAS) >= limit - limit / 8).then_some(limit)
 }
 
 /// Why an operation reverted.
@@ -296,8 +327,7 @@ mod tests {
     #![allow(clippy::unwrap_used)]
 
     use alloy::primitives::Log as Inner;
-    use alloy::sol_types::SolEvent;
-    use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+    use alloy::sol_types::SolValue;
 
     use super::*;
 
@@ -312,10 +342,24 @@ mod tests {
             nonce: U256::from(nonce),
             success,
             actualGasCost: U256::from(7),
-            actualGasUsed: U256::from(1),
+            actualGasUsed: U256::from(320_000),
         };
         let inner = Inner { address: Address::ZERO, data: event.encode_log_data() };
         Log { inner, ..Log::default() }
+    }
+
+    #[test]
+    fn a_silent_failure_that_used_its_gas_is_a_lack_of_gas() {
+        let exhausted = |limit: u64, data: [u8; 4]| {
+            let limits: U256 = (U256::from(200_000) << 128) | U256::from(limit);
+            let input = (ACCOUNT, 1_u64, 0_u64, 0_u64, limits, 90_000_u64).abi_encode();
+            let (log, mut outcome) = outcomes(vec![event(1, false)]).remove(0);
+            outcome.failure = Some(OperationFailure::Calls(data.into()));
+            exhausted_limit(&input, &log, &outcome)
+        };
+        assert_eq!(exhausted(180_000, FailedCall::SELECTOR), Some(180_000));
+        assert_eq!(exhausted(330_000, FailedCall::SELECTOR), None);
+        assert_eq!(exhausted(180_000, [1; 4]), None);
     }
 
     #[test]

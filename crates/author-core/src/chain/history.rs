@@ -8,7 +8,7 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_evaluator::internal::{AtSlot, Executed, Execution, History, Position, Trailer, Unknown};
+use ditto_evaluator::internal::{AtSlot, Executed, Execution, History, Position, Trailer, Unknown, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
@@ -172,7 +172,8 @@ impl History for Before<'_> {
     async fn succeeded(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
         let Chains { network, workflow, rules, operations, .. } = self.chains;
         let has_count = workflow.limit().is_some_and(|limit| limit.count != 0);
-        let older = operations.len().saturating_sub(if has_count { COUNTED } else { 2 * REVERTS });
+        let for_reverts = suspending_reverts(workflow) + REVERTS;
+        let older = operations.len().saturating_sub(if has_count { COUNTED.max(for_reverts) } else { for_reverts });
         let latest = Vec::from_iter(operations[older..].iter().map(|(occurrence, _)| *occurrence));
         if !latest.contains(&execution) {
             return Ok(true);

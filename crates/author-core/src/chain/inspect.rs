@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Diagnostic, Past as Settled, last_chance, rendered};
+use ditto_evaluator::internal::{Diagnostic, Past as Settled, last_chance, rendered, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -14,12 +14,15 @@ use serde::Serialize;
 use crate::chain::cache::Cache;
 use crate::chain::executions::{Ended, Execution, Operations};
 use crate::chain::grant::GrantStatus;
+use crate::chain::headroom::{GasFunds, Headroom};
 use crate::chain::history::Chains;
 use crate::chain::index::Publication;
 use crate::chain::network::Network;
 use crate::chain::owed::Unfinished;
 use crate::chain::published::{self, Found, Past};
-use crate::chain::{cost, recent, spent, wallet};
+use crate::chain::reverts::{self, Reverts};
+use crate::chain::run_gas::RunGas;
+use crate::chain::{cost, publication_time, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
 use crate::model::state::State;
@@ -97,6 +100,11 @@ pub struct WorkflowStatus {
     pub run_wei: U256,
     /// The funds that a run needs at its start.
     pub(crate) prefund: U256,
+    /// The gas of its next run, once a dry run has measured it.
+    #[doc(hidden)]
+    pub run_gas: Option<RunGas>,
+    #[doc(hidden)]
+    pub reverts: Reverts,
 }
 
 /// Operations that only saved state, re-armed a crossing or discarded events.
@@ -121,6 +129,18 @@ impl WorkflowStatus {
         published::is_failing(self.state, &self.diagnostics)
     }
 
+    /// How far the base fee can rise; `None` if it has ended, or has no policy.
+    #[doc(hidden)]
+    pub fn headroom(&self, network: &Network) -> Option<Headroom> {
+        let found = &self.found;
+        let policy = found.policy.as_ref().filter(|_| !self.state.is_over())?;
+        let funds = match found.paymaster {
+            Some(paymaster) => GasFunds { deposit: paymaster.deposit_wei, balance: U256::ZERO },
+            None => GasFunds { deposit: found.deposit, balance: found.balance },
+        };
+        Some(Headroom::of(&found.for_operators(), policy, self.run_gas, funds, &found.priced_at(&network.block)))
+    }
+
     /// Whether its crossing can fire; `None` without one.
     #[doc(hidden)]
     pub fn is_armed(&self) -> Option<bool> {
@@ -136,18 +156,20 @@ impl WorkflowStatus {
             return Vec::new();
         }
         let operators = network.pace().map(|pace| (pace, network.block.rules.edition));
-        let next = due::next_of(&self.found.for_operators(), operators, self.done, due::now(), count);
+        let from = due::now().max(self.reverts.pause_end.unwrap_or_default());
+        let next = due::next_of(&self.found.for_operators(), operators, self.done, from, count);
         let next = next.unwrap_or_default().into_iter();
         next.map(|(slot, at)| Next { slot: network.schedule.map(|_| slot), at: at.timestamp() }).collect()
     }
 
-    /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew.
+    /// Whether its next scheduled run executes after midnight (UTC), when the session's budgets renew. A reverted run
+    /// is owed at once.
     #[doc(hidden)]
     pub fn waits_for_another_day(&self, network: &Network) -> bool {
         // A slot may begin before its scheduled time.
         let slot_seconds = network.schedule.map_or(0, |schedule| schedule.slot_seconds);
         let next = self.next(network, 1).first().map(|next| next.at.unsigned_abs().saturating_add(slot_seconds));
-        next.is_some_and(|next| next / due::DAY > network.block.timestamp / due::DAY)
+        self.reverts.in_a_row == 0 && next.is_some_and(|next| next / due::DAY > network.block.timestamp / due::DAY)
     }
 
     /// The successes that count for `count`, also those of earlier versions.
@@ -223,7 +245,11 @@ pub async fn all(
     let _cache = Cache::open(network);
     let inspect = |publication: Publication| async move {
         let Publication { id, workflow, block, cancelled } = publication;
-        let published_at = recent::block(network, block).await;
+        let mut published_at = recent::block(network, block).await;
+        // On a network that has switched editions, the funds that a run needs depend on that time.
+        if published_at.is_none() && !cancelled && network.block.rules.sixth_edition_since() > Some(0) {
+            published_at = publication_time::exact(network, id).await;
+        }
         let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
         let acted = ExecutionHistory::of(network, &found).await?;
         anyhow::Ok((found, acted))
@@ -324,7 +350,8 @@ impl ExecutionHistory {
             }
             continues_run = rules.parts && share.leaves_events();
         }
-        let has_parts = rules.parts && all.iter().rev().take(MAX_REVERTS + 1).any(|(_, share)| share.leaves_events());
+        let most_reverts = suspending_reverts(&found.for_operators());
+        let has_parts = rules.parts && all.iter().rev().take(most_reverts + 1).any(|(_, share)| share.leaves_events());
         if has_parts
             && !found.cancelled
             && let Some(chains) = Chains::open(network, found).await?
@@ -339,10 +366,31 @@ impl ExecutionHistory {
         Ok(history)
     }
 
+    /// Counts the reverts among the latest runs, which are given newest first, and among their further operations.
+    fn reverts(
+        &self,
+        network: &Network,
+        found: &Found,
+        runs: &[Execution],
+        continued: &BTreeMap<Slot, Vec<Execution>>,
+    ) -> Reverts {
+        let in_a_row = match &self.settled {
+            Some(settled) => settled.reverted,
+            None if network.is_in_second_edition() => reverts_in_a_row(found.id, runs, self.uncounted.last),
+            None => 0,
+        };
+        let reverted = runs.iter().chain(continued.values().flatten()).filter(|one| one.ended == Ended::Reverted);
+        let today = reverted.filter(|one| one.due / due::DAY >= network.block.timestamp / due::DAY).count();
+        let last = self.settled.as_ref().map_or(runs.first().map(|last| last.slot), |settled| settled.last);
+        let pauses = (MAX_REVERTS..suspending_reverts(&found.for_operators())).contains(&in_a_row);
+        let pause_end = last.filter(|_| pauses).and_then(|last| reverts::pause_end(network, in_a_row, last));
+        Reverts { in_a_row, today, pause_end }
+    }
+
     /// The latest executions, whose results are read.
     fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
         let counts = network.is_in_second_edition() && found.limit().count > 0;
-        let looked_into = shown.max(if counts { COUNTED } else { MAX_REVERTS });
+        let looked_into = shown.max(suspending_reverts(&found.for_operators())).max(if counts { COUNTED } else { 0 });
         &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
     }
 }
@@ -395,12 +443,11 @@ fn evaluate(
     let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
     let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
     let mut past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
-    // Any success ends a series of reverts.
-    past.rests &= acted.uncounted.last < looked_into.get(MAX_REVERTS - 1).map(|first| first.slot);
+    let reverts = acted.reverts(network, &found, &looked_into, &continued);
+    past.rests = reverts.in_a_row >= suspending_reverts(&found.for_operators());
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
     executions.truncate(shown);
     earlier.truncate(shown);
-    past.rests = acted.settled.as_ref().map_or(past.rests, |settled| settled.reverted >= MAX_REVERTS);
     // `count` and `interval` do not apply to the rest of a run.
     let limited = if acted.unfinished.is_some() || acted.may_be_unfinished {
         Past { counted: 0, last: None, ..past }
@@ -408,9 +455,10 @@ fn evaluate(
         past
     };
     let state = found.state(limited, network.block.timestamp);
-    let diagnostics = found.diagnostics(network, limited);
+    let mut diagnostics = found.diagnostics(network, limited);
+    diagnostics.extend(reverts.pause(network.block.timestamp).filter(|_| state == State::Active));
     let done = Done { successes: past.counted, last: past.last };
-    let prefund = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref());
+    let prefund = found.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);
     WorkflowStatus {
         found,
         state,
@@ -429,22 +477,28 @@ fn evaluate(
         grant: None,
         run_wei,
         prefund,
+        run_gas: None,
+        reverts,
     }
 }
 
-/// The executions that decide whether a workflow continues. In the second edition, only successful ones count, and an
-/// edit that follows reverted ones is tried again.
+/// A version's reverts since its last success or uncounted operation. So an edit that follows reverts is tried again.
+fn reverts_in_a_row(id: WorkflowId, executions: &[Execution], uncounted: Option<Slot>) -> usize {
+    let own = executions.iter().filter(|one| one.workflow == id);
+    own.take_while(|one| one.ended == Ended::Reverted && uncounted < Some(one.slot)).count()
+}
+
+/// The executions that decide whether a workflow continues. In the second edition, only successful ones count.
 fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], second_edition: bool) -> Past {
     let reverted = |execution: &&Execution| second_edition && execution.ended == Ended::Reverted;
     let is_own = |execution: &&Execution| execution.workflow == id;
     let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
     let earlier = earlier.saturating_sub(failed(false));
-    let last_own: Vec<&Execution> = executions.iter().filter(is_own).take(MAX_REVERTS).collect();
     Past {
         counted: own.saturating_sub(failed(true)).saturating_add(earlier),
         earlier,
         last: executions.iter().find(|execution| !reverted(execution)).map(|execution| execution.slot),
-        rests: last_own.len() >= MAX_REVERTS && last_own.iter().all(reverted),
+        rests: false,
     }
 }
 
@@ -469,12 +523,12 @@ mod tests {
         let mixed =
             [execution(4, 9, Ended::Reverted), execution(4, 7, Ended::Succeeded), execution(1, 5, Ended::Unknown)];
         let text = past(4, (10, 2), &mixed, true);
-        assert_eq!((text.counted, text.earlier, text.last, text.rests), (11, 2, Some(7), false));
+        assert_eq!((text.counted, text.earlier, text.last), (11, 2, Some(7)));
         let first = past(4, (12, 0), &mixed, false);
         assert_eq!((first.counted, first.last), (12, Some(9)), "the first edition counts all");
-        let failing: Vec<_> = (0..5).map(|slot| execution(4, slot, Ended::Reverted)).collect();
-        assert!(past(4, (5, 0), &failing, true).rests && !past(4, (5, 0), &failing[1..], true).rests);
-        assert!(!past(4, (5, 0), &failing, false).rests);
-        assert!(!past(6, (0, 5), &failing, true).rests, "an edit is tried again");
+        let failing: Vec<_> = (0..7).rev().map(|slot| execution(4, slot, Ended::Reverted)).collect();
+        assert_eq!([None, Some(2)].map(|uncounted| reverts_in_a_row(4, &failing, uncounted)), [7, 4]);
+        assert_eq!(reverts_in_a_row(4, &mixed, None), 1);
+        assert_eq!(reverts_in_a_row(6, &failing, None), 0, "an edit is tried again");
     }
 }

@@ -7,13 +7,16 @@ use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule;
 use ditto_evaluator::internal::{Code, Diagnostic, Join, rendered};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::curated::Follow;
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::{self, Policy};
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::triggers::{Limit, Trigger};
 use ditto_workflow::registry::{Publication, Workflow};
 
+use crate::chain::block::Block;
 use crate::chain::cost;
 use crate::chain::following::{Following, content};
 use crate::chain::network::Network;
@@ -208,6 +211,37 @@ impl Found {
         Workflow::new(self.id, self.workflow.clone(), self.published_at)
     }
 
+    /// The start of the sixth edition, unless it is known to be published since. It then keeps the earlier prices.
+    fn predates_binding_prices(&self, block: &Block) -> Option<u64> {
+        let start = block.rules.sixth_edition_since()?;
+        let is_earlier = self.published_at < start && !RunOptions::of(&self.for_operators()).has_urgency();
+        is_earlier.then_some(start)
+    }
+
+    /// The block with the edition whose prices it pays.
+    pub(crate) fn priced_at(&self, block: &Block) -> Block {
+        let mut priced = *block;
+        if self.predates_binding_prices(block).is_some() {
+            priced.rules.edition = Edition::Five;
+        }
+        priced
+    }
+
+    /// The workflow with the latest time of publication at which it would need the same funds.
+    #[doc(hidden)]
+    pub fn for_dry_run(&self, block: &Block) -> Workflow {
+        let published_at = self.predates_binding_prices(block).map_or(block.timestamp, |start| start - 1);
+        Workflow { published_at, ..self.for_operators() }
+    }
+
+    /// The funds that an operation with such calls needs, which also count against its daily fee limit.
+    #[doc(hidden)]
+    pub fn prefund(&self, block: &Block, call_gas: u64, call_data: &[u8]) -> U256 {
+        let paymaster = self.options().paymaster.filter(|_| self.paymaster.is_some());
+        let cap = self.policy.as_ref().map_or(U256::MAX, |policy| U256::from(policy.maxFeePerGas));
+        cost::offered(&self.priced_at(block), call_gas, call_data, paymaster.as_ref(), cap)
+    }
+
     /// The options for operators in its arguments. Invalid options count as none, as they do for operators.
     #[must_use]
     pub fn options(&self) -> Options {
@@ -362,7 +396,7 @@ impl Found {
             let refused = Code::Policy.error(format!("{breach} in its session's policy"));
             return Some(refused.command(Join::Colon, "`workflow publish` adds it"));
         }
-        let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], named.as_ref());
+        let needed = self.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);
         self.lacks_prefund(network, needed)
     }
 

@@ -1,6 +1,7 @@
 //! Workflows as files and as published bytes: manifest, project, policy, limits and documents. Nothing here uses a network.
 
 pub mod amount;
+pub mod attempts;
 pub mod bundle;
 pub(crate) mod calendar;
 pub(crate) mod crossing;
@@ -29,3 +30,4 @@ pub mod session;
 pub mod state;
 pub mod tokens;
 pub mod units;
+pub mod urgency;

@@ -14,7 +14,7 @@ pub use crate::model::declared::{Declared, declared};
 use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::payments::expansion;
-use crate::model::{funding, schedule};
+use crate::model::{funding, schedule, urgency};
 use crate::system;
 
 /// File name of the manifest in a workflow's directory.
@@ -171,6 +171,7 @@ impl Project {
 
 /// Expands a manifest's schedules and its grant, and returns its declared calls.
 pub(crate) fn complete(manifest: &mut Manifest) -> Result<Option<Declared>, ManifestError> {
+    urgency::options(manifest)?;
     manifest.triggers = schedule::as_crontab(std::mem::take(&mut manifest.triggers));
     let written = declared(manifest)?;
     funding::add_grant(manifest, written.as_ref().map(|written| &written.calls[..]))?;
@@ -198,7 +199,7 @@ pub(crate) fn plain(text: &str) -> String {
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &ConfigError) -> String {
     /// Top-level keys, which must precede the first table in TOML.
-    const TOP: [&str; 15] = [
+    const TOP: [&str; 19] = [
         "state",
         "count",
         "interval",
@@ -210,6 +211,10 @@ fn advised(error: &ConfigError) -> String {
         "confirmation_seconds",
         "late_hours",
         "on_failure",
+        "attempts",
+        "tip",
+        "spare_call_gas",
+        "after_reverts",
         "earlier",
         "account",
         "publish",

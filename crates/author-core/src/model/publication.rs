@@ -17,7 +17,7 @@ use ditto_workflow::registry::triggers::{
 
 use crate::model::document::{self, Options, TriggerKind};
 use crate::model::manifest::{AllowTable, Manifest, ManifestError, OnFailure, TriggerTable, selector};
-use crate::model::{calendar, crossing, limits, schedule};
+use crate::model::{calendar, crossing, limits, schedule, urgency};
 
 /// See [`MAX_CODE`].
 pub const MAX_POLICY: usize = 24 * 1024;
@@ -364,8 +364,8 @@ pub fn published_args(manifest: &Manifest, beside: Beside) -> Result<String, Man
             "it cannot be combined with `on_failure` or `[payments]`: remove it",
         ));
     }
-    let write =
-        |options: &options::Options| RunOptions { skip_failures, unexpired_since: None }.write(&options.write(&args)?);
+    let of_runs = RunOptions { skip_failures, ..urgency::options(manifest)? };
+    let write = |options: &options::Options| of_runs.write(&options.write(&args)?);
     // Leaves the name out if there is no room for it.
     if let Some(written) = write(&with_name).filter(|written| named && written.len() <= MAX_ARGS) {
         return Ok(written);

@@ -27,7 +27,11 @@ pub struct Description {
     edition: usize,
     /// The package of 0.4 refuses a number above 4.
     protocol_edition: Option<usize>,
+    /// The package of 1.0.0-rc.1 refuses a number above 5.
     newest_edition: Option<usize>,
+    /// Since when the network follows the sixth edition, in Unix seconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sixth_edition_since: Option<u64>,
     pub account_factory: Option<Address>,
     registry: Address,
     validator_module: Address,
@@ -61,7 +65,8 @@ impl Description {
             chain_id: network.rpc.chain(),
             edition: edition.min(Edition::Three) as usize + 1,
             protocol_edition: Some(edition.min(Edition::Four) as usize + 1),
-            newest_edition: Some(edition as usize + 1),
+            newest_edition: Some(edition.min(Edition::Five) as usize + 1),
+            sixth_edition_since: network.block.rules.sixth_edition_since(),
             account_factory,
             registry: contracts.registry,
             validator_module: contracts.validator_module,
@@ -85,11 +90,14 @@ impl Description {
         let edition = EDITIONS.iter().copied().skip(1).find(|edition| *edition as usize + 1 == number);
         let edition =
             edition.ok_or_else(|| ManifestError::new("network.edition", "this package does not support it"))?;
+        let sixth = self.sixth_edition_since.filter(|_| edition == Edition::Five).map(|since| (Edition::Six, since));
+        let starts = [Some((edition, 0)), sixth, None, None, None];
+        let edition = if sixth.is_some() { Edition::Six } else { edition };
         let rpc = Arc::new(hosted(self.chain_id, host)?);
         let usual = Chain::for_terms(self.chain_id, edition);
         let rules = Rules {
             edition,
-            starts: [Some((edition, 0)), None, None, None],
+            starts,
             terms: Terms {
                 verification_gas: self.verification_gas,
                 pre_verification_gas: self.pre_verification_gas.unwrap_or(usual.pre_verification_gas),

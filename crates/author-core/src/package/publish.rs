@@ -13,10 +13,12 @@ use serde_json::{Value, json};
 use super::description::Description;
 use super::planned::{Planned, Transaction};
 use super::prefetch;
+use crate::chain::headroom::GasFunds;
 use crate::chain::holding::{self, Holding};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::open_grants::{self, OpenGrant};
+use crate::chain::run_gas::RunGas;
 use crate::chain::wallet::Wallet;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
@@ -24,8 +26,9 @@ use crate::model::limits::permitted;
 use crate::model::manifest::ManifestError;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{bundle, publication, sentence};
+use crate::model::{bundle, publication, sentence, urgency};
 use crate::send::checks::{self, Existing};
+use crate::send::gas_limit;
 use crate::send::onchain::Wanted;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::trial::call_check::{self, RunContext};
@@ -52,10 +55,19 @@ pub(super) struct Publication {
     deposit: Option<Amount>,
 }
 
+/// The result of checking a project.
+#[derive(Default)]
+struct Findings {
+    warnings: Vec<Diagnostic>,
+    /// The gas of its declared calls.
+    gas: Option<RunGas>,
+}
+
 pub(super) async fn plan(network: &Network, description: &Description, asked: Publication) -> anyhow::Result<Planned> {
     let Publication { manifest: written, opened, code, reset_state, keep_state, end_grants, after, deposit } = asked;
     let Network { rpc, contracts, block, .. } = network;
-    let project = opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?;
+    let mut project = opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?;
+    let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
     let manifest = &project.manifest;
     let account = project.manifest.account.unwrap_or_default();
     ensure!(!(reset_state && keep_state), ManifestError::new("keepState", "it excludes `resetState`"));
@@ -80,6 +92,7 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     // A dapp's users could do nothing about an earlier deployment that their wallet's endpoint does not search.
     let Existing { found, mut warnings, .. } =
         checks::existing(network, manifest, &wanted, creation.is_some(), &known).await?;
+    warnings.extend(unsupported);
     let options = Choices { reset_state, keep_state, keep_earlier: false };
     let inputs = Inputs { network, manifest, options, found: &found, known: &known, would_act: None };
     let plan = Plan::make(inputs, wanted).await?;
@@ -99,7 +112,10 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     if !missing.is_zero() {
         planned.deposit(network, missing);
     }
-    plan.uploads.iter().for_each(|upload| planned.upload(upload.intent.clone().into()));
+    for upload in &plan.uploads {
+        let gas = gas_limit::of_large_upload(rpc, &upload.intent).await?;
+        planned.upload(Transaction { gas, ..upload.intent.clone().into() });
+    }
     if !plan.is_empty() {
         planned.permits.extend(plan.replaced.iter().map(|old| format!("This replaces workflow {}.", old.id)));
         let workflow = Workflow::new(0, plan.wanted.workflow.clone(), 0);
@@ -110,7 +126,12 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         planned.permits.push(format!("The first run {}.", first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
-        warnings.extend(mistakes?);
+        let checked = mistakes?;
+        warnings.extend(checked.warnings);
+        let funds = GasFunds { deposit: found.deposit.saturating_add(missing), balance: found.balance };
+        if let Some(headroom) = checks::headroom(network, manifest, &plan, funds, checked.gas).await {
+            warnings.extend(checks::at_high_fees(manifest, &headroom));
+        }
     }
     if let Some(own) = manifest.granted() {
         let text = sentence::grant(&own, &known.units);
@@ -128,7 +149,7 @@ async fn read_ahead(
     description: &Description,
     (project, written): (&Project, &Value),
     is_new: bool,
-) -> (Network, Decoder, anyhow::Result<Vec<Diagnostic>>) {
+) -> (Network, Decoder, anyhow::Result<Findings>) {
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, Wallet::default());
@@ -157,6 +178,7 @@ fn after_creation(creation: Planned, plan: &Plan) -> Planned {
         to: account,
         value: Amount(U256::ZERO),
         data: policy::account::execute(&plan.calls),
+        gas: None,
     });
     Planned { from, uploads, transactions, permits, ..Planned::unsent(account, &plan.calls) }
 }
@@ -168,7 +190,7 @@ async fn mistakes(
     project: &Project,
     written: &Value,
     mut known: Decoder,
-) -> anyhow::Result<Vec<Diagnostic>> {
+) -> anyhow::Result<Findings> {
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let broken = bundle::check_built(&project.code_path, &project.code).err();
@@ -182,7 +204,9 @@ async fn mistakes(
         try_triggers(network, project, &mut for_triggers),
         dry_run(network, project, &mut known)
     );
-    Ok([warnings, doubts?, of_network, of_triggers, tried?].concat())
+    let doubts = doubts?;
+    let tried = tried?;
+    Ok(Findings { warnings: [warnings, doubts, of_network, of_triggers, tried.warnings].concat(), gas: tried.gas })
 }
 
 /// Tries the triggers on the target chain.
@@ -198,11 +222,11 @@ async fn try_triggers(network: &Network, project: &Project, known: &mut Decoder)
 }
 
 /// Tries the declared calls. Only the command line has a sandbox for scripts.
-async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> anyhow::Result<Vec<Diagnostic>> {
+async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> anyhow::Result<Findings> {
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let mut warnings = Vec::new();
-    let Some(declared) = &project.declared else { return Ok(warnings) };
+    let Some(declared) = &project.declared else { return Ok(Findings::default()) };
     let context = RunContext { rpc, block, seconds: block.timestamp.saturating_add(block.rules.pin_lag) };
     let policy = publication::policy(manifest)?;
     let evaluated = match Subject::unpublished(manifest, 1, block) {
@@ -229,5 +253,6 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
         Some((&checked.policy, &checked.trial)),
         false,
     ));
-    Ok([warnings, checked.warnings].concat())
+    let gas = evaluated.and_then(|evaluated| evaluated.run_gas(block, None));
+    Ok(Findings { warnings: [warnings, checked.warnings].concat(), gas })
 }

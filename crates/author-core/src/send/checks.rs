@@ -3,11 +3,15 @@
 use alloy::primitives::U256;
 use anyhow::ensure;
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::Options;
 
+use crate::chain::headroom::{GasFunds, Headroom};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::open_grants::{self, OpenGrant};
+use crate::chain::run_gas::RunGas;
+use crate::chain::sponsor::Sponsor;
 use crate::chain::{cost, outdated};
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
@@ -85,6 +89,7 @@ pub async fn doubts(network: &Network, manifest: &Manifest) -> anyhow::Result<Ve
     let called = manifest.policy.allow.iter().filter(|allow| allow.call.is_some()).map(|allow| allow.target);
     let watched = publication::event_filters(manifest).filter(|filter| filter.chain_id == manifest.target_chain);
     messages.extend(hazards::chain::of_targets(rpc, block, called.chain(watched.map(|filter| filter.emitter))).await);
+    messages.extend(hazards::old_state::of_manifest(network, manifest).await);
     let cap = manifest.policy.max_fee_per_gas;
     let request = Amount(U256::from(cost::least_fee(block)));
     if cap < request {
@@ -146,9 +151,34 @@ async fn used_up(network: &Network, plan: &Plan, found: &OnChain, known: &Decode
     })
 }
 
+/// How far the base fee can rise after the plan, which leaves the account with `own` funds. `None` if a paymaster's
+/// deposit cannot be read.
+pub async fn headroom(
+    network: &Network,
+    manifest: &Manifest,
+    plan: &Plan,
+    own: GasFunds,
+    measured: Option<RunGas>,
+) -> Option<Headroom> {
+    let Network { rpc, contracts, block, .. } = network;
+    let mut funds = own;
+    if let Some(paymaster) = &manifest.paymaster {
+        let sponsor = Sponsor::read(rpc, contracts.entry_point, block.hash, paymaster.address).await.ok()?;
+        funds = GasFunds { deposit: sponsor.deposit_wei, balance: U256::ZERO };
+    }
+    let workflow = Workflow::new(0, plan.wanted.workflow.clone(), block.timestamp);
+    Some(Headroom::of(&workflow, &publication::policy(manifest).ok()?, measured, funds, block))
+}
+
+/// Reports what would stop runs at a fee that the policy allows.
+pub fn at_high_fees(manifest: &Manifest, headroom: &Headroom) -> Vec<Diagnostic> {
+    let daily = manifest.policy.max_fees_per_day.and_then(|limit| headroom.daily_limit(limit));
+    headroom.warnings().into_iter().chain(daily).collect()
+}
+
 /// Reports that the account has too little for a run's gas, even with the `deposit` that the plan adds.
 pub fn lacks_gas(Inputs { network, manifest, found, .. }: Inputs<'_>, deposit: U256) -> Option<Diagnostic> {
-    let needed = cost::prefund(&network.block, cost::LEAST_CALL_GAS, &[], None);
+    let needed = cost::offered(&network.block, cost::LEAST_CALL_GAS, &[], None, manifest.policy.max_fee_per_gas.0);
     let has = found.deposit.saturating_add(found.balance).saturating_add(deposit);
     // The dry run reports a balance below the payment, and a grant provides its own funds.
     let steps = project::declared(manifest).ok().flatten().filter(|_| manifest.grant.is_none());

@@ -1,8 +1,8 @@
 //! Finds published versions that operators have suspended because their last operations reverted. Publishing the same
 //! workflow again resumes it.
 
+use ditto_evaluator::internal::suspending_reverts;
 use ditto_protocol::task::WorkflowId;
-use ditto_workflow::registry::REVERTS;
 
 use crate::chain::network::Network;
 use crate::chain::{inspect, published};
@@ -16,6 +16,8 @@ pub(crate) struct Suspended {
     pub id: WorkflowId,
     /// Why its last operation reverted.
     why: Option<String>,
+    /// The number of reverts that suspend it.
+    reverts: usize,
 }
 
 /// The suspended versions among those that equal the wanted one. A version whose results cannot be read from the chain
@@ -29,7 +31,7 @@ pub(crate) async fn among(network: &Network, found: &OnChain, wanted: &Target, k
         let Ok(status) = inspect::at(network, found, 1, known).await else { continue };
         if status.state == State::Resting {
             let why = status.executions.first().and_then(|execution| execution.reason.clone());
-            resting.push(Suspended { id: earlier.id, why });
+            resting.push(Suspended { id: earlier.id, why, reverts: suspending_reverts(&status.found.for_operators()) });
         }
     }
     resting
@@ -40,9 +42,10 @@ impl Suspended {
     #[must_use]
     pub(crate) fn in_words(&self) -> String {
         let why = self.why.as_ref().map_or_else(String::new, |why| format!(" ({why})"));
+        let reverts = self.reverts;
         format!(
-            "workflow {} is suspended, because its last {REVERTS} operations reverted{why}. Published again, it runs again: unless the \
-             cause is gone, the account pays for up to {REVERTS} more",
+            "workflow {} is suspended, because its last {reverts} operations reverted{why}. Published again, it runs again: unless the \
+             cause is gone, the account pays for up to {reverts} more",
             self.id
         )
     }

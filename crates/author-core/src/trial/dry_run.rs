@@ -2,6 +2,7 @@
 
 use ditto_evaluator::internal::{Built, Code, Diagnostic, Join};
 
+use crate::chain::run_gas::RunGas;
 use crate::trial::report::RunReport;
 
 pub struct DryRun {
@@ -14,6 +15,7 @@ pub struct DryRun {
     pub keys: Vec<String>,
     /// The run's next operation, if the evaluator has built one.
     pub operation: Option<Box<Built>>,
+    pub gas: Option<RunGas>,
 }
 
 impl DryRun {

@@ -12,6 +12,7 @@ use crate::chain::cost;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::holding::Holding;
 use crate::chain::rehearsal::Change;
+use crate::chain::run_gas::RunGas;
 use crate::chain::sponsor::Sponsor;
 use crate::model::project::Project;
 use crate::model::tokens::Unit;
@@ -27,6 +28,8 @@ pub struct Expected {
     pub run_wei: U256,
     /// The maximum that it can cost under the policy, in wei.
     pub most_wei: U256,
+    /// Its gas, if the dry run acts.
+    pub gas: Option<RunGas>,
     /// The paymaster that pays for it instead of the account, if its deposit could be read.
     pub sponsor: Option<Sponsor>,
     /// The account's balance changes from a run now.
@@ -41,14 +44,25 @@ pub struct Expected {
     pub watching: Vec<String>,
 }
 
+impl Expected {
+    /// The gas that a run pays for.
+    #[must_use]
+    pub fn charged_gas(&self, block: &Block) -> u64 {
+        let by_cost = self.run_wei.checked_div(U256::from(cost::least_fee(block))).unwrap_or_default();
+        self.gas.map_or(by_cost.saturating_to(), |gas| gas.charged)
+    }
+}
+
 /// Runs the workflow as of now.
 pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, resets_state: bool) -> Expected {
     let options = RunOptions { id: 1, feeds, state: resets_state.then(|| "null".to_owned()), ..RunOptions::default() };
     let units = BTreeMap::new();
     let mut threw = false;
+    let mut gas = None;
     let mut watching = Vec::new();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
-        Ok(DryRun { report, mut warnings, refusal, keys, .. }) => {
+        Ok(DryRun { report, mut warnings, refusal, keys, gas: measured, .. }) => {
+            gas = measured;
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
             warnings.extend(report.triggers.iter().filter(|held| held.is_broken).map(Holding::as_warning));
@@ -71,7 +85,7 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
         let run_wei = cost.run_wei;
         let most_wei = cost.most_wei;
         let sponsor = cost.paymaster;
-        return Expected { run_wei, most_wei, sponsor, changes, units, warnings, threw, watching };
+        return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, threw, watching };
     }
     // The cost of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
@@ -82,6 +96,7 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
     Expected {
         run_wei: cost::of_run(block, cost::LEAST_CALL_GAS, data.unwrap_or_default(), paymaster),
         most_wei: cost::most_of_run(block, limits, data, paymaster),
+        gas,
         sponsor: None,
         changes,
         units,

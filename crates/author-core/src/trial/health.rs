@@ -7,19 +7,20 @@ use ditto_sandbox_api::Call;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::internal::with_margin;
 use ditto_workflow::policy::{Breach, Policy, account};
-use ditto_workflow::registry::Workflow;
 
 use crate::chain::executions::Ended;
 use crate::chain::grant::GrantState;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::permissions::{Permissions, Refusal};
+use crate::chain::run_gas::RunGas;
 use crate::chain::{cost, published};
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::trial::call_check::RunContext;
 use crate::trial::evaluation::{self, Declared, Subject};
+use crate::trial::hazards::old_state;
 use crate::trial::operation::{self, TrialContext};
 use crate::trial::overdue::{self, OverdueCheck, due_at, patience};
 use crate::trial::summary::Summary;
@@ -40,10 +41,14 @@ pub async fn check(network: &Network, status: &mut WorkflowStatus, known: &Decod
     }
     let unknown = Box::pin(unknown_history::of(network, status)).await;
     status.diagnostics.extend(unknown);
+    status.diagnostics.extend(old_state::of_published(network, &status.found).await);
     let is_expected = next_run::is_expected(network, status).await;
     let (summary, steps, known) = Summary::with_steps(network, status, known, is_expected).await;
-    let refusal = refusal(network, status, &steps, is_expected && summary.shortfall.is_none(), &known).await;
-    let mut problems = Vec::from_iter(refusal);
+    let mut run_gas = None;
+    let refusal =
+        refusal(network, status, &steps, is_expected && summary.shortfall.is_none(), &known, &mut run_gas).await;
+    status.run_gas = run_gas;
+    let mut problems = Vec::from_iter(refusal.map(|refusal| status.reverts.explain(refusal, network.block.timestamp)));
     match &summary.shortfall {
         Some(shortfall) if summary.is_certain => problems.push(Code::LacksFunds.error(shortfall)),
         Some(shortfall) => status.diagnostics.push(Code::LacksFunds.warning(shortfall)),
@@ -110,13 +115,14 @@ fn last_revert(status: &WorkflowStatus) -> Option<Diagnostic> {
 }
 
 /// Checks the declared calls, or else the smallest operation, against the policy and the session's limits. With
-/// `is_tried` it also tries the calls on the chain.
+/// `is_tried` it also tries the calls on the chain, and sets `run_gas` if they work.
 async fn refusal(
     network: &Network,
     status: &WorkflowStatus,
     steps: &[Call],
     is_tried: bool,
     known: &Decoder,
+    run_gas: &mut Option<RunGas>,
 ) -> Option<Diagnostic> {
     let Network { rpc, block, contracts, .. } = network;
     let found = &status.found;
@@ -135,7 +141,7 @@ async fn refusal(
         rpc,
         block: block.hash,
         time: block.timestamp,
-        gas: block.rules.storage.trial_gas(),
+        storage: block.rules.storage,
         latest: block.timestamp.saturating_add(network.under_way_seconds().unwrap_or_default()),
         contracts: Some(*contracts),
         account: found.workflow.account,
@@ -151,8 +157,7 @@ async fn refusal(
     let calls = steps.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
     let call_gas = gas.unwrap_or(cost::LEAST_CALL_GAS);
     let call_data = if steps.is_empty() { Default::default() } else { account::execute(steps) };
-    let fee =
-        cost::offered(block, call_gas, &call_data, found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas));
+    let fee = found.prefund(block, call_gas, &call_data);
     let Refusal { today, on_any_day } = permissions.refusal(calls, Some(fee));
     if let Some(message) = on_any_day {
         return Some(Code::OutOfLimits.error(message));
@@ -163,7 +168,7 @@ async fn refusal(
         return today;
     }
     if tried.trial.works == Some(true)
-        && let Some(refusal) = Box::pin(of_operation(network, status, steps, policy, permissions)).await
+        && let Some(refusal) = Box::pin(of_operation(network, status, steps, policy, permissions, run_gas)).await
     {
         return Some(refusal);
     }
@@ -183,18 +188,20 @@ async fn of_operation(
     steps: &[Call],
     policy: &Policy,
     permissions: Permissions,
+    run_gas: &mut Option<RunGas>,
 ) -> Option<Diagnostic> {
     let Network { rpc, block, contracts, schedule, .. } = network;
     let Permissions { limits, known, .. } = permissions;
-    let workflow = Workflow { published_at: block.timestamp, ..status.found.for_operators() };
+    let workflow = status.found.for_dry_run(block);
     let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
     let subject = Subject { workflow: workflow.into(), limits, owed: Default::default() };
     let subject = subject.with_events(Default::default(), &[pin], block);
     let context = RunContext { rpc, block, seconds: block.timestamp };
     let run = (&Declared(steps), Outcome::Calls(steps.to_vec()));
     let evaluated = evaluation::evaluate((Some(*contracts), *schedule), &subject, policy, &context, run, true).await?;
+    *run_gas = evaluated.run_gas(block, None);
     if let Some(built) = evaluated.operation() {
-        return status.found.lacks_prefund(network, cost::prefund_of(&built.task.op));
+        return status.found.lacks_prefund(network, cost::lone_prefund(built));
     }
     let refusal = evaluated.refusal()?;
     Some(refusal.code().error(evaluation::in_words(refusal, &known)))

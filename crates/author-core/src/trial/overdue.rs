@@ -47,6 +47,10 @@ pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sin
     let schedule = network.schedule?;
     let now = network.block.timestamp;
     let triggers = found.triggers().ok()?;
+    // A run that waits for the end of a pause is open, but not overdue.
+    if check.patience > 0 && status.reverts.pause_end.is_some_and(|end| now < end.saturating_add(check.patience)) {
+        return None;
+    }
     if let Some(unfinished) = status.unfinished {
         let last = schedule.start_seconds(unfinished.last).max(check.published);
         let chains = Chains::open(network, found).await.ok()??.with_sources(check.nodes).await?;
@@ -61,7 +65,8 @@ pub async fn due_at(check: &OverdueCheck<'_>, status: &WorkflowStatus, holds_sin
     // One execution covers all earlier due times.
     let acted = status.latest().map_or(0, |last| last.due.max(last.at.unwrap_or_default()));
     let workflow = found.for_operators();
-    let interval = found.limit().interval_seconds;
+    // A revert starts no interval.
+    let interval = if status.reverts.in_a_row == 0 { found.limit().interval_seconds } else { 0 };
     let takeover = workflow.takeover().unwrap_or_default();
     // `due_since` may itself be a due time.
     let due_since = takeover.due_since.map_or(check.published, |since| since.saturating_sub(1));

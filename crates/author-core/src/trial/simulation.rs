@@ -145,6 +145,7 @@ pub async fn simulate_with<R: Runner>(
             refusal: Code::ScriptFails,
             keys: Vec::new(),
             operation: None,
+            gas: None,
         });
     }
     let chains = nodes::connect(manifest).await?;
@@ -222,8 +223,10 @@ pub async fn simulate_with<R: Runner>(
     }
     described.warnings = rendered(&warnings);
     described.mistakes = rendered(warnings.iter().filter(|warning| warning.is_error()));
+    let run_wei = described.cost.as_ref().map(|cost| cost.run_wei);
+    let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
-    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation })
+    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation, gas })
 }
 
 fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {

@@ -116,6 +116,8 @@ fn general(code: Code) -> &'static str {
         Code::Overdue => "A run is late. It may still execute, so revoke the workflow before you do its work by hand.",
         Code::PaymasterRefuses => "Its sponsor does not pay the network fee.",
         Code::ReturnsFalse | Code::TokenStopped => "The token refuses its payment.",
+        Code::RevertPause => "Several runs in a row have failed, so it pauses before it tries again.",
+        Code::TransactionFeeCap => "A run is too large for high network fees, and waits until they fall.",
         Code::Reverts => "A contract would refuse its next run.",
         Code::ScriptNotRun => "This page cannot tell what the script will do next.",
         Code::Suspended => "Several runs in a row have failed, so it is stopped until you set it up again.",

@@ -13,6 +13,7 @@ use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
 use crate::chain::executions::{Ended, Execution};
 use crate::chain::grant::GrantStatus;
+use crate::chain::headroom::{Headroom, is_above_transaction_cap};
 use crate::chain::locate::NetworkFlags;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
@@ -72,6 +73,9 @@ struct Report<'a> {
     #[serde(flatten)]
     losses: &'a Losses,
     diagnostics: &'a [Diagnostic],
+    /// The highest base fee at which its funds suffice.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    funded_base_fee_wei: Option<String>,
 }
 
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
@@ -113,7 +117,9 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     full.add_warnings(warnings);
     if options.json {
         let FullStatus { status, grant, losses, diagnostics, .. } = &full;
-        println!("{}", serde_json::to_string_pretty(&Report { status, grant: grant.as_ref(), losses, diagnostics })?);
+        let funded_base_fee_wei = full.headroom.map(|headroom| headroom.funded_base_fee().to_string());
+        let report = Report { status, grant: grant.as_ref(), losses, diagnostics, funded_base_fee_wei };
+        println!("{}", serde_json::to_string_pretty(&report)?);
     } else {
         show(&network, &full);
     }
@@ -121,7 +127,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     Ok(!full.diagnostics.iter().any(Diagnostic::is_error) || full.status.state == State::Done)
 }
 
-/// The warnings about the endpoint, the network and the session.
+/// The warnings about the endpoint, the network, the session and rising fees.
 async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
     let status = &full.status;
     let mut warnings = Code::EndpointIncomplete.warnings(pruning::warning(network).await);
@@ -135,6 +141,7 @@ async fn warnings(network: &Network, full: &FullStatus) -> Vec<Diagnostic> {
         let message = "its session has no limits on the chain, so only the operators check its policy";
         warnings.push(Code::SessionLimits.warning(message));
     }
+    warnings.extend(full.headroom.iter().flat_map(Headroom::warnings));
     warnings
 }
 
@@ -224,6 +231,7 @@ fn show(network: &Network, full: &FullStatus) {
         None => format!("a deposit of {deposit} at the EntryPoint, and {balance} of its own"),
     };
     entry("gas", &format!("{has}{left}"));
+    full.headroom.iter().for_each(|headroom| entry("", &headroom.in_words()));
     grant.iter().for_each(|grant| entry("grant", &grant.in_words));
     let (end, now) = (status.session_until, network.block.timestamp);
     let session = match status.session_open {
@@ -331,6 +339,12 @@ fn show_findings(network: &Network, full: &FullStatus) {
     } else if status.hindrances.is_empty() && (unknown.is_none() || status.missed.is_some()) {
         let (style, summary) = match tried {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
+            _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
+                (WARNING, "it runs only if operators keep old state: see `mind` above")
+            }
+            _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
+                (WARNING, "default nodes refuse its transaction at the present fee: see `mind` above")
+            }
             _ if status.feeds.iter().any(|feed| feed.state != "current") => {
                 (WARNING, "it runs only with signed values: see `feed` above")
             }

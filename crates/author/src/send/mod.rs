@@ -9,6 +9,7 @@ pub(crate) mod owner;
 pub(crate) mod permits;
 pub(crate) mod preparation;
 pub(crate) mod renewal;
+mod retries;
 pub(crate) mod safe;
 pub(crate) mod sessions;
 pub(crate) mod steps;

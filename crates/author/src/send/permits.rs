@@ -2,11 +2,11 @@
 //! the runs.
 
 use alloy::primitives::{Address, U256};
-use ditto_workflow::registry::REVERTS;
 use serde_json::{Value, json};
 
 use crate::chain::block::Block;
 use crate::chain::cost;
+use crate::chain::headroom::Headroom;
 use crate::chain::rehearsal::Change;
 use crate::model::amount::{Amount, ether};
 use crate::model::decoder::Decoder;
@@ -17,6 +17,7 @@ use crate::model::tokens::Units;
 use crate::model::units::{counted, date, grouped};
 use crate::model::{due, limits, sentence};
 use crate::send::onchain::OnChain;
+use crate::send::retries::Retries;
 use crate::trial::expected::Expected;
 
 /// The permissions and costs of a session.
@@ -36,8 +37,13 @@ pub(crate) struct Permits {
     /// The same in a full batch.
     busy_wei: U256,
     most_wei: U256,
-    /// The number of attempts, including the first, for a run whose calls revert on the chain.
-    attempts: u64,
+    retries: Retries,
+    tip: Option<Amount>,
+    /// What the tip adds to a run in a crowded block.
+    tip_wei: U256,
+    spare_call_gas: Option<u64>,
+    /// How far the base fee can rise, if the funds are known.
+    pub headroom: Option<Headroom>,
     /// Maximum number of runs in a day; `None` if that is unknown.
     in_a_day: Option<u64>,
     /// The daily limit on gas fees that the chain enforces.
@@ -62,8 +68,8 @@ impl Permits {
         enforced: &Enforced,
         known: &Decoder,
     ) -> Self {
-        let held = limits::of(manifest).ok().flatten();
-        let in_words = held.map(|limits| limits.in_units(&expected.units).in_words());
+        let held = limits::of(manifest).ok().flatten().map(|limits| limits.in_units(&expected.units));
+        let in_words = held.as_ref().map(|limits| limits.in_words());
         let on_chain = enforced.limits().map(|limits| {
             let fee = limits.rules.iter().find(|rule| rule.target.is_zero() && rule.budget == 0);
             let fee = fee.map(|rule| format!("gas: {} an operation", Amount(rule.maxValue).rounded()));
@@ -81,7 +87,8 @@ impl Permits {
                 .collect()
         });
         let paymaster = manifest.paymaster.as_ref();
-        let prefund = cost::prefund(block, cost::LEAST_CALL_GAS, &[], paymaster);
+        let prefund = cost::offered(block, cost::LEAST_CALL_GAS, &[], paymaster, manifest.policy.max_fee_per_gas.0);
+        let tip = manifest.tip.unwrap_or_default().min(manifest.policy.max_fee_per_gas);
         let sponsored = expected.sponsor.map(|sponsor| sponsor.deposit_wei);
         let funds = match paymaster {
             Some(_) => sponsored.unwrap_or_default(),
@@ -106,7 +113,11 @@ impl Permits {
             run_wei: expected.run_wei,
             busy_wei: cost::in_full_batch(block, expected.run_wei),
             most_wei: expected.most_wei,
-            attempts: if repeats { REVERTS as u64 } else { 1 },
+            retries: Retries::of(manifest, held.as_ref(), repeats, expected.most_wei),
+            tip: manifest.tip,
+            tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(block))),
+            spare_call_gas: manifest.spare_call_gas,
+            headroom: None,
             in_a_day: due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > 0),
             fees_in_a_day: manifest.policy.max_fees_per_day,
             deposit: found.deposit,
@@ -143,19 +154,15 @@ impl Permits {
                 format!("that is on an empty network. On a busy one, runs share a certificate and cost {busy}"),
             ));
         }
-        if self.attempts > 1 {
-            lines.push((
-                "",
-                format!(
-                    "if its calls revert on the chain, it costs gas, too, and is repeated: {} times at most, for {} at most. Then the \
-                     workflow is suspended",
-                    self.attempts,
-                    Amount(self.at_worst()).rounded()
-                ),
-            ));
-        } else {
-            lines.push(("", "if its calls revert on the chain, it costs gas, too, and is not repeated".into()));
+        if let Some(tip) = self.tip {
+            let cost = Amount(self.tip_wei).rounded();
+            lines.push(("", format!("while blocks are crowded, it pays a tip of {tip} per gas: about {cost} a run")));
         }
+        if let Some(spare) = self.spare_call_gas.map(grouped) {
+            lines.push(("", format!("its calls get {spare} spare gas; it pays for a tenth of what they do not use")));
+        }
+        lines.push(("", self.retries.in_words()));
+        lines.extend(self.retries.budgets.iter().map(|line| ("attempts", line.clone())));
         lines.extend(self.day().map(|day| ("a day", day)));
         let runs = match u64::try_from(self.runs) {
             Ok(runs) if runs < 1_000_000 => grouped(runs),
@@ -174,6 +181,7 @@ impl Permits {
                 Some((address, None)) => format!("paymaster {address}"),
             },
         ));
+        lines.extend(self.headroom.map(|headroom| ("", headroom.in_words())));
         if self.paymaster.is_some() {
             lines.push(("account", format!("it pays for its own operations, such as this one, from {has}")));
         }
@@ -195,11 +203,6 @@ impl Permits {
         })
     }
 
-    /// The maximum cost of a run whose calls always revert.
-    fn at_worst(&self) -> U256 {
-        self.most_wei.saturating_mul(U256::from(self.attempts))
-    }
-
     /// Adds the same information to a JSON report.
     pub(crate) fn add_to(&self, report: &mut Value) {
         report["permits"] = json!({
@@ -207,7 +210,8 @@ impl Permits {
         });
         report["run"] = json!({
             "paid_by": self.paymaster.map_or(self.account, |(address, _)| address), "usual_wei": self.run_wei.to_string(), "most_wei": self.most_wei.to_string(),
-            "busy_wei": self.busy_wei.to_string(), "attempts": self.attempts, "most_with_attempts_wei": self.at_worst().to_string(),
+            "busy_wei": self.busy_wei.to_string(), "attempts": self.retries.attempts, "most_with_attempts_wei": self.retries.most_wei.to_string(),
+            "attempts_in_budget": self.retries.in_budget, "tip_per_gas_wei": self.tip, "spare_call_gas": self.spare_call_gas,
         });
         report["day"] = json!(self.in_a_day.map(|runs| {
             let runs = U256::from(runs);
@@ -219,6 +223,7 @@ impl Permits {
         report["deposit_wei"] = json!(self.deposit.to_string());
         report["balance_wei"] = json!(self.balance.to_string());
         report["run"]["changes"] = json!(self.changes);
+        report["funded_base_fee_wei"] = json!(self.headroom.map(|headroom| headroom.funded_base_fee().to_string()));
         report["runs_left"] = json!(self.runs.to_string());
     }
 }
@@ -272,6 +277,7 @@ mod tests {
             watching: Vec::new(),
             run_wei: U256::from(10_u64.pow(14)),
             most_wei: U256::from(8 * 10_u64.pow(16)),
+            gas: None,
             sponsor: None,
             changes: vec![Change {
                 token: Some(TOKEN),
@@ -319,6 +325,31 @@ mod tests {
             "a day 24 runs at most, for 0.0024 ether of gas at the present fee, and 1.92 ether by the policy's limits",
             "paid by the account, from its deposit of 0.1 ether",
         ] {
+            assert!(text.contains(part), "{part}: {text}");
+        }
+    }
+
+    #[test]
+    fn the_summary_states_the_attempts_and_what_a_quorum_could_take() {
+        let summary = |day: &str| {
+            let budget =
+                format!("budget = {{ amount = 'amount', per_run = '10 ether', per_day = '{day}' }}\n[network]");
+            summary_of(&permits(&GOOD.replace("[network]", &budget), 0))
+        };
+        let roomy = summary("35 ether");
+        assert!(
+            roomy.contains("3 attempts a day, each spending up to 10 DEMO. A dishonest quorum could take 35 DEMO"),
+            "{roomy}"
+        );
+        assert!(summary("10 ether").contains("ONE revert") && !roomy.contains("ONE revert"));
+    }
+
+    #[test]
+    fn the_summary_shows_the_options_for_urgency() {
+        let limited = GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = '2 ether'");
+        let urgent = format!("tip = '3 gwei'\nspare_call_gas = 150000\nafter_reverts = 'pause'\n{limited}");
+        let text = summary_of(&permits(&urgent, 0));
+        for part in ["a tip of 3 gwei", "150,000 spare gas", "the workflow pauses", "2 ether a day", "after 128"] {
             assert!(text.contains(part), "{part}: {text}");
         }
     }

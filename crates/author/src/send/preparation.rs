@@ -14,6 +14,7 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::chain::cache::Cache;
+use crate::chain::headroom::GasFunds;
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At};
@@ -24,7 +25,7 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
 use crate::model::tokens::Units;
-use crate::model::{limits, publication};
+use crate::model::{limits, publication, urgency};
 use crate::send::checks::{self, Existing};
 use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
@@ -87,6 +88,7 @@ impl Prepared {
         let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
         block.rules = crate::chain::block::Rules::of(&rpc, chain, &slots, &block).await;
         publication::check_edition(&project.manifest, block.rules.edition)?;
+        let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;
         if followed.is_some() {
             everywhere = project.clone();
@@ -100,6 +102,7 @@ impl Prepared {
         }
         let _cache = Cache::open(&network);
         let mut warnings = mistakes(&mut project, &network).await?;
+        warnings.extend(unsupported);
         let (manifest, wallet) = (&project.manifest, wallet(&project, &network, owner.as_ref(), options).await?);
         let code = build(&project)?.code;
         anyhow::ensure!(followed.is_some() || !code.is_empty(), "{} has no code", project.code_path.display());
@@ -129,6 +132,7 @@ impl Prepared {
         warnings.extend(
             unsearched.into_iter().chain(suspended).chain(Code::Outdated.warnings(notes)).chain(plan.warnings.clone()),
         );
+        warnings.extend(Code::FeeLimit.warnings(steps.above_fee_cap(&network)));
         warnings.extend(Code::EndpointIncomplete.warnings(pruning::warning(&network).await));
         let (compared, twins) = checks::compare(inputs, &plan, &Nearby::around(&project.dir)).await;
         warnings.extend(compared);
@@ -157,7 +161,7 @@ impl Prepared {
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
     async fn try_run(&mut self, everywhere: &Project, options: &PublishOptions) -> anyhow::Result<()> {
-        let Self { project, network, found, plan, known, warnings, .. } = self;
+        let Self { project, network, found, plan, steps, known, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
             expected::of::<SandboxRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
@@ -179,7 +183,16 @@ impl Prepared {
         // In the second edition, a missed run is retried, and a reverted run counts as missed.
         let repeats = network.is_in_second_edition() && !manifest.overlap && manifest.late_hours != Some(0);
         let session = (plan.wanted.account, plan.session_until);
-        let permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
+        let mut permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
+        let deposit = found.deposit.saturating_add(options.deposit.unwrap_or_default().0);
+        // The account pays for publishing from its deposit first.
+        let from_balance = steps.account_pays().saturating_sub(deposit);
+        let funds = GasFunds {
+            deposit: deposit.saturating_sub(steps.account_pays()),
+            balance: found.balance.saturating_sub(from_balance),
+        };
+        permits.headroom = checks::headroom(network, manifest, plan, funds, expected.gas).await;
+        warnings.extend(permits.headroom.iter().flat_map(|headroom| checks::at_high_fees(manifest, headroom)));
         // The two checks overlap.
         let more: Vec<Diagnostic> =
             expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();
@@ -201,7 +214,7 @@ impl Keys {
         let Network { rpc, block, .. } = network;
         let base_fee = block.base_fee_per_gas.unwrap_or_default();
         let sender = match payer_key.or_else(|| owner.clone()) {
-            Some(key) => Some(Sender::new(rpc.clone(), key, base_fee).await?),
+            Some(key) => Some(Sender::new(rpc.clone(), key, base_fee).await?.for_command()),
             None => None,
         };
         if let Some(owner) = &owner {

@@ -12,7 +12,6 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limi
 use ditto_evaluator::internal::{Built, Code, Diagnostic, Owed, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::curated::Follow;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use serde_json::json;
@@ -26,6 +25,7 @@ use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::Found;
+use crate::chain::run_gas::RunGas;
 use crate::chain::{cost, curators, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
@@ -70,6 +70,7 @@ pub(crate) struct Attempted {
     pub has_begun: bool,
     /// The run's cost, if it has calls.
     pub run_wei: Option<U256>,
+    pub gas: Option<RunGas>,
 }
 
 /// As [`attempt`], with the events and items of a due run.
@@ -97,13 +98,13 @@ pub(super) async fn of_owed(
     let limits = optional(network.rpc.call(network.contracts.validator_module, &limits, network.block.hash).await)?;
     let limits = limits.unwrap_or(Limits { rules: Vec::new(), budgets: Vec::new() });
     let is_owed = owed.is_some();
-    let workflow = Workflow { published_at: network.block.timestamp, ..found.for_operators() };
+    let workflow = found.for_dry_run(&network.block);
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
     let has_begun = subject.has_begun();
     let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<SandboxRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, keys, operation, .. } = run;
+    let DryRun { mut report, mut warnings, keys, operation, gas, .. } = run;
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
@@ -146,7 +147,7 @@ pub(super) async fn of_owed(
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
     let run_wei = report.cost.map(|cost| cost.run_wei);
-    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei })
+    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas })
 }
 
 /// What operators would attempt now, if that depends on waiting events or on an unfinished run.
@@ -183,15 +184,13 @@ async fn of_session(
     known.learn_code(code);
     let permissions =
         Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
-    if let Some(Built { calls, task, .. }) = operation {
-        let calls = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-        return Some(permissions.refusal(calls, Some(cost::prefund_of(&task.op))));
+    if let Some(built) = operation {
+        let calls = built.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+        return Some(permissions.refusal(calls, Some(cost::lone_prefund(built))));
     }
     // This explains a refusal of the evaluator in the limits' own terms.
     let gas = report.trial.as_ref().and_then(|trial| trial.gas);
-    let fee = gas.zip(found.policy.as_ref()).map(|(gas, policy)| {
-        cost::offered(&network.block, gas, &[], found.options().paymaster.as_ref(), U256::from(policy.maxFeePerGas))
-    });
+    let fee = gas.map(|gas| found.prefund(&network.block, gas, &[]));
     Some(permissions.refusal(report.calls.iter().map(|call| (call.to, call.value, &call.data[..])), fee))
 }
 

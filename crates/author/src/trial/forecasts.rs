@@ -9,6 +9,7 @@ use ditto_protocol::task::WorkflowId;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
+use crate::chain::run_gas::RunGas;
 use crate::trial::next_attempt::{self, Prediction};
 
 /// A script without a problem is tried again after this many seconds, or after its next execution.
@@ -32,6 +33,11 @@ pub(crate) struct Predicted {
 }
 
 impl Forecasts {
+    /// The gas that a workflow's last try has measured.
+    pub(crate) fn gas(&self, id: WorkflowId) -> Option<RunGas> {
+        self.0.get(&id)?.prediction.gas
+    }
+
     /// The findings of a new try, if one is needed, and whether the forecast is conclusive.
     pub(crate) async fn of(
         &mut self,
@@ -43,7 +49,7 @@ impl Forecasts {
         let now = network.block.timestamp;
         let last_execution = status.latest().map(|last| last.slot);
         let is_current = |forecast: &Forecast| {
-            let Prediction { diagnostics, is_conclusive } = &forecast.prediction;
+            let Prediction { diagnostics, is_conclusive, .. } = &forecast.prediction;
             let is_well = *is_conclusive && !diagnostics.iter().any(Diagnostic::is_error);
             is_well && forecast.last_execution == last_execution && now < forecast.made + REPEAT_SECONDS
         };

@@ -10,6 +10,7 @@ use futures::{StreamExt, stream};
 use serde::Serialize;
 
 use crate::chain::cache::Cache;
+use crate::chain::headroom::is_above_transaction_cap;
 use crate::chain::index::published;
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::nearby::Nearby;
@@ -150,6 +151,8 @@ async fn entry(
         Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
         None => {}
     }
+    let capped = status.headroom(network).and_then(|headroom| headroom.transaction_cap());
+    status.diagnostics.extend(capped.filter(is_above_transaction_cap));
     add_losses(network, &mut status, nearby, view).await;
     let mut summary = health.map(|health| health.summary);
     let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);

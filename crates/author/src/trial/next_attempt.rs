@@ -1,6 +1,6 @@
 //! Runs a published workflow's script, to find out whether its next run works and whether it has missed one.
 
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::internal::{Code, Diagnostic, rendered};
 use ditto_sandbox::Outcome;
 use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::declared_calls;
@@ -12,6 +12,7 @@ use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published;
+use crate::chain::run_gas::RunGas;
 use crate::model::state::State;
 use crate::trial::attempt::Attempted;
 use crate::trial::missed::Memory;
@@ -30,6 +31,7 @@ pub(super) struct Prediction {
     pub diagnostics: Vec<Diagnostic>,
     /// False if the try itself failed, for example at the endpoint.
     pub is_conclusive: bool,
+    pub gas: Option<RunGas>,
 }
 
 /// Dry-runs the workflow now. If no run is due, the script receives the last event as an example.
@@ -42,6 +44,9 @@ pub(crate) async fn current_attempt(
     let owed = attempt::owed(network, status, nodes).await;
     let is_owed = owed.is_some();
     let mut tried = attempt::of_owed(network, &status.found, code, nodes, None, owed).await?;
+    let explained = |problem| status.reverts.explain(problem, network.block.timestamp);
+    tried.problems = tried.problems.into_iter().map(explained).collect();
+    tried.attempt.problems = rendered(&tried.problems);
     if !is_owed {
         tried.attempt.tells = predicts_next_run(network, status, code, &tried).await?;
     }
@@ -113,18 +118,20 @@ pub(super) async fn forecast(network: &Network, status: &WorkflowStatus, nodes: 
         Ok(tried) => tried.attempt.outcome != Outcome::ReadFailed.kind() && unknown_funds.is_empty(),
         Err(error) => error.is::<NothingDue>(),
     };
+    let gas = tried.as_ref().ok().and_then(|tried| tried.gas);
     let diagnostics = match tried {
         Ok(tried) if tried.attempt.tells && tried.problems.is_empty() => unknown_funds,
         Ok(tried) if tried.attempt.tells => tried.problems,
         Err(error) if !is_declared => vec![Code::ScriptNotRun.note(format!("its script was not run: {error:#}"))],
         _ => Vec::new(),
     };
-    Prediction { diagnostics, is_conclusive }
+    Prediction { diagnostics, is_conclusive, gas }
 }
 
 /// Adds the problems of a run now, or else the last missed run. Says so if the script could not run.
 pub(crate) async fn add_problems(network: &Network, status: &mut WorkflowStatus) {
-    let forecast = forecast(network, status, &[]).await.diagnostics;
+    let Prediction { diagnostics: forecast, gas, .. } = forecast(network, status, &[]).await;
+    status.run_gas = gas.or(status.run_gas);
     if forecast.iter().any(Diagnostic::is_error) {
         return status.add_hindrances(forecast);
     }

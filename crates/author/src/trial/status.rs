@@ -19,6 +19,7 @@ use crate::chain::executions::Execution;
 use crate::chain::feed_status::FeedStatus;
 use crate::chain::following::Following;
 use crate::chain::grant::GrantStatus;
+use crate::chain::headroom::Headroom;
 use crate::chain::inspect::{self, Next, WorkflowStatus};
 use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
@@ -162,6 +163,7 @@ pub(crate) struct FullStatus {
     pub budget_renews: bool,
     /// `None` for a workflow that has ended.
     pub summary: Option<Summary>,
+    pub headroom: Option<Headroom>,
 }
 
 impl FullStatus {
@@ -219,6 +221,7 @@ impl FullStatus {
         let (feeds, mut warnings) = outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
         status.diagnostics.extend(warnings.iter().cloned());
+        warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
         let Health { summary, is_refused } = health.unwrap_or_default();
         warnings.extend(Code::LacksFunds.warnings(summary.shortfall.clone().filter(|_| !summary.is_certain)));
         let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
@@ -226,6 +229,7 @@ impl FullStatus {
         let is_spent_today = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
         let budget_renews = is_spent_today && status.waits_for_another_day(network);
         let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, is_refused, budget_renews)));
+        let headroom = status.headroom(network);
         // Health needs the latest executions, also if none is shown.
         status.executions.truncate(last);
         status.earlier.truncate(last);
@@ -250,7 +254,7 @@ impl FullStatus {
             warnings: rendered(&warnings),
             ..assemble(network, status, &known, nearby, attempt)
         };
-        Ok(Self { status, diagnostics, known, grant, dates, losses, continued, budget_renews, summary })
+        Ok(Self { status, diagnostics, known, grant, dates, losses, continued, budget_renews, summary, headroom })
     }
 
     pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
@@ -278,7 +282,8 @@ impl FullStatus {
 
 /// Adds a dry run's findings. Its problems are hindrances if they predict the next run, unless that is known to fail.
 fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool, renews: bool) -> Attempt {
-    let Attempted { attempt, problems, warnings, run_wei, .. } = tried;
+    let Attempted { attempt, problems, warnings, run_wei, gas, .. } = tried;
+    status.run_gas = gas.or(status.run_gas);
     // Without an execution, the cost would be that of the smallest call.
     if let Some(run_wei) = run_wei.filter(|_| status.latest().is_none()) {
         status.run_wei = run_wei;

@@ -7,7 +7,7 @@ use ditto_sandbox_api::Call;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes;
 use crate::model::limits::{Allowed, Argument, Bound, Budget, Entry, SessionLimits, encoded};
-use crate::model::units::grouped;
+use crate::model::units::{counted, grouped};
 
 impl SessionLimits {
     /// One line for each call with a limit, and one for gas; none if everything that the policy allows is possible.
@@ -21,6 +21,28 @@ impl SessionLimits {
         };
         let fees = self.fees.map(|most| format!("gas: in all {} a day, by the operations' gas limits", Amount(most)));
         limited.map(words).chain(fees).collect()
+    }
+
+    /// How often the daily budgets allow a run that spends all of `per_run`; `None` without such a budget.
+    #[must_use]
+    pub fn attempts(&self) -> Option<u32> {
+        self.entries.iter().filter_map(|entry| entry.budget.as_ref()?.attempts()).min()
+    }
+
+    /// One line for each daily budget: its attempts, and what it leaves to a dishonest quorum.
+    #[must_use]
+    pub fn attempts_in_words(&self) -> Vec<String> {
+        let words = |entry: &Entry| {
+            let budget = entry.budget.as_ref()?;
+            Some(format!(
+                "{}: {} a day, each spending up to {}. A dishonest quorum could take {} a day through this call",
+                entry.called(),
+                counted(budget.attempts()? as usize, "attempt"),
+                entry.amount(budget, budget.per_run),
+                entry.amount(budget, budget.per_day?)
+            ))
+        };
+        self.entries.iter().filter_map(words).collect()
     }
 
     /// Warns if a network gives an operation's validation too little gas for checking all these limits.
@@ -82,6 +104,12 @@ impl SessionLimits {
             found.push(format!("{}: this run spends {spent}, and the budget of a run is {most}", entry.called()));
         }
         found
+    }
+}
+
+impl Budget {
+    fn attempts(&self) -> Option<u32> {
+        Some(self.per_day?.checked_div(self.per_run)?.saturating_to())
     }
 }
 

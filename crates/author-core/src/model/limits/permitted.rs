@@ -36,9 +36,11 @@ pub(crate) fn sentences(
     let entries = entries(&policy.allow)?;
     let own = entries.iter().filter(|entry| grant.is_none() || entry.target != MANAGER);
     let daily = policy.max_fees_per_day.map(|most| format!(", and at most {most} a day")).unwrap_or_default();
+    let tip =
+        manifest.tip.map(|tip| format!(" That includes a tip of {tip} while blocks are crowded.")).unwrap_or_default();
     let gas = match manifest.paymaster {
         Some(_) => "A paymaster pays for the gas.".to_owned(),
-        None => format!("The account pays for the gas: at most {} a unit{daily}.", policy.max_fee_per_gas),
+        None => format!("The account pays for the gas: at most {} a unit{daily}.{tip}", policy.max_fee_per_gas),
     };
     let count = manifest
         .count

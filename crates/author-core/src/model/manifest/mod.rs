@@ -99,6 +99,19 @@ pub struct Manifest {
     /// Whether an item or event whose calls fail is skipped, or makes the run wait. Default: `wait`.
     #[serde(default, skip_serializing_if = "OnFailure::is_default")]
     pub on_failure: OnFailure,
+    /// The attempts at a run for which each daily budget must have room, because a revert spends the budget too. It
+    /// sizes the budget of `[payments]`. A written `per_day` is only checked against it. Default: 1.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "attempts")]
+    pub attempts: Option<std::num::NonZero<u8>>,
+    /// The tip for each unit of gas while blocks are crowded, such as `3 gwei`. Default: the network's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tip: Option<Amount>,
+    /// Gas for the calls beyond the usual margin, within `policy.max_call_gas`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub spare_call_gas: Option<u64>,
+    /// What follows five reverts in a row. `pause` needs `policy.max_fees_per_day`. Default: `suspend`.
+    #[serde(default, skip_serializing_if = "AfterReverts::is_default")]
+    pub after_reverts: AfterReverts,
     /// Successes in an earlier deployment of the contracts, which count for `count` and `interval`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier: Option<EarlierTable>,
@@ -144,6 +157,24 @@ pub enum OnFailure {
 }
 
 impl OnFailure {
+    fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// What follows five reverts in a row.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum AfterReverts {
+    /// The workflow stops until it is published again.
+    #[default]
+    Suspend,
+    /// The workflow pauses, twice as long after each further revert.
+    Pause,
+}
+
+impl AfterReverts {
     fn is_default(&self) -> bool {
         *self == Self::default()
     }
@@ -355,6 +386,10 @@ impl Manifest {
 
 fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u16>>, D::Error> {
     Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 65535 seconds, or leave it out"))
+}
+
+fn attempts<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u8>>, D::Error> {
+    Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 255, or leave it out"))
 }
 
 /// `KEY=VALUE`.

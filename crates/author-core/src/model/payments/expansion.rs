@@ -2,10 +2,12 @@
 
 use std::path::Path;
 
+use alloy::primitives::U256;
 use alloy::sol_types::SolCall;
 use serde_json::Value;
 
 use crate::model::amount::Amount;
+use crate::model::attempts;
 use crate::model::erc20::transferCall;
 use crate::model::manifest::{AllowTable, BudgetTable, Manifest, selector};
 use crate::model::payments::error::ListError;
@@ -36,10 +38,10 @@ pub(crate) enum PaymentsError {
     #[error(
         "`payments`: the chain can store {MAX_LISTED} recipients of a session, and the list has {}. Split it between \
          several workflows, or add this entry, with which the chain limits only the total:\n{}",
-        .0.recipients,
-        budget_entry(.0)
+        .summary.recipients,
+        budget_entry(.summary, .attempts.to_owned())
     )]
-    TooManyRecipients(Summary),
+    TooManyRecipients { summary: Summary, attempts: u8 },
 }
 
 /// Reads the list in `dir`, completes the policy, and returns the script; `None` without `[payments]`.
@@ -60,33 +62,36 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals)?;
     let summary = list.summary();
     table.summary = Some(summary);
-    let code = script::of(&list, max_code)?;
+    let code = script::of(&list, table.packed, max_code)?;
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if !manifest.policy.allow.iter().any(is_own) {
+        let attempts = attempts::generated(manifest);
         if summary.recipients > MAX_LISTED {
-            return Err(PaymentsError::TooManyRecipients(summary));
+            return Err(PaymentsError::TooManyRecipients { summary, attempts });
         }
-        manifest.policy.allow.push(entry(&list));
+        manifest.policy.allow.push(entry(&list, attempts));
     }
     Ok(Some(code))
 }
 
-fn entry(list: &List) -> AllowTable {
+fn entry(list: &List, attempts: u8) -> AllowTable {
     let recipients: Value = list.amounts.keys().map(ToString::to_string).collect();
-    let total = Some(Amount(list.summary().total));
+    let total = list.summary().total;
+    let per_day = Some(Amount(total.saturating_mul(U256::from(attempts))));
     AllowTable {
         target: list.token,
         call: Some(TRANSFER.into()),
         max_value: Amount::default(),
         bounds: [("to".to_owned(), recipients)].into_iter().collect(),
-        budget: Some(BudgetTable { amount: Some("amount".into()), per_run: total, per_day: total }),
+        budget: Some(BudgetTable { amount: Some("amount".into()), per_run: Some(Amount(total)), per_day }),
     }
 }
 
 /// The entry that limits the total but not the recipients, as TOML.
-pub fn budget_entry(Summary { token, total, .. }: &Summary) -> String {
+pub fn budget_entry(Summary { token, total, .. }: &Summary, attempts: u8) -> String {
+    let per_day = total.saturating_mul(U256::from(attempts));
     format!(
         "[[policy.allow]]\ntarget = \"{token}\"\ncall = \"{TRANSFER}\"\n\
-         budget = {{ amount = \"amount\", per_run = \"{total}\", per_day = \"{total}\" }}"
+         budget = {{ amount = \"amount\", per_run = \"{total}\", per_day = \"{per_day}\" }}"
     )
 }

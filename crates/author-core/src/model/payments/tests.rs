@@ -216,11 +216,24 @@ fn the_chain_limits_the_recipients_and_the_total() {
 }
 
 #[test]
+fn attempts_raise_the_daily_budget_unless_it_sets_the_pace() {
+    let totals_in_a_day = |top: &str, cron: &str| {
+        let manifest = open(3, "1", top, &format!("[[triggers]]\ncron = '{cron}'")).unwrap().manifest;
+        let budget = limits::of(&manifest).unwrap().unwrap().encoded.budgets.remove(0);
+        assert_eq!(budget.maxPerOperation, U256::from(3 * 10_u64.pow(18)));
+        (budget.maxPerDay / budget.maxPerOperation).to::<u8>()
+    };
+    assert_eq!(totals_in_a_day("attempts = 5", "0 9 L * *"), 5);
+    assert_eq!(totals_in_a_day("attempts = 5", "* 9 L * *"), 1);
+    assert_eq!(totals_in_a_day("", "0 9 L * *"), 1);
+}
+
+#[test]
 fn a_longer_list_needs_an_entry_of_its_own() {
     let refusal = open(MAX_LISTED + 1, "1", "", "").unwrap_err();
     let entry = &refusal[refusal.find("[[policy.allow]]").unwrap()..];
     let manifest = open(MAX_LISTED + 1, "1", "", entry).unwrap().manifest;
-    assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap()));
+    assert_eq!(entry, budget_entry(&manifest.payments.as_ref().unwrap().summary.unwrap(), 1));
     let limits = limits::of(&manifest).unwrap().unwrap().encoded;
     assert!(limits.rules.len() == 1 && limits.rules[0].recipients.is_empty() && limits.budgets.len() == 1);
 }
@@ -236,6 +249,16 @@ fn a_list_that_cannot_be_published_is_refused_with_the_size_that_can() {
         assert!(code.len() <= MAX_UPLOAD && super::script::is_generated(code.as_bytes()));
         assert!(open(fitting + 2, amount, "", &entry).is_err());
     }
+}
+
+#[test]
+fn a_list_is_packed_on_request() {
+    let rows = Vec::from_iter((0..MAX_LISTED).map(|number| format!("{},9999.123456789012345678\n", recipient(number))));
+    let list = List::parse(rows.concat().as_bytes(), TOKEN, 18).ok().unwrap();
+    let size = |packs| super::script::of(&list, packs, MAX_UPLOAD).unwrap().len();
+    // Under Glamsterdam, a block of 60 million gas stores this many bytes.
+    let room = 37_000;
+    assert!(size(true) < room && room < size(false));
 }
 
 #[test]

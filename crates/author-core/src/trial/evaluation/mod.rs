@@ -7,7 +7,7 @@ mod run_limit;
 
 use std::sync::Arc;
 
-use alloy::primitives::B256;
+use alloy::primitives::{B256, U256};
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
@@ -29,6 +29,7 @@ use self::later_items::Failing;
 pub(crate) use self::report::{check_calls, in_words};
 use crate::chain::block::Block;
 use crate::chain::cost;
+use crate::chain::run_gas::RunGas;
 use crate::chain::simulator::{self, Assumed};
 use crate::model::limits::enforced;
 use crate::model::manifest::Manifest;
@@ -227,6 +228,21 @@ impl Evaluated {
             Evaluation::Operation(built) => Some(built),
             _ => None,
         }
+    }
+
+    /// The run's gas, if it acts. `run_wei` is the cost of all its operations, if that is known.
+    pub(crate) fn run_gas(&self, block: &Block, run_wei: Option<U256>) -> Option<RunGas> {
+        // An operation that only saves state says nothing about one that acts.
+        let acts =
+            |built: &&Built| !built.calls.is_empty() && (self.is_divisible || built.task.terms.share.makes_calls());
+        let built = self.operation().filter(acts)?;
+        let items = match built.trailer.part.as_ref().map_or(0, |part| part.keys().count()) {
+            _ if !self.is_divisible => 1,
+            0 if self.events > 0 => self.events.min(built.calls.len()),
+            0 => built.calls.len(),
+            keys => keys,
+        };
+        Some(RunGas::of(built, items, block).costing(run_wei.unwrap_or_default(), built, block))
     }
 
     /// Whether the first operation skips an item or event.

@@ -214,15 +214,15 @@ fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, ex
     let Some(cost) = &mut checked.cost else { return };
     let operation = &built.task.op;
     let funds = cost.paymaster.map_or(cost.deposit_wei.saturating_add(cost.balance_wei), |of| of.deposit_wei);
-    let mut needed = cost::prefund_of(operation);
+    let mut needed = cost::lone_prefund(built);
+    let fee = cost::fee_of(built, context.block);
     if evaluated.is_validated {
-        let fee = U256::from(cost::least_fee(context.block).min(operation.max_fee));
         cost.run_wei = U256::from(charged_gas(built).saturating_sub(excess) + built.certificate.surcharge(1)) * fee;
     }
     if let Some(Estimate { operations, gas }) = evaluated.estimate.filter(|_| built.trailer.part.is_some()) {
-        let surcharges = cost::surcharge(context.block) * U256::from(operations);
+        let surcharges = built.certificate.surcharge(1).saturating_mul(operations);
         let gas = gas.saturating_sub(excess.saturating_mul(operations));
-        let whole = U256::from(gas) * U256::from(cost::least_fee(context.block)) + surcharges;
+        let whole = U256::from(gas.saturating_add(surcharges)) * fee;
         // The last operation needs its prefund after the others have been paid for.
         needed = needed.saturating_add(whole.saturating_sub(cost.run_wei));
         cost.run_wei = whole;
@@ -230,7 +230,7 @@ fn add_cost(checked: &mut CheckedCalls, evaluated: &Evaluated, built: &Built, ex
     }
     cost.runs = cost::runs(funds, cost.run_wei, needed);
     // Every view reports a payer that cannot afford even the smallest operation.
-    let least = cost::prefund(context.block, cost::LEAST_CALL_GAS, &[], operation.paymaster.as_ref());
+    let least = cost::least_prefund(built, context.block);
     if evaluated.is_validated && funds >= least {
         checked.warnings.extend(lack_of_gas_funds(evaluated, operation, funds, needed));
     }

@@ -13,13 +13,15 @@ use crate::chain::{cost, rehearsal, wallet};
 use crate::model::amount::Amount;
 use crate::model::manifest::{Manifest, PolicyTable};
 use crate::model::project::Project;
-use crate::model::{due, limits, publication};
+use crate::model::tokens::LOGGED_ETHER;
+use crate::model::{due, limits, publication, urgency};
 use crate::trial::hazards::{interval, payments, written};
 
 /// A fee cap above this multiple of the current fee is a mistake.
 const TOO_HIGH: u128 = 100;
-/// One gwei. Below that, fees vary a thousandfold, and cost little.
-const LEAST_FEE: u128 = 1_000_000_000;
+const GWEI: u128 = 1_000_000_000;
+/// No cap up to this one is a mistake: a crash has raised Ethereum's fee from a few gwei to over 700.
+const CRASH_FEE: u128 = 1_000 * GWEI;
 
 /// Precompiled contracts have no code. Their addresses are below this one, on all chains that we know.
 const PRECOMPILED: u32 = 0x1_0000;
@@ -44,6 +46,7 @@ pub(crate) async fn of_network(
     announced: Option<&[u64]>,
 ) -> Vec<Diagnostic> {
     let mut messages = Code::FeeLimit.warnings(fee_cap(&manifest.policy, block));
+    messages.extend(urgency::warnings(manifest, block.rules.edition, block.rules.terms.priority_fee_wei));
     messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
     messages.extend(Code::Schedule.warnings(interval::warning(manifest, Some(block.rules.edition), block.timestamp)));
     messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
@@ -119,14 +122,13 @@ fn fee_cap(policy: &PolicyTable, block: &Block) -> Option<String> {
         let text = format_units(rounded, "gwei").unwrap_or_else(|_| fee.to_string());
         format!("{} gwei", text.trim_end_matches('0').trim_end_matches('.'))
     };
-    (cap > current_fee.max(LEAST_FEE).saturating_mul(TOO_HIGH)).then(|| {
+    (cap > current_fee.saturating_mul(TOO_HIGH).max(CRASH_FEE)).then(|| {
         format!(
             "`policy.max_fee_per_gas` is {}, and the chain asks {} for a unit of gas now. At the cap, one run may cost the account {}: \
-             write the most that you are ready to pay, such as \"{}\"",
+             write the most that you are ready to pay. Runs wait while the fee is higher, and it has exceeded 700 gwei in a crash",
             gwei(cap),
             gwei(current_fee),
             Amount(most).rounded(),
-            gwei(current_fee.max(LEAST_FEE).saturating_mul(10).div_ceil(LEAST_FEE).saturating_mul(LEAST_FEE))
         )
     })
 }
@@ -137,7 +139,9 @@ pub(crate) async fn of_targets(
     block: &Block,
     targets: impl IntoIterator<Item = Address>,
 ) -> Vec<Diagnostic> {
-    let mut targets: Vec<Address> = targets.into_iter().filter(|target| !is_precompiled(*target)).collect();
+    let logs_ether = |target: Address| target == LOGGED_ETHER && block.rules.storage.is_dear();
+    let needs_code = |target: &Address| !is_precompiled(*target) && !logs_ether(*target);
+    let mut targets: Vec<Address> = targets.into_iter().filter(needs_code).collect();
     targets.sort_unstable();
     targets.dedup();
     let requests = targets.iter().map(|target| Request::new("eth_getCode", &json!([target, at(block.hash)]))).collect();
@@ -209,11 +213,11 @@ mod tests {
             fee_cap(&policy, &block(base_fee))
         };
         assert_eq!(
-            [result_of("100 gwei", 5), result_of("100 gwei", 20 * LEAST_FEE), result_of("3000 gwei", 30 * LEAST_FEE)],
+            [result_of("1000 gwei", 5), result_of("100 gwei", 20 * GWEI), result_of("3000 gwei", 30 * GWEI)],
             [None, None, None]
         );
-        let high = result_of("100000 gwei", 20 * LEAST_FEE).unwrap();
-        assert!(high.contains("100000 gwei") && high.contains("102 ether") && high.contains("\"201 gwei\""), "{high}");
+        let high = result_of("100000 gwei", 20 * GWEI).unwrap();
+        assert!(high.contains("100000 gwei") && high.contains("102 ether") && !high.contains("such as"), "{high}");
     }
 
     #[test]

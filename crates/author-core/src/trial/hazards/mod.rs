@@ -13,6 +13,7 @@ pub(crate) mod events;
 mod first_event;
 mod grants;
 pub(crate) mod interval;
+pub(crate) mod old_state;
 mod payments;
 mod repeats;
 pub(crate) mod swaps;
@@ -24,6 +25,7 @@ use std::ops::Range;
 pub use ditto_evaluator::internal::Severity;
 use ditto_evaluator::internal::{Code, Diagnostic};
 
+use crate::model::attempts;
 use crate::model::bundle::check_nesting;
 use crate::model::manifest::AllowTable;
 use crate::model::project::Project;
@@ -67,6 +69,8 @@ pub fn of(project: &Project) -> Vec<Hazard> {
 pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<Hazard> {
     let mut found = written::of(&project.manifest, written);
     found.extend(repeats::of(&project.manifest));
+    let shortfalls = attempts::shortfalls(&project.manifest).into_iter();
+    found.extend(shortfalls.map(|problem| Hazard::new(Severity::Warning, Code::ManifestMistake, problem)));
     found.extend(payments::publicity(&project.manifest));
     if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
         let problem =

@@ -11,6 +11,7 @@ use crate::commands::import::destination::{Destination, checked_address, keep_if
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
+use crate::model::attempts::is_daily_at_most;
 use crate::model::erc20::decimalsCall;
 use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
 use crate::model::payments::list::List;
@@ -18,6 +19,8 @@ use crate::model::payments::list::List;
 const TABLE: &str = include_str!("../template/payroll.toml");
 /// The name of the file's copy.
 const COPY: &str = "payroll.csv";
+/// As many as operators make before they suspend a workflow.
+const ATTEMPTS: u8 = ditto_workflow::registry::REVERTS as u8;
 
 // No argument is required by itself, because `import payroll` alone imports a directory of that name.
 #[derive(Args)]
@@ -54,14 +57,16 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         format!("the workflow reads {}: change that copy, and publish again", copy.display()),
         "publishing makes the addresses and amounts public, but not the file's other columns".to_owned(),
     ];
+    // With a more frequent schedule, room for retries would pay the list again.
+    let attempts = if is_daily_at_most(&flags.cron) { ATTEMPTS } else { 1 };
     let mut entry =
-        "# The chain allows only transfers to the file's addresses, and only its total in a run and in a day.\n\
+        "# The chain allows only transfers to the file's addresses: its total in a run, and `attempts` totals in a day.\n\
                      # An entry [[policy.allow]] for the token's `transfer` would replace these limits."
             .to_owned();
     if summary.recipients > MAX_LISTED {
         let reason =
             format!("the chain can store only {MAX_LISTED} recipients, so it limits the total but not who gets it");
-        entry = format!("# Change the budget with the list: {reason}.\n{}", budget_entry(&summary));
+        entry = format!("# Change the budget with the list: {reason}.\n{}", budget_entry(&summary, attempts));
         warnings.push(format!("{reason}. To limit both, split the list between several workflows"));
     }
     let zone = match &flags.time_zone {
@@ -71,6 +76,7 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     let values = [
         ("CRON", quoted(&flags.cron)),
         ("ZONE", zone),
+        ("ATTEMPTS", attempts.to_string()),
         ("FILE", quoted(COPY)),
         ("TOKEN", flags.token.to_string()),
         ("DECIMALS", decimals.to_string()),

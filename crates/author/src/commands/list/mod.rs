@@ -226,6 +226,9 @@ fn show(entry: &Entry) {
     for loss in entry.losses() {
         println!("         {}", hanging(&format!("{WARNING}{loss}{WARNING:#}"), 9));
     }
+    for capped in diagnostics.iter().filter(|found| found.code == Code::TransactionFeeCap) {
+        println!("         {}", hanging(&format!("{WARNING}{capped}{WARNING:#}"), 9));
+    }
     for note in diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete)) {
         println!("         {DIM}{note}{DIM:#}");
     }

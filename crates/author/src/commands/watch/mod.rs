@@ -1,6 +1,7 @@
 //! `workflow watch`: checks repeatedly, and notifies a webhook of problems and recoveries.
 
 mod delivery;
+mod fees;
 
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -152,6 +153,15 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
             _ = &mut interrupted => return Ok(true),
         }
     }
+}
+
+/// Reports each pause after reverts once. The failure that precedes it is already open.
+fn pause(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notification> {
+    let pause = status.diagnostics.iter().find(|found| found.code == Code::RevertPause);
+    let message = pause.zip(status.reverts.pause_end).and_then(|(pause, end)| {
+        open.once(status.found.id, &format!("pause {end}"), Kind::Failed, format!("{name}: {pause}"))
+    });
+    with_codes(message, &[Code::RevertPause])
 }
 
 struct Watcher<'a> {
@@ -317,6 +327,7 @@ impl<'a> Watcher<'a> {
             let id = status.found.id;
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
             let subject = format!("workflow {id}{name}");
+            messages.extend(pause(status, &subject, open));
             // A run also stops being overdue when it expires.
             let was_missed = open.has(id, Kind::Missed);
             if was_missed && now.is_empty() {
@@ -472,6 +483,17 @@ impl<'a> Watcher<'a> {
             let shortfall = open.shortfall(status.found.id, funds);
             if found.iter().all(|(kind, _)| *kind != Kind::Low) {
                 found.extend(shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
+            }
+            status.run_gas = status.run_gas.or(self.forecasts.gas(status.found.id));
+            if let Some(headroom) = status.headroom(network) {
+                if !self.looked {
+                    eprintln!("{DIM}workflow {}: {}{DIM:#}", status.found.id, headroom.in_words());
+                }
+                // `--low 0` asks for no advance warning.
+                if self.options.low > 0 {
+                    fees::check_funds(&headroom, status, &mut found);
+                }
+                fees::explain_missed(&headroom, status, &mut found);
             }
         }
         if found.is_empty() && status.is_failing() {

@@ -15,11 +15,14 @@ use ditto_executor::contracts::Workflow;
 use ditto_executor::contracts::fees::ProtocolFees::{announcedTermsCall, announcedTermsReturn};
 use ditto_executor::internal::{Decision, decide, unprofitable_terms};
 use ditto_executor::node::{Node, decoded};
+use ditto_executor::packing::{MOST_GAS, Success, smallest};
 use ditto_executor::prices;
 use ditto_executor::situation::Situation;
+use ditto_protocol::internal::FeeCap;
 use ditto_settlement::tx::Fees;
 use serde_json::Value;
 
+use crate::chain::headroom;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::units::{counted, date, grouped};
@@ -95,6 +98,10 @@ impl Executors {
         then.head.timestamp = then.head.timestamp.max(workflow.next.as_ref().map_or(0, |next| next.next));
         let node = Node { signer, ..self.node.clone() };
         let one = Workflow { vaultAddress: vault, workflowId: id };
+        let gas_limit = workflow.next.as_ref().map_or(0, |next| next.gas_limit);
+        if let Some(capped) = transaction_cap(&one, gas_limit, self.fees.priority, self.now.head.base_fee) {
+            workflow.add(capped);
+        }
         let decision = match decide(&node, &then, self.fees, one.clone(), Value::Null).await {
             Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return Err(error.into()),
             decision => decision,
@@ -218,6 +225,17 @@ impl Executors {
     }
 }
 
+/// Warns if default nodes refuse a lone run's transaction at a fee that executors would offer.
+fn transaction_cap(workflow: &Workflow, gas_limit: u64, tip: u64, base_fee: u128) -> Option<Diagnostic> {
+    // Executors run nothing with a higher limit.
+    let gas_limit = gas_limit.min(MOST_GAS);
+    let gas = smallest(&[Success { workflow: workflow.clone(), gas_used: gas_limit, gas_limit }]);
+    let fee = FeeCap::DEFAULT.most_fee(gas);
+    // Executors offer a quarter more than the base fee.
+    let from = u128::from(fee.saturating_sub(tip)) * 4 / 5;
+    (fee < ExecutorConfig::default().max_fee_wei).then(|| headroom::transaction_cap(gas, from, base_fee))
+}
+
 /// The prefund that a run needs, if the vault cannot pay it.
 fn missing_prefund(reason: &[u8]) -> Option<U256> {
     let messages = PrefundFailed::abi_decode(reason).map(|refused| refused.amount);
@@ -285,6 +303,14 @@ mod tests {
     use alloy::sol_types::Revert;
 
     use super::*;
+
+    #[test]
+    fn a_high_gas_limit_names_the_fee_from_which_nodes_refuse_the_run() {
+        let workflow = Workflow { vaultAddress: Address::ZERO, workflowId: U256::ONE };
+        let warning = |gas_limit| transaction_cap(&workflow, gas_limit, 0, 1).map(|found| found.message);
+        assert_eq!([0, 1_000_000].map(warning), [None, None]);
+        assert!(warning(5_000_000).is_some_and(|text| text.starts_with("from a base fee of about 140 gwei")));
+    }
 
     #[test]
     fn vault_errors_are_explained() {

@@ -1,0 +1,136 @@
+//! The manifest's keys for runs that compete in a market: `tip`, `spare_call_gas` and `after_reverts`.
+
+use alloy::primitives::U256;
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_protocol::network::Edition;
+use ditto_workflow::internal::RunOptions;
+
+use crate::model::amount::Amount;
+use crate::model::manifest::{AfterReverts, Manifest, ManifestError};
+
+/// The keys that the manifest sets.
+fn keys(manifest: &Manifest) -> Vec<&'static str> {
+    let all = [
+        manifest.tip.map(|_| "tip"),
+        manifest.spare_call_gas.map(|_| "spare_call_gas"),
+        (manifest.after_reverts == AfterReverts::Pause).then_some("after_reverts"),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+/// The keys as operators read them.
+pub(crate) fn options(manifest: &Manifest) -> Result<RunOptions, ManifestError> {
+    if let Some(key) = keys(manifest).first().filter(|_| manifest.overlap) {
+        return Err(ManifestError::new(*key, "it cannot be combined with `overlap`: leave one of them out"));
+    }
+    let in_wei = |tip: Amount| {
+        let problem = "write a price for one unit of gas, such as \"3 gwei\", or leave it out";
+        u64::try_from(tip.0).ok().filter(|wei| *wei > 0).ok_or_else(|| ManifestError::new("tip", problem))
+    };
+    let tip_wei = manifest.tip.map(in_wei).transpose()?;
+    if manifest.spare_call_gas == Some(0) {
+        return Err(ManifestError::new("spare_call_gas", "write an amount of gas, such as 150000, or leave it out"));
+    }
+    let pause_after_reverts = manifest.after_reverts == AfterReverts::Pause;
+    if pause_after_reverts && manifest.policy.max_fees_per_day.is_none() {
+        let problem = "a workflow that pauses keeps paying for reverts, so it needs `max_fees_per_day` in [policy]";
+        return Err(ManifestError::new("after_reverts", problem));
+    }
+    Ok(RunOptions { tip_wei, spare_call_gas: manifest.spare_call_gas, pause_after_reverts, ..RunOptions::default() })
+}
+
+fn unsupported(manifest: &Manifest, edition: Edition) -> Option<Diagnostic> {
+    let keys = keys(manifest);
+    (!keys.is_empty() && !edition.rules().urgency).then(|| {
+        let keys = keys.join("`, `");
+        let message =
+            format!("this network does not follow the sixth edition yet, so the workflow runs without `{keys}`");
+        Code::NeedsEdition.warning(message).remedy(Join::Sentence, "Publish it again once the network does")
+    })
+}
+
+/// Removes the keys before the sixth edition, whose predecessors never run a workflow that has them. Returns the warning.
+pub fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<Diagnostic> {
+    let warning = unsupported(manifest, edition)?;
+    manifest.tip = None;
+    manifest.spare_call_gas = None;
+    manifest.after_reverts = AfterReverts::Suspend;
+    Some(warning)
+}
+
+/// Reports values that do not have their full effect on a network with this edition and this tip of its own.
+pub(crate) fn warnings(manifest: &Manifest, edition: Edition, usual_tip: u64) -> Vec<Diagnostic> {
+    if let Some(unsupported) = unsupported(manifest, edition) {
+        return vec![unsupported];
+    }
+    let usual = Amount(U256::from(usual_tip));
+    let cap = manifest.policy.max_fee_per_gas;
+    let too_low = manifest.tip.filter(|tip| *tip <= usual).map(|tip| {
+        format!("`tip` is {tip}, and every operation already offers {usual}: write more, such as \"3 gwei\"")
+    });
+    let too_high = manifest.tip.filter(|tip| *tip >= cap).map(|tip| {
+        format!("`tip` is {tip}, so a run in a crowded block pays all of `policy.max_fee_per_gas` ({cap}), and no more")
+    });
+    let too_much = manifest.spare_call_gas.filter(|spare| *spare >= manifest.policy.max_call_gas).map(|spare| {
+        format!("`spare_call_gas` is {spare}, but the calls never get more than `policy.max_call_gas` in all")
+    });
+    Code::ManifestMistake.warnings([too_low, too_high, too_much].into_iter().flatten())
+}
+
+#[cfg(test)]
+mod tests {
+    #![allow(clippy::unwrap_used)]
+
+    use super::*;
+    use crate::model::manifest::tests::{GOOD, load};
+    use crate::model::publication::{Beside, published_args};
+
+    const ALL: &str = "tip = '3 gwei'\nspare_call_gas = 150000\nafter_reverts = 'pause'";
+
+    fn with(top: &str) -> Manifest {
+        load(&format!("{top}\n{}", GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = '1 ether'"))).unwrap()
+    }
+
+    fn published(manifest: &Manifest) -> String {
+        published_args(manifest, Beside::default()).unwrap()
+    }
+
+    #[test]
+    fn the_keys_are_published_for_operators() {
+        let read = RunOptions::read(&published(&with(ALL)));
+        assert_eq!([read.tip_wei, read.spare_call_gas], [Some(3_000_000_000), Some(150_000)]);
+        assert!(read.pause_after_reverts);
+        assert_eq!(published(&with("after_reverts = 'suspend'\nattempts = 5")), r#"{"amount":"5"}"#);
+    }
+
+    #[test]
+    fn an_earlier_edition_gets_the_publication_without_them() {
+        let mut manifest = with(ALL);
+        assert_eq!(remove_unsupported(&mut manifest, Edition::Six), None);
+        assert_eq!(published(&manifest), published(&with(ALL)));
+        let warning = remove_unsupported(&mut manifest, Edition::Five).unwrap();
+        assert!(warning.message.ends_with("`tip`, `spare_call_gas`, `after_reverts`"), "{warning}");
+        assert_eq!(published(&manifest), published(&with("")));
+        assert_eq!(remove_unsupported(&mut manifest, Edition::Five), None);
+    }
+
+    #[test]
+    fn a_bad_value_names_its_key() {
+        for (top, expected) in [
+            ("tip = 0", "`tip`: write a price"),
+            ("tip = '20 ether'", "`tip`: write a price"),
+            ("spare_call_gas = 0", "`spare_call_gas`: write"),
+            ("after_reverts = 'pause'", "needs `max_fees_per_day`"),
+            ("overlap = true\nspare_call_gas = 1", "`spare_call_gas`: it cannot be combined with `overlap`"),
+        ] {
+            let error = options(&load(&format!("{top}\n{GOOD}")).unwrap()).unwrap_err().to_string();
+            assert!(error.contains(expected), "{top}: {error}");
+        }
+    }
+
+    #[test]
+    fn a_value_without_its_full_effect_is_a_warning() {
+        let count = |top| warnings(&with(top), Edition::Six, 10_000_000).len();
+        assert_eq!([ALL, "tip = 3", "tip = '3 ether'", "spare_call_gas = 500000"].map(count), [0, 1, 1, 1]);
+    }
+}
