@@ -125,8 +125,8 @@ pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     if announced.p2p.bootstrap.is_empty() {
         planner.note("`p2p.bootstrap` is empty, so each node must name its peers itself; add the aggregator's address");
     }
-    if spec.network.edition_5_from.is_none() {
-        planner.note("without `network.edition_5_from`, the network runs an old edition of the protocol");
+    if spec.network.edition_6_from.is_none() {
+        planner.note("without `network.edition_6_from`, the network runs an old edition of the protocol");
     }
     if !current.is_empty() {
         for (verb, one, other) in [("loses", &current, &text), ("gains", &text, &current)] {

@@ -15,7 +15,7 @@ use crate::layout::ENTRY_POINT;
 use crate::planner::Planner;
 use crate::timing::Timing;
 use crate::units::{date, duration};
-use crate::{decode, govern, operators, pending, quorum};
+use crate::{decode, gas_terms, govern, operators, pending, quorum};
 
 const SETTINGS: &str = "settings";
 const CORRECT_FILE: &str = "governance must correct the network's file, and run `apply`";
@@ -157,8 +157,11 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
-    if network.later().edition_5_from.is_none() {
-        findings.warn(SETTINGS, "edition", "`network.edition_5_from` is not announced", CORRECT_FILE);
+    if network.later().edition_6_from.is_none() {
+        findings.warn(SETTINGS, "edition", "`network.edition_6_from` is not announced", CORRECT_FILE);
+    }
+    if let Some(warning) = gas_terms::warning(planner, center)? {
+        findings.warn(SETTINGS, "gas terms", warning, format!("governance must {}", gas_terms::remedy()));
     }
     let rule = planner.read(center, AttestationCenter::taskDefinitionCall { id: network.task_definition })?;
     if rule.active {

@@ -30,6 +30,7 @@ pub fn first_difference(old: &Announced, new: &Announced) -> Option<Slot> {
         [before.edition_3_from, after.edition_3_from],
         [before.edition_4_from, after.edition_4_from],
         [before.edition_5_from, after.edition_5_from],
+        [before.edition_6_from, after.edition_6_from],
     ];
     changed.chain(editions.into_iter().filter(|[before, after]| before != after).flatten().flatten()).min()
 }

@@ -18,6 +18,7 @@ mod error;
 mod expiry;
 mod fork;
 mod founding;
+mod gas_terms;
 pub mod govern;
 mod layout;
 mod logs;

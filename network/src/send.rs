@@ -52,7 +52,7 @@ impl Wallet {
     async fn sender(&self, chain: u64) -> Result<Sender> {
         let rpc = self.endpoints.of(chain)?;
         let base_fee = Header::latest(rpc).await?.base_fee_per_gas;
-        Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map_err(Error::Send)
+        Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map(Sender::for_command).map_err(Error::Send)
     }
 
     /// Checks that the key can pay for all steps, on each chain.

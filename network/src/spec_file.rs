@@ -18,7 +18,7 @@ use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::timing::{Timing, is_for_tests};
 use crate::units::{DAY, parse_address};
-use crate::{announcement, targets};
+use crate::{announcement, gas_terms, targets};
 
 /// An executor's turn. The DittoEntryPoint needs at least 8 blocks.
 const VAULT_SLOT_MS: u64 = 96_000;
@@ -26,16 +26,9 @@ const VAULT_SLOT_MS: u64 = 96_000;
 const LEAST_DEADLINE: u64 = 3;
 /// Seconds for which an event can trigger a workflow with `overlap`: several attempts.
 const EVENT_CATCH_UP: u64 = 90;
-/// The values of docs/contracts.md, for a storage slot that costs 110,020 gas.
-const GLAMSTERDAM_TERMS: &str = "\
+const GAS_TERMS_HEADING: &str = "\
 # The gas that a submission reserves. This chain has Glamsterdam's storage prices, so the contract's defaults are too low.
-[gas_terms]
-reserve_base = 170000
-reserve_per_operation = 8000
-alone = 320000
-per_operation = 40000
-base = 350000
-";
+[gas_terms]";
 const GWEI: u64 = 1_000_000_000;
 /// Governance can raise the vaults' fees to this multiple of their first values.
 const CEILING_FACTOR: u64 = 20;
@@ -94,8 +87,7 @@ pub(crate) fn is_local_node(planner: &mut Planner) -> Result<bool> {
 
 /// Adapts a new file to the target chain's node and its latest block.
 pub(crate) fn adapt_to_node(planner: &mut Planner, text: String) -> Result<String> {
-    let remote = planner.fork(planner.target_chain())?.remote();
-    let has_forked = remote.head.block_access_list_hash.is_some() || remote.storage_price().is_dear();
+    let has_forked = gas_terms::has_forked(planner)?;
     let text = with_rates(&text, planner.head(planner.target_chain())?.base_fee_per_gas);
     without_builders_on_forks(planner, if has_forked { with_gas_terms(&text) } else { text })
 }
@@ -120,7 +112,7 @@ fn with_rates(text: &str, base_fee: u128) -> String {
 }
 
 fn with_gas_terms(text: &str) -> String {
-    text.replacen("\n[sets]\n", &format!("\n{GLAMSTERDAM_TERMS}\n[sets]\n"), 1)
+    text.replacen("\n[sets]\n", &format!("\n{GAS_TERMS_HEADING}\n{}\n\n[sets]\n", gas_terms::entries().join("\n")), 1)
 }
 
 /// A rehearsal on a local fork has the real chain's id, so real builders would accept its transactions.
@@ -402,7 +394,7 @@ mod tests {
     fn every_preset_announces_the_newest_edition() {
         for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
-            assert_eq!((announced.network.later().edition_5_from, announced.first_block), (Some(0), Some(7)));
+            assert_eq!((announced.network.later().edition_6_from, announced.first_block), (Some(0), Some(7)));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
         }
     }
@@ -449,7 +441,11 @@ mod tests {
             ("set_settles_blocks", "set_settle_blocks", "set_settles_blocks"),
             ("set_settles_blocks = 128", "set_settles_blocks = 8", "network.set_settles_blocks"),
             ("grace_seconds = 3072", "grace_seconds = 600", "sets.grace_seconds"),
-            ("4_from = 0\nedition_5_from = 0", "4_from = 9\nedition_5_from = 9", "pin_lag_seconds"),
+            (
+                "4_from = 0\nedition_5_from = 0\nedition_6_from = 0",
+                "4_from = 9\nedition_5_from = 9\nedition_6_from = 9",
+                "pin_lag_seconds",
+            ),
             ("pin_lag_seconds = 1", "pin_lag_seconds = 99", "pin_lag_seconds"),
             ("slot_seconds = 12", "slot_seconds = 0", "slot_seconds"),
             ("deadline_seconds = 18", "deadline_seconds = 12", "aggregator_deadline_seconds"),

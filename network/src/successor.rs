@@ -41,6 +41,7 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
         edition_3_from: begun(old.network.edition_3_from),
         edition_4_from: begun(old.network.edition_4_from),
         edition_5_from: begun(old.network.edition_5_from),
+        edition_6_from: begun(old.network.edition_6_from),
         ..old.network.clone()
     };
     let unwritable = |error| Error::invalid(KEY, error);
@@ -85,6 +86,7 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let is_same = timing(network) == timing(&old.network)
         && old.network.edition_3_from.is_none_or(|from| network.edition_3_from.is_some_and(|own| own <= from))
         && old.network.edition_5_from.is_none_or(|from| network.edition_5_from.is_some_and(|own| own <= from))
+        && old.network.edition_6_from.is_none_or(|from| network.edition_6_from.is_some_and(|own| own <= from))
         && old.pin_lags.iter().all(|(id, lag)| lags.clone().any(|own| own == (*id, *lag)))
         && without_aggregators(&old.changes).iter().all(|(slot, change)| spec.changes.get(slot) == Some(change));
     require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them");

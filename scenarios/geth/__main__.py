@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 from scenarios.geth.chain import FIRST_BASE_FEE, Geth
-from scenarios.geth.devnet import fee_overrides, raise_gas_terms
+from scenarios.geth.devnet import raise_gas_terms
 from scenarios.geth.fees import base_fee_argument
 from scenarios.network import Network
 from scenarios.processes import ROOT
@@ -28,8 +28,8 @@ def start(network: Network, arguments: argparse.Namespace, devnet_flags: list[st
         geth.schedule_fork(int(time.time()) + arguments.fork_in)
     if arguments.no_nodes:
         return
-    for name, node in network.nodes.items():
-        network.start_node(name, overrides=fee_overrides(node.role, arguments.base_fee))
+    for name in network.nodes:
+        network.start_node(name)
     for name, node in network.nodes.items():
         network.wait_for(name, node.is_ready)
 

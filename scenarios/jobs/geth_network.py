@@ -9,7 +9,7 @@ from pathlib import Path
 
 from scenarios.chain import GWEI, Chain
 from scenarios.geth.chain import FEE_TOLERANCE, FIRST_BASE_FEE, Geth
-from scenarios.geth.devnet import fee_overrides, raise_gas_terms
+from scenarios.geth.devnet import raise_gas_terms
 from scenarios.geth.fees import base_fee_argument
 from scenarios.jobs.network import SLOT_SECONDS, JobNetwork
 
@@ -64,6 +64,3 @@ class GethNetwork(JobNetwork):
 
     def reach_present(self) -> None:
         self.record_start()
-
-    def launch(self, name: str) -> None:
-        self.start_node(name, overrides=self.overrides() | fee_overrides(self.nodes[name].role, self.base_fee))

@@ -72,6 +72,14 @@ pub fn describe() {
     );
     describe_counter!("ditto_operator_verdicts_total", "Verdicts on tasks, by verdict.");
     describe_counter!(
+        "ditto_operator_left_out_total",
+        "Operations that this performer left for a later slot, because they would revert behind others."
+    );
+    describe_counter!(
+        "ditto_operator_split_abstentions_total",
+        "Batches that got no vote, because their performer split them needlessly or mixed tips."
+    );
+    describe_counter!(
         "ditto_operator_listed_abstentions_total",
         "Abstentions from tasks that the `[abstain]` table lists. They also count as verdicts."
     );
@@ -189,6 +197,8 @@ fn zero() {
         "ditto_operator_conflicts_avoided_total",
         "ditto_operator_journal_failures_total",
         "ditto_operator_listed_abstentions_total",
+        "ditto_operator_left_out_total",
+        "ditto_operator_split_abstentions_total",
         "ditto_operator_undecodable_total",
     ];
     metrics::gauge!("ditto_operator_chain_room_gas").set(0.0);

@@ -23,6 +23,8 @@ pub enum Hint {
     NotBefore(Slot),
     /// Its last execution has this slot. A reorganisation that undoes it may make the workflow due.
     Executed(Slot),
+    /// It had an operation. Unless that was proposed, the next slot attempts it again.
+    Built,
     /// Its script returns nothing as long as these reads have answers with these hashes.
     IdleScript(Vec<(ReadRequest, [u8; 32])>),
     /// Its session or its payer's funds should be checked.

@@ -113,9 +113,12 @@ impl InFlight {
         (*first, *last) = (slot.min(*first), slot.max(*last));
     }
 
-    /// Records that a workflow has an operation in a slot.
-    pub(super) fn built(&self, workflow: WorkflowId, slot: Slot) {
-        self.known().unproposed.insert(workflow, slot);
+    /// Records that a workflow had an operation in a slot. Returns whether none has been approved since.
+    pub(super) fn built(&self, workflow: WorkflowId, slot: Slot) -> bool {
+        let mut known = self.known();
+        let is_unproposed = known.under_way.get(&workflow).is_none_or(|(_, approved)| *approved < slot);
+        known.unproposed.extend(is_unproposed.then_some((workflow, slot)));
+        is_unproposed
     }
 
     /// Whether a workflow had an operation in slot `since` or later, which no performer proposed.

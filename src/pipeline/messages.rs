@@ -137,6 +137,11 @@ impl SlotContext {
         }
     }
 
+    /// Whether a task offers more than the network's tip.
+    pub(crate) fn is_tipped(&self, task: &Task) -> bool {
+        self.edition.rules().urgency && task.op.max_priority_fee > self.terms.priority_fee_wei.into()
+    }
+
     pub(crate) fn delay(&self) -> Delay {
         Delay { extension: self.extension, round_trip: self.round_trip }
     }

@@ -57,6 +57,7 @@
 
 pub(crate) mod at_pin;
 pub mod attest;
+mod batch_limits;
 pub mod build;
 pub(crate) mod checked_nonces;
 pub(crate) mod delay;
@@ -74,6 +75,7 @@ pub mod propose;
 pub(crate) mod script;
 mod seen_task;
 pub mod simulate;
+mod unexecuted;
 pub mod values;
 mod wiring;
 

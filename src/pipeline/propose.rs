@@ -237,7 +237,7 @@ impl Propose {
             let surcharge = tasks.iter().map(|(task, _)| prices.binding_surcharge(task)).max().unwrap_or_default();
             let cutter =
                 Cutter { rules: &rules, context: &context, max_message_bytes: self.max_message_bytes, surcharge };
-            let mut batches = cutter.cut(&tasks);
+            let mut batches = cutter.cut(tasks);
             prices.apply(&rules, &context, &mut batches);
             // Otherwise the log would show it as part of the last result.
             self.propose(&context, rank, batches).instrument(spans::slot(slot)).await;
@@ -249,6 +249,7 @@ impl Propose {
         for open in self.open.values_mut().filter(|open| !open.is_pruned && !open.due.is_empty()) {
             open.is_pruned = true;
             let steps = self.in_flight.unexecuted.steps(open.context.head.timestamp);
+            let steps: Vec<_> = steps.into_iter().map(|earlier| earlier.step).collect();
             let Some(sequencer) = self.sequencer.clone().filter(|_| !steps.is_empty()) else { continue };
             let context = open.context.clone();
             let in_flight = self.in_flight.clone();
@@ -275,8 +276,15 @@ impl Propose {
             return Some(Vec::new());
         }
         let prices = Prices { domain: &self.domain, results: &open.results };
-        let unexecuted = &self.in_flight.unexecuted;
-        let selection = Selection { context, prices, due: &open.due, seen: &open.covered, unexecuted };
+        let attempt_every = self.network.attempt_every_in(slot);
+        let selection = Selection {
+            context,
+            prices,
+            due: &open.due,
+            seen: &open.covered,
+            in_flight: &self.in_flight,
+            attempt_every,
+        };
         let tasks = selection.candidates();
         let candidates = tasks.len();
         let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(&tasks) };

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 use alloy::primitives::{Address, U256};
 use ditto_chain::internal::CallSequence::Step;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::Task;
+use ditto_protocol::task::{Task, WorkflowId};
 use ditto_protocol::userop::UserOperation;
 use parking_lot::Mutex;
 
@@ -25,8 +25,22 @@ struct State {
     pruned_at: u64,
 }
 
+/// An operation that may execute before a proposal.
+#[derive(Clone)]
+pub(super) struct Earlier {
+    pub workflow: WorkflowId,
+    pub tip: u128,
+    pub step: Step,
+}
+
+impl From<&Task> for Earlier {
+    fn from(task: &Task) -> Self {
+        Self { workflow: task.occurrence.workflow, tip: task.op.max_priority_fee, step: Step::from(&task.op) }
+    }
+}
+
 struct Approved {
-    step: Step,
+    operation: Earlier,
     slot: Slot,
     /// Its number among the approvals.
     order: u64,
@@ -49,7 +63,7 @@ impl Unexecuted {
         state.approvals += 1;
         let valid_until = task.terms.valid_until;
         let expected_by = start.midpoint(valid_until);
-        let approved = Approved { step: Step::from(&task.op), slot, order: state.approvals, expected_by, valid_until };
+        let approved = Approved { operation: task.into(), slot, order: state.approvals, expected_by, valid_until };
         state.operations.insert((task.op.sender, task.op.nonce), approved);
     }
 
@@ -60,11 +74,11 @@ impl Unexecuted {
     }
 
     /// The operations that are valid after a pin, in the order of their approval.
-    pub fn steps(&self, pin_time: u64) -> Vec<Step> {
+    pub fn steps(&self, pin_time: u64) -> Vec<Earlier> {
         let state = self.0.lock();
         let mut valid: Vec<_> = state.operations.values().filter(|approved| pin_time < approved.valid_until).collect();
         valid.sort_unstable_by_key(|approved| approved.order);
-        valid.into_iter().map(|approved| approved.step.clone()).collect()
+        valid.into_iter().map(|approved| approved.operation.clone()).collect()
     }
 
     /// Removes an operation whose nonce is used.

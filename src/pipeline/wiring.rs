@@ -44,6 +44,7 @@ use crate::pipeline::messages::{Due, JudgeInput, Judged, ProposeInput, Simulated
 use crate::pipeline::plan::due::{IndexOptions, Occurrences, open_index};
 use crate::pipeline::plan::{Ahead, Begun, Checks, Delegation, Opener, Plan, Scheduler};
 use crate::pipeline::propose::Propose;
+use crate::pipeline::propose::sequence::Sequencer;
 use crate::pipeline::simulate::{Runs, Simulate};
 use crate::pipeline::values::Deliveries;
 use crate::slashing_protection::Journal;
@@ -254,6 +255,12 @@ impl Wiring {
             stats: self.stats.clone(),
             journal: self.journal.clone(),
             judge: judge.feedback(),
+            in_flight: self.in_flight.clone(),
+            sequencer: Some(Sequencer {
+                node: self.target.clone(),
+                dry_runs: self.operations.clone(),
+                entry_point: self.contracts.entry_point,
+            }),
             open: BTreeMap::new(),
         }
     }

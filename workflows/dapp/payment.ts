@@ -45,6 +45,11 @@ export function manifestOf(payment: Payment, account: Address, grant?: Manifest[
     grant,
     ...schedule(payment),
     steps: [{ target: token, abi: TRANSFER, args: [to, amount] }],
-    policy: { max_fee_per_gas: MAX_FEE_PER_GAS, allow: [{ target: token, call: TRANSFER, where: { to, amount: { max: amount } } }] },
+    policy: {
+      // Under Glamsterdam, the first draw on a grant needs more than the default.
+      max_call_gas: grant ? 1_500_000 : undefined,
+      max_fee_per_gas: MAX_FEE_PER_GAS,
+      allow: [{ target: token, call: TRANSFER, where: { to, amount: { max: amount } } }],
+    },
   };
 }

@@ -19,10 +19,13 @@ mod block_time;
 #[cfg(not(target_family = "wasm"))]
 mod cadence;
 #[cfg(not(target_family = "wasm"))]
+mod call_sequence;
+#[cfg(not(target_family = "wasm"))]
 mod chain_id_check;
 #[cfg(not(target_family = "wasm"))]
 mod clients;
 mod config;
+mod crowding;
 mod deployment;
 #[cfg(not(target_family = "wasm"))]
 mod endpoint;
@@ -131,6 +134,7 @@ pub use {
 #[doc(hidden)]
 pub mod internal {
     pub use crate::block_time::{DatedBlock, block_at, last_at};
+    pub use crate::crowding::{CROWDED_PERCENT, is_crowded};
     pub use crate::hosted::{Host, hosted};
     pub use crate::intent::Intent;
     pub use crate::old_state::call_at;
@@ -142,6 +146,7 @@ pub mod internal {
     pub use crate::wasm_rpc::connect_with;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::{
+        call_sequence::{CallSequence, StepResult},
         heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
         obstacle::Obstacle,
         outage::is_filters_fault,

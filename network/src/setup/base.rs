@@ -7,6 +7,7 @@ use super::deploy::Setup;
 use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::Kind;
 use crate::error::Result;
+use crate::gas_terms;
 use crate::layout::ENTRY_POINT;
 use crate::pending::LAPSE;
 use crate::spec::TaskDefinition;
@@ -56,6 +57,9 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
             base: gas.base,
         };
         planner.set("gas_terms", center, AttestationCenter::setGasTermsCall { terms })?;
+    }
+    if let Some(warning) = gas_terms::warning(planner, center)? {
+        planner.note(format!("the gas terms are {warning}; {}", gas_terms::remedy()));
     }
     for (id, definition) in &spec.task_definitions {
         task_definition(setup, *id, definition)?;

@@ -78,9 +78,10 @@ fn a_registry_and_a_fee_wait_seven_days_and_an_edition_stays() {
     let network = Network::found();
     let (chain, before) = (&network.founder.chain, network.used().unwrap());
     let registry = crate::replacing::through_deployer(&network.founder, "WorkflowRegistry", Vec::new());
-    let hostile =
-        network.with_registry(registry).replace("#: network.edition_4_from = 0\n#: network.edition_5_from = 0\n", "")
-            + "#: changes.0.priority_fee_wei = 45000000000\n";
+    let hostile = network
+        .with_registry(registry)
+        .replace("#: network.edition_4_from = 0\n#: network.edition_5_from = 0\n#: network.edition_6_from = 0\n", "")
+        + "#: changes.0.priority_fee_wei = 45000000000\n";
     let is_reported = |name: &str| network.founder.pending().contains(&format!("AttestationCenter.{name}"));
 
     // Neither a text that stood briefly, nor one that nodes skip, starts the notice.
@@ -97,7 +98,7 @@ fn a_registry_and_a_fee_wait_seven_days_and_an_edition_stays() {
         network.announce(&format!("{hostile}#: changes.{}.ranks = 2\n", 1_000_000 + days));
     }
     chain.skip_days(1);
-    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: Edition::Five });
+    assert_eq!(network.used().unwrap(), Used { registry, tip: 45_000_000_000, edition: Edition::NEWEST });
     assert!(!is_reported("registry") && !is_reported("fees"));
 
     network.announce(&hostile.replace("45000000000", "7"));

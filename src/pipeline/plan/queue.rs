@@ -97,7 +97,15 @@ impl Plan {
             checked.extend(more);
         }
         let mut due = queue.screen(checked).await;
-        let pending = queue.pending.keys().copied();
+        let mut pending: Vec<Run> = queue.pending.values().cloned().collect();
+        sort(
+            &mut pending,
+            |run| (&run.workflow, run.occurrence, true),
+            &self.budget.costs,
+            context,
+            &self.network.schedule(),
+        );
+        let pending = pending.into_iter().map(|run| run.occurrence);
         let planned = due.iter().map(|due| due.occurrence).chain(pending).collect();
         self.finish.note(Note::Planned { context: context.clone(), due: planned, deferred, is_listed }, context).await;
         queue.source = Source::Announced;
@@ -129,6 +137,7 @@ impl Plan {
     /// Adds the checks that the scheduler sends after the plan was announced.
     async fn add(&self, mut checks: Vec<TriggerCheck>, context: &Arc<SlotContext>) {
         checks.retain(|check| context.hints.is_new(check.occurrence));
+        self.order(&mut checks, context);
         let due = checks.iter().map(|check| check.occurrence).collect();
         self.finish.note(Note::Added { slot: context.slot, due }, context).await;
         RunQueue::new(self, checks, Source::Announced, context).complete().await;
@@ -173,6 +182,9 @@ impl Plan {
             Ok(_) => Err(Ending::Unsponsored),
             Err(why) => Err(Ending::NotDue(why)),
         };
+        if check.lacks_old_state() {
+            self.stats.participation.note(context.slot, |record| record.lacks_old_state = true);
+        }
         (check.occurrence, result)
     }
 

@@ -1,5 +1,6 @@
 //! Divides a proposal's tasks into batches that one transaction can execute and one message can contain.
 
+use std::cmp::Reverse;
 use std::collections::HashSet;
 
 use alloy::primitives::U256;
@@ -28,8 +29,9 @@ pub(super) struct Cutter<'a> {
 }
 
 impl Cutter<'_> {
-    /// The batches in the order of the tasks, each with one tip. Tasks beyond the last allowed batch are carried over.
-    pub fn cut(&self, tasks: &[OwnTask]) -> Vec<Vec<OwnTask>> {
+    /// The batches by falling tip, and then in the tasks' order. Tasks beyond the last allowed batch are carried over.
+    pub fn cut(&self, mut tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
+        tasks.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
         let by_tip = tasks.chunk_by(|(one, _), (next, _)| one.op.max_priority_fee == next.op.max_priority_fee);
         let mut batches: Vec<_> = by_tip.flat_map(|tasks| self.of_one_tip(tasks)).collect();
         if batches.len() > MAX_BATCHES {

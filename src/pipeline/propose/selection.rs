@@ -3,17 +3,19 @@
 use std::cmp::Reverse;
 use std::collections::{HashMap, HashSet};
 
-use ditto_chain::internal::CallSequence::Step;
-use ditto_protocol::task::{Occurrence, TaskHashes};
+use ditto_protocol::task::{Occurrence, TaskHashes, WorkflowId};
 
 use super::batches::{OwnTask, covered};
 use super::prices::Prices;
+use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{LocalResult, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
-use crate::pipeline::unexecuted::Unexecuted;
+use crate::pipeline::unexecuted::Earlier;
 
 /// A later rank adds nothing to proposals that fill this much of the chain's room.
 const FILLED_PERCENT: usize = 75;
+/// A workflow whose approved operations have not executed for this many attempts holds no place against others.
+const PATIENT_ATTEMPTS: u64 = 2;
 
 /// A slot's results, and what others have proposed.
 pub(super) struct Selection<'a> {
@@ -22,7 +24,8 @@ pub(super) struct Selection<'a> {
     /// In the slot's fair order. Attesters that are behind, or have a smaller quota, can then vote on the first batches.
     pub due: &'a [Occurrence],
     pub seen: &'a HashMap<Occurrence, Vec<SeenTask>>,
-    pub unexecuted: &'a Unexecuted,
+    pub in_flight: &'a InFlight,
+    pub attempt_every: u64,
 }
 
 impl Selection<'_> {
@@ -30,7 +33,7 @@ impl Selection<'_> {
     pub fn candidates(&self) -> Vec<OwnTask> {
         let context = self.context;
         let is_awaited =
-            |(task, _): &OwnTask| self.unexecuted.is_awaited(&task.op, context.slot, context.head.timestamp);
+            |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(&task.op, context.slot, context.head.timestamp);
         let mut routine: Vec<OwnTask> = self.own_tasks().filter(|own| !is_awaited(own)).collect();
         let mut tipped: Vec<OwnTask> = routine.extract_if(.., |(task, _)| context.is_tipped(task)).collect();
         tipped.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
@@ -38,19 +41,27 @@ impl Selection<'_> {
         let routine_room = context.room.fitting(routine.iter().map(|(task, _)| task.occurrence));
         let mut tasks = self.unproposed(tipped, tipped_room);
         tasks.extend(self.unproposed(routine, routine_room));
+        tasks.sort_by_cached_key(|(task, _)| self.never_executes(task.occurrence.workflow));
         covered(tasks, context, |task| self.prices.binding_surcharge(task))
     }
 
     /// The operations that may execute before these: those in flight, and those that earlier ranks have proposed.
-    pub fn earlier(&self, candidates: &[OwnTask]) -> Vec<Step> {
+    pub fn earlier(&self, candidates: &[OwnTask]) -> Vec<Earlier> {
         let mut nonces: HashSet<_> = candidates.iter().map(|(task, _)| (task.op.sender, task.op.nonce)).collect();
-        let mut steps = self.unexecuted.steps(self.context.head.timestamp);
+        let mut steps = self.in_flight.unexecuted.steps(self.context.head.timestamp);
         if !self.seen.is_empty() {
             let proposed = self.own_tasks().filter(|own| self.prices.is_proposed(own, self.seen));
-            steps.extend(proposed.map(|(task, _)| Step::from(&task.op)));
+            steps.extend(proposed.map(|(task, _)| Earlier::from(&task)));
         }
-        steps.retain(|step| nonces.insert((step.account, step.nonce)));
+        steps.retain(|Earlier { workflow, step, .. }| {
+            !self.never_executes(*workflow) && nonces.insert((step.account, step.nonce))
+        });
         steps
+    }
+
+    /// An operation that passes only in simulations costs nothing, and could otherwise keep a pool drained in all of them.
+    fn never_executes(&self, workflow: WorkflowId) -> bool {
+        self.in_flight.has_unexecuted(workflow, self.context.slot, PATIENT_ATTEMPTS * self.attempt_every)
     }
 
     fn own_tasks(&self) -> impl Iterator<Item = OwnTask> {

@@ -11,7 +11,7 @@ use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
 
 use super::batches::OwnTask;
-use crate::pipeline::unexecuted::Unexecuted;
+use crate::pipeline::unexecuted::{Earlier, Unexecuted};
 
 /// Most bytes of new steps in one call, and of repeated ones. In hexadecimal, both fit a request of a megabyte.
 const MOST_BYTES: usize = 192 * 1024;
@@ -42,8 +42,25 @@ impl Sequencer {
         Ok(())
     }
 
-    /// The candidates that succeed after the `earlier` steps and each other.
+    /// The candidates that succeed after the `earlier` operations and each other. They may overtake those with a lower tip,
+    /// so they must also succeed without them.
     pub(super) async fn passing(
+        &self,
+        earlier: Vec<Earlier>,
+        mut candidates: Vec<OwnTask>,
+        pin: B256,
+        until: Deadline,
+    ) -> Vec<OwnTask> {
+        let tip = candidates.iter().map(|(task, _)| task.op.max_priority_fee).max().unwrap_or_default();
+        if earlier.iter().any(|other| other.tip < tip) {
+            let ahead = earlier.iter().filter(|other| other.tip >= tip).map(|other| other.step.clone()).collect();
+            candidates = self.passing_after(ahead, candidates, pin, until).await;
+        }
+        let all = earlier.into_iter().map(|other| other.step).collect();
+        self.passing_after(all, candidates, pin, until).await
+    }
+
+    async fn passing_after(
         &self,
         earlier: Vec<Step>,
         mut candidates: Vec<OwnTask>,

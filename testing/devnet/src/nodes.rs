@@ -341,6 +341,7 @@ impl Writer<'_> {
             network.edition_3_from = None;
             network.edition_4_from = None;
             network.edition_5_from = None;
+            network.edition_6_from = None;
         }
         let mut chain = self.network.chain_config()?;
         if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {

@@ -108,6 +108,9 @@ pub struct Options {
     /// The same for the fifth edition. Default: with the fourth one.
     #[arg(long, value_name = "SLOT")]
     pub edition_5_from: Option<Edition2From>,
+    /// The same for the sixth edition. Default: with the fifth one.
+    #[arg(long, value_name = "SLOT")]
+    pub edition_6_from: Option<Edition2From>,
     /// Start this many of the operators, the last honest ones, without the second edition in their configuration,
     /// like an earlier release.
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -267,6 +270,10 @@ impl Options {
 
     pub(crate) fn fourth_edition(&self) -> Option<Slot> {
         self.edition_4_from.map_or(self.third_edition(), |from| from.0)
+    }
+
+    pub(crate) fn sixth_edition(&self) -> Option<Slot> {
+        self.edition_6_from.map_or(self.fifth_edition(), |from| from.0)
     }
 
     pub(crate) fn fifth_edition(&self) -> Option<Slot> {

@@ -199,6 +199,10 @@ test("an owner that is a contract gets one batch, and no single transaction", as
   const { id } = await actions.publishWorkflow(client, { network, manifest: manifestOf({ account: plan.account }), code: `${script}// not uploaded yet\n` });
   expect(await actions.listWorkflows(client, { network, account: plan.account })).toMatchObject([{ id, state: "active" }]);
   expect(batches).toHaveLength(2);
+  // An upload that may fill a block shares no batch.
+  const small = { to: payee, value: 0n, data: "0x" } as const;
+  await actions.sendPlan(client, { network, plan: { ...plan, transactions: [small, { ...small, gas: 50_000_000n }, small, small] } });
+  expect(batches.slice(2).map((batch) => batch.length)).toEqual([1, 1, 2]);
 });
 
 test("without a dry run, commands warn of a payment that lacks funds", async () => {

@@ -17,7 +17,7 @@ impl Rules {
         let network = config::rules(
             chain,
             "#: network.edition_2_from = 0\n#: network.edition_3_from = 0\n#: network.edition_4_from = 0\n\
-             #: network.edition_5_from = 0",
+             #: network.edition_5_from = 0\n#: network.edition_6_from = 0",
         );
         network.map_or(Self::without_terms(chain), |network| Self::at(&network, None, 1))
     }

@@ -18,10 +18,7 @@ use serde_json::json;
 use crate::chain::executions::{Ended, Execution, locate};
 use crate::chain::network::Network;
 use crate::model::amount::Amount;
-use crate::model::tokens::Units;
-
-/// The emitter of transfers of ether (EIP-7708).
-const ETHER: Address = alloy::primitives::address!("fffffffffffffffffffffffffffffffffffffffe");
+use crate::model::tokens::{LOGGED_ETHER, Units};
 
 alloy::sol! {
     event BeforeExecution();
@@ -131,11 +128,11 @@ fn changes(account: Address, calls: &[Call], logs: &[Log]) -> Changes {
     let signed = |amount: U256| I256::try_from(amount).unwrap_or(I256::MAX);
     let mut changes = Changes::default();
     let transfers: Vec<_> = logs.iter().filter_map(|log| Transfer::decode_log(&log.inner).ok()).collect();
-    if transfers.iter().all(|transfer| transfer.address != ETHER) {
+    if transfers.iter().all(|transfer| transfer.address != LOGGED_ETHER) {
         calls.iter().for_each(|call| changes.add(None, -signed(U256::from_be_bytes(call.value))));
     }
     for transfer in &transfers {
-        let token = Some(transfer.address).filter(|address| *address != ETHER);
+        let token = Some(transfer.address).filter(|address| *address != LOGGED_ETHER);
         match (transfer.from == account, transfer.to == account) {
             (true, false) => changes.add(token, -signed(transfer.value)),
             (false, true) => changes.add(token, signed(transfer.value)),
@@ -180,7 +177,7 @@ mod tests {
         let [account, other] = [1, 2].map(Address::repeat_byte);
         let transfer = |from, to, value: u8| {
             let data = Transfer { from, to, value: U256::from(value) }.encode_log_data();
-            Log { inner: alloy::primitives::Log { address: ETHER, data }, ..Log::default() }
+            Log { inner: alloy::primitives::Log { address: LOGGED_ETHER, data }, ..Log::default() }
         };
         let pays = Call { to: other.into(), value: U256::from(9).to_be_bytes(), data: Vec::new() };
         let found = changes(account, &[pays], &[transfer(account, other, 9), transfer(other, account, 2)]).0;

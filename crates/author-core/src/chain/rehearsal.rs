@@ -7,14 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, B256, Bytes, I256, U64, U256, b256};
 use alloy::sol_types::SolCall;
-use ditto_chain::{Request, Rpc, RpcError, at};
+use ditto_chain::{Request, Rpc, RpcError, StoragePrice, at};
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::model::amount::Amount;
 use crate::model::erc20::{balanceOfCall, decimalsCall, symbolCall};
-use crate::model::tokens::{ETHER, Unit, Units, decimal, plain};
+use crate::model::tokens::{LOGGED_ETHER, TRACED_ETHER, Unit, Units, decimal, is_ether, plain};
 use crate::model::units::digits;
 
 /// Maximum number of tokens that are inspected, and of characters of a token's symbol.
@@ -96,8 +96,10 @@ impl Simulated {
 
     /// The call's gas, without the intrinsic gas of a transaction.
     #[must_use]
-    pub(crate) fn gas(&self) -> u64 {
-        self.gas_used.to::<u64>().saturating_sub(21_000)
+    pub(crate) fn gas(&self, storage: StoragePrice) -> u64 {
+        // Glamsterdam lowers it (EIP-2780).
+        let intrinsic = if storage.is_dear() { 12_000 } else { 21_000 };
+        self.gas_used.to::<u64>().saturating_sub(intrinsic)
     }
 }
 
@@ -155,11 +157,11 @@ pub(crate) async fn changes(
     logs: &[Log],
 ) -> Result<Vec<Change>, RpcError> {
     let mut changes = Vec::new();
-    let ether = logs.iter().filter(|log| log.address == ETHER).fold(I256::ZERO, |sum, log| sum + moved(log, account));
+    let ether = ether_change(logs, account);
     if !ether.is_zero() {
         changes.push(Change { token: None, symbol: None, decimals: 18, change: ether });
     }
-    let mut tokens: Vec<Address> = logs.iter().map(|log| log.address).filter(|address| *address != ETHER).collect();
+    let mut tokens: Vec<Address> = logs.iter().map(|log| log.address).filter(|address| !is_ether(*address)).collect();
     tokens.sort_unstable();
     tokens.dedup();
     tokens.truncate(TOKENS);
@@ -198,6 +200,12 @@ pub(crate) async fn changes(
         });
     }
     Ok(changes)
+}
+
+/// Under Glamsterdam, geth reports only the chain's own logs. A client that also traces them must not count twice.
+fn ether_change(logs: &[Log], account: Address) -> I256 {
+    let emitter = if logs.iter().any(|log| log.address == LOGGED_ETHER) { LOGGED_ETHER } else { TRACED_ETHER };
+    logs.iter().filter(|log| log.address == emitter).fold(I256::ZERO, |sum, log| sum + moved(log, account))
 }
 
 /// The amount that a transfer adds to the account or takes from it.
@@ -249,11 +257,25 @@ mod tests {
     }
 
     #[test]
+    fn ether_counts_once_whichever_address_reports_it() {
+        let account = Address::with_last_byte(1);
+        let payment = |emitter: &Address| Log {
+            address: *emitter,
+            topics: vec![TRANSFER, account.into_word(), B256::with_last_byte(2)],
+            data: U256::from(5).to_be_bytes::<32>().into(),
+        };
+        let token = Address::with_last_byte(3);
+        for emitters in [[TRACED_ETHER, token], [LOGGED_ETHER, token], [TRACED_ETHER, LOGGED_ETHER]] {
+            assert_eq!(ether_change(&emitters.each_ref().map(payment), account).as_i64(), -5);
+        }
+    }
+
+    #[test]
     fn a_transfer_counts_for_sender_and_recipient() {
         let mine = Address::with_last_byte(1);
         let other = Address::with_last_byte(2);
         let log = |from: Address, to: Address| Log {
-            address: ETHER,
+            address: TRACED_ETHER,
             topics: vec![TRANSFER, from.into_word(), to.into_word()],
             data: U256::from(5).to_be_bytes::<32>().into(),
         };

@@ -136,6 +136,10 @@ impl Simulator for Assumed<'_> {
         Ok(self.limits.clone())
     }
 
+    async fn is_crowded(&self) -> Result<bool, RpcError> {
+        ditto_chain::internal::is_crowded(self.rpc, self.block.hash).await
+    }
+
     async fn storage_price(&self) -> Result<StoragePrice, RpcError> {
         Ok(self.block.rules.storage)
     }

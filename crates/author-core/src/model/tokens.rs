@@ -65,8 +65,15 @@ impl Units {
 
 const SYMBOL: usize = 16;
 
-/// The address that emits transfers of ether, by the method's specification.
-pub(crate) const ETHER: Address = Address::repeat_byte(0xee);
+/// The emitter of the logs that `eth_simulateV1` adds for transfers of ether.
+pub(crate) const TRACED_ETHER: Address = Address::repeat_byte(0xee);
+/// The emitter of the chain's own logs for them, under Glamsterdam (EIP-7708).
+pub(crate) const LOGGED_ETHER: Address = alloy::primitives::address!("fffffffffffffffffffffffffffffffffffffffe");
+
+/// Whether this emitter's logs are transfers of ether.
+pub(crate) fn is_ether(emitter: Address) -> bool {
+    emitter == TRACED_ETHER || emitter == LOGGED_ETHER
+}
 
 /// A token's display unit.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -21,11 +21,14 @@ pub(super) struct Transaction {
     pub to: Address,
     pub value: Amount,
     pub data: Bytes,
+    /// The gas limit, if a wallet may be unable to estimate it.
+    #[serde(skip_deserializing, skip_serializing_if = "Option::is_none")]
+    pub gas: Option<u64>,
 }
 
 impl From<Intent> for Transaction {
     fn from(Intent { to, value, data, .. }: Intent) -> Self {
-        Self { to, value: Amount(value), data }
+        Self { to, value: Amount(value), data, gas: None }
     }
 }
 
@@ -107,7 +110,7 @@ impl Planned {
     /// Adds a deposit for the account's gas.
     pub(super) fn deposit(&mut self, network: &Network, value: U256) {
         let data = depositToCall { account: self.account }.abi_encode().into();
-        self.upload(Transaction { to: network.contracts.entry_point, value: Amount(value), data });
+        self.upload(Transaction { to: network.contracts.entry_point, value: Amount(value), data, gas: None });
         self.permits
             .push(format!("You deposit {} for the account's gas. Its owner can withdraw what is left.", Amount(value)));
     }

@@ -83,7 +83,7 @@ pub(crate) async fn of(
             rpc,
             block: block.hash,
             time: block.timestamp,
-            gas: block.rules.storage.trial_gas(),
+            storage: block.rules.storage,
             latest: latest(manifest, context.seconds),
             contracts: manifest.contracts(),
             account,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
-use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, at};
+use ditto_chain::{Anchor, ContractsConfig, Request, Rpc, RpcError, StoragePrice, at};
 use ditto_evaluator::internal::{Code, may_return_false};
 use ditto_sandbox_api::Call;
 use ditto_workflow::policy::account;
@@ -24,6 +24,9 @@ use crate::trial::report::Trial;
 
 /// Maximum gas that calls are tried with: a transaction has little more (EIP-7825).
 const GAS: u64 = 16_000_000;
+/// Gas that the meter's call needs besides the calls' own: the reserve in `CallMeter.sol`, and the intrinsic gas.
+const METER_GAS: u64 = 150_000;
+const METER_GAS_PER_BYTE: u64 = 32 + 16;
 
 /// The context of a dry run.
 pub(crate) struct TrialContext<'a> {
@@ -32,8 +35,8 @@ pub(crate) struct TrialContext<'a> {
     pub block: B256,
     /// Time of that block, in Unix seconds.
     pub time: u64,
-    /// The gas limit of the call that measures them.
-    pub gas: u64,
+    /// The price of storage at that block.
+    pub storage: StoragePrice,
     /// The last second at which the operation may execute.
     pub latest: u64,
     /// Ditto's contracts, if they are known.
@@ -126,13 +129,21 @@ async fn locate_failure(
     }
 }
 
+/// The most gas for calls of this size. The meter measures nothing unless it has a fifteenth more.
+fn metered_gas(storage: StoragePrice, bytes: usize) -> u64 {
+    let room = storage.trial_gas().saturating_sub(METER_GAS + METER_GAS_PER_BYTE * bytes as u64);
+    storage.most_call_gas(GAS).min(room / 16 * 15)
+}
+
 /// Tries the calls as operators do: a meter takes the EntryPoint's place, and has the account execute them.
 async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
-    let TrialContext { rpc, block, account, gas, .. } = *context;
-    let execution = CallMeter::Execution { account, callData: account::execute(calls), gasCap: U256::from(GAS) };
+    let TrialContext { rpc, block, account, storage, .. } = *context;
+    let call_data = account::execute(calls);
+    let cap = metered_gas(storage, call_data.len());
+    let execution = CallMeter::Execution { account, callData: call_data, gasCap: U256::from(cap) };
     let to = contracts.entry_point;
     let data = Bytes::from(CallMeter::meterCall { executions: vec![execution] }.abi_encode());
-    let call = json!({ "from": Address::ZERO, "to": to, "data": data, "gas": U64::from(gas) });
+    let call = json!({ "from": Address::ZERO, "to": to, "data": data, "gas": U64::from(storage.trial_gas()) });
     let params = json!([call, at(block), { to.to_string(): { "code": CallMeter::DEPLOYED_BYTECODE } }]);
     let answer = rpc.ask_for::<Bytes>(Request::new("eth_call", &params).anchored(Anchor::Hash(block))).await;
     let metered = answer.and_then(|answer| {
@@ -181,7 +192,7 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
     let at = (context.block, latest);
     let changes = rehearsal::changes(context.rpc, at, context.account, &made, &logs).await.unwrap_or_default();
     let trial = metered.filter(|trial| trial.works.is_some()).unwrap_or_else(|| {
-        let gas = late.iter().map(rehearsal::Simulated::gas).sum();
+        let gas = late.iter().map(|result| result.gas(context.storage)).sum();
         let explanation =
             format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
         Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
@@ -279,6 +290,18 @@ async fn approval_hint(context: &TrialContext<'_>, calls: &[Call]) -> Option<Str
 mod tests {
     use super::*;
     use crate::model::erc20::transferCall;
+
+    #[test]
+    fn the_meter_has_the_gas_that_it_demands() {
+        let glamsterdam = StoragePrice(110_020);
+        for bytes in [200, 40_000, 128 * 1024] {
+            let cap = metered_gas(glamsterdam, bytes as usize);
+            let left = glamsterdam.trial_gas() - 21_000 - 16 * bytes;
+            assert!(left >= cap + cap / 15 + 100_000 + 32 * bytes, "{bytes} bytes");
+            assert_eq!(metered_gas(StoragePrice::CHEAP, bytes as usize), GAS);
+        }
+        assert_eq!(metered_gas(glamsterdam, 200), glamsterdam.most_call_gas(GAS));
+    }
 
     #[test]
     fn only_false_from_a_token_s_function_is_a_failure() {

@@ -178,7 +178,8 @@ pub(crate) async fn send_and_report(
     let Some(owner) = owner else {
         return unsigned(flags, account, what, &account_calls, gas, further);
     };
-    let sender = Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?;
+    let sender =
+        Sender::new(rpc.clone(), owner.clone(), block.base_fee_per_gas.unwrap_or_default()).await?.for_command();
     let free = Fees { max: 0, priority: 0 };
     let signed =
         operation::sign(network, account, (&owner, sender.address()), what.to_owned(), data, gas, free).await?;
@@ -244,8 +245,9 @@ async fn send_plainly(
     further: &[(&str, Value)],
 ) -> anyhow::Result<()> {
     let account = key.address();
-    let sender =
-        Sender::new(network.rpc.clone(), key.clone(), network.block.base_fee_per_gas.unwrap_or_default()).await?;
+    let sender = Sender::new(network.rpc.clone(), key.clone(), network.block.base_fee_per_gas.unwrap_or_default())
+        .await?
+        .for_command();
     let intents = crate::send::direct::plain_intents(what, calls);
     if !flags.json {
         println!("{BOLD}{what}{BOLD:#} of account {account}, in {} of its own", counted(intents.len(), "transaction"));

@@ -131,12 +131,13 @@ fn source(contract: Address) -> PathBuf {
 }
 
 /// The rules that were added after the first release.
-const LATER_RULES: [&str; 8] = [
+const LATER_RULES: [&str; 9] = [
     "network.set_settles_seconds",
     "network.edition_2_from",
     "network.edition_3_from",
     "network.edition_4_from",
     "network.edition_5_from",
+    "network.edition_6_from",
     "network.edition_2_verification_gas",
     "network.edition_2_pre_verification_gas",
     "network.edition_2_priority_fee_wei",

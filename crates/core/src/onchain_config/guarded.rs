@@ -30,7 +30,7 @@ pub(super) fn is_guarded(key: &str, target: u64) -> bool {
 pub(super) fn of(announced: &Announced) -> Value {
     let network = &announced.network;
     let Addresses { l1_chain, avs_governance, l1_obls, .. } = announced.addresses;
-    let later = Later { edition_5_from: None, ..network.later() };
+    let later = Later { edition_5_from: None, edition_6_from: None, ..network.later() };
     let mut lags = announced.pin_lags.clone();
     lags.remove(&network.target_chain);
     let changes = announced.changes.iter().map(|(slot, change)| (slot, guarded_part(change, network.target_chain)));

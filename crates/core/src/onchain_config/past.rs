@@ -18,8 +18,8 @@ use super::validation::NOTICE_SLOTS;
 /// twice as far ahead, so it is not moved.
 pub(super) const DELAY_SLOTS: u64 = NOTICE_SLOTS / 2;
 
-/// The first slots of editions 2 to 5.
-pub(super) type Editions = [Option<Slot>; 4];
+/// The first slots of editions 2 to 6.
+pub(super) type Editions = [Option<Slot>; 5];
 
 impl Text<'_> {
     fn slot_at(&self, time: u64) -> Slot {
@@ -37,7 +37,7 @@ impl Text<'_> {
 }
 
 fn starts(later: Later) -> Editions {
-    [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from]
+    [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from, later.edition_6_from]
 }
 
 /// An edition that has begun stays, and another one begins no sooner than its text applies.
@@ -144,8 +144,8 @@ impl<'a> Timeline<'a> {
     }
 
     fn later(&self, text: &Text) -> Later {
-        let [edition_2_from, edition_3_from, edition_4_from, edition_5_from] = self.editions;
-        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, ..text.later() }
+        let [edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from] = self.editions;
+        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from, ..text.later() }
     }
 
     fn as_written(&self, text: &Text) -> Rules {

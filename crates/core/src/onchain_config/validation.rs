@@ -72,9 +72,14 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
         return Err(error);
     }
     Extensions::lint(text)?;
-    let Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, .. } = announced.network.later();
-    let starts =
-        [(3, edition_2_from, edition_3_from), (4, edition_3_from, edition_4_from), (5, edition_4_from, edition_5_from)];
+    let Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from, .. } =
+        announced.network.later();
+    let starts = [
+        (3, edition_2_from, edition_3_from),
+        (4, edition_3_from, edition_4_from),
+        (5, edition_4_from, edition_5_from),
+        (6, edition_5_from, edition_6_from),
+    ];
     for (number, before, from) in starts {
         if from.is_some_and(|from| before.is_none_or(|before| before > from)) {
             let cause = format!("it needs an `edition_{}_from` at or before it", number - 1);
@@ -313,6 +318,7 @@ mod tests {
             ("#: network.edition_3_from = 0", "needs an `edition_2_from`"),
             ("#: network.edition_4_from = 0", "needs an `edition_3_from`"),
             ("#: network.edition_5_from = 0", "needs an `edition_4_from`"),
+            ("#: network.edition_6_from = 0", "needs an `edition_5_from`"),
             ("#: not toml", "line 4"),
         ] {
             let error = with(line).unwrap_err().to_string();

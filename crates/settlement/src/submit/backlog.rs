@@ -26,6 +26,8 @@ use crate::block_space::BlockSpace;
 
 /// The share of its remaining validity within which a transaction should be mined. The rest covers a drop in room.
 const HORIZON: f64 = 0.5;
+/// With blocks at least this far apart, a transaction can wait for half of that time and still reach the next one.
+const SLOW_BLOCK: Duration = Duration::from_secs(6);
 
 /// A transaction's demand for block space.
 #[derive(Clone, Copy, Debug)]
@@ -114,6 +116,8 @@ impl Backlog {
         // The tips of other submitters are unknown, so their gas may be among that of lower tips.
         let room = with(bid.tip, own).max(with(0, inherited.unwrap_or_default())).min(space.gas_limit());
         let blocks = space.blocks_in(left) * HORIZON;
+        // It would otherwise stay in the pool ahead of the next slot's tipped batches.
+        let blocks = if view.is_outbid(bid.tip) { blocks.min(1.0) } else { blocks };
         if !space.is_crowded() && ahead == 0 {
             return bid.gas_limit <= space.gas_limit();
         }
@@ -141,6 +145,22 @@ impl Backlog {
 }
 
 impl ChainView {
+    /// Whether higher tips fill most of a slow chain's blocks. Such a transaction would hold up later nonces that pay more.
+    fn is_outbid(&self, tip: u64) -> bool {
+        let space = &self.space;
+        let by_others = space.room(u64::MAX).saturating_sub(space.room(tip.saturating_add(1)));
+        space.blocks_in(SLOW_BLOCK) <= 1.0 && by_others > space.gas_limit() / 2
+    }
+
+    /// The milliseconds for which an outbid transaction leaves the next nonces to tipped batches: until halfway to the next block.
+    pub(super) fn yields_for(&self, tip: u64, now_ms: u64) -> u64 {
+        if !self.is_outbid(tip) {
+            return 0;
+        }
+        let half_ms = (500.0 / self.space.blocks_in(Duration::from_secs(1))) as u64;
+        self.head.timestamp.saturating_mul(1_000).saturating_add(half_ms).saturating_sub(now_ms).min(half_ms)
+    }
+
     /// The gas of all submissions in the recent blocks.
     pub(super) async fn network_gas(&self, rpc: &Rpc, center: Address) -> Result<u64, RpcError> {
         let read = async || {
@@ -198,6 +218,17 @@ mod tests {
         assert_eq!(with(30_000_000, &[1, 99, 99], 4), 6);
         assert_eq!(with(30_000_000, &[1, 99, 99], 0), 0);
         assert_eq!(with(26_000_000, &[99], 600), 0, "no block has room for its gas limit");
+    }
+
+    #[test]
+    fn on_a_slow_chain_an_outbid_transaction_yields_and_queues_for_one_block() {
+        let fast = space(30_000_000, &[1, 99, 99]);
+        let mut blocks = fast.blocks().to_vec();
+        blocks.iter_mut().for_each(|block| block.timestamp *= 12);
+        let slow = view(BlockSpace::new(blocks), 0);
+        assert_eq!([101_000, 106_000].map(|now_ms| slow.yields_for(BID.tip, now_ms)), [5_000, 0]);
+        assert_eq!([slow.yields_for(99, 101_000), view(fast, 0).yields_for(BID.tip, 100_000)], [0, 0]);
+        assert_eq!(admitted(&Backlog::default(), &slow, 48), 2);
     }
 
     #[test]

@@ -9,6 +9,8 @@ use ditto_tx::internal::Pool;
 use ditto_tx::{FeeRule, Fees, Submission};
 use serde_json::json;
 
+use super::backlog::ChainView;
+use super::stranded::FEE_STEP_PARTS;
 use super::trial::Trial;
 use super::{Submit, SubmitError, worth};
 use crate::batch::Certified;
@@ -18,6 +20,8 @@ use crate::block_space::BlockSpace;
 const BUMPS: usize = 7;
 /// The share of its surplus that a submitter bids in crowded blocks, in percent. The rest pays for cancellations.
 const BID_PERCENT: u64 = 75;
+/// A balance is low if it covers fewer unmined transactions of a size than this.
+const AMPLE_TRANSACTIONS: u64 = 4;
 
 pub(super) fn tip_request() -> Request {
     Request::new("eth_maxPriorityFeePerGas", &json!([]))
@@ -59,6 +63,16 @@ impl Submit {
         Ok(self.fees_with(trial.gas, tip.max(paid), self.ceiling(trial))?.within(most, floor))
     }
 
+    /// With a low balance, offers only what the next block can require. A pool then holds nearly twice as many transactions.
+    pub(super) fn within_balance(&self, fees: Fees, gas: u64, balance: U256) -> Fees {
+        if balance >= U256::from(gas) * U256::from(fees.max) * U256::from(AMPLE_TRANSACTIONS) {
+            return fees;
+        }
+        let base = self.base_fee();
+        let next = u64::try_from(base.saturating_add(base.div_ceil(FEE_STEP_PARTS))).unwrap_or(u64::MAX);
+        Fees { max: fees.max.min(next.saturating_add(fees.priority)), ..fees }
+    }
+
     /// Refuses operations whose fee limits the base fee has passed since their pin, if the submitter would pay the
     /// difference.
     pub(super) fn covers_base_fee(&self, certified: &Certified, trial: &Trial) -> Result<(), SubmitError> {
@@ -80,8 +94,14 @@ impl Submit {
         Some(u64::try_from(price.saturating_to::<u128>().saturating_sub(base)).unwrap_or(u64::MAX))
     }
 
-    /// A submission that earns too little may wait for lower fees.
-    pub(super) fn is_worth_it(&self, certified: &Certified, trial: &Trial, fees: Fees) -> Result<(), SubmitError> {
+    /// A submission that earns too little may wait for lower fees, and one that is outbid for higher tips.
+    pub(super) fn is_worth_it(
+        &self,
+        certified: &Certified,
+        trial: &Trial,
+        fees: Fees,
+        view: &ChainView,
+    ) -> Result<(), SubmitError> {
         let base = self.base_fee();
         let cost = u128::from(trial.used).saturating_mul(base.saturating_add(u128::from(fees.priority)));
         // An endpoint that cannot try the submission cannot report its cost either.
@@ -91,7 +111,9 @@ impl Submit {
         let percent =
             u64::try_from(trial.earned.saturating_to::<u128>().saturating_mul(100) / cost).unwrap_or(u64::MAX);
         let slot_seconds = self.clock.schedule().slot_seconds;
-        match worth::waits(&self.config, slot_seconds, &certified.batch, percent, self.clock.now_ms()) {
+        let now_ms = self.clock.now_ms();
+        let yielding = Some(view.yields_for(fees.priority, now_ms)).filter(|wait_ms| *wait_ms > 0);
+        match worth::waits(&self.config, slot_seconds, &certified.batch, percent, now_ms).or(yielding) {
             Some(wait_ms) => Err(SubmitError::Small { percent, wait_ms }),
             None => Ok(()),
         }

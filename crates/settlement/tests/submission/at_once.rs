@@ -43,7 +43,7 @@ pub async fn certificates_wait_without_a_nonce_for_the_balance_and_for_a_delegat
         rig.submit(&first).await;
         until_sent(&rig, &first).await;
         let sent = rig.submission(&first).unwrap();
-        let for_one = U256::from(sent.gas) * U256::from(sent.signed[0].max_fee / 2 * 3);
+        let for_one = U256::from(sent.gas) * U256::from(sent.signed[0].max_fee / 4 * 5);
         let (method, limiting, usual) = match is_delegated {
             true => ("anvil_setCode", json!(format!("0xef0100{}", "ab".repeat(20))), json!("0x")),
             false => ("anvil_setBalance", json!(for_one), json!(U256::from(10_u128.pow(21)))),

@@ -227,10 +227,15 @@ async fn leave_out(node: &Node) {
 async fn a_repeated_command_replaces_its_recorded_transaction() {
     let node = Node::start().await;
     let home = interrupted(&node).await;
-    let spike = until(async || {
-        leave_out(&node).await;
-        node.count("latest").await == 1
-    });
+    let spike = async {
+        // Unlike geth, anvil drops a transaction that a block has left out.
+        node.until_asked(RECEIPT, 3).await;
+        until(async || {
+            leave_out(&node).await;
+            node.count("latest").await == 1
+        })
+        .await;
+    };
     send(&command(&node, &home, 1).await, spike).await.unwrap();
     assert_eq!((node.paid().await, node.count("pending").await), (100, 1));
     assert_eq!(home.path().read_dir().unwrap().count(), 0);
@@ -275,10 +280,10 @@ async fn a_waiting_command_does_not_outbid_the_wallet_that_replaced_its_transact
         node.transfer(0, 1, 4).await;
         for _ in 0..3 {
             node.until_asked("eth_getTransactionByHash", 2).await;
-            node.ask("anvil_setNextBlockBaseFeePerGas", json!([U64::from(5 * GWEI)])).await;
+            node.ask("evm_setBlockGasLimit", json!([U64::from(GAS - 1)])).await;
             node.mine(1).await;
         }
-        node.ask("anvil_setNextBlockBaseFeePerGas", json!([U64::from(GWEI)])).await;
+        node.ask("evm_setBlockGasLimit", json!([U64::from(10 * GAS)])).await;
         node.mine(1).await;
     };
     send(&sender(&node).await, wallet).await.unwrap_err();

@@ -116,6 +116,11 @@ impl Occurrences {
         }
     }
 
+    /// Records that a workflow's operation of a slot was not proposed, and returns whether that is so.
+    pub(crate) fn note_unproposed(&self, workflow: &Workflow, slot: Slot) -> bool {
+        self.in_flight.built(workflow.id, slot)
+    }
+
     /// The last operation of a scheduled workflow, if its run has several. Any other workflow is checked in every slot.
     pub(crate) fn last_part(&self, workflow: &Workflow, slot: Slot) -> Option<LastPart> {
         if !self.network.edition(slot).rules().parts || !workflow.is_scheduled() {

@@ -283,6 +283,10 @@ impl Reserved {
                     count_difference(if sleep == Sleep::Script { "script" } else { "trigger" });
                     is_wrong = true;
                 }
+                // The record changes the workflow's attempts, so it is made where the workflow gets a new timer.
+                if matches!(hint, Hint::Built) && !occurrences.note_unproposed(&workflow, plan.slot) {
+                    continue;
+                }
                 let is_current = age == 0 || agenda.is_unchanged(workflow.id, age as u64);
                 agenda.hint(&workflow, hint, is_current, now);
             }

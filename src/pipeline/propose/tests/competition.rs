@@ -97,3 +97,15 @@ async fn the_pins_base_fee_limits_a_batch_whatever_its_operations_offer() {
         assert_eq!(bench.proposed().len(), batches, "{gwei} gwei");
     }
 }
+
+#[tokio::test]
+async fn a_workflow_whose_operations_never_execute_comes_last() {
+    let mut bench = Bench::new(0, 3).await;
+    Arc::make_mut(&mut bench.propose.network).validity_slots = 2;
+    bench.propose.in_flight.approved(1, 0);
+    bench.propose.in_flight.approved(2, SLOT - 3);
+    for workflow in 1..=3 {
+        bench.find(task(workflow)).await;
+    }
+    assert_eq!(bench.proposed(), [[2, 3, 1]]);
+}

@@ -179,6 +179,7 @@ fn rules(options: &Options, aggregator: Address, now: u64) -> anyhow::Result<Net
         "edition_3_from": options.third_edition(),
         "edition_4_from": options.fourth_edition(),
         "edition_5_from": options.fifth_edition(),
+        "edition_6_from": options.sixth_edition(),
         // The tip that anvil suggests, and so the one that submitters pay.
         "priority_fee_wei": 1_000_000_000,
         // Anvil finalizes two blocks behind its head.

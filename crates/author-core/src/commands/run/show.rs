@@ -1,6 +1,6 @@
 //! Displays a run's report for people.
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::U256;
 use chrono::DateTime;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use serde_json::Value;
@@ -10,6 +10,7 @@ use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::decoder::bytes as hex;
 use crate::model::project::Project;
+use crate::model::tokens::is_ether;
 use crate::model::units::{bytes, counted, grouped};
 use crate::system::{IS_NATIVE, println};
 use crate::trial::dry_run::DryRun;
@@ -23,8 +24,6 @@ const LOGS: usize = 24;
 const CALLS: usize = 24;
 /// Maximum number of levels of calls that are indented.
 const DEEPEST: usize = 8;
-/// Emits transfers of ether in a dry run. They are left out, because the account's gains and losses show them.
-const ETHER: Address = Address::repeat_byte(0xee);
 
 /// Displays a run.
 pub(crate) fn run(project: &Project, run: &DryRun) {
@@ -53,7 +52,8 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
     if let Some(state) = &report.state {
         entry("state", &state.in_words());
     }
-    for log in report.events.iter().filter(|log| log.address != ETHER).take(LOGS) {
+    // The account's gains and losses show transfers of ether.
+    for log in report.events.iter().filter(|log| !is_ether(log.address)).take(LOGS) {
         let words = log.decoded.clone().unwrap_or_else(|| match log.topics.first() {
             Some(topic) => format!("event {topic}"),
             None => format!("event {}", hex(&log.data)),

@@ -28,6 +28,9 @@ pub struct PaymentsTable {
     /// The token's decimals. Required.
     #[serde(default)]
     pub decimals: Option<u8>,
+    /// Whether to publish the rows in base 64, which is a third smaller. People cannot read them on the chain.
+    #[serde(default)]
+    pub(crate) packed: bool,
     /// Known once the file has been read.
     #[serde(skip)]
     pub(crate) summary: Option<Summary>,

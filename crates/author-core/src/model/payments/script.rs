@@ -20,7 +20,7 @@ pub(crate) struct TooLong {
     fitting: usize,
 }
 
-pub(super) fn of(list: &List, max_code: usize) -> Result<String, TooLong> {
+pub(super) fn of(list: &List, always_packs: bool, max_code: usize) -> Result<String, TooLong> {
     // The zeros that all amounts end in are written once, which saves up to a third of the code.
     let power = |zeros: u8| U256::from(10).checked_pow(U256::from(zeros));
     let divides_all = |unit: &U256| list.amounts.values().all(|amount| (amount % unit).is_zero());
@@ -36,7 +36,7 @@ pub(super) fn of(list: &List, max_code: usize) -> Result<String, TooLong> {
             .replace("@ROWS@", &rows.join("\n"))
     };
     let readable = filled(READABLE, &rows(readable_row));
-    if readable.len() <= max_code {
+    if !always_packs && readable.len() <= max_code {
         return Ok(readable);
     }
     let rows = rows(packed_row);

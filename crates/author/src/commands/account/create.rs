@@ -52,7 +52,9 @@ pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
     let network = flags.network.open().await?;
     let Network { rpc, block, .. } = &network;
     let sender = match key {
-        Some(key) => Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?),
+        Some(key) => {
+            Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command())
+        }
         None => None,
     };
     let (account, steps, already) = plan(&network, options, owner).await?;

@@ -45,7 +45,7 @@ impl<'a> Transactions<'a> {
     pub(super) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
         let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
         let sender = match owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)? {
-            Some(key) => Some(Sender::new(network.rpc.clone(), key, base_fee).await?),
+            Some(key) => Some(Sender::new(network.rpc.clone(), key, base_fee).await?.for_command()),
             None => None,
         };
         Ok(Self {

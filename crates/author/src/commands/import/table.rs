@@ -11,8 +11,9 @@ use crate::model::amount::Amount;
 use crate::model::document::ImportedJob;
 
 /// Gas that the policy allows a job's calls, as in the template. If there are many calls, each gets a minimum.
-const LEAST_GAS: u64 = 500_000;
-const GAS_PER_CALL: u64 = 150_000;
+const LEAST_GAS: u64 = 1_000_000;
+/// Under Glamsterdam, this pays for a new account or two new storage slots, with the operators' margin.
+const GAS_PER_CALL: u64 = 350_000;
 /// Columns before a note.
 const NOTES: usize = 35;
 
