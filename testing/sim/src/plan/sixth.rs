@@ -31,7 +31,9 @@ impl Setting {
             (None, _) => None,
         };
         let is_plain = self.story.is_empty() && self.slots != DETECTION_SLOTS && !self.has_announcements;
-        if is_plain && random.happens(600) {
+        // Few seeds have the change to the third edition.
+        let is_rare = self.age.third_edition_after.is_some_and(|after| after < NEVER);
+        if is_plain && !is_rare && random.happens(600) {
             self.replace_by_healthy_network(random);
         }
         if self.age.sixth_edition_after == Some(NEVER) || self.slots == DETECTION_SLOTS {
@@ -129,7 +131,7 @@ mod tests {
         let some = |has: &dyn Fn(&Setting) -> bool| all.iter().filter(|setting| has(setting)).count();
         let has = |of: &Setting, event| of.happenings.iter().any(|(_, own)| *own == event);
         let is_crowded = |of: &Setting| has(of, FaultEvent::Crowd(None));
-        let is_dear = |of: &Setting| of.base_fee > USUAL_FEE;
+        let is_dear = |of: &Setting| HIGH_FEES.iter().any(|fee| of.base_fee == *fee || has(of, FaultEvent::Fee(*fee)));
         for (what, count) in [
             ("a change to it", some(&|of| of.age.sixth_edition_after.is_some_and(|after| after < NEVER))),
             (
