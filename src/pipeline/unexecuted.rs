@@ -47,6 +47,8 @@ struct Approved {
     /// A block of this Unix time should show it. Submitters queue a transaction for half of its validity.
     expected_by: u64,
     valid_until: u64,
+    /// The time of the first pin that shows its nonce as used. A fallback may still be working at an older one.
+    executed_by: Option<u64>,
 }
 
 impl Unexecuted {
@@ -63,7 +65,14 @@ impl Unexecuted {
         state.approvals += 1;
         let valid_until = task.terms.valid_until;
         let expected_by = start.midpoint(valid_until);
-        let approved = Approved { operation: task.into(), slot, order: state.approvals, expected_by, valid_until };
+        let approved = Approved {
+            operation: task.into(),
+            slot,
+            order: state.approvals,
+            expected_by,
+            valid_until,
+            executed_by: None,
+        };
         state.operations.insert((task.op.sender, task.op.nonce), approved);
     }
 
@@ -76,14 +85,20 @@ impl Unexecuted {
     /// The operations that are valid after a pin, in the order of their approval.
     pub fn steps(&self, pin_time: u64) -> Vec<Earlier> {
         let state = self.0.lock();
-        let mut valid: Vec<_> = state.operations.values().filter(|approved| pin_time < approved.valid_until).collect();
+        let mut valid: Vec<_> = state
+            .operations
+            .values()
+            .filter(|approved| pin_time < approved.executed_by.unwrap_or(approved.valid_until))
+            .collect();
         valid.sort_unstable_by_key(|approved| approved.order);
         valid.into_iter().map(|approved| approved.operation.clone()).collect()
     }
 
-    /// Removes an operation whose nonce is used.
-    pub fn executed(&self, step: &Step) {
-        self.0.lock().operations.remove(&(step.account, step.nonce));
+    /// Records that the pin of this Unix time shows an operation's nonce as used.
+    pub fn executed(&self, step: &Step, pin_time: u64) {
+        if let Some(approved) = self.0.lock().operations.get_mut(&(step.account, step.nonce)) {
+            approved.executed_by = Some(approved.executed_by.unwrap_or(approved.valid_until).min(pin_time));
+        }
     }
 
     /// Removes the operations of the slots from `first` on, whose pins were replaced.
@@ -108,6 +123,8 @@ mod tests {
         assert_eq!([155, 156].map(|time| unexecuted.steps(time).len()), [1, 0]);
         let next = UserOperation { nonce: task.op.nonce + U256::ONE, ..task.op.clone() };
         assert!(!unexecuted.is_awaited(&next, 11, 131), "the next run does not wait");
+        unexecuted.executed(&Step::from(&task.op), 143);
+        assert_eq!([131, 143].map(|time| unexecuted.steps(time).len()), [1, 0], "an older pin does not show it");
         unexecuted.forget_from(10);
         assert!(!is_awaited(11), "its pin was replaced");
     }

@@ -80,7 +80,8 @@ mod tests {
     /// Judges the batches that have arrived. Each is a list of tips; an empty one is missing.
     fn judged(edition: Edition, base_fee_gwei: u128, batches: &[&[u128]]) -> Vec<Option<bool>> {
         let rules = serde_json::json!({
-            "name": "test", "target_chain": 1, "genesis_seconds": 0, "aggregator": Address::ZERO, "batch_tasks": 8,
+            "name": "test", "target_chain": 1, "genesis_seconds": 0, "slot_seconds": 2,
+            "aggregator": Address::ZERO, "batch_tasks": 8,
         });
         let rules: NetworkConfig = serde_json::from_value(rules).unwrap();
         let mut context = SlotContext { edition, ..SlotContext::bare(1) };

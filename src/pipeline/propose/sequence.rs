@@ -6,7 +6,7 @@
 use alloy::primitives::{Address, B256};
 use ditto_chain::internal::CallSequence::{self, Step};
 use ditto_chain::internal::StepResult;
-use ditto_chain::{Batcher, RpcError};
+use ditto_chain::{Batcher, Head, RpcError};
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
 
@@ -29,14 +29,15 @@ pub(crate) struct Sequencer {
 }
 
 impl Sequencer {
-    /// Forgets the operations that a pin shows as executed, and loads the others' state before the proposal needs it.
-    pub(super) async fn prune(&self, unexecuted: &Unexecuted, steps: &[Step], pin: B256) -> Result<(), RpcError> {
+    /// Marks the operations that a pin shows as executed, and loads the others' state before the proposal needs it.
+    pub(super) async fn prune(&self, unexecuted: &Unexecuted, steps: &[Step], head: Head) -> Result<(), RpcError> {
+        let pin = head.hash;
         let gas = self.dry_runs.storage_price(pin).await?.trial_gas();
         let mut rest = steps;
         while !rest.is_empty() {
             let results = self.run(rest[..fitting(rest.iter(), u64::MAX).max(1)].to_vec(), pin, gas).await?;
             let used = rest.iter().zip(&results).filter(|(_, result)| **result == StepResult::NonceUsed);
-            used.for_each(|(step, _)| unexecuted.executed(step));
+            used.for_each(|(step, _)| unexecuted.executed(step, head.timestamp));
             rest = &rest[results.len().clamp(1, rest.len())..];
         }
         Ok(())

@@ -296,7 +296,7 @@ async fn the_first_batch_has_the_tasks_that_attesters_simulate_first() {
     for workflow in 1..=5 {
         bench.find(task(workflow)).await;
     }
-    assert_eq!(bench.proposed(), [vec![2, 4], vec![1, 5], vec![3]]);
+    assert_eq!(bench.proposed(), [vec![4, 2], vec![5, 1], vec![3]]);
 }
 
 #[tokio::test]
