@@ -239,7 +239,7 @@ impl Sender {
         let submission = match earlier {
             Some(Continued { submission, .. }) => {
                 let nonce = submission.nonce;
-                tracing::info!(tx = %submission.last_hash(), nonce, what = intent.what, "continuing an earlier nonce");
+                (self.attempts.tell)(&format!("following transaction {} with nonce {nonce}", submission.last_hash()));
                 self.earlier.lock().note_own(nonce);
                 submission
             }

@@ -28,6 +28,8 @@ pub(super) struct Attempts {
     pub command: B256,
     /// Puts a question to the user. Returns whether the answer is yes.
     pub ask: fn(&str) -> bool,
+    /// Tells the user why the command waits.
+    pub tell: fn(&str),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -38,12 +40,13 @@ pub(super) struct Record {
 
 impl Attempts {
     /// For services, which repeat no command and have nobody to ask.
-    pub const NONE: Self = Self { file: None, command: B256::ZERO, ask: |_| false };
+    pub const NONE: Self =
+        Self { file: None, command: B256::ZERO, ask: |_| false, tell: |text| tracing::info!("{text}") };
 
     /// For this process's command. `name` identifies the chain and the key.
     pub fn of_command(name: &str) -> Self {
         let file = ditto_runtime::internal::state_home("ditto-pending").map(|directory| directory.join(name));
-        Self { file, command: command_hash(), ask: ask_on_terminal }
+        Self { file, command: command_hash(), ask: ask_on_terminal, tell: |text| eprintln!("{text}") }
     }
 
     /// Identifies a step of this command. It omits the data, which may contain the time or the present fees.

@@ -116,6 +116,9 @@ impl Sender {
         if let Some((nonce, same)) = pool.iter().find(|(_, transaction)| transaction.fulfils(intent)) {
             return Ok(Some(same.continued(intent, *nonce, gas)));
         }
+        if earlier.values().any(Option::is_none) {
+            (self.attempts.tell)(&format!("not sent yet: waiting for an earlier transaction of {address}"));
+        }
         let deadline = Instant::now() + self.timing.timeout;
         // Among several, another one may make the same call.
         if let Some((&nonce, None)) = earlier.first_key_value().filter(|_| earlier.len() == 1)
@@ -133,10 +136,13 @@ impl Sender {
             }
             self.earlier.lock().nonces.insert(nonce, Some(transaction));
         }
-        let estimate = self.estimate(intent).await;
-        estimate
-            .with_context(|| format!("{what}: not sent, because it fails after an earlier transaction of {address}"))?;
-        Ok(None)
+        match self.estimate(intent).await {
+            Err(RpcError::Reverted(_)) => bail!(
+                "{what}: not sent, because it fails after an earlier transaction of {address}, which may have done \
+                 the same. Run the command again to see what is left"
+            ),
+            estimate => estimate.map(|_| None).with_context(|| format!("{what}: not sent")),
+        }
     }
 
     /// The recorded transaction of an earlier attempt at this intent, if the endpoint still has it.
@@ -163,7 +169,14 @@ impl Sender {
             self.address()
         );
         let patience = Instant::now() + self.timing.stuck * CHECKS_BEFORE_ASKING;
-        !self.is_mined_by(nonce, patience).await && (self.attempts.ask)(&question)
+        if self.is_mined_by(nonce, patience).await || !(self.attempts.ask)(&question) {
+            return false;
+        }
+        let is_too_late = self.is_mined_by(nonce, Instant::now()).await;
+        if is_too_late {
+            (self.attempts.tell)("that transaction was mined meanwhile, so it is not replaced");
+        }
+        !is_too_late
     }
 
     /// Outbids a transaction whose fees are unknown: doubles the tip until the pool accepts the replacement.
@@ -220,8 +233,8 @@ impl Sender {
         if !self.is_mined_by(nonce, deadline).await {
             bail!(
                 "{what}: not sent, because an earlier transaction of {address} with nonce {nonce} is still pending. \
-                 Repeat the command that sent it, or replace it from a wallet. On a terminal, this command offers to \
-                 replace a single one"
+                 Replace it from a wallet, or agree to that on a terminal. A repeated command replaces its own, if it \
+                 could write to $XDG_STATE_HOME or ~/.local/state"
             );
         }
         self.mined_with(nonce).await.with_context(|| {

@@ -100,6 +100,8 @@ impl Sender {
                 // No endpoint has it, so the previous transaction is still the one to wait for.
                 if matches!(reply, NodeReply::NoFunds | NodeReply::TooDear) {
                     submission.signed.pop();
+                } else if reply == NodeReply::Yes {
+                    (self.attempts.tell)(&format!("replaced the stuck transaction by {}", submission.last_hash()));
                 }
             }
             // Nodes forget transactions.
