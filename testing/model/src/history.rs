@@ -86,6 +86,7 @@ pub struct Workflow {
 }
 
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "a history has few records, and tests write them as literals")]
 pub enum Action {
     /// Publishes a version in place of the running one, if any. The author's tool saw the chain at `prepared`.
     Publish {
