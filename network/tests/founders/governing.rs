@@ -32,7 +32,8 @@ fn a_safe_takes_over_and_governs() {
     chain.skip_days(7);
     let report = founder.run("check");
     assert!(
-        report["warnings"] == 1
+        report["warnings"] == 2
+            && report.to_string().contains("must rise before this chain activates Glamsterdam")
             && report.to_string().contains("can halt")
             && report.to_string().contains("1-of-1 Safe"),
         "{report:#}"

@@ -54,7 +54,7 @@ pub async fn certificates_wait_without_a_nonce_for_the_balance_and_for_a_delegat
         assert!(rig.submission(&second).is_none());
         fixture.executed += 1;
         fixture.executes(&rig, &second).await;
-        assert_eq!(rig.submission(&second).unwrap().nonce, sent.nonce + 1);
+        assert_eq!(fixture.nonce().await, sent.nonce + 2);
         fixture.chain.ask(method, json!([fixture.chain.submitter.address(), usual])).await;
     }
 }

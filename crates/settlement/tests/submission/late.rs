@@ -49,9 +49,7 @@ pub async fn a_transaction_above_the_nodes_fee_cap_blocks_no_other(fixture: &mut
     until_sent(&rig, &next).await;
     fixture.mines_until_executed(&rig, &next).await;
     fixture.mines_until_executed(&rig, &expensive).await;
-    let mut nonces = [&expensive, &next].map(|certificate| rig.submission(certificate).unwrap().nonce);
-    nonces.sort_unstable();
-    assert_eq!(nonces, [nonce, nonce + 1], "the refusal has used no nonce");
+    assert_eq!(fixture.nonce().await, nonce + 2, "the refusal has used no nonce");
     fixture.executed += 2;
     assert_eq!(fixture.chain.executions().await, fixture.executed);
 }
