@@ -23,8 +23,6 @@ pub enum Hint {
     NotBefore(Slot),
     /// Its last execution has this slot. A reorganisation that undoes it may make the workflow due.
     Executed(Slot),
-    /// It had an operation. Unless that was proposed, the next slot attempts it again.
-    Built,
     /// Its script returns nothing as long as these reads have answers with these hashes.
     IdleScript(Vec<(ReadRequest, [u8; 32])>),
     /// Its session or its payer's funds should be checked.
@@ -49,6 +47,7 @@ struct State {
     hints: Vec<(Arc<Workflow>, Hint)>,
     sleepers: HashMap<WorkflowId, Sleep>,
     added: HashSet<Occurrence>,
+    built: Vec<WorkflowId>,
 }
 
 impl Hints {
@@ -89,6 +88,15 @@ impl Hints {
     /// Whether an occurrence is added to the slot's plan for the first time.
     pub fn is_new(&self, occurrence: Occurrence) -> bool {
         self.0.lock().added.insert(occurrence)
+    }
+
+    /// Records that a workflow has an operation. Unless that is proposed, the next slot attempts it again.
+    pub(super) fn built(&self, workflow: WorkflowId) {
+        self.0.lock().built.push(workflow);
+    }
+
+    pub(super) fn take_built(&self) -> Vec<WorkflowId> {
+        std::mem::take(&mut self.0.lock().built)
     }
 
     pub fn take(&self) -> Vec<(Arc<Workflow>, Hint)> {

@@ -25,7 +25,6 @@ use crate::pipeline::at_pin::AtPin;
 pub use crate::pipeline::at_pin::{NoPolicy, Reading, Signed};
 use crate::pipeline::ending::{Ending, Finish};
 use crate::pipeline::engines::Engines;
-use crate::pipeline::hints::Hint;
 use crate::pipeline::messages::{Due, LocalResult, Simulated, Trouble};
 use crate::pipeline::script::{DueScript, Runs, time_factor};
 
@@ -150,7 +149,7 @@ impl Build {
         task.run = run.hash();
         self.remember_call_gas(due, task.op.call_gas);
         if context.edition.rules().retries_unproposed && workflow.is_serial(context.edition) {
-            context.hints.add(workflow, Hint::Built);
+            context.hints.built(workflow.id);
         }
         if context.is_tipped(&task) {
             context.room.add_tipped(due.occurrence, gas_used);

@@ -7,7 +7,7 @@ use ditto_evaluator::internal::{
     Past, is_attempt, is_continued, is_prompt_retry, last_chance, last_prompt_slot, open_slots, pace,
 };
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::Occurrence;
+use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
@@ -117,8 +117,8 @@ impl Occurrences {
     }
 
     /// Records that a workflow's operation of a slot was not proposed, and returns whether that is so.
-    pub(crate) fn note_unproposed(&self, workflow: &Workflow, slot: Slot) -> bool {
-        self.in_flight.built(workflow.id, slot)
+    pub(crate) fn note_unproposed(&self, workflow: WorkflowId, slot: Slot) -> bool {
+        self.in_flight.built(workflow, slot)
     }
 
     /// The last operation of a scheduled workflow, if its run has several. Any other workflow is checked in every slot.

@@ -159,7 +159,7 @@ impl Agenda {
             }
             Hint::Doubtful => entry.is_doubtful = true,
             Hint::Overslept(_) => entry.never_sleeps = true,
-            Hint::NoEvents | Hint::NoCrossing | Hint::IdleScript(_) | Hint::Built => {}
+            Hint::NoEvents | Hint::NoCrossing | Hint::IdleScript(_) => {}
         }
         // It may have fallen asleep for another reason meanwhile.
         self.woken.push(workflow.id);

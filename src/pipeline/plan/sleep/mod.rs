@@ -283,13 +283,11 @@ impl Reserved {
                     count_difference(if sleep == Sleep::Script { "script" } else { "trigger" });
                     is_wrong = true;
                 }
-                // The record changes the workflow's attempts, so it is made where the workflow gets a new timer.
-                if matches!(hint, Hint::Built) && !occurrences.note_unproposed(&workflow, plan.slot) {
-                    continue;
-                }
                 let is_current = age == 0 || agenda.is_unchanged(workflow.id, age as u64);
                 agenda.hint(&workflow, hint, is_current, now);
             }
+            // The record changes a workflow's attempts, so it is made where the workflow gets a new timer.
+            agenda.wake(plan.hints.take_built().into_iter().filter(|id| occurrences.note_unproposed(*id, plan.slot)));
         }
         let last = plans.front();
         if last.is_none() {
