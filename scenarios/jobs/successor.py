@@ -59,6 +59,8 @@ class Move(Job):
         self.expect(self.shop.token, self.shop.settled, "after the shop's move")
         self.expect_no_change(self.token, payroll)
         self.expect(self.shop.token, self.shop.settled, "some slots after the last order")
+        # `status` fails unless the funds cover the next payday.
+        self.token.mint([self.employer.account], ITEMS * SALARY)
         status = third.run("ditto-operator", "workflow", "status", self.workflows[self.employer.account])
         if f"{ITEMS} executed" not in status:
             raise Failure(f"`status` omits the items from before the move:\n{status}")
