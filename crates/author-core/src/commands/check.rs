@@ -226,9 +226,9 @@ fn policy(project: &Project) -> Finding {
         Err(error) => Finding::new("policy", Status::Failed, error.to_string()),
         Ok(_) => {
             let detail = format!(
-                "{} allowed, with {} and {} gas in all, at {} per gas at most",
+                "{} allowed. Limits per run: {}, {} gas, {} per gas",
                 counted(table.allow.len(), "call"),
-                table.max_value,
+                if table.max_value.0.is_zero() { "no ether".into() } else { table.max_value.to_string() },
                 crate::model::units::grouped(table.max_call_gas),
                 table.max_fee_per_gas,
             );

@@ -130,8 +130,8 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
                 println!("{BOLD}{text}{BOLD:#}, as if it were new: the curator's address is unknown without its key")
             }
         }
-        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
-        warnings.iter().for_each(|output| println!("  {WARNING}mind{WARNING:#}  {}", hanging(output, 8)));
+        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
+        warnings.iter().for_each(|output| println!("  {WARNING}warning{WARNING:#}  {}", hanging(output, 11)));
     }
     if options.signing.file().is_some() {
         let from = curator.context("name the address that will send the transactions: `--curator ADDRESS`")?;

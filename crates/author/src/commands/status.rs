@@ -283,7 +283,7 @@ fn show_curator(network: &Network, status: &Status) {
     let Some(follows) = &status.follows else { return };
     entry("follows", &follows.in_words());
     if let Some(withdrawal) = follows.withdrawal() {
-        entry("mind", &format!("{WARNING}{withdrawal}{WARNING:#}"));
+        entry("warning", &format!("{WARNING}{withdrawal}{WARNING:#}"));
     }
     let leave = format!("`ditto-operator workflow cancel {}{}`", status.workflow, network.flags);
     for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
@@ -328,22 +328,22 @@ fn show_findings(network: &Network, full: &FullStatus) {
         entry("", problem);
     }
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
-        entry("mind", &format!("{WARNING}{warning}{WARNING:#}"));
+        entry("warning", &format!("{WARNING}{warning}{WARNING:#}"));
     }
     let not_run = full.diagnostics.iter().find(|found| found.code == Code::ScriptNotRun);
     if let Some(unknown) = unknown {
-        entry("stands", &format!("{WARNING}{unknown}{WARNING:#}"));
+        entry("status", &format!("{WARNING}{unknown}{WARNING:#}"));
     }
     if let Some(unserved) = not_run.filter(|note| note.values.contains_key("due")) {
-        entry("stands", &format!("{WARNING}{unserved}{WARNING:#}"));
+        entry("status", &format!("{WARNING}{unserved}{WARNING:#}"));
     } else if status.hindrances.is_empty() && (unknown.is_none() || status.missed.is_some()) {
         let (style, summary) = match tried {
             _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
             _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
-                (WARNING, "it runs only if operators keep old state: see `mind` above")
+                (WARNING, "it runs only if operators keep old state: see `warning` above")
             }
             _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
-                (WARNING, "default nodes refuse its transaction at the present fee: see `mind` above")
+                (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
             }
             _ if status.feeds.iter().any(|feed| feed.state != "current") => {
                 (WARNING, "it runs only with signed values: see `feed` above")
@@ -364,11 +364,12 @@ fn show_findings(network: &Network, full: &FullStatus) {
             }
             None => (GOOD, "according to the chain, nothing prevents it from running"),
         };
-        entry("stands", &format!("{style}{summary}{style:#}"));
+        entry("status", &format!("{style}{summary}{style:#}"));
     }
     for blocker in &status.hindrances {
         let style = if status.state == State::Done { DIM } else { BAD };
-        entry("stands", &format!("{style}{blocker}{style:#}"));
+        let label = if status.state == State::Done { "status" } else { "error" };
+        entry(label, &format!("{style}{blocker}{style:#}"));
     }
     let (id, flags) = (status.workflow, &network.flags);
     match status.state {

@@ -92,7 +92,7 @@ async fn grants_after(
     open_grants::release(&mut grants, ends);
     let warnings = Vec::from_iter(grants.iter().map(|grant| grant.warning(&network.flags)).chain(unread));
     for warning in warnings.iter().filter(|_| !flags.json) {
-        println!("{WARNING}mind{WARNING:#}  {}", hanging(&warning.to_string(), 6));
+        println!("{WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 9));
     }
     vec![("grants", grants.iter().map(open_grants::OpenGrant::to_json).collect()), ("diagnostics", json!(warnings))]
 }
@@ -144,9 +144,9 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
             "no published workflow has a session of this account; with a key, this voids prepared files",
             account,
         )?;
-        let mind = format!("{}{remains}", warning.unwrap_or_default());
-        if !mind.is_empty() {
-            println!("{WARNING}mind{WARNING:#}  {}", hanging(mind.trim_start(), 6));
+        let text = format!("{}{remains}", warning.unwrap_or_default());
+        if !text.is_empty() {
+            println!("{WARNING}warning{WARNING:#}  {}", hanging(text.trim_start(), 9));
         }
         return Ok(());
     }

@@ -153,7 +153,7 @@ pub fn an_automation_compatible_contract_works_unchanged(shared: &SharedDevnet) 
     let contract = chain::deploy(rpc, artifact["bytecode"].as_str().unwrap());
     let asked = format!("ditto-operator workflow import upkeep {contract} --network {network} --account {account}");
     let made = shared.done("", &asked);
-    assert!(!made.contains("mind"), "{made}");
+    assert!(!made.contains("warning"), "{made}");
     let dir = format!("upkeep-{}", &contract[2..10].to_lowercase());
     let idle = shared.tried(&dir, "");
     assert_eq!(idle["outcome"], "nothing_to_do", "{idle:#}");

@@ -148,7 +148,7 @@ pub fn a_workflow_runs_is_published_once_and_replaced(shared: &SharedDevnet) {
     assert!(output.contains("publish the code") && output.contains(&format!("cancel workflow {first}")), "{output}");
     assert!(output.contains(&format!("an operation of workflow {first} is in flight")), "{output}");
     assert!(output.contains(&format!("workflow {first} ends, because this one has its name")), "{output}");
-    assert!(output.contains("have  the policy") && output.contains("have  the session"), "{output}");
+    assert!(output.contains("exists   the policy") && output.contains("exists   the session"), "{output}");
     assert!(chain.is_cancelled(first) && !chain.is_cancelled(second));
     assert_ne!(found.sessionKey, Address::ZERO);
     let next = [format!("workflow status {second}"), format!("workflow cancel {second}")];

@@ -99,7 +99,7 @@ pub(crate) fn run(project: &Project, run: &DryRun) {
         entry("wrong", &hanging(&format!("{BAD}{mistake}{BAD:#}"), INDENT));
     }
     for warning in report.warnings.iter().filter(|warning| !report.mistakes.contains(warning)) {
-        entry("mind", &hanging(&format!("{WARNING}{warning}{WARNING:#}"), INDENT));
+        entry("warning", &hanging(&format!("{WARNING}{warning}{WARNING:#}"), INDENT));
     }
 }
 

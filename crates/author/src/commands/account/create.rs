@@ -60,8 +60,8 @@ pub(crate) async fn run(options: &NewOptions) -> anyhow::Result<()> {
     let (account, steps, already) = plan(&network, options, owner).await?;
     if !flags.json {
         println!("{BOLD}account {account}{BOLD:#} of {owner}, on chain {}\n", rpc.chain());
-        already.iter().for_each(|item| println!("  {GOOD}have{GOOD:#}  {item}"));
-        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
+        already.iter().for_each(|item| println!("  {GOOD}exists{GOOD:#}   {item}"));
+        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
     }
     match steps.iter().all(|step| step.value.is_zero()) {
         true => flags.signing.write(rpc, owner, &steps, flags.json).await?,

@@ -165,8 +165,8 @@ fn next(account: Address) -> String {
 fn show(network: &Network, flags: &OwnerFlags, account: Address, steps: &[Intent], warnings: &[String]) {
     if !flags.json {
         println!("{BOLD}prepare {account}{BOLD:#} on chain {}\n", network.rpc.chain());
-        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}  {}", step.what));
-        warnings.iter().for_each(|warning| println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8)));
+        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
+        warnings.iter().for_each(|warning| println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11)));
     }
 }
 

@@ -76,7 +76,7 @@ impl<'a> Transactions<'a> {
         for Intent { what, to, value, data } in intents {
             self.steps.push(json!({ "what": what, "from": from, "to": to, "value": value.to_string(), "data": data }));
             if !flags.json {
-                println!("  {WARNING}send{WARNING:#}  {what}");
+                println!("  {WARNING}send{WARNING:#}     {what}");
             }
         }
         let Some(sender) = self.sender.as_ref().filter(|_| !flags.dry_run) else {
@@ -108,7 +108,7 @@ impl<'a> Transactions<'a> {
             return;
         }
         for warning in warnings {
-            println!("  {WARNING}mind{WARNING:#}  {}", hanging(&warning.to_string(), 8));
+            println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
         }
         if self.steps.is_empty() {
             println!("nothing to send");

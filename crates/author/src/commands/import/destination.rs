@@ -54,7 +54,7 @@ impl Destination {
         }
         println!("{GOOD}made{GOOD:#} {shown}: {does}");
         for warning in warnings {
-            println!("  {WARNING}mind{WARNING:#}  {}", hanging(warning, 8));
+            println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
         }
         println!("\nNext:");
         println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   tries it as your account; nothing is sent");

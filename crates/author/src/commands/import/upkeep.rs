@@ -126,7 +126,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     let shown = directory.display();
     println!("{GOOD}made{GOOD:#} {shown}: it asks {contract} and calls its performUpkeep when it says so");
     for warning in warnings {
-        println!("  {WARNING}mind{WARNING:#}  {}", hanging(&warning, 8));
+        println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning, 11));
     }
     println!("\nNext:");
     println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   asks it now, and tries the call as your account");

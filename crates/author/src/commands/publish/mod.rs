@@ -50,7 +50,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if !options.json {
         summary::show(&project, (&plan, &steps), permits.as_ref(), &watching, &payer, balance);
         for warning in &warnings {
-            println!("  {WARNING}mind{WARNING:#}  {}", hanging(&warning.to_string(), 8));
+            println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
         }
     }
     if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {

@@ -55,11 +55,11 @@ pub(crate) fn show(
     }
     println!();
     for done in &plan.already {
-        println!("  {GOOD}have{GOOD:#}  {done}");
+        println!("  {GOOD}exists{GOOD:#}   {done}");
     }
     for step in &steps.all {
         let gas = format!("{DIM}about {} gas{DIM:#}", grouped(step.gas()));
-        println!("  {WARNING}send{WARNING:#}  {}  {gas}", step.what());
+        println!("  {WARNING}send{WARNING:#}     {}  {gas}", step.what());
     }
     if steps.all.is_empty() {
         if let Some(id) = plan.published {
