@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{B256, U64};
-use ditto_chain::{ChainConfig, Request, Rpc, RpcUrl};
+use ditto_chain::{ChainConfig, Request, Rpc, RpcError, RpcUrl};
 use serde::Deserialize;
 use serde_json::json;
 
@@ -44,8 +44,18 @@ async fn connect(flag: &str, url: &RpcUrl) -> Result<Arc<Rpc>> {
     let client = |chain| Rpc::new(chain, &config).map_err(|_| Error::invalid(flag, "write an http or https URL"));
     // A client for chain 0 accepts any chain.
     let chain = client(0)?.ask_for::<U64>(Request::new("eth_chainId", &json!([]))).await;
-    let chain = chain.map_err(|error| Error::invalid(flag, error.to_string().replace(" of chain 0", "")))?;
+    let chain = chain.map_err(|error| Error::invalid(flag, without_chain(error)))?;
     client(chain.to()).map(Arc::new)
+}
+
+/// Explains the failure of an endpoint whose chain is not known yet.
+fn without_chain(error: RpcError) -> String {
+    match error {
+        RpcError::Node { code, message, .. } => format!("the endpoint answered {code}: {message}"),
+        RpcError::Transport { urls, cause, .. } => format!("no endpoint answered (tried {urls}): {cause}"),
+        RpcError::Shape { cause, .. } => format!("the endpoint gave an unexpected answer: {cause}"),
+        _ => "the endpoint did not return its chain id".to_owned(),
+    }
 }
 
 /// The fields of a block header that are used.

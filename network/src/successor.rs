@@ -58,14 +58,13 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     for (slot, change) in without_aggregators(&old.changes) {
         tables += &format!("\n[changes.{slot}]\n{}\n", ditto_core::onchain_config::change_settings(&change).join("\n"));
     }
-    let parts =
-        text.split_once("\n[network]\n").and_then(|(head, rest)| Some((head, rest.split_once("\n# Also takes")?.1)));
+    let parts = text.split_once("\n[network]\n").and_then(|(head, rest)| Some((head, rest.split_once("\n[p2p]\n")?.1)));
     let (head, tail) = parts.ok_or_else(|| Error::invalid(KEY, "the template has no [network] table"))?;
     let line = |line: &str| match line.starts_with("aggregator_deadline_seconds") {
         true => format!("aggregator_deadline_seconds = {deadline}\n"),
         false => format!("{line}\n"),
     };
-    Ok(format!("{}{tables}\n# Also takes{tail}", head.lines().map(line).collect::<String>()))
+    Ok(format!("{}{tables}\n[p2p]\n{tail}", head.lines().map(line).collect::<String>()))
 }
 
 /// Names the predecessor's module in the new one, which is possible only before the first announcement.

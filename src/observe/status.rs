@@ -194,6 +194,7 @@ impl StatusSource {
         let executor = self.0.executor.get();
         let more = [
             ("consensus_key", json!(alloy::hex::encode_prefixed(self.0.key.to_bytes()))),
+            ("waits", json!(self.0.readiness.waits())),
             ("signer", json!(self.0.signer)),
             ("workflows", json!(*self.0.stats.workflows.lock())),
             ("peer_id", json!(self.0.network.get().map(|network| network.local_peer_id().to_string()))),

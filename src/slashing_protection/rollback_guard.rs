@@ -21,6 +21,7 @@ use ditto_chain::Heads;
 use ditto_core::doctor::ports::SIGNS_SOON;
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
+use ditto_runtime::internal::{Condition, Wait};
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::Journal;
@@ -41,9 +42,12 @@ pub fn follow(journal: Journal, clock: SlotClock, heads: Heads, check: Check, st
         let Some(head) = heads.latest() else { return FIRST_CHECK_INTERVAL };
         let block = clock.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default();
         let now = clock.current().unwrap_or_default();
-        check.set(match journal.update_time(now, block) {
-            Ok(()) => waits(&journal, now).or_else(|| late(now, block)),
-            Err(error) => Some(error.to_string()),
+        check.change(match journal.update_time(now, block) {
+            Ok(()) => match waits(&journal, now) {
+                Some(reason) => Condition::Waits(Wait::FirstSlot, reason),
+                None => late(now, block).map_or(Condition::Ready, Condition::Fails),
+            },
+            Err(error) => Condition::Fails(error.to_string()),
         });
         CHECK_INTERVAL
     };

@@ -139,7 +139,7 @@ pub mod internal {
     pub use crate::intent::Intent;
     pub use crate::old_state::call_at;
     pub use crate::pager::{Page, Pager, page_blocks};
-    pub use crate::refusals::{exceeded_budget, in_words as refusal_in_words, of_module as refusal_of_module};
+    pub use crate::refusals::{in_words as refusal_in_words, of_module as refusal_of_module};
     pub use crate::released_code::released;
     pub use crate::url::optional_list as optional_urls;
     #[cfg(target_family = "wasm")]

@@ -1,17 +1,13 @@
 //! Explains in words why the EntryPoint or an account's validator module refuses an operation.
 
 use crate::bindings::EntryPoint::{FailedOp, FailedOpWithRevert};
-use crate::bindings::validator_module::DittoValidatorModule::{BudgetExceeded, DittoValidatorModuleErrors as Refusal};
+use crate::bindings::validator_module::DittoValidatorModule::DittoValidatorModuleErrors as Refusal;
 use alloy::sol_types::{Revert, SolError, SolInterface};
 
 /// Longest text from another contract that is shown.
 const SHOWN: usize = 300;
 /// `FailedCall()`: the error of OpenZeppelin's library, which accounts use, for a call that reverted without data.
 const FAILED_CALL: [u8; 4] = [0xd6, 0xbd, 0xa2, 0x75];
-/// The text of `BudgetExceeded` around its values. Released operators report it, so it must not change.
-const BEFORE_BUDGET: &str = "BudgetExceeded: the run would spend more than budget ";
-const BEFORE_LIMIT: &str = " of the session allows, ";
-const BEFORE_AMOUNT: &str = " (counted: ";
 
 /// Explains an error of the EntryPoint or of the validator module; `None` for other data.
 #[must_use]
@@ -63,7 +59,8 @@ pub fn of_module(data: &[u8]) -> Option<String> {
     let refusal = Refusal::abi_decode(data).ok()?;
     Some(match &refusal {
         Refusal::BudgetExceeded(of) => format!(
-            "{BEFORE_BUDGET}{}{BEFORE_LIMIT}{}{BEFORE_AMOUNT}{}). A day's budget begins again at 00:00 UTC",
+            "BudgetExceeded: the run would spend more than budget {} of the session allows, {} (counted: {}). A day's \
+             budget begins again at 00:00 UTC",
             of.budget, of.limit, of.amount
         ),
         Refusal::CallOutOfLimits(of) => format!(
@@ -104,20 +101,6 @@ pub fn of_module(data: &[u8]) -> Option<String> {
     })
 }
 
-/// Decodes the `BudgetExceeded` in an operator's report, which has only the text of [`of_module`]. Also returns the text
-/// after its values.
-#[must_use]
-pub fn exceeded_budget(reason: &str) -> Option<(BudgetExceeded, &str)> {
-    let (_, rest) = reason.split_once(BEFORE_BUDGET)?;
-    let (budget, rest) = rest.split_once(BEFORE_LIMIT)?;
-    let (limit, rest) = rest.split_once(BEFORE_AMOUNT)?;
-    let (amount, rest) = rest.split_once(')')?;
-    Some((
-        BudgetExceeded { budget: budget.parse().ok()?, amount: amount.parse().ok()?, limit: limit.parse().ok()? },
-        rest,
-    ))
-}
-
 /// One line without control characters: another contract may have written the text.
 fn printable(text: &str) -> String {
     text.chars().filter(|c| !c.is_control()).take(SHOWN).collect()
@@ -137,16 +120,11 @@ mod tests {
     }
 
     #[test]
-    fn an_exceeded_budget_is_decoded_from_a_released_operators_report() {
-        let exceeded = BudgetExceeded { budget: U256::from(2), amount: U256::from(30), limit: U256::from(25) };
+    fn an_exceeded_budget_keeps_the_text_that_released_tools_parse() {
+        let exceeded = Module::BudgetExceeded { budget: U256::from(2), amount: U256::from(30), limit: U256::from(25) };
         let released = "BudgetExceeded: the run would spend more than budget 2 of the session allows, 25 (counted: 30). A day's \
                         budget begins again at 00:00 UTC";
         assert_eq!(of_module(&exceeded.abi_encode()).unwrap(), released);
-        let reason = format!("validation: {released}");
-        let (decoded, rest) = exceeded_budget(&reason).unwrap();
-        assert_eq!(decoded.abi_encode(), exceeded.abi_encode());
-        assert_eq!(rest, ". A day's budget begins again at 00:00 UTC");
-        assert!(exceeded_budget("Budget 2 is spent").is_none());
     }
 
     #[test]

@@ -8,7 +8,7 @@ use metrics::{Unit, describe_gauge, gauge};
 use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 
-use crate::condition::Condition;
+use crate::condition::{Condition, Wait};
 
 const WARNING: &str = "ditto_warning";
 /// The reason of a check that has not begun.
@@ -35,12 +35,12 @@ impl Condition {
         match self {
             Self::Ready => None,
             Self::Starting => Some(STARTING),
-            Self::Warns(reason) | Self::Fails(reason) => Some(reason),
+            Self::Warns(reason) | Self::Fails(reason) | Self::Waits(_, reason) => Some(reason),
         }
     }
 
     fn fails(&self) -> bool {
-        matches!(self, Self::Starting | Self::Fails(_))
+        matches!(self, Self::Starting | Self::Fails(_) | Self::Waits(..))
     }
 
     fn warns(&self) -> bool {
@@ -152,6 +152,18 @@ impl Readiness {
         Report { ready: checks.values().all(|check| check.ready), checks }
     }
 
+    /// The failing checks that only wait.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn waits(&self) -> BTreeMap<&'static str, Wait> {
+        let all = self.lock();
+        let waits = all.iter().filter_map(|(name, state)| match state.condition {
+            Condition::Waits(wait, _) => Some((*name, wait)),
+            _ => None,
+        });
+        waits.collect()
+    }
+
     fn lock(&self) -> MutexGuard<'_, BTreeMap<&'static str, State>> {
         self.0.lock()
     }
@@ -177,7 +189,7 @@ impl Check {
     #[must_use]
     pub fn failure(&self) -> Option<String> {
         match &self.all.lock().get(self.name)?.condition {
-            Condition::Fails(reason) => Some(reason.clone()),
+            Condition::Fails(reason) | Condition::Waits(_, reason) => Some(reason.clone()),
             Condition::Starting => Some(STARTING.to_owned()),
             Condition::Ready | Condition::Warns(_) => None,
         }
@@ -188,7 +200,8 @@ impl Check {
         self.change(reason.map_or(Condition::Ready, Condition::Fails));
     }
 
-    fn change(&self, condition: Condition) {
+    #[doc(hidden)]
+    pub fn change(&self, condition: Condition) {
         let as_gauge = |holds| if holds { 1.0 } else { 0.0 };
         gauge!("ditto_ready", "check" => self.name).set(as_gauge(!condition.fails()));
         gauge!(WARNING, "check" => self.name).set(as_gauge(condition.warns()));
@@ -202,7 +215,9 @@ impl Check {
                         Condition::Starting => {}
                         Condition::Ready => tracing::info!(check = self.name, "ready"),
                         Condition::Warns(reason) => tracing::warn!(check = self.name, reason, "needs attention"),
-                        Condition::Fails(reason) => tracing::warn!(check = self.name, reason, "not ready"),
+                        Condition::Fails(reason) | Condition::Waits(_, reason) => {
+                            tracing::warn!(check = self.name, reason, "not ready")
+                        }
                     }
                 }
                 state.condition = condition;

@@ -24,7 +24,7 @@ pub mod threads;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::condition::Condition;
+    pub use crate::condition::{Condition, Wait};
     pub use crate::state_home::state_home;
 
     /// Whether blocking work may run on other threads.

@@ -64,7 +64,10 @@ impl Relay {
             request = request.header("x-flashbots-signature", signature);
         }
         // `timeout_ms` does not apply to relays.
-        let explain = |error: reqwest::Error| http::explain(error).replace("`timeout_ms`", &format!("{TIMEOUT:?}"));
+        let explain = |error: reqwest::Error| match error.is_timeout() {
+            true => format!("it did not answer in time ({TIMEOUT:?})"),
+            false => http::explain(error),
+        };
         let answer = request.send().await.map_err(explain)?;
         let status = answer.status();
         let responses = http::body(answer, LONGEST).await.map_err(explain)?.ok_or("the response is too long")?;

@@ -4,7 +4,7 @@ use std::io::{IsTerminal, stdin};
 
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
-use anyhow::{Context, anyhow, bail, ensure};
+use anyhow::{Context, bail, ensure};
 use ditto_chain::RpcUrl;
 use ditto_core::doctor::{Finding, Findings};
 use ditto_core::keystore::{KeyKind, SecretSource};
@@ -168,11 +168,7 @@ impl Common {
 pub fn load_key(delivery: &Delivery) -> anyhow::Result<Option<PrivateKeySigner>> {
     let Some(file) = &delivery.key else { return Ok(None) };
     let source = SecretSource { password_file: delivery.password_file.clone(), ..SecretSource::file(file) };
-    let secret = source.load_key("--key", KeyKind::Ecdsa).map_err(|error| {
-        // The advice refers to a node's configuration.
-        let message = error.to_string().replace("--key.password_file", "--password-file");
-        anyhow!("{}", message.split(", or set `--key.").next().unwrap_or_default())
-    })?;
+    let secret = source.load_key("--key", KeyKind::Ecdsa)?;
     PrivateKeySigner::from_bytes(&B256::from(*secret.expose())).map(Some).context("`--key` is not a secp256k1 key")
 }
 

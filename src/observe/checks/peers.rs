@@ -8,6 +8,7 @@ use ditto_core::telemetry::Check;
 use ditto_p2p::admission::AcceptedSets;
 use ditto_p2p::{Network, PeerInfo};
 use ditto_protocol::bls::PublicKey;
+use ditto_runtime::internal::{Condition, Wait};
 use tokio::sync::{Notify, watch};
 use tokio_util::sync::CancellationToken;
 
@@ -23,7 +24,7 @@ pub(crate) fn follow(
         let mut peers = network.watch_peers();
         loop {
             let power = sets.get().current().and_then(|set| Some(set.by_key(&key)?.1.power));
-            ready.set(problem(power, &peers.borrow_and_update(), apart.borrow_and_update().as_deref()));
+            ready.change(condition(power, &peers.borrow_and_update(), apart.borrow_and_update().as_deref()));
             tokio::select! {
                 () = stop.cancelled() => return,
                 () = set_changed.notified() => network.recheck(),
@@ -35,26 +36,29 @@ pub(crate) fn follow(
 }
 
 /// `power`: in the current set. `apart`: the rules that keep this node from connecting.
-fn problem(power: Option<u128>, peers: &[PeerInfo], apart: Option<&str>) -> Option<String> {
+fn condition(power: Option<u128>, peers: &[PeerInfo], apart: Option<&str>) -> Condition {
     let has_aggregator = peers.iter().any(|peer| peer.role.is_aggregator());
     if let Some(why) = apart.filter(|_| !has_aggregator) {
-        return Some(format!("not connected to the aggregator: {why}"));
+        return Condition::Fails(format!("not connected to the aggregator: {why}"));
     }
     let problem = match power {
-        None if peers.is_empty() => format!(
-            "{NOT_IN_THE_SET}: peers admit only its members, and this operator watches until it is one. `ditto-operator doctor` \
-             shows what is missing, or that it was convicted"
-        ),
+        None if peers.is_empty() => {
+            let reason = format!(
+                "{NOT_IN_THE_SET}: peers admit only its members, and this operator watches until it is one. `ditto-operator doctor` \
+                 shows what is missing, or that it was convicted"
+            );
+            return Condition::Waits(Wait::OperatorSet, reason);
+        }
         // Peers still admit the members of the previous set.
         None => {
             "not in the current operator set, so its votes do not count. `ditto-operator doctor` shows why".to_owned()
         }
         Some(0) => "jailed, or without power in the operator set, so its votes do not count".to_owned(),
-        Some(_) if has_aggregator => return None,
+        Some(_) if has_aggregator => return Condition::Ready,
         Some(_) if peers.is_empty() => "not connected to the aggregator or any other peer".to_owned(),
         Some(_) => "not connected to the aggregator; votes go to the other peers".to_owned(),
     };
-    Some(problem)
+    Condition::Fails(problem)
 }
 
 #[cfg(test)]
@@ -67,9 +71,12 @@ mod tests {
     fn a_connected_operator_without_power_is_not_ready() {
         let peers =
             [PeerInfo { peer_id: PeerId::random(), role: Role::Aggregator([1; 20]), address: Multiaddr::empty() }];
-        assert_eq!(problem(Some(1), &peers, None), None);
-        assert!(problem(None, &peers, None).is_some_and(|text| text.contains("not in the current operator set")));
-        assert!(problem(Some(0), &peers, None).is_some_and(|text| text.contains("jailed")));
-        assert!(problem(Some(1), &[], None).is_some_and(|text| text.contains("any other peer")));
+        assert_eq!(condition(Some(1), &peers, None), Condition::Ready);
+        assert!(matches!(condition(None, &[], None), Condition::Waits(Wait::OperatorSet, _)));
+        assert!(
+            matches!(condition(None, &peers, None), Condition::Fails(text) if text.contains("not in the current operator set"))
+        );
+        assert!(matches!(condition(Some(0), &peers, None), Condition::Fails(text) if text.contains("jailed")));
+        assert!(matches!(condition(Some(1), &[], None), Condition::Fails(text) if text.contains("any other peer")));
     }
 }

@@ -162,7 +162,7 @@ pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
         } else {
             ""
         };
-        format!("[chains.{target}.contracts] is missing in workflow.toml: your network's announcement names them{devnet}")
+        format!("[chains.{target}.contracts] is missing in the manifest: your network's announcement names them{devnet}")
     })
 }
 

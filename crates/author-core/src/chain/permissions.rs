@@ -3,9 +3,7 @@
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::RpcError;
-use ditto_chain::bindings::validator_module::DittoValidatorModule::{
-    ArgumentRule, BudgetExceeded, CallRule, Limits, limitsOfCall,
-};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{ArgumentRule, CallRule, Limits, limitsOfCall};
 
 use crate::chain::network::Network;
 use crate::chain::numbering;
@@ -79,14 +77,6 @@ impl Permissions {
             return Amount(amount).rounded().to_string();
         }
         self.value(rule, rule.amountArgument, amount)
-    }
-
-    /// An exceeded budget with the unit of its amounts, if the session has that budget.
-    pub fn exceeded_in_words(&self, exceeded: &BudgetExceeded) -> Option<String> {
-        let rule = self.limits.rules.iter().find(|rule| U256::from(rule.budget) == exceeded.budget)?;
-        let counted = self.spending(rule, exceeded.amount);
-        let limit = self.spending(rule, exceeded.limit);
-        Some(format!("BudgetExceeded: it would bring the spending to {counted}, and the budget is {limit}"))
     }
 
     fn call(&self, rule: &CallRule) -> String {

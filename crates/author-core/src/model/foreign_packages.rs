@@ -14,7 +14,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
     ),
     (
         &["node-cron", "cron", "node-schedule", "croner"],
-        "The schedule is set in workflow.toml: `cron = \"0 9 * * *\"` under [[triggers]]. The code is what one run does.",
+        "The schedule is set in the manifest: `cron = \"0 9 * * *\"` under [[triggers]]. The code is what one run does.",
     ),
     (
         &["axios", "node-fetch", "got", "ky", "undici", "http", "https", "node:http", "node:https"],
@@ -22,7 +22,7 @@ const INSTEAD: [(&[&str], &str); 6] = [
     ),
     (
         &["dotenv"],
-        "Published code is public, and so are its arguments: values are set under [args] in workflow.toml, and there are no secrets.",
+        "Published code is public, and so are its arguments: values are set under [args] in the manifest, and there are no secrets.",
     ),
     (
         &["fs", "node:fs", "path", "node:path"],

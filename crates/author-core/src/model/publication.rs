@@ -32,7 +32,7 @@ const LATEST: u64 = 100_000_000_000;
 /// Names the trigger.
 pub fn triggers(manifest: &Manifest) -> Result<Vec<PublishedTrigger>, ManifestError> {
     if manifest.triggers.is_empty() {
-        let problem = "there is none, so it would never run: add a [[triggers]] table with `cron` or `every`";
+        let problem = "there is none, so it would never run: add a `triggers` entry with `cron` or `every`";
         return Err(ManifestError::new("triggers", problem));
     }
     let options = Options { target_chain: manifest.target_chain, ..Options::default() };
@@ -94,7 +94,7 @@ fn trigger(index: usize, table: &TriggerTable, options: &Options) -> Result<Publ
         TriggerTable { feed: Some(_), cron: None, every: None, phase: None, event: None, onchain: None, .. } => {
             Ok(PublishedTrigger { kind: KIND_INTERVAL, data: (1u64, 0u64).abi_encode() })
         }
-        TriggerTable { feed: Some(_), .. } => Err(wrong("`feed` needs a [[triggers]] table of its own".into())),
+        TriggerTable { feed: Some(_), .. } => Err(wrong("`feed` needs a `triggers` entry of its own".into())),
         TriggerTable { cron: Some(schedule), every: None, phase: None, event: None, onchain: None, .. } => {
             calendar::trigger(schedule, table.time_zone.as_deref())
                 .map_err(|(key, problem)| ManifestError::new(format!("triggers[{index}].{key}"), problem))
@@ -127,7 +127,7 @@ pub fn policy(manifest: &Manifest) -> Result<Policy, ManifestError> {
     let table = &manifest.policy;
     let allowed = manifest.allowed();
     if allowed.is_empty() && manifest.follow.is_none() {
-        let problem = "nothing is allowed, so every run would be refused: add a [[policy.allow]] table";
+        let problem = "nothing is allowed, so every run would be refused: add a `policy.allow` entry";
         return Err(ManifestError::new("policy.allow", problem));
     }
     let mut rules: Vec<Rule> = Vec::with_capacity(table.allow.len());

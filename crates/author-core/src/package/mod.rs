@@ -55,14 +55,14 @@ pub async fn answer(request: &str, channel: Arc<Channel>) -> String {
 
 /// An error as the package throws it.
 fn described(error: &anyhow::Error) -> Value {
-    let message = |problem: &Diagnostic| wording::in_package_terms(&problem.clone().for_dapp().to_string());
+    let message = |problem: &Diagnostic| problem.clone().for_dapp().to_string();
     if let Some(error) = error.downcast_ref::<ManifestError>() {
-        return json!({ "field": manifest::released_key(error), "message": wording::in_package_terms(&error.problem) });
+        return json!({ "field": manifest::released_key(error), "message": error.problem });
     }
     if let Some(KeyError { key, problem }) = error.downcast_ref() {
         return json!({ "field": key, "message": message(problem) });
     }
-    let other = || wording::in_package_terms(&ditto_core::terminal::with_causes(error));
+    let other = || ditto_core::terminal::with_causes(error);
     json!({
         "message": error.downcast_ref().map_or_else(other, message),
         "isEndpoint": matches!(error.downcast_ref(), Some(RpcError::Node { .. })),

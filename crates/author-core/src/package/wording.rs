@@ -1,18 +1,12 @@
-//! Renders diagnostics for a dapp's users, who have neither commands nor a file `workflow.toml`.
+//! Renders diagnostics for a dapp's users, who have no commands.
 
 use ditto_evaluator::internal::Diagnostic;
-
-/// Text with the package's terms for a manifest.
-pub(super) fn in_package_terms(text: &str) -> String {
-    text.replace("workflow.toml", "the manifest").replace("a [[", "a `").replace("]] table", "` entry")
-}
 
 /// The diagnostics with the remedies for a dapp, each once.
 pub(super) fn for_dapp(diagnostics: impl IntoIterator<Item = Diagnostic>) -> Vec<Diagnostic> {
     let mut all = Vec::new();
     for found in diagnostics {
-        let mut found = found.for_dapp();
-        found.message = in_package_terms(&found.message);
+        let found = found.for_dapp();
         if !all.contains(&found) {
             all.push(found);
         }
@@ -22,7 +16,7 @@ pub(super) fn for_dapp(diagnostics: impl IntoIterator<Item = Diagnostic>) -> Vec
 
 /// The diagnostic as a sentence.
 pub(super) fn sentence(diagnostic: &Diagnostic) -> String {
-    let mut text = in_package_terms(&diagnostic.to_string()).replace('\n', ". ");
+    let mut text = diagnostic.to_string().replace('\n', ". ");
     // A finding in a line begins with the file's name, which keeps its case.
     let is_located = diagnostic.values.contains_key("line");
     if let Some(first) = text.get_mut(..1).filter(|_| !is_located) {
@@ -47,7 +41,7 @@ mod tests {
             .warning("both will act")
             .command(Join::Sentence, "Run `workflow cancel 5`")
             .without_commands(Join::Sentence, "Cancel it");
-        let located = Code::CodeMistake.warning("workflow.ts:2: is it in workflow.toml?").with("line", 2);
+        let located = Code::CodeMistake.warning("workflow.ts:2: is it in the manifest?").with("line", 2);
         let shown = for_dapp([paused.clone(), paused, twin, located]);
         assert_eq!(
             shown.iter().map(sentence).collect::<Vec<_>>(),

@@ -30,7 +30,7 @@ pub(crate) async fn takeover(
 ) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
     let id = old.id;
     let Some(pace) = network.pace() else {
-        let message = format!("without [network] in workflow.toml, any run that workflow {id} still owes is dropped");
+        let message = format!("without [network] in the manifest, any run that workflow {id} still owes is dropped");
         return Ok((None, Some(drops(id, message))));
     };
     let found = published::surrounded(network, id, old.workflow.clone(), false, None).await?;

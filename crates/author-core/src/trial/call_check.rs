@@ -68,7 +68,7 @@ pub(crate) async fn of(
     context: &RunContext<'_>,
 ) -> CheckedCalls {
     let RunContext { rpc, block, .. } = *context;
-    let explanation = "`account` is not set in workflow.toml".to_owned();
+    let explanation = "`account` is not set in the manifest".to_owned();
     let mut checked = CheckedCalls {
         policy: policy_check::policy(manifest, policy, calls, known),
         trial: Trial { works: None, gas: None, explanation, failure: Vec::new() },

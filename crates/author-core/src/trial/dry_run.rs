@@ -42,7 +42,7 @@ impl DryRun {
         let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());
         if let Some(breach) = breach {
             let refused = self.refusal.error(format!("the policy refuses a run's calls: {}", plain(breach)));
-            problems.push(refused.remedy(Join::Line, "Correct [policy] in workflow.toml, and publish"));
+            problems.push(refused.remedy(Join::Line, "Correct [policy] in the manifest, and publish"));
         }
         if let Some(trial) = self.report.trial.as_ref().filter(|trial| trial.works == Some(false)) {
             let code = if breach.is_some() { Code::Reverts } else { self.refusal };

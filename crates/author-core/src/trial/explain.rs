@@ -181,11 +181,13 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
             facts.limits.reads
         );
     }
-    if message.contains("\" has no export named \"") {
+    let compiled = compile_module_of(EDITION, facts.code, facts.limits.code_nesting);
+    // Besides wrong syntax, the compiler throws only for an imported name that does not exist.
+    if matches!(compiled, Err(Outcome::Threw { .. })) && !message.starts_with("SyntaxError") {
         return "Operators provide a part of viem; the types in sdk/viem.d.ts list all of it.".into();
     }
     // The engine also throws a SyntaxError when these two functions cannot parse their argument.
-    if message.starts_with("SyntaxError") && compile_module_of(EDITION, facts.code, facts.limits.code_nesting).is_ok() {
+    if message.starts_with("SyntaxError") && compiled.is_ok() {
         return "The code itself is right: BigInt(…) or JSON.parse(…) was given a text that it cannot read. BigInt takes whole \
                 numbers in digits, such as \"1000\"; an amount with a point is read by parseEther or parseUnits of viem. \
                 `ctx.args` is parsed already."
@@ -208,21 +210,20 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
                 chain and at this block?"
             .into();
     }
-    if message.contains("is there a contract at the address") {
-        return "The call returned nothing. Is the address right, on this chain and at this block? If it is, the function has \
-                no result, like USDT's `transfer` and `approve`: use an ABI without `returns`."
-            .into();
-    }
-    if message.contains("never finished") {
-        return "Await only promises that settle, such as reads; there are no timers and no network.".into();
-    }
     if message.contains("is not defined") {
         return "A run has JavaScript, @ditto/workflow and viem, and nothing of a browser or Node: no fetch, process, \
                 setTimeout or require. Data from an API arrives as signed values (docs/feeds.md)."
             .into();
     }
-    if message.contains("default export") || message.contains("defineWorkflow: expected") {
-        return "End the file with `export default defineWorkflow({ async run(ctx) { … } })`: the function is `run` of an object."
+    if facts.reads.iter().any(is_empty_call) {
+        return "A call returned nothing. Is the address right, on this chain and at this block? If it is, the function has \
+                no result, like USDT's `transfer` and `approve`: use an ABI without `returns`."
+            .into();
+    }
+    // No line of the author's threw, so `run` did not start or did not end.
+    if text.is_empty() {
+        return "The file must end with `export default defineWorkflow({ async run(ctx) { … } })`, and `run` must return. \
+                Await only promises that settle, such as reads; there are no timers and no network."
             .into();
     }
     if (message.starts_with("TypeError") || message.contains("convert")) && text.contains("args") {
@@ -236,6 +237,10 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
     }
     "The exception was not caught. Operators refuse an occurrence whose run throws, so return nothing when there is nothing to do."
         .into()
+}
+
+fn is_empty_call(read: &RecordedRead) -> bool {
+    read.request.method == "eth_call" && matches!(&read.answer, Some(ReadAnswer::Ok(json)) if json == "\"0x\"")
 }
 
 fn of_time(facts: &Facts<'_>) -> String {
@@ -341,6 +346,16 @@ mod tests {
             let explanation = explanation_of(&outcome, &[], &[]);
             assert!(explanation.headline.len() > 10 && explanation.advice.len() > 30, "{outcome:?}: {explanation:?}");
         }
+    }
+
+    #[test]
+    fn advice_follows_from_the_run_and_not_from_the_sandboxs_wording() {
+        let threw = |line| Outcome::Threw { message: "Error: any wording".into(), line };
+        let mut empty = read(Some(ReadAnswer::Ok("\"0x\"".into())), 1);
+        empty.request.method = "eth_call".into();
+        assert!(explanation_of(&threw(Some(2)), &[empty], &[]).advice.contains("returned nothing"));
+        assert!(explanation_of(&threw(Some(2)), &[], &[]).advice.contains("not caught"));
+        assert!(explanation_of(&threw(None), &[], &[]).advice.contains("export default"));
     }
 
     #[test]

@@ -9,7 +9,6 @@ use alloy::transports::http::reqwest;
 use anyhow::{Context, bail};
 use ditto_chain::Request;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
-use ditto_chain::internal::exceeded_budget;
 use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::{Region, Share, WorkflowId};
 use ditto_workflow::history::recent::Run;
@@ -17,7 +16,6 @@ use serde::Deserialize;
 use serde_json::json;
 
 use crate::chain::network::Network;
-use crate::chain::permissions::Permissions;
 use crate::chain::spent::executed;
 use crate::model::decoder::Decoder;
 
@@ -50,7 +48,7 @@ impl Report {
                 .is_ok_and(|parts| !parts.is_empty())
     }
 
-    /// Adds what only the chain and the code show: names, token units, and which operations were no executions.
+    /// Adds what only the chain and the code show: names, and which operations were no executions.
     pub(crate) async fn explain(
         &mut self,
         network: &Network,
@@ -58,13 +56,10 @@ impl Report {
         session: (Address, Address),
         known: &Decoder,
     ) {
-        let is_budget = self.runs.iter().any(|run| run.reason.as_deref().and_then(exceeded_budget).is_some());
-        let permissions = if is_budget { Permissions::read(network, session, known.clone()).await.ok() } else { None };
         // The further operations of a run do not count either, but they make calls.
         let has_parts = self.has_parts(network, session.0, id).await;
         for run in &mut self.runs {
-            let named = run.reason.as_ref().map(|reason| known.with_names(reason));
-            run.reason = named.map(|text| permissions.as_ref().and_then(|of| with_units(of, &text)).unwrap_or(text));
+            run.reason = run.reason.as_ref().map(|reason| known.with_names(reason));
             if run.state == "executed" && !has_parts && is_uncounted(network, session.0, id, run).await == Some(true) {
                 run.state = "nothing_to_do".into();
                 run.reason = Some(
@@ -93,12 +88,6 @@ impl Report {
         // Text from the network must not control the terminal.
         checks.chain(refused).map(|text| Code::OperatorReport.error(text.replace(char::is_control, " "))).collect()
     }
-}
-
-/// The reason with the unit of its amounts, if it is an exceeded budget.
-fn with_units(permissions: &Permissions, reason: &str) -> Option<String> {
-    let (exceeded, rest) = exceeded_budget(reason)?;
-    Some(permissions.exceeded_in_words(&exceeded)? + rest)
 }
 
 /// Whether the run's operation spent a number that does not count. The report may be newer than the network's block.

@@ -1,6 +1,7 @@
 //! Turns the readiness checks of a running service into findings.
 
-use ditto_runtime::internal::Condition;
+use ditto_runtime::internal::{Condition, Wait};
+use serde::Deserialize;
 
 use super::finding::Findings;
 use crate::telemetry::status::Status;
@@ -24,7 +25,7 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
             Condition::Ready => {}
             Condition::Starting => starting.push(name.as_str()),
             Condition::Warns(reason) => warnings.push((name, reason)),
-            Condition::Fails(reason) => failures.push((name, reason)),
+            Condition::Fails(reason) | Condition::Waits(_, reason) => failures.push((name, reason)),
         }
     }
     let follows_chain = node_works && !failures.iter().any(|(name, _)| is_of_chain(name));
@@ -34,10 +35,12 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
             let detail =
                 "its node does not answer or has no new block, and it can do nothing without: see \"chains\" below";
             findings.skip(SECTION, what, detail);
-        } else if reason.starts_with(NOT_IN_THE_SET) {
-            findings.wait(SECTION, what, reason, "\"registration\" below shows why it has no voting power.");
-        } else if reason.starts_with(SIGNS_SOON) {
-            findings.wait(SECTION, what, reason, "Nothing to fix here: check again in that slot.");
+        } else if let Some(wait) = wait_of(status, name, reason) {
+            let fix = match wait {
+                Wait::OperatorSet => "\"registration\" below shows why it has no voting power.",
+                Wait::FirstSlot => "Nothing to fix here: check again in that slot.",
+            };
+            findings.wait(SECTION, what, reason, fix);
         } else {
             findings.fail(SECTION, what, reason, fix_of_failure(name, status, follows_chain));
         }
@@ -68,6 +71,15 @@ pub(super) fn examine(findings: &mut Findings, service: &str, status: &Status, n
         }
         let fix = "It still votes. The runbook says what to do by check, under DittoNotStandingBy.";
         findings.warn(SECTION, what, check.reason.clone().unwrap_or_default(), fix);
+    }
+}
+
+fn wait_of(status: &Status, check: &str, reason: &str) -> Option<Wait> {
+    match status.more.get("waits") {
+        Some(waits) => Wait::deserialize(&waits[check]).ok(),
+        // A service of 1.0.0-rc.1 or earlier, which still runs during an upgrade, reports no codes.
+        None if reason.starts_with(NOT_IN_THE_SET) => Some(Wait::OperatorSet),
+        None => reason.starts_with(SIGNS_SOON).then_some(Wait::FirstSlot),
     }
 }
 
@@ -109,7 +121,19 @@ mod tests {
     use crate::telemetry::status::CheckStatus;
 
     #[test]
-    fn a_service_that_is_not_ready_fails_unless_it_is_expected_to_wait() {
+    fn a_wait_is_recognised_by_its_code() {
+        let readiness = crate::telemetry::Readiness::new();
+        readiness.check("journal").change(Condition::Waits(Wait::FirstSlot, "any wording".into()));
+        readiness.check("peers").not_ready(NOT_IN_THE_SET);
+        let mut status = Status { checks: readiness.report().checks, ..Status::default() };
+        status.more.insert("waits".into(), serde_json::json!(readiness.waits()));
+        let mut findings = Findings::new(false);
+        examine(&mut findings, "operator", &status, true);
+        assert_eq!(findings.list().iter().map(|found| found.status).collect::<Vec<_>>(), [Finds::Warn, Finds::Fail]);
+    }
+
+    #[test]
+    fn a_released_service_that_is_not_ready_fails_unless_it_is_expected_to_wait() {
         for reason in [NOT_IN_THE_SET, SIGNS_SOON, STARTING, "a cause of a later release"] {
             let check = CheckStatus { ready: false, reason: Some(reason.to_owned()), since_seconds: START_SECONDS };
             let status = Status { checks: [("any".to_owned(), check)].into(), ..Status::default() };

@@ -12,6 +12,7 @@ use ditto_tx::{Log, Receipt, Stage};
 use serde::Deserialize;
 use serde_json::json;
 
+use super::note::{Note, encoded};
 use super::outcome::{Outcomes, read, written_off};
 use super::{Confirm, Flight, PollError};
 use crate::batch::{Batch, Certified, PartId};
@@ -70,7 +71,7 @@ impl Confirm {
     /// Ends an expired part: with its on-chain outcome, or else with the locally recorded reason.
     async fn end(&mut self, left: &Unfinished, deep: Head) -> Result<(), PollError> {
         let mut outcomes = self.search(left, deep).await?;
-        outcomes.notes.extend(left.notes.clone());
+        outcomes.notes.extend(left.notes.iter().map(|(index, stored)| (*index, Note::decode(stored))));
         for (index, state) in self.ledger.states(left.id())? {
             let verdict = left.certified.as_ref().and_then(|c| c.verdicts.0.get(usize::from(index))).copied();
             let note = outcomes.notes.get(&index);
@@ -95,7 +96,7 @@ impl Confirm {
 
     pub(super) async fn settle(&mut self, id: PartId, batch: &Batch, outcomes: Outcomes) -> Result<(), PollError> {
         if !outcomes.notes.is_empty() {
-            self.ledger.note(id, outcomes.notes).await?;
+            self.ledger.note(id, encoded(outcomes.notes)).await?;
         }
         if outcomes.ends.is_empty() {
             return Ok(());

@@ -11,6 +11,7 @@
 //! states and the transitions between them.
 
 mod ends;
+mod note;
 pub(crate) mod outcome;
 mod unsent;
 mod waiting;
@@ -39,7 +40,7 @@ use crate::governance::Governance;
 use crate::ledger::{Ledger, LedgerError};
 use crate::report::Report;
 use crate::submit::pin::may_resend;
-use crate::submit::{self, InFlight, Order, Watch};
+use crate::submit::{InFlight, Order, Watch};
 use crate::tx::Costs;
 use crate::verify::SharedVotePool;
 use outcome::read;
@@ -361,7 +362,7 @@ impl Confirm {
                     not_handed_over = outcomes.notes.len(), "submission mined"
                 );
                 let starved = outcomes.starved;
-                let taken = outcomes.notes.values().any(|note| note.starts_with(submit::call::NONCE_TAKEN));
+                let taken = !outcomes.nonces_taken.is_empty();
                 self.settle(id, &certified.batch, outcomes).await?;
                 // Another operation used the nonce, and its event says so. Facts that endpoints do not report now
                 // are requested again after the validity ends.

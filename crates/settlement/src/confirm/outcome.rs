@@ -5,7 +5,7 @@
 //! outcome is TaskRejected. OperationFailed gives the reason of a failed handover, which uses up nothing and may
 //! still succeed later.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{B256, LogData};
 use alloy::sol_types::{SolError, SolEvent, SolStruct};
@@ -15,13 +15,11 @@ use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::verdict::Verdict;
 use ditto_tx::Log;
 
+use super::note::{NOT_SUBMITTED, Note};
 use crate::batch::{AccountNonce, Batch};
 use crate::submit::call;
 use crate::task_state::TaskState;
 use crate::verify::Tally;
-
-/// Prefix of the reason when a certified task was never submitted.
-pub const NOT_SUBMITTED: &str = "not_submitted";
 
 /// The outcomes of a batch's tasks in the logs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,7 +27,9 @@ pub struct Outcomes {
     /// Ended tasks, by index.
     pub ends: BTreeMap<u16, TaskState>,
     /// Why tasks were not handed over, by index.
-    pub notes: BTreeMap<u16, String>,
+    pub notes: BTreeMap<u16, Note>,
+    /// Open tasks whose nonce another operation has used.
+    pub nonces_taken: BTreeSet<u16>,
     /// Some tasks only lacked gas, and may be submitted again.
     pub starved: bool,
 }
@@ -70,16 +70,22 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
             && let Some(index) = consents.get(&event.consent)
         {
             // A later hook reports this itself; the EntryPoint's events name the other operation.
-            outcomes.notes.insert(*index, format!("{}: another operation took its nonce", call::NONCE_TAKEN));
+            let reason = format!("{}: another operation took its nonce", call::NONCE_TAKEN);
+            outcomes.notes.insert(*index, Note::Refused(reason));
+            outcomes.nonces_taken.insert(*index);
         } else if log.address == contracts.hook
             && let Ok(event) = DittoHook::OperationFailed::decode_log_data(&data)
             && let Some(index) = consents.get(&event.consent)
         {
             outcomes.starved |= DittoHook::NotEnoughGas::abi_decode(&event.reason).is_ok();
-            outcomes.notes.insert(*index, call::handover_reason(&event.reason));
+            outcomes.notes.insert(*index, Note::Refused(call::handover_reason(&event.reason)));
+            if call::has_code(&event.reason, call::NONCE_TAKEN) {
+                outcomes.nonces_taken.insert(*index);
+            }
         }
     }
     outcomes.notes.retain(|index, _| !outcomes.ends.contains_key(index));
+    outcomes.nonces_taken.retain(|index| !outcomes.ends.contains_key(index));
     outcomes
 }
 
@@ -89,7 +95,7 @@ pub fn read(batch: &Batch, domain: &SigningDomain, contracts: &ContractsConfig, 
 pub fn written_off(
     state: &TaskState,
     verdict: Option<Verdict>,
-    note: Option<&String>,
+    note: Option<&Note>,
     tally: Option<Tally>,
 ) -> TaskState {
     let expired = |reason: &str| TaskState::Expired { reason: reason.to_owned() };
@@ -101,9 +107,8 @@ pub fn written_off(
     match (verdict, note) {
         (None, _) => undecided("no_quorum"),
         (Some(Verdict::Abstain), _) => undecided("abstained"),
-        // Funds, fees or nodes were the problem; the chain did not judge it.
-        (Some(Verdict::Approve), Some(note)) if note.starts_with(NOT_SUBMITTED) => expired(note),
-        (Some(Verdict::Approve), Some(note)) => TaskState::FailedOnChain { reason: note.clone() },
+        (Some(Verdict::Approve), Some(Note::NotSubmitted(cause))) => expired(&format!("{NOT_SUBMITTED}: {cause}")),
+        (Some(Verdict::Approve), Some(Note::Refused(reason))) => TaskState::FailedOnChain { reason: reason.clone() },
         // A quorum's rejection stands, whether or not it was submitted; nothing executes.
         (Some(Verdict::Reject(reason)), _) if *state != TaskState::Proposed => {
             TaskState::Rejected { reason: reason.label().to_owned() }
@@ -174,10 +179,16 @@ mod tests {
         let outcomes = read(&batch, &domain(), &contracts, &logs);
         let ends: Vec<_> = outcomes.ends.iter().map(|(index, end)| (*index, end.label())).collect();
         assert_eq!(ends, [(0, "executed"), (1, "failed"), (2, "rejected")], "a log of another contract does not count");
-        assert_eq!(outcomes.notes, BTreeMap::from([(3, "AA21 didn't pay prefund".to_owned())]));
+        assert_eq!(outcomes.notes, BTreeMap::from([(3, Note::Refused("AA21 didn't pay prefund".into()))]));
         assert!(!outcomes.starved);
         let again = read(&batch, &domain(), &contracts, &[log(contracts.hook, &failed(4, starving.abi_encode()))]);
         assert!(again.starved && again.ends.is_empty());
+
+        let taken = EntryPoint::FailedOp { opIndex: U256::ZERO, reason: "AA25 invalid account nonce".into() };
+        let lookalike = alloy::sol_types::Revert::from(taken.reason.as_str());
+        let logs =
+            [failed(0, taken.abi_encode()), failed(1, lookalike.abi_encode())].map(|event| log(contracts.hook, &event));
+        assert_eq!(read(&batch, &domain(), &contracts, &logs).nonces_taken, BTreeSet::from([0]));
     }
 
     #[test]
@@ -207,7 +218,7 @@ mod tests {
             }
             other => other.label().to_owned(),
         };
-        let note = "AA23".to_owned();
+        let note = Note::Refused("AA23".into());
         assert_eq!(label(written_off(&TaskState::Proposed, None, None, None)), "no_quorum");
         let tally = Tally { approve: 2, reject: 1, abstain: 0, silent: 1, total: 4, seats: false };
         assert_eq!(
@@ -217,9 +228,9 @@ mod tests {
         assert_eq!(label(written_off(&TaskState::Proposed, Some(Verdict::Abstain), None, None)), "abstained");
         assert_eq!(label(written_off(&TaskState::Submitted, Some(Verdict::Approve), None, None)), "not_submitted");
         assert_eq!(label(written_off(&TaskState::Submitted, Some(Verdict::Approve), Some(&note), None)), "AA23");
-        let broke = "not_submitted: no funds".to_owned();
+        let broke = Note::NotSubmitted("no funds".into());
         let unsent = written_off(&TaskState::Certified, Some(Verdict::Approve), Some(&broke), None);
-        assert_eq!(unsent, TaskState::Expired { reason: broke });
+        assert_eq!(unsent, TaskState::Expired { reason: "not_submitted: no funds".into() });
         let refused = Some(Verdict::Reject(Reason::Spent));
         assert_eq!(label(written_off(&TaskState::Certified, refused, Some(&note), None)), "spent");
     }

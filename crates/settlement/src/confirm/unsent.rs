@@ -7,7 +7,7 @@ use ditto_chain::Head;
 use ditto_protocol::verdict::Verdict;
 use ditto_runtime::stage::Deadline;
 
-use super::outcome::NOT_SUBMITTED;
+use super::note::{Note, encoded};
 use super::{Confirm, PollError, count};
 use crate::batch::{Certified, PartId};
 use crate::ledger::{LedgerError, Unfinished};
@@ -106,7 +106,7 @@ impl Confirm {
         } else if cause.may_pass() {
             self.watched.waiting.schedule(certified.clone(), attempt, cause, &self.config, head);
         }
-        let notes = notes(&certified, cause);
+        let notes = encoded(notes(&certified, cause));
         if notes.iter().any(|(index, note)| left.notes.get(index) != Some(note)) {
             // Accounts without funds and revoked sessions are no fault of this node.
             if cause.reverts() && !matches!(cause, SubmitError::SettlesNothing(_)) {
@@ -153,21 +153,23 @@ impl Confirm {
     }
 
     pub(super) async fn note(&self, certified: &Certified, reason: &str) -> Result<(), LedgerError> {
-        let notes = decided(certified).into_iter().map(|index| (index, reason.to_owned())).collect();
+        let notes = encoded(decided(certified).into_iter().map(|index| (index, Note::Refused(reason.to_owned()))));
         self.ledger.note(certified.id(), notes).await
     }
 }
 
 /// The reason recorded for each task that was not sent, by index. It becomes the task's end if nothing better
 /// happens: *failed* if the chain refuses the operation, otherwise *never submitted*.
-fn notes(certified: &Certified, cause: &SubmitError) -> BTreeMap<u16, String> {
+fn notes(certified: &Certified, cause: &SubmitError) -> BTreeMap<u16, Note> {
     match cause {
         // The earlier reason is more informative.
         SubmitError::TooLate | SubmitError::Done | SubmitError::Superseded => BTreeMap::new(),
-        SubmitError::SettlesNothing(reasons) if !reasons.is_empty() => reasons.clone(),
+        SubmitError::SettlesNothing(reasons) if !reasons.is_empty() => {
+            reasons.iter().map(|(index, reason)| (*index, Note::Refused(reason.clone()))).collect()
+        }
         cause => {
-            let reason = if cause.reverts() { cause.to_string() } else { format!("{NOT_SUBMITTED}: {cause}") };
-            decided(certified).into_iter().map(|index| (index, reason.clone())).collect()
+            let kind = if cause.reverts() { Note::Refused } else { Note::NotSubmitted };
+            decided(certified).into_iter().map(|index| (index, kind(cause.to_string()))).collect()
         }
     }
 }

@@ -109,6 +109,11 @@ fn one_line(text: &str) -> String {
     text.chars().filter(|c| !c.is_control()).take(300).collect()
 }
 
+/// Whether the data is the EntryPoint's refusal with this ERC-4337 code.
+pub(crate) fn has_code(data: &[u8], code: &str) -> bool {
+    EntryPoint::FailedOp::abi_decode(data).is_ok_and(|failed| failed.reason.starts_with(code))
+}
+
 /// Explains why an operation was not executed.
 #[must_use]
 pub fn handover_reason(data: &[u8]) -> String {

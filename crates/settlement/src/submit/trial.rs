@@ -291,7 +291,8 @@ impl Submit {
 
     /// Why none of these operations would execute. Each is tried as if it were certified alone.
     async fn settles_nothing(&self, certified: &Certified, open: U256) -> Result<SubmitError, SubmitError> {
-        let (contracts, mut reasons) = (self.contracts, BTreeMap::new());
+        let contracts = self.contracts;
+        let mut reasons = BTreeMap::new();
         let tasks = (0u16..).zip(&certified.batch.proposed.tasks).filter(|(index, _)| open.bit(usize::from(*index)));
         let mut left: Vec<_> = tasks.collect();
         let tried = left.len();
@@ -321,17 +322,19 @@ impl Submit {
             let answered = answers.len().min(left.len());
             for ((index, _), answer) in left.drain(..answered).zip(answers) {
                 if !answer.ok {
-                    reasons.insert(index, call::handover_reason(&answer.reason));
+                    reasons.insert(index, answer.reason);
                 }
             }
         }
-        let all = |code: &str| reasons.len() == tried && reasons.values().all(|reason| reason.starts_with(code));
+        let all = |code: &str| reasons.len() == tried && reasons.values().all(|reason| call::has_code(reason, code));
         Ok(if all(call::NONCE_TAKEN) {
             SubmitError::Superseded
         } else if all(call::OUT_OF_TIME) {
             SubmitError::TooLate
         } else {
-            SubmitError::SettlesNothing(reasons)
+            SubmitError::SettlesNothing(
+                reasons.iter().map(|(index, data)| (*index, call::handover_reason(data))).collect(),
+            )
         })
     }
 }

@@ -98,7 +98,7 @@ pub fn pyth_update(feed: Feed<'_>, chain_id: u64, text: &str) -> anyhow::Result<
 }
 
 pub fn named<'a>(manifest: &'a Manifest, name: &'a str) -> anyhow::Result<Feed<'a>> {
-    let source = manifest.feeds.get(name).with_context(|| format!("workflow.toml has no table [feeds.{name}]"))?;
+    let source = manifest.feeds.get(name).with_context(|| format!("the manifest has no table [feeds.{name}]"))?;
     Ok(Feed { name, source })
 }
 

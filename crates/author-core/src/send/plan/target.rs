@@ -74,7 +74,7 @@ pub fn wanted(
     wallet: Wallet,
 ) -> anyhow::Result<Target> {
     let account =
-        manifest.account.context("`account` is not set in workflow.toml: which smart account does it act for?")?;
+        manifest.account.context("`account` is not set in the manifest: which smart account does it act for?")?;
     let policy = Bytes::from(publication::policy(manifest)?.abi_encode());
     let signed = followed.as_ref().map(|(follow, _)| follow.encode());
     let (code, code_hash, policy_hash) = match signed {

@@ -32,10 +32,7 @@ const INSTEAD: [(&str, &str); 8] = [
 
 /// Names that other services provide to scripts, with Ditto's replacements.
 const ELSEWHERE: [(&str, &str); 6] = [
-    (
-        "storage",
-        "use `ctx.state`, with `state = true` in workflow.toml; `interval` and `count` limit how often it acts",
-    ),
+    ("storage", "use `ctx.state`, with `state = true` in the manifest; `interval` and `count` limit how often it acts"),
     ("secrets", "everybody can see a workflow's input, so it has no secrets"),
     ("userArgs", "they are `ctx.args`"),
     ("gelatoArgs", "write the chain's id into the arguments, and read it from `ctx.args`"),

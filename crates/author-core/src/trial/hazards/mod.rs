@@ -74,11 +74,11 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
     found.extend(payments::publicity(&project.manifest));
     if project.manifest.feeds.is_empty() && ["ctx.feed(", "ctx.pyth("].iter().any(|call| project.code.contains(call)) {
         let problem =
-            "the code reads a feed, but workflow.toml declares none: add a table [feeds.NAME] with `signer` or `pyth`";
+            "the code reads a feed, but the manifest declares none: add a table [feeds.NAME] with `signer` or `pyth`";
         found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
     if !project.manifest.state && project.code.contains("ctx.state") {
-        let problem = "`ctx.state` is always undefined: write `state = true` at the top of workflow.toml";
+        let problem = "`ctx.state` is always undefined: write `state = true` at the top of the manifest";
         found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
     let is_redemption = |allow: &AllowTable| allow.call.as_ref().is_some_and(|call| call.contains("redeemDelegations"));

@@ -17,7 +17,7 @@ pub(crate) fn of(manifest: &Manifest) -> Option<Hazard> {
     }
     let problem = format!(
         "it runs again and again {}, one run right after the other. If a run does not end that by itself, set `interval` \
-         (least seconds between two runs) or `count` (most runs) at the top of workflow.toml, or `once_per_crossing = true` \
+         (least seconds between two runs) or `count` (most runs) at the top of the manifest, or `once_per_crossing = true` \
          in the trigger",
         describe::triggers(manifest).join(" and ")
     );
