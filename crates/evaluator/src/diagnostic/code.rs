@@ -25,8 +25,12 @@ pub enum Code {
     Done,
     /// Another workflow of the account does the same, or may do so. Both would pay, so cancel one or reuse its name.
     Duplicate,
+    /// An edit removes most of a list's recipients. If it is meant as a second list, give it another `name`.
+    EditDropsRecipients,
     /// An edit drops a run or events that the old version still owes. Make up for them, or edit later.
     EditDropsWork,
+    /// An edit may pay somebody again, under a new key or at a new time. Publish it later.
+    EditPaysAgain,
     /// An edit takes over a run or events that the old version still owes, and acts at once.
     EditTakesOver,
     /// The endpoint lacks old logs or a method, so the report may be incomplete. Use another endpoint.
@@ -107,6 +111,8 @@ pub enum Code {
     Paused,
     /// The paymaster would not pay for the operation.
     PaymasterRefuses,
+    /// An edit reverts after the time in the value `until`, or if a run advances first. Prepare it again then.
+    PlanExpires,
     /// The policy does not allow a call, its value or the paymaster, or cannot be read. Correct it, and publish.
     Policy,
     /// The workflow runs again and again, because a condition or its own events make it due. Set a limit or a filter.
