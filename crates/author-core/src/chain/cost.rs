@@ -28,6 +28,11 @@ const FULL_BATCH: usize = 32;
 /// Gas of the smallest useful call: a plain transfer.
 pub const LEAST_CALL_GAS: u64 = 30_000;
 
+/// Gas of a draw on a MetaMask grant and a token transfer, without new storage.
+const GRANTED_TRANSFER_GAS: u64 = 170_000;
+/// The data of those two calls, in bytes.
+pub(crate) const GRANTED_TRANSFER_DATA: usize = 2_600;
+
 /// EntryPoint v0.7 has the same address on every chain (ERC-4337's deployments).
 pub(crate) const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
 
@@ -39,6 +44,13 @@ pub async fn funds(rpc: &Rpc, entry_point: Address, block: B256, account: Addres
     let request = EntryPoint::balanceOfCall { account };
     let balance = Request::new("eth_getBalance", &json!([account, at(block)]));
     futures::try_join!(rpc.call(entry_point, &request, block), rpc.ask_for(balance))
+}
+
+/// Estimates the gas of a transfer from a grant that cannot be tried now.
+pub(crate) fn granted_transfer_gas(block: &Block, is_first: bool) -> u64 {
+    // Each run writes the account's balance. The first also writes the recipient's, and the grant's five counters.
+    let new_slots = if is_first { 7 } else { 1 };
+    GRANTED_TRANSFER_GAS.saturating_add(block.rules.storage.0.saturating_mul(new_slots))
 }
 
 /// The minimum fee per unit of gas that an operation must offer.

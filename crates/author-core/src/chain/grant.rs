@@ -58,6 +58,9 @@ pub struct GrantStatus {
     /// What a run takes.
     #[serde(skip)]
     pub per_run: U256,
+    /// What the wallet has of the token.
+    #[serde(skip)]
+    pub balance: U256,
     #[serde(skip)]
     pub grant: Grant,
     #[serde(skip)]
@@ -99,7 +102,7 @@ impl GrantStatus {
             sentence::grant(&grant, &units),
             state.problem().map_or(rest, |problem| problem.to_string())
         );
-        Ok(Self { state, wallet, token: grant.token, left, per_run: amount, grant, in_words })
+        Ok(Self { state, wallet, token: grant.token, left, per_run: amount, balance, grant, in_words })
     }
 
     /// The renewal for which a run that was due at this time waits, or may have waited.

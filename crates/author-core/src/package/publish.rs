@@ -13,6 +13,8 @@ use serde_json::{Value, json};
 use super::description::Description;
 use super::planned::{Planned, Transaction};
 use super::prefetch;
+use crate::chain::block::Block;
+use crate::chain::cost;
 use crate::chain::headroom::GasFunds;
 use crate::chain::holding::{self, Holding};
 use crate::chain::nearby::Nearby;
@@ -49,10 +51,21 @@ pub(super) struct Publication {
     keep_state: bool,
     #[serde(default)]
     end_grants: bool,
+    /// A preview before the wallet is asked for the grant, without which the steps cannot work.
+    #[serde(default)]
+    pending_grant: bool,
     /// The plan that creates the account.
     after: Option<Planned>,
     /// The deposit that the account is to have.
     deposit: Option<Amount>,
+}
+
+#[derive(Clone, Copy)]
+struct Draft<'a> {
+    project: &'a Project,
+    /// The manifest as the dapp wrote it.
+    written: &'a Value,
+    pending_grant: bool,
 }
 
 /// The result of checking a project.
@@ -64,7 +77,17 @@ struct Findings {
 }
 
 pub(super) async fn plan(network: &Network, description: &Description, asked: Publication) -> anyhow::Result<Planned> {
-    let Publication { manifest: written, opened, code, reset_state, keep_state, end_grants, after, deposit } = asked;
+    let Publication {
+        manifest: written,
+        opened,
+        code,
+        reset_state,
+        keep_state,
+        end_grants,
+        pending_grant,
+        after,
+        deposit,
+    } = asked;
     let Network { rpc, contracts, block, .. } = network;
     let mut project = opened.map_or_else(|| super::manifest::project(network, &written, code), Ok)?;
     let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
@@ -81,7 +104,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     );
     publication::check_edition(manifest, block.rules.edition)?;
     let is_new = after.as_ref().is_some_and(|after| !after.transactions.is_empty());
-    let (network, known, mistakes) = read_ahead(network, description, (&project, &written), is_new).await;
+    let draft = Draft { project: &project, written: &written, pending_grant };
+    let (network, known, mistakes) = read_ahead(network, description, draft, is_new).await;
     let network = &network;
     let wallet = Wallet::of(rpc, account, block.hash).await?;
     wallet.check(contracts.entry_point, block.rules.edition)?;
@@ -140,16 +164,30 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     warnings.extend(checks::shared_grant(manifest, &plan, &grants));
     warnings.extend(planned.add_grants(&checks::other_grants(manifest, &plan, grants), end_grants));
     warnings.extend(unread);
-    Ok(Planned { id: plan.published, details: json!({ "firstRun": first_run.at }), ..planned }.with_warnings(warnings))
+    let mut details = json!({ "firstRun": first_run.at });
+    if pending_grant {
+        details["fees"] = fees(&network.block, found.deposit.saturating_add(missing).saturating_add(found.balance));
+    }
+    Ok(Planned { id: plan.published, details, ..planned }.with_warnings(warnings))
+}
+
+/// `Fees` in `workflows/sdk/actions/index.d.ts`. The first run costs most.
+fn fees(block: &Block, funds: U256) -> Value {
+    let gas = cost::granted_transfer_gas(block, true);
+    let data = [0; cost::GRANTED_TRANSFER_DATA];
+    let per_run = cost::of_run(block, gas, &data, None);
+    let runs = cost::runs(funds, per_run, cost::prefund(block, gas, &data, None));
+    json!({ "perRun": Amount(per_run), "runsLeft": runs.saturating_to::<u32>() })
 }
 
 /// Reads prices and units, and looks for mistakes, while the plan's own reads are [under way](prefetch).
 async fn read_ahead(
     network: &Network,
     description: &Description,
-    (project, written): (&Project, &Value),
+    draft: Draft<'_>,
     is_new: bool,
 ) -> (Network, Decoder, anyhow::Result<Findings>) {
+    let project = draft.project;
     let Network { rpc, block, .. } = network;
     let manifest = &project.manifest;
     let wanted = plan::wanted(manifest, project.code_bytes().to_vec(), None, Wallet::default());
@@ -165,7 +203,7 @@ async fn read_ahead(
             futures::join!(block.rules.with_prices(rpc, block.hash), known.units.learn(rpc, block.hash, tokens));
         let mut priced = network.clone();
         priced.block.rules = rules;
-        let mistakes = Box::pin(mistakes(&priced, description, project, written, known.clone())).await;
+        let mistakes = Box::pin(mistakes(&priced, description, draft, known.clone())).await;
         (priced, known, mistakes)
     };
     futures::join!(checks, join_all(reads)).0
@@ -187,8 +225,7 @@ fn after_creation(creation: Planned, plan: &Plan) -> Planned {
 async fn mistakes(
     network: &Network,
     description: &Description,
-    project: &Project,
-    written: &Value,
+    Draft { project, written, pending_grant }: Draft<'_>,
     mut known: Decoder,
 ) -> anyhow::Result<Findings> {
     let Network { rpc, block, .. } = network;
@@ -202,7 +239,7 @@ async fn mistakes(
         checks::doubts(network, manifest),
         hazards::chain::of_network((manifest, written), rpc, block, Some(&description.chains)),
         try_triggers(network, project, &mut for_triggers),
-        dry_run(network, project, &mut known)
+        async { if pending_grant { Ok(Findings::default()) } else { dry_run(network, project, &mut known).await } }
     );
     let doubts = doubts?;
     let tried = tried?;

@@ -38,7 +38,7 @@ alloy::sol! {
 pub struct Summary {
     /// What it does, and when.
     pub sentence: String,
-    /// What its wallet has granted, and what is left of that.
+    /// What its wallet has granted, what is left of that, and the wallet's balance.
     pub grant: Option<String>,
     /// What its last success moved.
     pub last: Option<String>,
@@ -147,7 +147,12 @@ impl Summary {
 
 /// A period's allowance is usually used up, and problems have their own diagnostics.
 fn of_grant(status: &GrantStatus, units: &Units) -> String {
-    if status.state == GrantState::Active { status.in_words.clone() } else { sentence::grant(&status.grant, units) }
+    let terms = if status.state == GrantState::Active {
+        status.in_words.clone()
+    } else {
+        sentence::grant(&status.grant, units)
+    };
+    format!("{terms}. The wallet holds {}", sentence::amount(status.token, status.balance, units))
 }
 
 /// The names of the price feeds that its conditions read on the target chain, such as `ETH/USD`.

@@ -25,7 +25,8 @@ pub(super) fn of(manifest: &Manifest, now: u64) -> Vec<Hazard> {
     let Some(grant) = manifest.granted() else { return found };
     found.extend(match funding::is_monthly(manifest, &grant) {
         true => waits(manifest, &grant, now),
-        false if manifest.steps.is_empty() => None,
+        // A script that chooses its amount can spread the allowance over any number of runs.
+        false if per_run(manifest) == Some(U256::ZERO) => None,
         false => grant_too_small(manifest, now).map(too_small).or_else(|| waits(manifest, &grant, now)),
     });
     found
@@ -106,11 +107,12 @@ fn grant_too_short(manifest: &Manifest, now: u64) -> Option<String> {
     Some(format!("`grant`: the wallet's permission ends at {}, before {before}: grant a longer one", date(expiry)))
 }
 
-/// Reports scheduled steps that take more within one period than the wallet's permission allows.
+/// Reports scheduled runs that take more within one period than the wallet's permission allows.
 fn grant_too_small(manifest: &Manifest, now: u64) -> Option<String> {
     /// Bounds the search for due times.
     const MAX_RUNS: usize = 1_000;
-    let (grant, amount) = Grant::redeemed_by(project::declared(manifest).ok()??.calls.first()?)?;
+    let grant = manifest.granted()?;
+    let amount = per_run(manifest)?;
     let covered = usize::try_from(grant.allowance.checked_div(amount)?).ok().filter(|runs| *runs < MAX_RUNS)?;
     let due = due::next(manifest, &publication::triggers(manifest).ok()?, now, covered + 1)?;
     let span = (due.get(covered)?.1 - due.first()?.1).num_seconds().unsigned_abs();
@@ -175,6 +177,21 @@ mod tests {
             }
             assert_eq!(Vec::from_iter(of(&manifest, NOW).iter().map(|found| found.code)), [Code::GrantWait], "{day}");
         }
+    }
+
+    #[test]
+    fn a_script_that_is_due_more_often_than_its_grant_allows_gets_a_warning() {
+        let codes = |cron: &str, amount: u8| {
+            let mut manifest = monthly(1, NOW, None);
+            manifest.triggers[0].cron = Some(cron.into());
+            manifest.grant = Some(GrantTable { context: periodic(DAY, NOW), amount: Some(Amount(U256::from(amount))) });
+            assert!(manifest.steps.is_empty());
+            Vec::from_iter(of(&manifest, NOW).iter().map(|found| found.code))
+        };
+        assert_eq!(codes("0 * * * *", 10), [Code::GrantTooSmall]);
+        assert_eq!(codes("0 9 * * *", 10), []);
+        assert_eq!(codes("0 9,15 * * *", 5), []);
+        assert_eq!(codes("0 * * * *", 0), []);
     }
 
     #[test]
