@@ -2,7 +2,6 @@
 //!
 //! Nothing is sent without `--send`. With it, the user must confirm in the terminal or pass `--yes`.
 
-use std::io::{IsTerminal, Write};
 use std::sync::Arc;
 
 use alloy::primitives::utils::{format_ether, format_units};
@@ -278,14 +277,8 @@ pub(crate) fn refused(error: RpcError, contract: &str) -> anyhow::Error {
 }
 
 pub(crate) fn confirmed(json: bool) -> anyhow::Result<bool> {
-    if json || !std::io::stdin().is_terminal() {
-        bail!("pass `--yes` to send: cannot ask for confirmation here");
-    }
-    std::print!("Send? [y/N] ");
-    std::io::stdout().flush()?;
-    let mut answer = String::new();
-    std::io::stdin().read_line(&mut answer)?;
-    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+    let answer = if json { None } else { ditto_system::internal::confirm("Send?")? };
+    answer.context("pass `--yes` to send: cannot ask for confirmation here")
 }
 
 pub(crate) fn block_on(work: impl Future<Output = anyhow::Result<()>>) -> anyhow::Result<()> {

@@ -3,17 +3,21 @@
 //! Each layer imports only those before it: `system`, `model`, `chain`, `trial`, `send`, `package`, and then `commands`
 //! and `author_api`. Only `commands` prints.
 //!
-//! What the npm package also runs is in `ditto-author-core`, which has the same layers. This crate re-exports each of
-//! them, and adds the modules that need sockets, keys or the sandbox, or that only its commands use.
+//! What dapps also run is in `ditto-author-core`, which has the same layers. This crate re-exports each of them, and adds
+//! the commands. It also compiles to WebAssembly, without the modules that need a listening socket or the sandbox.
 
 #![warn(unreachable_pub)]
+// WebAssembly leaves out the page and the released paths. The native build reports the items that nothing uses.
+#![cfg_attr(target_family = "wasm", allow(unused, unreachable_pub))]
 
+#[cfg(not(target_family = "wasm"))]
 pub mod author_api;
 mod chain;
 mod commands;
 #[cfg(test)]
 mod fixtures;
 mod model;
+#[cfg(not(target_family = "wasm"))]
 mod released;
 mod send;
 mod trial;
@@ -27,4 +31,5 @@ pub mod internal {
     pub use crate::commands::export::simulate;
 }
 
+#[cfg(not(target_family = "wasm"))]
 pub use released::{document, workflow};

@@ -15,6 +15,7 @@ mod batcher;
 #[cfg(not(target_family = "wasm"))]
 mod behind;
 pub mod bindings;
+mod block_space;
 mod block_time;
 #[cfg(not(target_family = "wasm"))]
 mod cadence;
@@ -40,7 +41,6 @@ mod evm;
 pub mod fuzz_api;
 #[cfg(not(target_family = "wasm"))]
 mod gathering;
-#[cfg(not(target_family = "wasm"))]
 mod head;
 #[cfg(not(target_family = "wasm"))]
 mod headers;
@@ -106,6 +106,7 @@ pub use ditto_protocol::contracts::ContractsConfig;
 
 pub use config::{CallsAt, ChainConfig, EvmConfig, RpcConfigError, RpcLimits};
 pub use deployment::first_block;
+pub use head::Head;
 pub use logs::{LogEntry, LogFilter};
 pub use outcomes::{OperationFailure, OperationOutcome, OutcomeDecoder, Rejection};
 pub use request::{Anchor, Answer, CALL_GAS, Request, RpcError, at};
@@ -120,7 +121,7 @@ pub use {
     ditto_protocol::operators::Settling,
     evm::{OwnCalls, Sender, mirror},
     gathering::Gathering,
-    heads::{Head, Heads, stall},
+    heads::{Heads, stall},
     log_search::{LogPage, LogPager},
     metrics::describe,
     mock_transport::MockTransport,
@@ -133,6 +134,7 @@ pub use {
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::block_space::{BlockSpace, BlockUsage};
     pub use crate::block_time::{DatedBlock, block_at, last_at};
     pub use crate::crowding::{CROWDED_PERCENT, is_crowded};
     pub use crate::hosted::{Host, hosted};

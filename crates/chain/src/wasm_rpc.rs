@@ -54,7 +54,9 @@ impl Rpc {
         };
         match self.exchange(&requests).await {
             Ok(replies) => replies.into_iter().map(answer).collect(),
-            Err(cause) => vec![Err(self.shape(&cause)); requests.len()],
+            Err(cause) => {
+                vec![Err(RpcError::Transport { chain: self.chain, urls: "…".into(), cause }); requests.len()]
+            }
         }
     }
 
@@ -90,6 +92,7 @@ impl<'a> Reader<'a> {
 }
 
 /// Sends a script's reads, one at a time.
+#[derive(Clone, Debug)]
 pub struct Batcher(pub Arc<Rpc>);
 
 impl Batcher {

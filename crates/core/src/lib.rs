@@ -21,10 +21,8 @@ pub mod hardening;
 mod instance;
 #[cfg(not(target_family = "wasm"))]
 mod journald;
-#[cfg(not(target_family = "wasm"))]
 pub mod keystore;
 pub mod onchain_config;
-#[cfg(not(target_family = "wasm"))]
 pub mod secret;
 #[cfg(not(target_family = "wasm"))]
 pub mod telemetry;

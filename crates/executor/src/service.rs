@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, U64};
+use alloy::primitives::Address;
 use alloy::sol_types::SolCall;
-use ditto_chain::{Batcher, ChainConfig, Heads, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
+use ditto_chain::{Batcher, ChainConfig, Heads, Rpc, RpcConfigError, RpcError, RpcUrl};
 use ditto_core::telemetry::Check;
 use ditto_core::telemetry::status::ExecutorStatus;
 use ditto_runtime::stage::{Depths, Pipeline};
@@ -14,12 +14,11 @@ use ditto_runtime::store::StoreError;
 use ditto_tx::internal::Private;
 use ditto_tx::{Account, Broadcast, Fees, NodeReply, RelayError, Signer};
 use futures::future::OptionFuture;
-use serde_json::json;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use crate::checks::{Checks, Records};
 use crate::config::ExecutorConfig;
-use crate::contracts::DittoEntryPoint::{deactivateExecutorCall, protocolFeesCall};
+use crate::contracts::DittoEntryPoint::deactivateExecutorCall;
 use crate::flight::{Flight, InFlight, Payload, Purpose};
 use crate::node::Node;
 use crate::pipeline::{self, Parts};
@@ -52,19 +51,7 @@ pub enum StartError {
 /// # Errors
 /// When the URL is invalid, or the node does not answer.
 pub async fn entry_point_at(node: &RpcUrl, address: Address) -> Result<Option<u64>, StartError> {
-    let endpoints = ChainConfig::new(vec![node.clone()]);
-    // Only the node knows its chain, so it is asked by a client for any chain.
-    let asked = Request::new("eth_chainId", &json!([]));
-    let chain: u64 = Rpc::new(0, &endpoints)?.ask_for::<U64>(asked).await?.to();
-    let rpc = Rpc::new(chain, &endpoints)?;
-    let call =
-        json!([{ "to": address, "data": alloy::primitives::Bytes::from(protocolFeesCall {}.abi_encode()) }, "latest"]);
-    match rpc.ask_for::<alloy::primitives::Bytes>(Request::new("eth_call", &call)).await {
-        Ok(returned) => Ok((returned.len() == 32).then_some(chain)),
-        // Other contracts revert.
-        Err(RpcError::Reverted(_)) => Ok(None),
-        Err(error) => Err(error.into()),
-    }
+    crate::discovery::entry_point_at(node, address).await
 }
 
 /// Resources that an executor shares with the rest of its process.

@@ -17,7 +17,6 @@ pub mod panics;
 pub mod ports;
 mod released;
 pub mod stage;
-mod state_home;
 pub mod store;
 pub mod threads;
 
@@ -25,7 +24,7 @@ pub mod threads;
 #[doc(hidden)]
 pub mod internal {
     pub use crate::condition::{Condition, Wait};
-    pub use crate::state_home::state_home;
+    pub use ditto_system::internal::state_home;
 
     /// Whether blocking work may run on other threads.
     #[must_use]

@@ -146,6 +146,7 @@ impl Account {
             }
         };
         #[allow(clippy::cast_precision_loss)] // nobody sends 2^53 transactions
+        #[cfg(not(target_family = "wasm"))]
         metrics::gauge!("ditto_aggregator_nonce").set(nonce as f64);
         Ok(NonceGuard { account: self, _turn: turn, nonce })
     }
@@ -221,6 +222,7 @@ impl Account {
 
     /// As [`Self::sign_transaction`], without waiting. `None` for a remote key.
     #[must_use]
+    #[cfg(not(target_family = "wasm"))]
     pub fn sign_call(&self, nonce: u64, call: &Call, fees: Fees, at_ms: u64) -> Option<Signed> {
         let Signer::Local(_) = self.signer else { return None };
         self.sign_transaction(nonce, call, fees, at_ms).now_or_never()?.ok()

@@ -13,8 +13,16 @@
 //! stores them in its ledger, while the executor has one in memory. [`sender::Sender`] is the loop for callers that
 //! send one transaction and wait for it.
 
+// WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
+#![cfg_attr(target_family = "wasm", allow(unused))]
+
 mod account;
+#[cfg(not(target_family = "wasm"))]
 mod broadcast;
+#[cfg(target_family = "wasm")]
+#[path = "wasm_broadcast.rs"]
+mod broadcast;
+#[cfg(not(target_family = "wasm"))]
 mod bundles;
 mod data_gas;
 mod fees;
@@ -23,6 +31,7 @@ mod node_reply;
 mod nonces;
 mod pool;
 mod receipt;
+#[cfg(not(target_family = "wasm"))]
 mod relay;
 mod released;
 pub mod safe;
@@ -35,6 +44,7 @@ mod testing;
 mod tracker;
 mod transmitter;
 mod unmined;
+#[cfg(not(target_family = "wasm"))]
 pub mod web3signer;
 
 pub use account::{Account, Call, NonceGuard, Payload};
@@ -42,6 +52,7 @@ pub use broadcast::Broadcast;
 pub use fees::{FeeRule, Fees};
 pub use node_reply::NodeReply;
 pub use receipt::{Log, Receipt};
+#[cfg(not(target_family = "wasm"))]
 pub use relay::RelayError;
 pub use signer::{SignError, Signer};
 pub use state::{Seen, Stage, TxResult};
@@ -53,7 +64,9 @@ pub use transmitter::{InMemory, Response, Store, TransmitError, Transmitter};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::account::{release_nonce, upfront_cost};
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::broadcast::Private;
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::bundles::{NextBlock, probe_builder};
     pub use crate::data_gas::{data_gas, offered_data_gas};
     pub use crate::lookup::decode;

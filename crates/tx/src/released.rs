@@ -18,6 +18,7 @@ pub struct Payload {
     pub gas: u64,
 }
 
+#[cfg(not(target_family = "wasm"))]
 impl Account {
     #[doc(hidden)]
     #[must_use]

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use alloy::primitives::{Address, keccak256};
-use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_system::internal as system;
 use serde_json::{Value, json};
 
 use crate::sender::Intent;
@@ -44,14 +44,14 @@ impl Batch<'_> {
     /// # Errors
     /// When the path has another file, or cannot be written.
     pub fn write(&self, path: &Path) -> io::Result<()> {
-        if path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
-            let existing = serde_json::from_reader::<_, Value>(io::BufReader::new(std::fs::File::open(path)?));
+        if system::has_content(path) {
+            let existing = serde_json::from_slice::<Value>(&system::read(path)?);
             if !existing.is_ok_and(|existing| existing["transactions"].is_array()) {
                 let cause = "the file exists, and is not a Transaction Builder batch; choose another name";
                 return Err(io::Error::new(io::ErrorKind::AlreadyExists, cause));
             }
         }
-        std::fs::write(path, format!("{:#}\n", self.to_json(SystemClock.now_ms())))
+        system::write_file(path, format!("{:#}\n", self.to_json(system::now_ms())))
     }
 }
 

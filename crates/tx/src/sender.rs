@@ -19,11 +19,10 @@ use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
 pub use ditto_chain::internal::Intent;
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::internal::FeeCap;
+use ditto_system::internal::{Instant, now_ms, sleep};
 use parking_lot::Mutex;
 use serde_json::json;
-use tokio::time::{Instant, sleep};
 
 use crate::account::upfront_cost;
 use crate::pool::{Pool, SenderState};
@@ -390,7 +389,7 @@ impl Sender {
         }
         let store = Recorder { attempts: &self.attempts, intent };
         let transmitter = Transmitter { account: &self.account, broadcast: &self.broadcast, store, rule: self.rule() };
-        let sent = transmitter.send(None, submission, &call, fees, SystemClock.now_ms()).await;
+        let sent = transmitter.send(None, submission, &call, fees, now_ms()).await;
         sent.with_context(|| intent.what.clone())
     }
 

@@ -6,12 +6,14 @@ use alloy::primitives::{Address, Signature, keccak256};
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
 
+#[cfg(not(target_family = "wasm"))]
 use crate::web3signer::{self, Web3Signer};
 
 /// Signs transactions, proposals and claims of identity. Cheap to clone.
 #[derive(Clone, Debug)]
 pub enum Signer {
     Local(Arc<PrivateKeySigner>),
+    #[cfg(not(target_family = "wasm"))]
     Remote(Arc<Web3Signer>),
 }
 
@@ -21,6 +23,7 @@ pub enum SignError {
     #[error(transparent)]
     Local(#[from] alloy::signers::Error),
     #[error(transparent)]
+    #[cfg(not(target_family = "wasm"))]
     Remote(#[from] web3signer::Error),
 }
 
@@ -30,6 +33,7 @@ impl From<PrivateKeySigner> for Signer {
     }
 }
 
+#[cfg(not(target_family = "wasm"))]
 impl From<Web3Signer> for Signer {
     fn from(remote: Web3Signer) -> Self {
         Self::Remote(Arc::new(remote))
@@ -41,6 +45,7 @@ impl Signer {
     pub fn address(&self) -> Address {
         match self {
             Self::Local(key) => key.address(),
+            #[cfg(not(target_family = "wasm"))]
             Self::Remote(remote) => remote.address(),
         }
     }
@@ -53,6 +58,7 @@ impl Signer {
         match self {
             Self::Local(key) => Ok(key.sign_hash_sync(&keccak256(message))?),
             // Boxed, so that the futures of all callers stay small.
+            #[cfg(not(target_family = "wasm"))]
             Self::Remote(remote) => Ok(Box::pin(remote.sign(message)).await?),
         }
     }

@@ -1,10 +1,14 @@
 //! Follows a submission to its receipt, and decides whether it is stuck or has lost its nonce.
 
 use std::collections::{BTreeMap, HashSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
+#[cfg(not(target_family = "wasm"))]
+use std::time::Instant;
 
 use alloy::primitives::{Address, B256, U64};
 use ditto_chain::{Request, Rpc, RpcError};
+#[cfg(target_family = "wasm")]
+use ditto_system::internal::Instant;
 use serde::de::{DeserializeOwned, IgnoredAny};
 use serde_json::json;
 

@@ -22,7 +22,6 @@ pub mod curated;
 pub mod dry_run;
 pub mod feeds;
 pub mod governance;
-#[cfg(not(target_family = "wasm"))]
 pub mod history;
 mod margin;
 pub mod operation;

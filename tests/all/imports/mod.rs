@@ -90,8 +90,20 @@ fn the_authors_layers_import_downwards_and_only_commands_print() {
 }
 
 /// The crates that the npm package's module contains.
-const PORTABLE: [&str; 8] =
-    ["protocol", "chain", "core", "sandbox-api", "workflow", "evaluator", "author-core", "author-wasm"];
+const PORTABLE: [&str; 12] = [
+    "system",
+    "protocol",
+    "chain",
+    "core",
+    "tx",
+    "executor",
+    "sandbox-api",
+    "workflow",
+    "evaluator",
+    "author-core",
+    "author",
+    "author-wasm",
+];
 
 #[test]
 fn portable_crates_do_not_take_unix_for_native() {

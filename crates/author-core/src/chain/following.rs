@@ -15,6 +15,7 @@ use crate::chain::nodes::{self, At};
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::units::{counted, date};
+use crate::system::PROGRAM;
 
 /// Seconds of a day.
 const DAY: u64 = 86_400;
@@ -128,8 +129,8 @@ impl Following {
         let change = |next: &Announced| {
             let Announced { version, from, .. } = next;
             format!(
-                "version {version} applies from {}. `ditto-operator workflow curated {curator}/{name} --version {version}` shows what \
-                 it does; until then you can leave: {leave}. After that, `ditto-operator workflow revoke` stops it at once",
+                "version {version} applies from {}. `{PROGRAM} curated {curator}/{name} --version {version}` shows what \
+                 it does; until then you can leave: {leave}. After that, `{PROGRAM} revoke` stops it at once",
                 date(*from)
             )
         };

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::model::manifest::Manifest;
-use crate::system::IS_NATIVE;
+use crate::system::{IS_NATIVE, PROGRAM};
 
 /// The chain id of anvil and the devnet: a network on the author's own machine.
 pub const DEVNET: u64 = 31_337;
@@ -157,8 +157,8 @@ pub fn contracts(manifest: &Manifest) -> anyhow::Result<ContractsConfig> {
     let target = manifest.target_chain;
     manifest.contracts().with_context(|| {
         let devnet = if target == DEVNET {
-            ". Those of `ditto-devnet --keep` are in its `network.toml`, whose path it prints: replace [chains.31337] by \
-             the one there, or start with `ditto-operator workflow new DIRECTORY --network FILE`"
+            &format!(". Those of `ditto-devnet --keep` are in its `network.toml`, whose path it prints: replace [chains.31337] by \
+             the one there, or start with `{PROGRAM} new DIRECTORY --network FILE`")
         } else {
             ""
         };

@@ -18,6 +18,7 @@ use crate::model::amount::Amount;
 use crate::model::grant::{Grant, MANAGER, disableDelegationCall};
 use crate::model::sentence;
 use crate::model::tokens::Units;
+use crate::system::PROGRAM;
 
 #[derive(Clone, Debug)]
 pub struct OpenGrant {
@@ -115,7 +116,7 @@ impl OpenGrant {
         let open = format!("the permission to take {} is still open", self.text);
         let shared = "Any of this account's workflows with a grant can use it";
         let account = self.grant.delegation.delegate;
-        let command = format!("`ditto-operator workflow account end-grants --account {account}{flags}` ends it");
+        let command = format!("`{PROGRAM} account end-grants --account {account}{flags}` ends it");
         let warning = match self.workflows.first() {
             Some(id) => Code::GrantOpen.warning(format!("{open}, for workflow {id}. {shared}")),
             None => Code::GrantOpen

@@ -9,7 +9,7 @@ pub use ditto_workflow::slot::sdk as of;
 use crate::chain::network::Network;
 use crate::chain::publication_time;
 use crate::model::project::EDITION;
-use crate::system::compile_module_of;
+use crate::system::{PROGRAM, compile_module_of};
 
 /// Members that a script can use without an import, each with the first SDK that has it.
 const MEMBERS: [(&str, Sdk); 6] = [
@@ -49,7 +49,7 @@ pub fn warning(code: &str, sdk: Sdk, edition: Edition) -> Option<String> {
         true => {
             "the network does not follow that edition yet. Do without it, or publish after the network has switched"
         }
-        false => "the workflow keeps the SDK of its publication. `ditto-operator workflow publish` renews it",
+        false => &format!("the workflow keeps the SDK of its publication. `{PROGRAM} publish` renews it"),
     };
     Some(format!("the code uses {missing} of a later edition's SDK, and {remedy}"))
 }

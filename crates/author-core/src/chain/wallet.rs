@@ -8,6 +8,7 @@ use serde_json::json;
 
 use crate::chain::owners::optional;
 use crate::model::manifest::KeyError;
+use crate::system::PROGRAM;
 
 /// The start of the code of a wallet that delegates (EIP-7702). The delegate's address follows.
 const DELEGATION: [u8; 3] = [0xef, 0x01, 0x00];
@@ -130,7 +131,7 @@ impl Wallet {
         let replace =
             self.delegate.map_or("", |_| ". Or `workflow account prepare --replace` changes the wallet's delegate");
         format!(
-            "`ditto-operator workflow account new --owner {}` creates an account that it controls: send that one funds, or \
+            "`{PROGRAM} account new --owner {}` creates an account that it controls: send that one funds, or \
              give it an allowance{replace}",
             self.address
         )
@@ -179,7 +180,8 @@ pub async fn is_detached(rpc: &Rpc, module: Address, account: Address, block: B2
 }
 
 pub(crate) fn detached() -> Diagnostic {
-    let remedy = "`ditto-operator workflow account prepare --replace` delegates it again, and `workflow revoke` ends its sessions";
+    let remedy =
+        format!("`{PROGRAM} account prepare --replace` delegates it again, and `workflow revoke` ends its sessions");
     Code::WalletDetached
         .error("the wallet no longer delegates to code with Ditto's module, so nothing can execute")
         .command(Join::Colon, remedy)

@@ -9,8 +9,8 @@ use ditto_core::terminal::{BOLD, GOOD};
 
 use crate::commands::placeholders::fill;
 use crate::model::project::MANIFEST;
-use crate::system;
 use crate::system::println;
+use crate::system::{self, PROGRAM};
 use crate::trial::hazards::written::STAND_IN;
 
 const WORKFLOW: &str = include_str!("template/workflow.ts");
@@ -72,9 +72,10 @@ pub fn new(options: &NewOptions, copy_package: CopyPackage) -> anyhow::Result<()
     println!("  workflow.test.ts  its unit test");
     println!("  sdk/              the package @ditto/workflow: types and test harness");
     println!("\nNext, in that directory:");
-    println!("  {BOLD}ditto-operator workflow check{BOLD:#}            compiles it, and checks policy and triggers");
-    println!("  {BOLD}ditto-operator workflow run --rpc URL{BOLD:#}    runs it once; nothing is sent");
-    println!("  {BOLD}npm install && npm test{BOLD:#}                  runs the unit test; needs no chain");
+    let step = |command: &str, effect: &str| println!("  {BOLD}{command:<40}{BOLD:#} {effect}");
+    step(&format!("{PROGRAM} check"), "compiles it, and checks policy and triggers");
+    step(&format!("{PROGRAM} run --rpc URL"), "runs it once; nothing is sent");
+    step("npm install && npm test", "runs the unit test; needs no chain");
     Ok(())
 }
 
@@ -92,7 +93,8 @@ pub fn make(
     copy_package: CopyPackage,
 ) -> anyhow::Result<()> {
     make_manifest(path, network, account, table, values)?;
-    let files = [("workflow.ts", script), ("tsconfig.json", TSCONFIG), ("README.md", README)];
+    let readme = fill(README, &[("PROGRAM", PROGRAM.to_owned())]);
+    let files = [("workflow.ts", script), ("tsconfig.json", TSCONFIG), ("README.md", &readme)];
     copy_package(path).with_context(|| format!("cannot write {}/sdk", path.display()))?;
     files.iter().chain(&NPM).try_for_each(|(file, content)| write(&path.join(file), content))
 }
@@ -122,6 +124,7 @@ pub fn make_manifest(
     };
     let common = [
         ("NAME", name.to_owned()),
+        ("PROGRAM", PROGRAM.to_owned()),
         ("ACCOUNT", account),
         ("TARGET", network.target.to_string()),
         ("FIRST", first),

@@ -15,7 +15,7 @@ use crate::model::excerpt::excerpt;
 use crate::model::manifest::{Manifest, ManifestError};
 use crate::model::payments::expansion;
 use crate::model::{funding, schedule, urgency};
-use crate::system;
+use crate::system::{self, PROGRAM};
 
 /// File name of the manifest in a workflow's directory.
 pub const MANIFEST: &str = "workflow.toml";
@@ -59,7 +59,7 @@ impl Project {
         };
         if !system::is_file(&manifest_path) {
             bail!(
-                "there is no {}: go to a workflow's directory, name one, or make one with `ditto-operator workflow new`",
+                "there is no {}: go to a workflow's directory, name one, or make one with `{PROGRAM} new`",
                 manifest_path.display()
             );
         }
@@ -110,7 +110,7 @@ impl Project {
     pub fn has_own_code(&self) -> anyhow::Result<()> {
         let Some(follow) = &self.manifest.follow else { return Ok(()) };
         bail!(
-            "its code is the curator's, on the chain: `ditto-operator workflow curated {}/{}` shows it, and `workflow run` tries it",
+            "its code is the curator's, on the chain: `{PROGRAM} curated {}/{}` shows it, and `workflow run` tries it",
             follow.curator,
             follow.name
         )

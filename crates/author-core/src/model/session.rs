@@ -6,6 +6,7 @@ use ditto_protocol::task::WorkflowId;
 
 use crate::model::state::State;
 use crate::model::units::date;
+use crate::system::PROGRAM;
 
 /// The latest time that a session can contain. A session that begins then is paused without an end.
 pub const NEVER: u64 = (1 << 48) - 1;
@@ -59,14 +60,14 @@ impl Opening {
 /// Until when operators may act under a workflow's session, and which command ends that earlier.
 #[must_use]
 pub fn in_words(state: State, end: Option<u64>, now: u64, (id, flags): (WorkflowId, &str)) -> String {
-    let close = format!("`ditto-operator workflow cancel {id}{flags}` closes it");
+    let close = format!("`{PROGRAM} cancel {id}{flags}` closes it");
     match (state.is_over(), end) {
         (true, None) => format!(
             "{WARNING}still open without an end, although the workflow has ended{WARNING:#}: {close}, unless another workflow uses it"
         ),
         // `cancel` has given it this end, and does nothing more.
         (true, Some(end)) if state == State::Cancelled && end <= now.saturating_add(ENDS_SOON) => format!(
-            "open until {}, for operations that are in flight. `ditto-operator workflow revoke{flags}` ends it at once, with all \
+            "open until {}, for operations that are in flight. `{PROGRAM} revoke{flags}` ends it at once, with all \
              sessions of the account",
             date(end)
         ),

@@ -14,6 +14,7 @@ use crate::chain::published::Found;
 use crate::chain::{inspect, recent, revision};
 use crate::model::session::Opening;
 use crate::model::units::date;
+use crate::system::PROGRAM;
 
 /// Seconds that the owner may take to confirm, and the transaction to be mined.
 const SENDING: u64 = 600;
@@ -87,7 +88,7 @@ impl Closing {
             Self::Closed | Self::Ends(..) => None,
             Self::Used(others) => Some(open(format!("{} it, too", using(others)))),
             Self::Unknown(why) => {
-                let remedy = format!("`ditto-operator workflow revoke{flags}` ends all sessions of the account");
+                let remedy = format!("`{PROGRAM} revoke{flags}` ends all sessions of the account");
                 Some(
                     open(format!("it is unknown whether another workflow uses it ({why})"))
                         .command(Join::Sentence, remedy),

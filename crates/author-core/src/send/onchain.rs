@@ -17,6 +17,7 @@ use crate::chain::index::{Publication, published};
 use crate::chain::network::Network;
 use crate::chain::{cost, wallet};
 use crate::model::manifest::KeyError;
+use crate::system::PROGRAM;
 
 /// A publication of the account that is not cancelled.
 #[derive(Clone, Debug)]
@@ -147,11 +148,11 @@ pub async fn check_account(network: &Network, account: Address) -> anyhow::Resul
                 "there is no contract at {account} on chain {}, and it must be a smart account",
                 rpc.chain()
             ))
-            .command(Join::Sentence, "`ditto-operator workflow account prepare` prepares a plain wallet")
+            .command(Join::Sentence, format!("`{PROGRAM} account prepare` prepares a plain wallet"))
     } else if !rpc.call(module, &DittoValidatorModule::isInitializedCall { account }, block).await? {
         Code::AccountUnusable
             .error(format!("{account} has not installed the DittoValidatorModule {module}"))
-            .command(Join::Semicolon, "`ditto-operator workflow account prepare` installs it")
+            .command(Join::Semicolon, format!("`{PROGRAM} account prepare` installs it"))
     } else if wallet::is_detached(rpc, module, account, block).await? {
         wallet::detached().prefixed(&format!("{account}: "))
     } else {

@@ -12,6 +12,7 @@ use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
 use crate::model::manifest::KeyError;
 use crate::model::session::Opening;
+use crate::system::PROGRAM;
 
 /// The session to revoke if the list is full: an ended one, or else the oldest whose workflows have all ended.
 pub(crate) async fn session_to_remove(
@@ -42,9 +43,7 @@ pub(crate) async fn session_to_remove(
     };
     candidates.into_iter().find(|key| !is_used(key)).map(Some).ok_or_else(|| {
         let remedy = "Cancel a workflow, or use another account";
-        let commands = format!(
-            "`ditto-operator workflow list{flags}` shows them, and `workflow account new --salt 1` creates one"
-        );
+        let commands = format!("`{PROGRAM} list{flags}` shows them, and `workflow account new --salt 1` creates one");
         let full = Code::SessionOpen
             .error(format!("{account} uses all of its {capacity} sessions"))
             .command(Join::Sentence, format!("{remedy}; {commands}"))

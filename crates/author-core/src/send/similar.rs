@@ -12,6 +12,7 @@ use crate::chain::network::Network;
 use crate::chain::{inspect, published};
 use crate::send::plan::Target;
 use crate::send::purpose::Purpose;
+use crate::system::PROGRAM;
 
 /// Maximum number of candidates that are read, the newest first.
 const MAX_CANDIDATES: usize = 20;
@@ -60,10 +61,7 @@ fn words(id: u64, name: Option<&str>, shared: &[&str], flags: &str) -> Diagnosti
     Code::Duplicate
         .warning(message)
         .with("workflow", id)
-        .command(
-            Join::Colon,
-            format!("publish this one {position}, or run `ditto-operator workflow cancel {id}{flags}`"),
-        )
+        .command(Join::Colon, format!("publish this one {position}, or run `{PROGRAM} cancel {id}{flags}`"))
         .without_commands(Join::Colon, format!("publish this one {position}, or cancel the other"))
 }
 

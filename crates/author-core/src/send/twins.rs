@@ -13,6 +13,7 @@ use crate::chain::nearby::Nearby;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
 use crate::send::plan::Target;
+use crate::system::PROGRAM;
 
 /// Maximum number of candidates whose state is read: an account may have hundreds, for example one for each salary.
 pub(crate) const MAX_CANDIDATES: usize = 20;
@@ -100,7 +101,7 @@ fn words(network: &Network, nearby: &Nearby, found: &Found, how: Alike) -> Diagn
         Alike::Wholly => "does the same",
         Alike::InParties => "does the same with other amounts",
     };
-    let command = format!("To replace it, run `ditto-operator workflow cancel {id}{flags}`, or publish under its name");
+    let command = format!("To replace it, run `{PROGRAM} cancel {id}{flags}`, or publish under its name");
     Code::Duplicate
         .warning(format!("workflow {id}{name} of this account {same}, and still runs: both will act"))
         .with("workflow", id)

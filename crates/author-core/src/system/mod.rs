@@ -8,22 +8,17 @@ mod wasm;
 
 use alloy::primitives::{Address, Bytes, U256};
 use ditto_core::config::{ConfigError, Layers};
+pub use ditto_system::internal::*;
 #[cfg(not(target_family = "wasm"))]
 pub use native::*;
 #[cfg(target_family = "wasm")]
 pub use wasm::*;
 
 /// Whether this program has sockets, the operators' compiler and an EVM.
-pub(crate) const IS_NATIVE: bool = cfg!(not(target_family = "wasm"));
-
-macro_rules! print_line {
-    () => { $crate::system::print("") };
-    ($($format:tt)+) => { $crate::system::print(&format!($($format)+)) };
-}
-pub(crate) use print_line as println;
+pub const IS_NATIVE: bool = cfg!(not(target_family = "wasm"));
 
 /// A call in a trace: the traced one, or one that a contract made.
-pub(crate) struct TracedCall {
+pub struct TracedCall {
     /// 0 for the traced call, 1 for the calls that it makes, and so on.
     pub depth: usize,
     pub to: Address,
@@ -35,22 +30,11 @@ pub(crate) struct TracedCall {
 }
 
 /// How a traced call ended.
-#[cfg_attr(target_family = "wasm", expect(dead_code, reason = "only the EVM makes traces"))]
-pub(crate) enum End {
+pub enum End {
     Returned,
     Reverted(Bytes),
     /// It broke a rule of the EVM.
     Halted(&'static str),
-}
-
-/// A file or directory that exists.
-#[derive(serde::Deserialize)]
-pub struct Entry {
-    /// Absolute, and without links.
-    pub path: std::path::PathBuf,
-    /// `None` for anything but a file.
-    pub bytes: Option<u64>,
-    pub is_dir: bool,
 }
 
 /// What a program has written.
@@ -61,15 +45,11 @@ pub(crate) struct Output {
     pub stderr: String,
 }
 
-pub(crate) fn is_file(path: &std::path::Path) -> bool {
-    entry(path).is_ok_and(|entry| entry.bytes.is_some())
+pub fn is_empty_dir(path: &std::path::Path) -> bool {
+    list_dir(path).is_ok_and(|entries| entries.is_empty())
 }
 
-pub(crate) fn is_dir(path: &std::path::Path) -> bool {
-    entry(path).is_ok_and(|entry| entry.is_dir)
-}
-
-pub(crate) fn read_text(path: &std::path::Path) -> std::io::Result<String> {
+pub fn read_text(path: &std::path::Path) -> std::io::Result<String> {
     ditto_core::text::of(&read(path)?)
 }
 

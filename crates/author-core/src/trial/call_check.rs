@@ -21,6 +21,7 @@ use crate::model::limits;
 use crate::model::manifest::Manifest;
 use crate::model::sentence::Payments;
 use crate::model::tokens::Units;
+use crate::system::PROGRAM;
 use crate::trial::report::{self, Cost, EventReport, Trial, Verdict};
 use crate::trial::{hazards, operation, policy_check, summary};
 
@@ -137,7 +138,7 @@ pub(crate) fn refusal(
         false => "operators would execute nothing now",
     };
     let message = format!("{lead}: {}", problem.or(checked)?);
-    Some(code.warning(message).command(Join::Line, "`ditto-operator workflow run` shows more"))
+    Some(code.warning(message).command(Join::Line, format!("`{PROGRAM} run` shows more")))
 }
 
 /// The last second at which an operation of a slot that starts then may execute.

@@ -11,7 +11,7 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{
 use ditto_chain::internal::Intent;
 use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -10,6 +10,7 @@ use ditto_workflow::registry::options::Options;
 use crate::chain::index::{self, Publication};
 use crate::chain::network::Network;
 use crate::model::manifest::session_of;
+use crate::system::PROGRAM;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Chosen {
@@ -53,7 +54,7 @@ impl Chosen {
         let account = network.account.with_context(|| {
             format!(
                 "whose workflow is {name:?}? By its name it is found in its own directory, or with `--network DIRECTORY`. Elsewhere, write its \
-                 number: `ditto-operator workflow list --account ADDRESS` prints it"
+                 number: `{PROGRAM} list --account ADDRESS` prints it"
             )
         })?;
         let all = index::from_state(network, account).await?;
@@ -64,7 +65,7 @@ impl Chosen {
             // The last version of a cancelled workflow.
             ([], Some(last)) => Ok(last.id),
             ([], None) => bail!(
-                "account {account} has published no workflow with the name {name:?}: `ditto-operator workflow list{}` prints the numbers \
+                "account {account} has published no workflow with the name {name:?}: `{PROGRAM} list{}` prints the numbers \
                  and names",
                 network.flags
             ),

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::chain::network::Network;
 use crate::model::trouble::{Kind, Message};
 use crate::model::units::{counted, date};
+use crate::system::PROGRAM;
 
 /// What the last check saw, so that each change is reported once.
 #[derive(Debug, Default, Serialize, Deserialize)]
@@ -78,7 +79,7 @@ impl Reported {
             format!("governance replaced the power source {old} with {source}, which chooses the next operator sets")
         });
         let changes = self.pending.iter().filter(|change| !before.contains(change)).chain(&replaced);
-        let text = |change| format!("{change}. To leave before then: `ditto-operator workflow revoke`");
+        let text = |change| format!("{change}. To leave before then: `{PROGRAM} revoke`");
         changes
             .map(|change| Message { workflow: None, vault: None, trouble: Some(Kind::Governance), text: text(change) })
             .collect()

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolCall;
-use alloy::transports::http::reqwest;
 use anyhow::{Context, bail};
 use ditto_chain::Request;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::spentCall;
@@ -15,6 +14,7 @@ use ditto_workflow::history::recent::Run;
 use serde::Deserialize;
 use serde_json::json;
 
+use crate::chain::http::{Endpoint, Response};
 use crate::chain::network::Network;
 use crate::chain::spent::executed;
 use crate::model::decoder::Decoder;
@@ -123,15 +123,13 @@ pub async fn runs(url: &str, workflow: WorkflowId) -> anyhow::Result<Vec<Run>> {
 }
 
 pub(crate) async fn report(url: &str, workflow: WorkflowId) -> anyhow::Result<Report> {
-    let base: reqwest::Url = url.parse().ok().context("--operator: write an http(s) URL")?;
-    let whole = format!("{}/workflows/{workflow}/runs", base.as_str().trim_end_matches('/'));
-    let client = ditto_chain::http::client(&base, TIMEOUT)?;
-    let answer = client.get(whole).send().await.map_err(|error| anyhow::anyhow!("{}", error.without_url()));
-    let answer = answer.with_context(|| format!("--operator: {base} does not answer"))?;
-    if !answer.status().is_success() {
-        bail!("--operator: {base} answers {}: are its reports for authors on (`authors.listen`)?", answer.status());
+    let endpoint = Endpoint::new("--operator", url, TIMEOUT)?.below(&format!("workflows/{workflow}/runs"));
+    let base = endpoint.origin();
+    let Response { status, body } = endpoint.send(None).await.context("--operator")?;
+    if !status.is_success() {
+        bail!("--operator: {base} answers {status}: are its reports for authors on (`authors.listen`)?");
     }
-    let body = answer.bytes().await.ok().filter(|body| body.len() <= MOST);
+    let body = body.filter(|body| body.len() <= MOST);
     let response: Option<Report> = body.and_then(|body| serde_json::from_slice(&body).ok());
     response.with_context(|| format!("--operator: {base} answers something else: is it an operator?"))
 }

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use alloy::transports::http::reqwest::{self, StatusCode};
-use anyhow::{Context, bail};
-use ditto_chain::RpcUrl;
+use http::StatusCode;
 use serde_json::{Value, json};
+
+use crate::chain::http::Endpoint;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// Discord accepts 2,000 characters, the least of the usual chat services.
@@ -24,20 +24,13 @@ pub(crate) enum Undelivered {
     Unavailable(String),
 }
 
-pub(crate) struct Webhook {
-    url: reqwest::Url,
-    client: reqwest::Client,
-}
+pub(crate) struct Webhook(Endpoint);
 
 impl Webhook {
     pub(crate) fn new(url: &str) -> anyhow::Result<Self> {
-        // Most services have a password in the path, so the path is never shown.
-        let parsed: reqwest::Url = url.parse().ok().context("--webhook: not a URL")?;
-        if !matches!(parsed.scheme(), "http" | "https") {
-            bail!("--webhook: write an http(s) URL");
-        }
-        let client = ditto_chain::http::client(&parsed, TIMEOUT)?;
-        Ok(Self { url: parsed, client })
+        let mut endpoint = Endpoint::new("--webhook", url, TIMEOUT)?;
+        endpoint.headers.insert("content-type", "application/json".parse()?);
+        Ok(Self(endpoint))
     }
 
     /// Posts `fields` with the text. A rejected text is replaced by a notice, because sending it again would hold back
@@ -52,12 +45,10 @@ impl Webhook {
     async fn post(&self, text: &str, mut fields: Value) -> Result<(), Undelivered> {
         let text = json!(shortened(text));
         (fields["text"], fields["content"]) = (text.clone(), text);
-        let sent =
-            self.client.post(self.url.clone()).header("content-type", "application/json").body(fields.to_string());
-        let shown = RpcUrl::from(self.url.as_str()).redacted();
-        let answer =
-            sent.send().await.map_err(|error| Undelivered::Unavailable(format!("{shown}: {}", error.without_url())))?;
-        match answer.status() {
+        // Most services have a password in the path.
+        let shown = self.0.origin();
+        let answer = self.0.send(Some(fields.to_string())).await;
+        match answer.map_err(|error| Undelivered::Unavailable(error.to_string()))?.status {
             status if status.is_success() => Ok(()),
             status @ (StatusCode::BAD_REQUEST | StatusCode::PAYLOAD_TOO_LARGE | StatusCode::UNPROCESSABLE_ENTITY) => {
                 Err(Undelivered::Rejected(format!("{shown} answers {status}")))

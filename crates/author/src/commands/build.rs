@@ -1,9 +1,7 @@
 //! `workflow build`: writes the single file that is published, and prints its content hash.
 
-use std::fs;
 use std::path::PathBuf;
 
-use anstream::println;
 use anyhow::Context;
 use clap::Args;
 use ditto_core::terminal::{DIM, GOOD};
@@ -12,6 +10,7 @@ use serde_json::json;
 use crate::model::manifest::Form;
 use crate::model::project::Project;
 use crate::model::units::{bytes, counted};
+use crate::system::{self, println};
 use crate::trial::compile::build;
 
 #[derive(Args)]
@@ -44,10 +43,7 @@ pub fn run(options: &BuildOptions) -> anyhow::Result<()> {
         (None, form @ Form::Compiled) => ("js", json!(form)),
     };
     let out = options.out.clone().unwrap_or_else(|| project.dir.join("dist").join(format!("workflow.{ending}")));
-    if let Some(dir) = out.parent() {
-        fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
-    }
-    fs::write(&out, &built.code).with_context(|| format!("cannot write {}", out.display()))?;
+    system::write(&out, &built.code).with_context(|| format!("cannot write {}", out.display()))?;
     if options.json {
         let output = json!({ "file": out, "bytes": built.code.len(), "code_hash": built.hash, "form": form });
         println!("{}", serde_json::to_string_pretty(&output)?);

@@ -5,12 +5,26 @@
 
 use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
+use crate::commands::WorkflowCommand;
 use crate::commands::account::FundsCommand;
 use crate::commands::import::importers::Importer;
 use crate::commands::items_csv::CsvFlag;
-use crate::commands::retry::{self, RetryCommand};
+use crate::commands::retry::{self, RetryOptions};
 use crate::commands::status::{self, StatusOptions};
-use crate::commands::{WorkflowCommand, act, runtime};
+
+#[derive(Subcommand)]
+enum Added {
+    /// Pay the items and events that a workflow skipped, as the account's owner. Asking twice pays once
+    Retry(RetryOptions),
+}
+
+impl Added {
+    async fn run(self) -> anyhow::Result<bool> {
+        match self {
+            Self::Retry(options) => retry::run(&options).await.map(|()| true),
+        }
+    }
+}
 
 /// A parsed command.
 pub struct AuthorCommand(Parsed);
@@ -20,7 +34,7 @@ enum Parsed {
     Funds(Box<FundsCommand>),
     Import(Box<Importer>),
     Status(Box<StatusOptions>, CsvFlag),
-    Retry(Box<RetryCommand>),
+    Added(Box<Added>),
 }
 
 impl AuthorCommand {
@@ -28,23 +42,25 @@ impl AuthorCommand {
     ///
     /// # Errors
     /// When the command failed.
+    #[cfg(not(target_family = "wasm"))]
     pub fn act(self) -> anyhow::Result<bool> {
+        super::runtime()?.block_on(self.run())
+    }
+
+    pub(super) async fn run(self) -> anyhow::Result<bool> {
         match self.0 {
-            Parsed::Released(command) => act(*command),
-            Parsed::Funds(command) => runtime()?.block_on(command.run()).map(|()| true),
-            Parsed::Import(importer) => runtime()?.block_on(importer.run()),
-            Parsed::Status(options, later) => runtime()?.block_on(status::run_with(&options, &later)),
-            Parsed::Retry(command) => {
-                let RetryCommand::Retry(options) = *command;
-                runtime()?.block_on(retry::run(&options)).map(|()| true)
-            }
+            Parsed::Released(command) => command.run().await,
+            Parsed::Funds(command) => Box::pin(command.run()).await.map(|()| true),
+            Parsed::Import(importer) => Box::pin(importer.run()).await,
+            Parsed::Status(options, later) => Box::pin(status::run_with(&options, &later)).await,
+            Parsed::Added(command) => Box::pin(command.run()).await,
         }
     }
 }
 
 impl Subcommand for AuthorCommand {
     fn augment_subcommands(command: Command) -> Command {
-        let command = RetryCommand::augment_subcommands(WorkflowCommand::augment_subcommands(command));
+        let command = Added::augment_subcommands(WorkflowCommand::augment_subcommands(command));
         command.mut_subcommands(|released| match released.get_name() {
             "account" => FundsCommand::augment_subcommands(released),
             "import" => Importer::attach(released),
@@ -58,7 +74,7 @@ impl Subcommand for AuthorCommand {
     }
 
     fn has_subcommand(name: &str) -> bool {
-        WorkflowCommand::has_subcommand(name) || RetryCommand::has_subcommand(name)
+        WorkflowCommand::has_subcommand(name) || Added::has_subcommand(name)
     }
 }
 
@@ -74,7 +90,9 @@ impl FromArgMatches for AuthorCommand {
             Some(("status", status)) => {
                 Parsed::Status(Box::new(StatusOptions::from_arg_matches(status)?), CsvFlag::from_arg_matches(status)?)
             }
-            Some(("retry", _)) => Parsed::Retry(Box::new(RetryCommand::from_arg_matches(matches)?)),
+            Some((name, _)) if Added::has_subcommand(name) => {
+                Parsed::Added(Box::new(Added::from_arg_matches(matches)?))
+            }
             _ => Parsed::Released(Box::new(WorkflowCommand::from_arg_matches(matches)?)),
         }))
     }

@@ -8,7 +8,6 @@ use std::path::PathBuf;
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::{SolCall, SolValue};
-use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_chain::bindings::curators::{self, Curators};
@@ -29,10 +28,11 @@ use crate::model::units::counted;
 use crate::send::options::SigningFlags;
 use crate::send::owner;
 use crate::send::steps::transaction_gas;
+use crate::system::{PROGRAM, println};
+use crate::trial::ScriptRunner;
 use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards::{self, Severity};
-use crate::trial::sandbox::SandboxRunner;
 
 /// The notice period that followers are advised to sign: a week.
 const NOTICE: u64 = 604_800;
@@ -116,7 +116,7 @@ pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
         let steps = announcing(&project, &rpc, registry, &block, name, &versions).await?;
         if !steps.is_empty() {
             warnings = waiting(&versions, block.timestamp);
-            let expected = expected::of::<SandboxRunner>(&everywhere, &block, Default::default(), false).await;
+            let expected = expected::of::<ScriptRunner>(&everywhere, &block, Default::default(), false).await;
             warnings.extend(expected.warnings.iter().map(ToString::to_string));
         }
         steps
@@ -198,7 +198,7 @@ async fn announcing(
 ) -> anyhow::Result<Vec<Intent>> {
     let wrong = hazards::of(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
     if let Some(wrong) = wrong {
-        bail!("{}\n`ditto-operator workflow check` shows where", wrong.problem);
+        bail!("{}\n`{PROGRAM} check` shows where", wrong.problem);
     }
     let built = build(project)?;
     let policy = Bytes::from(publication::policy(&project.manifest)?.abi_encode());

@@ -3,7 +3,6 @@
 use std::str::FromStr;
 
 use alloy::primitives::{Address, B256};
-use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, DIM, WARNING};
@@ -16,6 +15,7 @@ use crate::chain::locate::NetworkFlags;
 use crate::model::decoder::Decoder;
 use crate::model::units::date;
 use crate::send::permits;
+use crate::system::println;
 use crate::trial::report;
 
 #[derive(Args)]
@@ -114,7 +114,8 @@ pub async fn run(options: &CuratedOptions) -> anyhow::Result<()> {
         println!("  {}", crate::trial::report::in_words(call));
     }
     // The text is untrusted.
-    print!("{}", script.chars().filter(|c| !c.is_control() || *c == '\n' || *c == '\t').collect::<String>());
+    let script: String = script.chars().filter(|c| !c.is_control() || *c == '\n' || *c == '\t').collect();
+    script.lines().for_each(|line| println!("{line}"));
     Ok(())
 }
 

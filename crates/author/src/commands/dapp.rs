@@ -2,14 +2,15 @@
 
 use std::sync::Arc;
 
-use anstream::println;
 use anyhow::Context;
+#[cfg(not(target_family = "wasm"))]
 use tokio::sync::oneshot;
 
 use crate::chain::locate::NetworkFlags;
 use crate::package;
 use crate::package::channel::Channel;
 use crate::package::description::Description;
+use crate::system::println;
 
 /// Prints the network's description.
 pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
@@ -20,6 +21,7 @@ pub(crate) async fn describe(flags: &NetworkFlags) -> anyhow::Result<()> {
 }
 
 /// Serves one session on the standard input and output.
+#[cfg(not(target_family = "wasm"))]
 pub(crate) async fn engine() -> anyhow::Result<()> {
     let request = std::io::stdin().lines().next().context("the input has no request")??;
     let channel = Arc::new(Channel::new(|line| std::println!("{line}")));

@@ -4,11 +4,10 @@ use std::path::Path;
 
 use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolError;
-use anstream::println;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::registry::WorkflowRegistry::DeploymentFailed;
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_tx::safe::Batch;
 use ditto_tx::sender::Intent;
 use serde_json::{Value, json};
@@ -18,6 +17,7 @@ use crate::model::decoder::Decoder;
 use crate::model::units::counted;
 use crate::send::options::SigningFlags;
 use crate::send::{gas, gas_limit};
+use crate::system::{self, println};
 
 mod registry {
     alloy::sol! {
@@ -84,7 +84,7 @@ async fn write_unsigned(
     calls: &[Intent],
 ) -> anyhow::Result<()> {
     // A mistyped path may be a keystore's.
-    if path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
+    if system::has_content(path) {
         ensure!(has_transactions(path), "the file exists, and has other content");
     }
     let chain = rpc.chain();
@@ -105,19 +105,21 @@ async fn write_unsigned(
         last["authorizationList"] = json!([{ "chainId": U256::from(chain), "address": delegate }]);
     }
     let file = json!({ "transactions": transactions });
-    Ok(std::fs::write(path, format!("{file:#}\n"))?)
+    Ok(system::write_file(path, format!("{file:#}\n"))?)
 }
 
 pub(crate) fn has_transactions(path: &Path) -> bool {
-    let read = |file| serde_json::from_reader::<_, Value>(std::io::BufReader::new(file)).ok();
-    std::fs::File::open(path).ok().and_then(read).is_some_and(|content| content["transactions"].is_array())
+    let read = |bytes: Vec<u8>| serde_json::from_slice::<Value>(&bytes).ok();
+    system::read(path).ok().and_then(read).is_some_and(|content| content["transactions"].is_array())
 }
 
 impl SigningFlags {
     /// Removes the file of an earlier command when there is nothing to write, so that it is not sent by mistake.
     pub(crate) fn discard(&self) -> anyhow::Result<()> {
-        let Some(path) = self.file().filter(|path| path.is_file() && has_transactions(path)) else { return Ok(()) };
-        std::fs::remove_file(path).with_context(|| format!("cannot remove the outdated {}", path.display()))
+        let Some(path) = self.file().filter(|path| system::is_file(path) && has_transactions(path)) else {
+            return Ok(());
+        };
+        system::remove_file(path).with_context(|| format!("cannot remove the outdated {}", path.display()))
     }
 
     /// Writes the transactions, which `from` must send in this order. Those of `pause` and `revoke` can be kept for an emergency.

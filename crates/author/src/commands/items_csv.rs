@@ -10,6 +10,7 @@ use crate::chain::network::Network;
 use crate::chain::published::Found;
 use crate::model::decoder::Decoder;
 use crate::model::units::timestamp;
+use crate::system;
 use crate::trial::losses::{Loss, Losses, RunSummary};
 
 /// Work that was given up is searched in this many runs, because each needs several requests.
@@ -56,7 +57,7 @@ pub(crate) async fn write(
     for row in losses.given_up.iter().flat_map(rows).chain(losses.progress.iter().flat_map(open_rows)) {
         file.write_record(row)?;
     }
-    std::fs::write(path, file.into_inner()?).with_context(|| format!("--csv: cannot write {}", path.display()))?;
+    system::write_file(path, file.into_inner()?).with_context(|| format!("--csv: cannot write {}", path.display()))?;
     let warning = |block| {
         format!("{} lacks the runs before block {block}: the endpoint returns too few logs at once", path.display())
     };

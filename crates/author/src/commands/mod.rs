@@ -14,13 +14,22 @@ pub(crate) mod curate;
 pub(crate) mod curated;
 mod dapp;
 pub(crate) mod export;
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod feed;
 pub(crate) mod import;
 mod items_csv;
 pub(crate) mod list;
+#[cfg(not(target_family = "wasm"))]
 mod package_copy;
+#[cfg(target_family = "wasm")]
+mod package_copy {
+    pub(super) fn write(project: &std::path::Path) -> std::io::Result<()> {
+        crate::system::host(&serde_json::json!(["copyPackage", project.join("sdk")]))
+    }
+}
 pub(crate) mod pause;
 pub(crate) mod publish;
+#[cfg(not(target_family = "wasm"))]
 pub(crate) mod replay;
 mod retry;
 pub(crate) mod sending;
@@ -45,9 +54,10 @@ pub enum WorkflowCommand {
     Import(import::ImportOptions),
     /// Compile the code, and check triggers, policy and types. Needs no chain
     Check(check::CheckOptions),
-    /// Run the workflow once, in the real sandbox with its real limits. Sends nothing
+    /// Run the workflow once against its chains. Sends nothing
     Run(crate::trial::simulation::RunOptions),
     /// Repeat the recorded runs of unit tests in the real sandbox, and compare the results
+    #[cfg(not(target_family = "wasm"))]
     Replay(replay::ReplayOptions),
     /// Print the network's description for a dapp that uses `@ditto/workflow`, as JSON
     Network(crate::chain::locate::NetworkFlags),
@@ -55,6 +65,7 @@ pub enum WorkflowCommand {
     Build(build::BuildOptions),
     /// Answer one request of a copy of `@ditto/workflow` that has no WebAssembly module
     #[command(hide = true)]
+    #[cfg(not(target_family = "wasm"))]
     Engine,
     /// Publish code, policy, session and workflow, as far as the chain does not have them yet
     Publish(crate::send::options::PublishOptions),
@@ -63,6 +74,7 @@ pub enum WorkflowCommand {
     /// Show the versions that a curator has announced, and what they do
     Curated(crate::commands::curated::CuratedOptions),
     /// Sign values from an API or a webhook, or fetch Pyth's prices, and deliver them to operators
+    #[cfg(not(target_family = "wasm"))]
     Feed(crate::commands::feed::FeedOptions),
     /// List an account's published workflows
     List(crate::commands::list::ListOptions),
@@ -87,38 +99,44 @@ pub enum WorkflowCommand {
 ///
 /// # Errors
 /// When the command failed.
+#[cfg(not(target_family = "wasm"))]
 pub fn act(command: WorkflowCommand) -> anyhow::Result<bool> {
-    match command {
-        WorkflowCommand::Account(command) => runtime()?.block_on(account::run(&command)).map(|()| true),
-        WorkflowCommand::New(options) => shared::new(&options).map(|()| true),
-        WorkflowCommand::Import(options) => runtime()?.block_on(import::run(&options)),
-        WorkflowCommand::Check(options) => shared::check(&options),
-        WorkflowCommand::Replay(options) => replay::run(&options),
-        WorkflowCommand::Network(flags) => runtime()?.block_on(dapp::describe(&flags)).map(|()| true),
-        WorkflowCommand::Build(options) => build::run(&options).map(|()| true),
-        WorkflowCommand::Engine => runtime()?.block_on(dapp::engine()).map(|()| true),
-        WorkflowCommand::Run(options) => runtime()?.block_on(shared::run(options)),
-        WorkflowCommand::Publish(options) => runtime()?.block_on(publish::run(options)).map(|()| true),
-        WorkflowCommand::Curate(options) => runtime()?.block_on(crate::commands::curate::run(options)).map(|()| true),
-        WorkflowCommand::Curated(options) => {
-            runtime()?.block_on(crate::commands::curated::run(&options)).map(|()| true)
+    runtime()?.block_on(command.run())
+}
+
+impl WorkflowCommand {
+    async fn run(self) -> anyhow::Result<bool> {
+        match self {
+            Self::Account(command) => Box::pin(account::run(&command)).await?,
+            Self::New(options) => shared::new(&options)?,
+            Self::Import(options) => return Box::pin(import::run(&options)).await,
+            Self::Check(options) => return shared::check(&options),
+            Self::Network(flags) => Box::pin(dapp::describe(&flags)).await?,
+            Self::Build(options) => build::run(&options)?,
+            Self::Run(options) => return Box::pin(shared::run(options)).await,
+            Self::Publish(options) => Box::pin(publish::run(options)).await?,
+            Self::Curate(options) => Box::pin(curate::run(options)).await?,
+            Self::Curated(options) => Box::pin(curated::run(&options)).await?,
+            Self::List(options) => Box::pin(list::run(&options)).await?,
+            Self::Status(options) => return Box::pin(status::run(&options)).await,
+            Self::Watch(options) => return Box::pin(watch::run(options)).await,
+            Self::Pause(options) => Box::pin(pause::pause(&options)).await?,
+            Self::Resume(options) => Box::pin(pause::resume(&options)).await?,
+            Self::Cancel(options) => Box::pin(stop::cancel(&options)).await?,
+            Self::Revoke(options) => Box::pin(stop::revoke(&options)).await?,
+            Self::Withdraw(options) => Box::pin(withdraw::withdraw(&options)).await?,
+            #[cfg(not(target_family = "wasm"))]
+            Self::Replay(options) => return replay::run(&options),
+            #[cfg(not(target_family = "wasm"))]
+            Self::Engine => Box::pin(dapp::engine()).await?,
+            #[cfg(not(target_family = "wasm"))]
+            Self::Feed(options) => Box::pin(feed::run(&options)).await?,
         }
-        WorkflowCommand::Feed(options) => runtime()?.block_on(crate::commands::feed::run(&options)).map(|()| true),
-        WorkflowCommand::List(options) => runtime()?.block_on(crate::commands::list::run(&options)).map(|()| true),
-        WorkflowCommand::Status(options) => runtime()?.block_on(crate::commands::status::run(&options)),
-        WorkflowCommand::Watch(options) => runtime()?.block_on(crate::commands::watch::run(options)),
-        WorkflowCommand::Pause(options) => runtime()?.block_on(crate::commands::pause::pause(&options)).map(|()| true),
-        WorkflowCommand::Resume(options) => {
-            runtime()?.block_on(crate::commands::pause::resume(&options)).map(|()| true)
-        }
-        WorkflowCommand::Cancel(options) => runtime()?.block_on(crate::commands::stop::cancel(&options)).map(|()| true),
-        WorkflowCommand::Revoke(options) => runtime()?.block_on(crate::commands::stop::revoke(&options)).map(|()| true),
-        WorkflowCommand::Withdraw(options) => {
-            runtime()?.block_on(crate::commands::withdraw::withdraw(&options)).map(|()| true)
-        }
+        Ok(true)
     }
 }
 
+#[cfg(not(target_family = "wasm"))]
 fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
     Ok(tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build()?)
 }

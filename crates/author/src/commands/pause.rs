@@ -13,6 +13,7 @@ use crate::commands::sending::{OwnerFlags, as_flag, can_send, nothing, send};
 use crate::model::units::date;
 use crate::send::closing::sharing;
 use crate::send::stopping::{self, Pause};
+use crate::system::PROGRAM;
 
 /// Options of `workflow pause`.
 #[derive(Args)]
@@ -61,7 +62,7 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
     let what = format!("pause workflow {id}{}", with_others(&network, &found).await);
     let goes_on = match until {
         Some(until) => format!("It resumes at {}", date(until)),
-        None => format!("`ditto-operator workflow resume {id}{}` resumes it", network.flags),
+        None => format!("`{PROGRAM} resume {id}{}` resumes it", network.flags),
     };
     let missed = match found.options().overlap {
         true => "only the runs of the last slots before that are then retried",
@@ -85,7 +86,7 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
         return nothing(flags, &format!("workflow {id} is not paused"), found.workflow.account);
     }
     let what = format!("resume workflow {id}{}", with_others(&network, &found).await);
-    let next = format!("It runs when it is due. `ditto-operator workflow status {id}{}` shows when.", network.flags);
+    let next = format!("It runs when it is due. `{PROGRAM} status {id}{}` shows when.", network.flags);
     send(&network, flags, found.workflow.account, &what, calls, &next).await
 }
 

@@ -9,7 +9,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes, U256};
-use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_core::terminal::{GOOD, WARNING};
@@ -20,6 +19,7 @@ use serde_json::{Value, json};
 
 use crate::model::project::{EDITION, source_of};
 use crate::model::units::counted;
+use crate::system::println;
 
 /// Longest record: more than a run's code and all of its answers.
 const MAX_RECORD: u64 = 80 << 20;

@@ -6,10 +6,9 @@
 use std::sync::Arc;
 
 use alloy::primitives::U256;
-use anstream::{eprintln, println};
 use anyhow::{Context, ensure};
 use chrono::{DateTime, Utc};
-use clap::{Args, Subcommand};
+use clap::Args;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
 use ditto_core::terminal::{DIM, WARNING};
 use ditto_evaluator::internal::{Key, Simulator, Spent, amounts, item_meter_call};
@@ -29,6 +28,7 @@ use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::model::units::{counted, timestamp};
+use crate::system::{eprintln, println};
 use crate::trial::{open_items, report};
 
 /// Most items of one transaction. Their guard is a contract's initcode, which has at most 48 KiB (EIP-3860).
@@ -40,12 +40,6 @@ const GAS: u64 = 8_000_000;
 const ITEM_GAS: u64 = 20_000;
 /// The guard's contract, validation and the EntryPoint, at Glamsterdam's prices.
 const FIXED_GAS: u64 = 1_000_000;
-
-#[derive(Subcommand)]
-pub(crate) enum RetryCommand {
-    /// Pay the items and events that a workflow skipped, as the account's owner. Asking twice pays once
-    Retry(RetryOptions),
-}
 
 #[derive(Args)]
 pub(crate) struct RetryOptions {

@@ -1,15 +1,13 @@
 //! What the owner's commands share: their flags, and showing, confirming and sending an operation.
 
-use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, U256};
 use alloy::signers::local::PrivateKeySigner;
-use anstream::println;
-use anyhow::bail;
+use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_tx::Fees;
 use ditto_tx::sender::{REPLACEMENT_NOTE, Sender};
 use serde_json::{Value, json};
@@ -25,6 +23,7 @@ use crate::model::units::{counted, grouped};
 use crate::send::options::SigningFlags;
 use crate::send::steps::would_fail;
 use crate::send::{modules, operation, owner};
+use crate::system::{self, println};
 
 #[derive(Args)]
 pub struct OwnerFlags {
@@ -49,7 +48,7 @@ pub struct OwnerFlags {
 
 /// Whether the command has a key, or a file to write.
 pub(crate) fn can_send(flags: &OwnerFlags) -> bool {
-    flags.key.is_some() || std::env::var_os(owner::VARIABLE).is_some() || flags.signing.file().is_some()
+    flags.key.is_some() || system::variable(owner::VARIABLE).is_some() || flags.signing.file().is_some()
 }
 
 /// Words an error about a value as one about its flag. A workflow's id has none.
@@ -315,12 +314,5 @@ fn unsigned(
 
 /// Asks on the terminal whether to continue.
 pub(crate) fn confirmed() -> anyhow::Result<bool> {
-    if !std::io::stdin().is_terminal() {
-        bail!("say `--yes` to send: cannot prompt, as the input is not a terminal");
-    }
-    std::print!("\nSend? [y/N] ");
-    std::io::stdout().flush()?;
-    let mut answer = String::new();
-    std::io::stdin().read_line(&mut answer)?;
-    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+    system::confirm("Send?")?.context("say `--yes` to send: cannot prompt, as the input is not a terminal")
 }

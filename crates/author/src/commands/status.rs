@@ -2,12 +2,9 @@
 //! running.
 
 use alloy::primitives::U256;
-use anstream::println;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::internal::{Code, Diagnostic};
-use tracing_subscriber::layer::SubscriberExt;
-use tracing_subscriber::util::SubscriberInitExt;
 
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
@@ -30,7 +27,8 @@ use crate::model::outcome::Attempt;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
-use crate::trial::log_notes::LogNotes;
+use crate::system::{PROGRAM, println};
+use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses};
 use crate::trial::next_attempt::has_unknown_funds;
 use crate::trial::status::{FullStatus, Status};
@@ -88,7 +86,7 @@ pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
 
 pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow::Result<bool> {
     // The run's own report contains its details.
-    tracing_subscriber::registry().with(LogNotes::default()).try_init().ok();
+    log_notes::collect();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
     let _cache = Cache::open(&network);
     let id = options.id.id(&network).await?;
@@ -102,7 +100,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     };
     let searched_runs = if later.csv.is_some() { items_csv::RUNS } else { losses::RUNS };
     let reading = FullStatus::read(&network, id, options.last.into(), &nearby, nodes, Some(searched_runs));
-    let (full, runs) = tokio::join!(reading, runs);
+    let (full, runs) = futures::join!(reading, runs);
     let mut full = full?;
     if let Some(path) = &later.csv {
         let found = published::read(&network, id).await?;
@@ -257,7 +255,7 @@ fn show_losses(network: &Network, status: &Status, losses: &Losses) {
     let mut selections: Vec<&str> = losses.skipped.iter().map(|item| item.retry_flags()).collect();
     selections.dedup();
     for flags in selections {
-        let command = format!("ditto-operator workflow retry {}{flags}{} --key FILE", status.workflow, network.flags);
+        let command = format!("{PROGRAM} retry {}{flags}{} --key FILE", status.workflow, network.flags);
         entry("", &format!("to pay them: {command}"));
     }
     for loss in &losses.given_up {
@@ -285,7 +283,7 @@ fn show_curator(network: &Network, status: &Status) {
     if let Some(withdrawal) = follows.withdrawal() {
         entry("warning", &format!("{WARNING}{withdrawal}{WARNING:#}"));
     }
-    let leave = format!("`ditto-operator workflow cancel {}{}`", status.workflow, network.flags);
+    let leave = format!("`{PROGRAM} cancel {}{}`", status.workflow, network.flags);
     for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
         entry("changes", &format!("{WARNING}{change}{WARNING:#}"));
         let tried = next.attempt.as_ref().map(Attempt::in_words);
@@ -373,10 +371,10 @@ fn show_findings(network: &Network, full: &FullStatus) {
     }
     let (id, flags) = (status.workflow, &network.flags);
     match status.state {
-        State::Paused => println!("\n{DIM}resume:{DIM:#}   ditto-operator workflow resume {id}{flags} --key FILE"),
+        State::Paused => println!("\n{DIM}resume:{DIM:#}   {PROGRAM} resume {id}{flags} --key FILE"),
         state if !state.is_over() => {
-            println!("\n{DIM}pause it:{DIM:#} ditto-operator workflow pause {id}{flags} --key FILE");
-            println!("{DIM}stop it:{DIM:#}  ditto-operator workflow cancel {id}{flags} --key FILE");
+            println!("\n{DIM}pause it:{DIM:#} {PROGRAM} pause {id}{flags} --key FILE");
+            println!("{DIM}stop it:{DIM:#}  {PROGRAM} cancel {id}{flags} --key FILE");
         }
         _ => {}
     }

@@ -6,7 +6,6 @@
 //! own account pays. So an account without a deposit can be stopped too.
 
 use alloy::primitives::{Address, U256};
-use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_core::terminal::{WARNING, hanging};
@@ -23,6 +22,7 @@ use crate::model::amount::Amount;
 use crate::model::units::counted;
 use crate::send::closing::Closing;
 use crate::send::stopping::{self, Revocation};
+use crate::system::{PROGRAM, println};
 use crate::trial::scheduled;
 
 #[derive(Args)]
@@ -115,7 +115,7 @@ pub async fn revoke(options: &RevokeOptions) -> anyhow::Result<()> {
     } else {
         let whose = options.account.map_or_else(String::new, |account| format!(" --account {account}"));
         format!(
-            " The account still has {} at the EntryPoint: `ditto-operator workflow withdraw{}{whose}` takes it out.",
+            " The account still has {} at the EntryPoint: `{PROGRAM} withdraw{}{whose}` takes it out.",
             Amount(deposit),
             network.flags
         )

@@ -4,7 +4,6 @@
 //! deposit can be taken out.
 
 use alloy::primitives::{Address, U256};
-use anstream::println;
 use anyhow::Context;
 use clap::Args;
 use ditto_chain::{Request, Rpc, at};
@@ -17,6 +16,7 @@ use crate::commands::addresses::recipient;
 use crate::commands::sending::{OwnerFlags, as_flag, nothing, pay};
 use crate::model::amount::{Amount, with_unit};
 use crate::send::stopping;
+use crate::system::{PROGRAM, println};
 use crate::trial::scheduled::entry_point_of;
 use crate::trial::sources;
 
@@ -100,7 +100,7 @@ fn of_its_own(account: Address, balance: U256, is_vault: bool) -> Option<String>
              cannot pay after that: docs/entry-point.md says how to cancel them, and how to get tokens."
         )
     } else {
-        format!("{account} has {has} itself. `ditto-operator workflow account send` takes it out.")
+        format!("{account} has {has} itself. `{PROGRAM} account send` takes it out.")
     })
 }
 

@@ -1,4 +1,4 @@
-//! The layer `send` of `ditto-author-core`, and its modules that only native programs use.
+//! The layer `send` of `ditto-author-core`, and its modules that only commands and the page use.
 
 pub(crate) mod elsewhere;
 pub(crate) mod gas;

@@ -11,6 +11,7 @@ use ditto_core::secret::SecretSource;
 
 use crate::chain::account;
 use crate::send::options::SigningFlags;
+use crate::system;
 
 /// The variable that holds the key when no file is named.
 pub(crate) const VARIABLE: &str = "OWNER_PRIVATE_KEY";
@@ -24,7 +25,7 @@ pub(crate) fn load_unless(
     file: Option<&PathBuf>,
     signing: &SigningFlags,
 ) -> anyhow::Result<Option<PrivateKeySigner>> {
-    if signing.file().is_some() || (dry_run && file.is_none() && std::env::var_os(VARIABLE).is_none()) {
+    if signing.file().is_some() || (dry_run && file.is_none() && system::variable(VARIABLE).is_none()) {
         return Ok(None);
     }
     load("--key", file, signing).map(Some)
@@ -51,7 +52,7 @@ pub(crate) async fn confirm(rpc: &Rpc, account: Address, block: B256, key: Addre
 pub(crate) fn load(flag: &str, file: Option<&PathBuf>, signing: &SigningFlags) -> anyhow::Result<PrivateKeySigner> {
     let source = match file {
         Some(file) => SecretSource::file(file),
-        None if std::env::var_os(VARIABLE).is_some() => SecretSource::env(VARIABLE),
+        None if system::variable(VARIABLE).is_some() => SecretSource::env(VARIABLE),
         None => bail!(
             "the key of the account's owner is needed: name its file with `--key FILE`, or put it into {VARIABLE}. \
              A key never goes on the command line, which everybody on the machine can read. To sign with a \

@@ -33,11 +33,12 @@ use crate::send::permits::Permits;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::send::steps::Steps;
 use crate::send::{elsewhere, operation, owner, renewal};
+use crate::system::PROGRAM;
+use crate::trial::ScriptRunner;
 use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards;
 use crate::trial::missed;
-use crate::trial::sandbox::SandboxRunner;
 
 /// The key that signs the account's operation, and the one that sends the transactions.
 pub(crate) struct Keys {
@@ -143,7 +144,7 @@ impl Prepared {
         plan.first_run = Some(FirstRun::of(inputs, &plan).await);
         warnings.extend(checks::lacks_gas(inputs, options.deposit.unwrap_or_default().0).filter(|_| !plan.is_empty()));
         if let Some(follows) = &plan.wanted.follows {
-            let changes = follows.changes("do not publish this, or run `ditto-operator workflow cancel`");
+            let changes = follows.changes(&format!("do not publish this, or run `{PROGRAM} cancel`"));
             warnings.extend(Code::Curator.warnings(changes.into_iter().chain(follows.doubts())));
         }
         if keys.owner.is_none() && steps.sends_operation && !plan.calls.is_empty() {
@@ -164,7 +165,7 @@ impl Prepared {
         let Self { project, network, found, plan, steps, known, warnings, .. } = self;
         let Network { rpc, block, .. } = &*network;
         let mut expected =
-            expected::of::<SandboxRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
+            expected::of::<ScriptRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
         if options.deposit.is_some() && project.manifest.paymaster.is_none() {
             // The dry run does not see the deposit that this publication adds.
             expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
@@ -285,7 +286,7 @@ async fn mistakes(project: &mut Project, network: &Network) -> anyhow::Result<Ve
     let found = hazards::of(project).into_iter().map(|hazard| hazard.diagnostic(project));
     let (wrong, mut messages): (Vec<_>, Vec<_>) = found.partition(Diagnostic::is_error);
     if !wrong.is_empty() {
-        bail!("{}\n`ditto-operator workflow check` shows where", rendered(&wrong).join("\n"));
+        bail!("{}\n`{PROGRAM} check` shows where", rendered(&wrong).join("\n"));
     }
     messages.extend(checks::doubts(network, &project.manifest).await?);
     messages.extend(hazards::chain::of_project(project, rpc, block).await);

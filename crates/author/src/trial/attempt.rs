@@ -32,11 +32,11 @@ use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
+use crate::trial::ScriptRunner;
 use crate::trial::dry_run::{DryRun, plain};
 use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
 use crate::trial::report::RunReport;
-use crate::trial::sandbox::SandboxRunner;
 use crate::trial::simulation::{Published, RunOptions, simulate_with};
 
 /// A dry run's warnings that the run would not begin, or not finish. They do not prevent a publication, because the author
@@ -102,7 +102,7 @@ pub(super) async fn of_owed(
     let subject = Subject { workflow: workflow.into(), limits, owed: owed.unwrap_or_default() };
     let has_begun = subject.has_begun();
     let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
-    let run = simulate_with::<SandboxRunner>(&project, &options, &Notes::default(), published).await?;
+    let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
     let DryRun { mut report, mut warnings, keys, operation, gas, .. } = run;
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));

@@ -1,7 +1,7 @@
 //! Runs a published workflow's script, to find out whether its next run works and whether it has missed one.
 
 use ditto_evaluator::internal::{Code, Diagnostic, rendered};
-use ditto_sandbox::Outcome;
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::declared_calls;
 use ditto_workflow::registry::triggers::Trigger;

@@ -18,7 +18,7 @@ use tokio::runtime::Handle;
 use tracing::Span;
 
 use crate::chain::block::Block;
-use crate::chain::feed_client::Operator;
+use crate::chain::feed_client;
 use crate::chain::feeds::FeedReader;
 use crate::model::manifest::Manifest;
 use crate::trial::notes::Notes;
@@ -36,8 +36,7 @@ pub(crate) struct SandboxRunner {
 
 impl FeedReader for SandboxRunner {
     async fn current_value(url: &str, feed: Feed<'_>, chain_id: u64) -> anyhow::Result<Value> {
-        let current = Operator::new(url, feed)?.current(feed, chain_id).await?;
-        current.with_context(|| format!("feed `{}`", feed.name))
+        feed_client::current_value(url, feed, chain_id).await
     }
 }
 

@@ -8,6 +8,7 @@ use ditto_chain::Rpc;
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
 use crate::model::decoder::Decoder;
+use crate::system::PROGRAM;
 use crate::trial::vaults::{VaultRegistry, VaultWorkflow};
 
 sol! {
@@ -37,11 +38,10 @@ pub(crate) async fn active(network: &Network, flags: &NetworkFlags, account: Add
 #[must_use]
 pub(crate) fn warning(ids: Option<&[U256]>) -> Option<String> {
     let Some(ids) = ids else {
-        return Some(
+        return Some(format!(
             "If it is a vault, or has scheduled workflows at a DittoEntryPoint, these still run and pay: its owner ends each \
-             with `cancel(id)` (docs/entry-point.md), and `ditto-operator workflow list --owner ADDRESS` shows them."
-                .to_owned(),
-        );
+             with `cancel(id)` (docs/entry-point.md), and `{PROGRAM} list --owner ADDRESS` shows them."
+        ));
     };
     let ids: Vec<String> = ids.iter().map(ToString::to_string).collect();
     (!ids.is_empty()).then(|| {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::Address;
-use ditto_sandbox::Outcome;
+use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::slot::Chains;
 use ditto_workflow::watching::{LIGHT_GAS, MAX_READS, WATCH_SLOTS, are_few, query_of};

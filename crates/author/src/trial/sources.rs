@@ -3,7 +3,7 @@
 
 use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, RpcUrl};
-use ditto_executor::service::entry_point_at;
+use ditto_executor::internal::entry_point_at;
 
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
@@ -99,7 +99,7 @@ pub(crate) async fn alone(flags: &NetworkFlags) -> anyhow::Result<Option<VaultRe
     let (Some(node), Some(contract)) = (&flags.node_url, flags.contract()) else { return Ok(None) };
     let node = RpcUrl::from(node.as_str());
     // If the node does not respond, opening the network reports it.
-    let Ok(Some(_chain)) = entry_point_at(&node, contract).await else { return Ok(None) };
+    let Ok(Some(_chain)) = entry_point_at::<anyhow::Error>(&node, contract).await else { return Ok(None) };
     VaultRegistry::open(&ChainConfig::new(vec![node]), contract).await.map(Some)
 }
 

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
+use ditto_chain::internal::BlockSpace;
 use ditto_evaluator::internal::{Code, Diagnostic, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
-use ditto_settlement::block_space::BlockSpace;
 use ditto_workflow::history::recent::Run;
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::state::Store;

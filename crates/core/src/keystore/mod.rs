@@ -10,8 +10,11 @@
 //! may read, and supports only one of the formats. The primitives are RustCrypto's, and tests check both formats
 //! against their published vectors.
 
+#[cfg(not(target_family = "wasm"))]
 pub mod command;
+#[cfg(not(target_family = "wasm"))]
 mod eip2335;
+#[cfg(not(target_family = "wasm"))]
 mod file;
 mod kdf;
 mod password;
@@ -26,6 +29,7 @@ use std::fmt;
 use serde::Deserialize;
 use zeroize::Zeroizing;
 
+#[cfg(not(target_family = "wasm"))]
 pub use file::{FileError, replace, write_new, write_new_when};
 pub use kdf::Cost;
 pub use password::{Password, PasswordError, PasswordSource};
@@ -113,6 +117,7 @@ pub fn is_keystore(text: &str) -> bool {
 ///
 /// # Errors
 /// When it is not a keystore.
+#[cfg(not(target_family = "wasm"))]
 pub fn describe(json: &str) -> Result<Described, KeystoreError> {
     let (kind, _) = version(json)?;
     match kind {
@@ -129,7 +134,10 @@ pub fn open(json: &str, password: &Password) -> Result<(KeyKind, Secret), Keysto
     let (kind, _) = version(json)?;
     let secret = match kind {
         KeyKind::Ecdsa => web3::open(json, password)?,
+        #[cfg(not(target_family = "wasm"))]
         KeyKind::Bls => eip2335::open(json, password)?,
+        #[cfg(target_family = "wasm")]
+        KeyKind::Bls => return Err(KeystoreError::Unsupported("key is a BLS key".into())),
     };
     Ok((kind, secret))
 }
@@ -138,6 +146,7 @@ pub fn open(json: &str, password: &Password) -> Result<(KeyKind, Secret), Keysto
 ///
 /// # Errors
 /// When the secret is invalid for this curve.
+#[cfg(not(target_family = "wasm"))]
 pub fn seal(kind: KeyKind, secret: &Secret, password: &Password, cost: Cost) -> Result<String, KeystoreError> {
     match kind {
         KeyKind::Ecdsa => web3::seal(secret, password, cost),
@@ -152,7 +161,10 @@ pub fn seal(kind: KeyKind, secret: &Secret, password: &Password, cost: Cost) -> 
 pub fn public_of(kind: KeyKind, secret: &Secret) -> Result<String, KeystoreError> {
     match kind {
         KeyKind::Ecdsa => web3::address(secret).map(|address| address.to_string()),
+        #[cfg(not(target_family = "wasm"))]
         KeyKind::Bls => eip2335::public(secret).map(|key| format!("0x{key}")),
+        #[cfg(target_family = "wasm")]
+        KeyKind::Bls => Err(KeystoreError::Unsupported("key is a BLS key".into())),
     }
 }
 
@@ -160,6 +172,7 @@ pub fn public_of(kind: KeyKind, secret: &Secret) -> Result<String, KeystoreError
 ///
 /// # Errors
 /// When the system provides none.
+#[cfg(not(target_family = "wasm"))]
 pub fn generate(kind: KeyKind) -> Result<Secret, rand::rand_core::OsError> {
     loop {
         let mut bytes = Zeroizing::new([0; 32]);
@@ -216,6 +229,7 @@ fn exactly<const N: usize>(bytes: &[u8], what: &str) -> Result<[u8; N], Keystore
     bytes.try_into().map_err(|_| KeystoreError::Malformed(format!("its {what} has {} bytes, not {N}", bytes.len())))
 }
 
+#[cfg(not(target_family = "wasm"))]
 fn random<const N: usize>() -> [u8; N] {
     rand::random()
 }

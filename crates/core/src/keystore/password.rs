@@ -3,9 +3,9 @@
 //! inherits.
 
 use std::fmt;
-use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
+#[cfg(not(target_family = "wasm"))]
 use icu_normalizer::DecomposingNormalizerBorrowed;
 use parking_lot::Mutex;
 use zeroize::Zeroizing;
@@ -44,6 +44,7 @@ impl Password {
     }
 
     /// Normalised by EIP-2335: compatibility decomposition (NFKD), without control codes (C0, C1, delete).
+    #[cfg(not(target_family = "wasm"))]
     pub(super) fn normalised(&self) -> Zeroizing<Vec<u8>> {
         let normal = Zeroizing::new(DecomposingNormalizerBorrowed::new_nfkd().normalize(&self.0).into_owned());
         let kept: Zeroizing<String> = Zeroizing::new(normal.chars().filter(|c| !c.is_control()).collect());
@@ -119,10 +120,8 @@ impl PasswordSource {
     }
 
     fn ask(&self, for_what: &str, prompt: &str) -> Result<Password, PasswordError> {
-        if !std::io::stdin().is_terminal() {
-            return Err(self.nowhere(for_what));
-        }
-        let typed = rpassword::prompt_password(prompt).map_err(PasswordError::Terminal)?;
+        let typed = ditto_system::internal::read_password(prompt).map_err(PasswordError::Terminal)?;
+        let typed = typed.ok_or_else(|| self.nowhere(for_what))?;
         Ok(Password(Zeroizing::new(typed)))
     }
 

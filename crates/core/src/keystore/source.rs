@@ -5,9 +5,11 @@
 
 use std::fs::File;
 use std::io::Read;
+#[cfg(not(target_family = "wasm"))]
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
+use ditto_system::internal as system;
 use serde::{Deserialize, Serialize};
 use tracing::dispatcher::get_default;
 use tracing::subscriber::NoSubscriber;
@@ -231,7 +233,7 @@ impl SecretSource {
     pub(crate) fn read(&self, field: &str) -> Result<(String, Zeroizing<String>), SecretError> {
         let field = || field.to_owned();
         self.env.iter().for_each(|name| typed(name));
-        if let Some(value) = self.env.as_ref().and_then(std::env::var_os) {
+        if let Some(value) = self.env.as_deref().and_then(system::variable) {
             let origin = format!("environment variable {}", self.env.as_deref().unwrap_or_default());
             let field = field();
             warn(&format!(
@@ -267,7 +269,14 @@ impl SecretSource {
         }
     }
 
-    fn read_file(&self, field: impl Fn() -> String, path: &Path) -> Result<Zeroizing<String>, SecretError> {
+    #[cfg(target_family = "wasm")]
+    fn read_bytes(&self, field: impl Fn() -> String, path: &Path) -> Result<Zeroizing<Vec<u8>>, SecretError> {
+        let failed = |cause| SecretError::File { field: field(), path: path.to_owned(), cause };
+        system::read_secret(path, MAX_BYTES + 1).map(Zeroizing::new).map_err(failed)
+    }
+
+    #[cfg(not(target_family = "wasm"))]
+    fn read_bytes(&self, field: impl Fn() -> String, path: &Path) -> Result<Zeroizing<Vec<u8>>, SecretError> {
         let failed = |cause| SecretError::File { field: field(), path: path.to_owned(), cause };
         let file = File::open(path).map_err(failed)?;
         // Checked on the opened file, so that it cannot be replaced in between.
@@ -277,6 +286,11 @@ impl SecretSource {
         }
         let mut bytes = Zeroizing::new(Vec::with_capacity(256));
         file.take(MAX_BYTES + 1).read_to_end(&mut bytes).map_err(failed)?;
+        Ok(bytes)
+    }
+
+    fn read_file(&self, field: impl Fn() -> String, path: &Path) -> Result<Zeroizing<String>, SecretError> {
+        let bytes = self.read_bytes(&field, path)?;
         let origin = shown(path);
         if bytes.len() as u64 > MAX_BYTES {
             return Err(SecretError::TooLong { field: field(), place: origin });
@@ -300,7 +314,7 @@ fn password_file(path: &Path) -> String {
 /// Warns in the log. Commands without a log print the warning to the terminal.
 fn warn(message: &str) {
     if get_default(|log| log.is::<NoSubscriber>()) {
-        eprintln!("warning: {message}");
+        system::eprintln!("warning: {message}");
     } else {
         tracing::warn!("{message}");
     }
@@ -308,12 +322,18 @@ fn warn(message: &str) {
 
 /// Whether the file certainly does not exist. A directory without access hides its files.
 fn is_missing(path: &Path) -> bool {
-    matches!(path.try_exists(), Ok(false))
+    cfg_select! {
+        target_family = "wasm" => !system::exists(path),
+        _ => matches!(path.try_exists(), Ok(false)),
+    }
 }
 
 /// Decodes a bare key in hexadecimal.
 pub(crate) fn bare(field: &str, origin: &str, text: &str) -> Result<Secret, SecretError> {
     let not_a_key = |found| SecretError::NotAKey { field: field.to_owned(), place: origin.to_owned(), found };
+    // `ditto-workflow` has always accepted quotation marks, which the `echo` of Windows keeps.
+    #[cfg(target_family = "wasm")]
+    let text = text.trim_matches(['"', '\'']).trim_start_matches("0X");
     let digits = text.strip_prefix("0x").unwrap_or(text);
     match digits.len() {
         0 => return Err(not_a_key("is empty")),

@@ -7,7 +7,9 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::kdf::{self, Cost};
-use super::{Described, KeyKind, KeystoreError, Password, exactly, hex, parse, random};
+#[cfg(not(target_family = "wasm"))]
+use super::random;
+use super::{Described, KeyKind, KeystoreError, Password, exactly, hex, parse};
 use crate::secret::Secret;
 
 #[derive(Deserialize)]
@@ -63,6 +65,7 @@ pub(super) fn open(json: &str, password: &Password) -> Result<Secret, KeystoreEr
     }
 }
 
+#[cfg(not(target_family = "wasm"))]
 pub(super) fn seal(secret: &Secret, password: &Password, cost: Cost) -> Result<String, KeystoreError> {
     let address = address(secret)?;
     let (salt, iv): ([u8; 32], [u8; 16]) = (random(), random());

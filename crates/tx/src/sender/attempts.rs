@@ -4,19 +4,19 @@
 //! hashes. If it is lost or damaged, the transaction counts as somebody else's, and is not replaced without asking.
 
 use std::convert::Infallible;
-use std::io::{self, IsTerminal, Read};
+use std::io;
 use std::path::PathBuf;
-use std::{env, fs};
 
 use alloy::primitives::{B256, Keccak256, keccak256};
 use ditto_chain::internal::Intent;
+use ditto_system::internal as system;
 use serde::{Deserialize, Serialize};
 
 use crate::submission::Submission;
 use crate::transmitter::Store;
 
 /// These flags change how a command asks and prints, but not what it sends.
-const NEUTRAL_FLAGS: [&str; 3] = ["--yes", "-y", "--json"];
+const NEUTRAL_FLAGS: [&str; 6] = ["--yes", "-y", "--json", "--format", "json", "--format=json"];
 /// Room for 100 hashes. A command signs far fewer transactions for one nonce.
 const MOST_BYTES: u64 = 8_192;
 
@@ -45,8 +45,10 @@ impl Attempts {
 
     /// For this process's command. `name` identifies the chain and the key.
     pub fn of_command(name: &str) -> Self {
-        let file = ditto_runtime::internal::state_home("ditto-pending").map(|directory| directory.join(name));
-        Self { file, command: command_hash(), ask: ask_on_terminal, tell: |text| eprintln!("{text}") }
+        let file = system::state_home("ditto-pending").map(|directory| directory.join(name));
+        // `--yes` does not answer this question: it confirmed the command, and not the loss of another transaction.
+        let ask = |question: &str| system::shows_errors() && matches!(system::confirm(question), Ok(Some(true)));
+        Self { file, command: command_hash(), ask, tell: system::print_error }
     }
 
     /// Identifies a step of this command. It omits the data, which may contain the time or the present fees.
@@ -56,24 +58,22 @@ impl Attempts {
     }
 
     pub fn read(&self) -> Option<Record> {
-        let file = fs::File::open(self.file.as_ref()?).ok()?;
-        serde_json::from_reader(io::BufReader::new(file.take(MOST_BYTES))).ok()
+        serde_json::from_slice(&system::read_start(self.file.as_ref()?, MOST_BYTES).ok()?).ok()
     }
 
     /// Removes the record once its nonce is used. One that stays names no pending transaction, and is ignored.
     pub fn forget(&self) {
-        if let Some(Err(error)) = self.file.as_ref().map(fs::remove_file) {
+        if let Some(Err(error)) = self.file.as_deref().map(system::remove_file) {
             tracing::debug!(%error, "cannot remove the record of a mined transaction");
         }
     }
 
     fn write(&self, record: &Record) -> io::Result<()> {
         let Some(file) = &self.file else { return Ok(()) };
-        file.parent().map_or(Ok(()), fs::create_dir_all)?;
         // Ctrl-C must not leave half of a record.
         let partial = file.with_extension("partial");
-        fs::write(&partial, serde_json::to_vec(record)?)?;
-        fs::rename(partial, file)
+        system::write(&partial, serde_json::to_vec(record)?)?;
+        system::rename(&partial, file)
     }
 }
 
@@ -97,26 +97,16 @@ impl Store for Recorder<'_> {
 }
 
 fn command_hash() -> B256 {
-    let arguments = env::args_os().skip(1).filter(|argument| !NEUTRAL_FLAGS.iter().any(|flag| argument == flag));
+    let arguments = system::arguments().skip(1).filter(|argument| !NEUTRAL_FLAGS.iter().any(|flag| argument == flag));
     let mut variables: Vec<_> =
-        env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"DITTO_")).collect();
+        system::variables().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"DITTO_")).collect();
     variables.sort();
     let variables = variables.into_iter().flat_map(|(name, value)| [name, value]);
-    let directory = env::current_dir().unwrap_or_default().into_os_string();
+    let directory = system::current_dir().unwrap_or_default().into_os_string();
     let mut hasher = Keccak256::new();
     for part in arguments.chain(variables).chain([directory]) {
         hasher.update(part.as_encoded_bytes());
         hasher.update([0]);
     }
     hasher.finalize()
-}
-
-/// `--yes` does not answer this question: it confirmed the command, and not the loss of another transaction.
-fn ask_on_terminal(question: &str) -> bool {
-    if !io::stdin().is_terminal() || !io::stderr().is_terminal() {
-        return false;
-    }
-    eprint!("\n{question} [y/N] ");
-    let mut answer = String::new();
-    io::stdin().read_line(&mut answer).is_ok() && matches!(answer.trim(), "y" | "Y" | "yes")
 }

@@ -6,9 +6,9 @@ use std::ops::Range;
 use alloy::primitives::{Address, B256, Bytes, U64, U256};
 use anyhow::{Context, bail};
 use ditto_chain::{Request, Rpc, RpcError};
+use ditto_system::internal::{Instant, sleep};
 use serde::Deserialize;
 use serde_json::json;
-use tokio::time::{Instant, sleep};
 
 use super::{Intent, Sender, TRIES};
 use crate::lookup::{self, Search, decode};

@@ -2,8 +2,7 @@
 
 use alloy::rpc::types::TransactionReceipt;
 use anyhow::{Context, bail};
-use ditto_protocol::clock::{Clock, SystemClock};
-use tokio::time::{Instant, sleep};
+use ditto_system::internal::{Instant, now_ms, sleep};
 
 use super::{Intent, Payer, Sender};
 use crate::pool::Pool;
@@ -84,7 +83,7 @@ impl Sender {
             return;
         }
         let Ok((head, mined)) = lookup::latest(&self.rpc, self.address()).await else { return };
-        let now = SentAt { block: head.number, ms: SystemClock.now_ms() };
+        let now = SentAt { block: head.number, ms: now_ms() };
         if mined != submission.nonce || !watch.sent_at.get_or_insert(now).is_left_out(head.number, head.timestamp) {
             return;
         }

@@ -12,6 +12,7 @@ use crate::chain::curators::{name, text};
 use crate::model::manifest::Manifest;
 use crate::model::publication;
 use crate::model::session::{ENDS_SOON, Opening};
+use crate::system::PROGRAM;
 
 /// The manifest's terms, starting at version 1; `None` if the workflow has its own code.
 ///
@@ -58,7 +59,7 @@ pub fn begin(
         let name = text(terms.name);
         let wanted = wanted.unwrap_or(1);
         format!(
-            "`follow.version`: there is no version {wanted}, or its curator has withdrawn it. `ditto-operator workflow curated \
+            "`follow.version`: there is no version {wanted}, or its curator has withdrawn it. `{PROGRAM} curated \
              {curator}/{name}` lists them"
         )
     })?;

@@ -15,6 +15,7 @@ use crate::model::manifest::{Manifest, PolicyTable};
 use crate::model::project::Project;
 use crate::model::tokens::LOGGED_ETHER;
 use crate::model::{due, limits, publication, urgency};
+use crate::system::PROGRAM;
 use crate::trial::hazards::{interval, payments, written};
 
 /// A fee cap above this multiple of the current fee is a mistake.
@@ -171,8 +172,10 @@ pub(crate) async fn of_account(rpc: &Rpc, block: &Block, account: Address) -> Op
         None => return None,
     };
     let message = format!("`account`: {problem}, so operators could do nothing for it, and `publish` refuses it");
-    let remedy = "`ditto-operator workflow account prepare` prepares an ordinary wallet or a Safe, and `workflow account new` \
-                  creates a smart account";
+    let remedy = format!(
+        "`{PROGRAM} account prepare` prepares an ordinary wallet or a Safe, and `workflow account new` \
+                  creates a smart account"
+    );
     Some(Code::AccountUnusable.warning(message).command(Join::Sentence, remedy))
 }
 

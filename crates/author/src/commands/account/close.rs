@@ -1,7 +1,6 @@
 //! `workflow account close`. The owner's key pays the gas, so the account can return everything.
 
 use alloy::primitives::Address;
-use anstream::println;
 use anyhow::ensure;
 use clap::Args;
 use ditto_evaluator::internal::{Code, Diagnostic, rendered};
@@ -13,6 +12,7 @@ use crate::chain::open_grants::OpenGrant;
 use crate::commands::addresses::recipient;
 use crate::commands::sending::{Extras, OwnerFlags, as_flag, send_and_report};
 use crate::send::exit::Exit;
+use crate::system::println;
 use crate::trial::scheduled;
 
 /// A last run or a token can change the balances while the first transaction is on its way.

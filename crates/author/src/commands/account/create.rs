@@ -1,7 +1,6 @@
 //! `workflow account new`. An account's address follows from its owner and a salt, so a repetition finds the same one.
 
 use alloy::primitives::{Address, B256, Bytes, U256};
-use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_chain::{Request, at};
@@ -17,6 +16,7 @@ use crate::commands::addresses::recipient;
 use crate::commands::sending::{OwnerFlags, as_flag, confirmed};
 use crate::model::amount::{Amount, with_unit};
 use crate::send::owner;
+use crate::system::println;
 
 #[derive(Args)]
 pub struct NewOptions {

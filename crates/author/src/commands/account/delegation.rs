@@ -6,11 +6,10 @@
 use alloy::primitives::{Address, B256, Bytes, U256, address};
 use alloy::signers::local::PrivateKeySigner;
 use alloy::sol_types::SolCall;
-use anstream::println;
 use anyhow::{Context, ensure};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::revokeAllSessionsCall;
 use ditto_core::terminal::DIM;
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_tx::sender::{Intent, Sender};
 
 use crate::chain::network::Network;
@@ -18,6 +17,7 @@ use crate::chain::wallet::{self, Wallet};
 use crate::commands::sending::{OwnerFlags, confirmed};
 use crate::model::amount::Amount;
 use crate::send::{modules, operation};
+use crate::system::{PROGRAM, println};
 
 /// The usual CREATE2 deployer, which also deploys the EntryPoint.
 const DEPLOYER: Address = address!("4e59b44847b379578588920cA78FbF26c0B4956C");
@@ -68,7 +68,7 @@ impl Delegation {
         ensure!(
             was_ours || (!is_known && slots.iter().all(U256::is_zero)),
             "--account: an earlier delegate left data in {account} that a DittoAccount would misread. \
-             `ditto-operator workflow account new` creates an account that the wallet owns"
+             `{PROGRAM} account new` creates an account that the wallet owns"
         );
         let mut steps = Vec::new();
         if wallet::code(rpc, delegate, block).await?.is_empty() {

@@ -3,11 +3,10 @@
 
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::{SolCall, SolValue};
-use anstream::println;
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
-use ditto_sandbox::Call;
+use ditto_sandbox_api::Call;
 use ditto_tx::sender::Intent;
 use ditto_workflow::policy::account::executeCall;
 use serde_json::json;
@@ -22,6 +21,7 @@ use crate::model::units::counted;
 use crate::send::modules::{install, is_installed};
 use crate::send::sessions::Move;
 use crate::send::{owner, safe};
+use crate::system::println;
 
 #[derive(Args)]
 pub struct PrepareOptions {

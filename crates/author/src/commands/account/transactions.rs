@@ -1,7 +1,6 @@
 //! Shows, confirms and sends a wallet's plain transactions, or writes them to a file.
 
 use alloy::primitives::{Address, B256};
-use anstream::println;
 use anyhow::{Context, ensure};
 use clap::Args;
 use ditto_core::terminal::{DIM, GOOD, WARNING, hanging};
@@ -14,6 +13,7 @@ use crate::commands::sending::{OwnerFlags, confirmed};
 use crate::model::decoder::Decoder;
 use crate::send::owner;
 use crate::send::steps::would_fail;
+use crate::system::println;
 
 #[derive(Args)]
 pub(super) struct AccountFlags {

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use alloy::signers::SignerSync;
 use alloy::signers::local::PrivateKeySigner;
-use anstream::{eprintln, println};
 use anyhow::{Context, anyhow};
 use ditto_workflow::feeds::signed::{self, FeedValue, MAX_PERIOD_SECONDS};
 use ditto_workflow::feeds::{Feed, Source, Value};
@@ -18,6 +17,7 @@ use parking_lot::Mutex;
 use crate::chain::feed_client::Operator;
 use crate::model::due::now;
 use crate::model::units::date;
+use crate::system::{eprintln, println};
 
 /// A period begins at least this many seconds after signing, so that all operators have the value by then.
 pub(crate) const LEAD: u64 = 2;

@@ -11,7 +11,6 @@ use std::time::Duration;
 
 use alloy::primitives::{Address, B256};
 use alloy::signers::local::PrivateKeySigner;
-use alloy::transports::http::reqwest::Url;
 use alloy::transports::http::reqwest::header::HeaderMap;
 use anyhow::{Context, bail, ensure};
 use clap::{ArgGroup, Args};
@@ -23,8 +22,9 @@ use ditto_workflow::feeds::pyth::Pyth;
 use ditto_workflow::feeds::signed::MAX_PERIOD_SECONDS;
 
 use self::courier::{Courier, LEAD, Signer, warn};
-use crate::chain::feed_client::{Endpoint, Operator};
+use crate::chain::feed_client::{Operator, TIMEOUT};
 use crate::chain::feeds::{PERIOD, named, pyth_update, text_of};
+use crate::chain::http::Endpoint;
 use crate::model::due::now;
 use crate::model::project::Project;
 
@@ -91,7 +91,7 @@ pub async fn run(options: &FeedOptions) -> anyhow::Result<()> {
     });
     let repeating = courier.clone();
     tokio::spawn(async move { repeating.repeat().await });
-    let api = options.url.as_ref().map(|url| Api::new(url, &options.header)).transpose()?;
+    let api = options.url.as_ref().map(|url| api(url, &options.header)).transpose()?;
     let given = text_of(options.value.as_deref().unwrap_or_default()).context("--value")?;
     match feed.source {
         Source::Signer(address) => {
@@ -147,46 +147,41 @@ async fn poll(step: impl AsyncFn() -> anyhow::Result<u64>) -> anyhow::Result<()>
     }
 }
 
-async fn sign_answer(api: &Api, courier: &Courier, signer: &Signer) -> anyhow::Result<u64> {
+async fn sign_answer(api: &Endpoint, courier: &Courier, signer: &Signer) -> anyhow::Result<u64> {
     // After a restart, an answer would be old by the time of the next free period.
     let next = courier.covered_until().await?.max(signer.recorded()).saturating_sub(LEAD + FETCH);
     if next > now() {
         return Ok(next);
     }
-    let value = signer.sign(courier, signer.select(&api.get(api.endpoint.url.clone()).await?)?).await?;
+    let value = signer.sign(courier, signer.select(&get(api).await?)?).await?;
     courier.deliver(&value).await.unwrap_or_else(warn);
     Ok(value.until - LEAD - FETCH)
 }
 
-async fn relay_price(hermes: &Api, courier: &Courier, pyth: &Pyth) -> anyhow::Result<u64> {
+async fn relay_price(hermes: &Endpoint, courier: &Courier, pyth: &Pyth) -> anyhow::Result<u64> {
     let time = (SystemClock.now_ms() / 1_000 - HERMES_LAG) / pyth.every_seconds * pyth.every_seconds;
-    let mut url = hermes.endpoint.below(&format!("v2/updates/price/{time}"));
-    url.query_pairs_mut().append_pair("ids[]", &format!("{:x}", pyth.id));
-    let value = pyth_update(courier.feed(), courier.chain_id, &hermes.get(url).await?).context("--url")?;
+    let mut price = hermes.below(&format!("v2/updates/price/{time}"));
+    price.url.query_pairs_mut().append_pair("ids[]", &format!("{:x}", pyth.id));
+    let value = pyth_update(courier.feed(), courier.chain_id, &get(&price).await?).context("--url")?;
     courier.deliver(&value).await.unwrap_or_else(warn);
     Ok(time + pyth.every_seconds + HERMES_LAG)
 }
 
-struct Api {
-    endpoint: Endpoint,
-    headers: HeaderMap,
+fn api(url: &str, headers: &[String]) -> anyhow::Result<Endpoint> {
+    let texts = headers.iter().map(|header| text_of(header)).collect::<Result<Vec<_>, _>>().context("--header")?;
+    let header = |line: &str| {
+        let (name, value) = line.split_once(':')?;
+        Some((name.trim().parse().ok()?, value.trim().parse().ok()?))
+    };
+    let headers: Option<HeaderMap> = texts.iter().flat_map(|text| text.lines()).map(header).collect();
+    let mut headers = headers.context("--header: write NAME: VALUE")?;
+    // Some APIs refuse requests without it.
+    headers.entry("user-agent").or_insert("ditto-operator".parse()?);
+    let mut api = Endpoint::new("--url", &text_of(url).context("--url")?, TIMEOUT)?;
+    api.headers = headers;
+    Ok(api)
 }
 
-impl Api {
-    fn new(url: &str, headers: &[String]) -> anyhow::Result<Self> {
-        let texts = headers.iter().map(|header| text_of(header)).collect::<Result<Vec<_>, _>>().context("--header")?;
-        let header = |line: &str| {
-            let (name, value) = line.split_once(':')?;
-            Some((name.trim().parse().ok()?, value.trim().parse().ok()?))
-        };
-        let headers: Option<HeaderMap> = texts.iter().flat_map(|text| text.lines()).map(header).collect();
-        let mut headers = headers.context("--header: write NAME: VALUE")?;
-        // Some APIs refuse requests without it.
-        headers.entry("user-agent").or_insert("ditto-operator".parse()?);
-        Ok(Self { endpoint: Endpoint::new("--url", &text_of(url).context("--url")?)?, headers })
-    }
-
-    async fn get(&self, url: Url) -> anyhow::Result<String> {
-        self.endpoint.text(self.endpoint.client.get(url).headers(self.headers.clone()), false).await.context("--url")
-    }
+async fn get(api: &Endpoint) -> anyhow::Result<String> {
+    api.text(None, false).await.context("--url")
 }

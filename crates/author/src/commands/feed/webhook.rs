@@ -4,7 +4,6 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use alloy::primitives::{B256, keccak256};
-use anstream::println;
 use anyhow::Context;
 use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
@@ -14,9 +13,10 @@ use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
 
-use crate::chain::feed_client::MAX_BODY;
+use crate::chain::http::MAX_BODY;
 use crate::commands::feed::answered::{Answer, Answered};
 use crate::commands::feed::courier::{Backlog, Courier, Signer, warn};
+use crate::system::println;
 
 /// The variable with the secret that senders must know.
 const VARIABLE: &str = "FEED_WEBHOOK_TOKEN";

@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::Address;
-use anstream::println;
 use anyhow::Context;
 use clap::Args;
 use ditto_core::terminal::{BOLD, GOOD, WARNING, hanging};
@@ -13,6 +12,7 @@ use crate::chain::nodes::RpcFlag;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
 use crate::model::publication;
+use crate::system::{self, PROGRAM, println};
 
 #[derive(Args)]
 pub(crate) struct Destination {
@@ -57,7 +57,7 @@ impl Destination {
             println!("  {WARNING}warning{WARNING:#}  {}", hanging(warning, 11));
         }
         println!("\nNext:");
-        println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   tries it as your account; nothing is sent");
+        println!("  {BOLD}{PROGRAM} run {shown}{BOLD:#}   tries it as your account; nothing is sent");
     }
 }
 
@@ -69,7 +69,7 @@ pub(super) fn keep_if_valid(directory: &Path) -> anyhow::Result<()> {
         Ok(())
     });
     if checked.is_err() {
-        std::fs::remove_dir_all(directory).with_context(|| format!("cannot remove {}", directory.display()))?;
+        system::remove_dir(directory).with_context(|| format!("cannot remove {}", directory.display()))?;
     }
     checked
 }

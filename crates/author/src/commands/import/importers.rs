@@ -8,12 +8,13 @@ use clap::{Command, Subcommand};
 use crate::commands::import::destination::Destination;
 use crate::commands::import::upkeep::UpkeepFlags;
 use crate::commands::import::{self, ImportOptions, payroll, resolver};
+use crate::system::{self, PROGRAM};
 
 #[derive(Subcommand)]
 pub(crate) enum Importer {
     /// Create a workflow that pays the addresses and amounts in a CSV file on a schedule
     #[command(
-        override_usage = "ditto-operator workflow import payroll <FILE> --token <ADDRESS> --cron <SCHEDULE> [OPTIONS]"
+        override_usage = format!("{PROGRAM} import payroll <FILE> --token <ADDRESS> --cron <SCHEDULE> [OPTIONS]")
     )]
     Payroll {
         #[command(flatten)]
@@ -23,7 +24,7 @@ pub(crate) enum Importer {
     },
     /// Create a workflow that replaces a Gelato task, for its unchanged resolver
     #[command(
-        override_usage = "ditto-operator workflow import resolver <RESOLVER> --target <ADDRESS> --function <SIGNATURE> [OPTIONS]"
+        override_usage = format!("{PROGRAM} import resolver <RESOLVER> --target <ADDRESS> --function <SIGNATURE> [OPTIONS]")
     )]
     Resolver {
         #[command(flatten)]
@@ -57,7 +58,7 @@ impl Importer {
 
 /// Without its own arguments, a subcommand's name is the path of documents, like any other word.
 async fn documents(name: &str, destination: Destination) -> anyhow::Result<bool> {
-    ensure!(Path::new(name).exists(), "arguments are missing: see `ditto-operator workflow import {name} --help`");
+    ensure!(system::exists(Path::new(name)), "arguments are missing: see `{PROGRAM} import {name} --help`");
     let Destination { out, network, account, rpc, json } = destination;
     let upkeep = UpkeepFlags { rpc, ..UpkeepFlags::default() };
     import::run(&ImportOptions { from: name.into(), contract: None, upkeep, out, network, account, json }).await

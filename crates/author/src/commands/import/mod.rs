@@ -12,12 +12,9 @@ mod table;
 mod upkeep;
 
 use std::collections::BTreeSet;
-use std::fs;
-use std::io::Read;
 use std::path::{Path, PathBuf};
 
 use alloy::primitives::{Address, B256};
-use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
@@ -30,6 +27,7 @@ use crate::model::document::{self, Import, ImportError, ImportedJob, MAX_DOCUMEN
 use crate::model::project::{MANIFEST, Project};
 use crate::model::units::{bytes, counted};
 use crate::model::{describe, publication};
+use crate::system::{self, PROGRAM, println};
 use crate::trial::report::{self, CallReport};
 
 /// Maximum number of documents in one directory.
@@ -149,27 +147,21 @@ pub async fn run(options: &ImportOptions) -> anyhow::Result<bool> {
     if let Some(first) = made.first() {
         println!("{}, next:", counted(made.len(), "workflow"));
         let directory = first.directory.display();
-        println!("  {BOLD}ditto-operator workflow check {directory}{BOLD:#}              needs no chain");
-        println!(
-            "  {BOLD}ditto-operator workflow run {directory} --rpc URL{BOLD:#}      tries the calls; nothing is sent"
-        );
+        println!("  {BOLD}{PROGRAM} check {directory}{BOLD:#}              needs no chain");
+        println!("  {BOLD}{PROGRAM} run {directory} --rpc URL{BOLD:#}      tries the calls; nothing is sent");
     }
     Ok(good)
 }
 
 /// The file itself, or the directory's documents, ordered by name.
 fn documents(from: &Path) -> anyhow::Result<Vec<PathBuf>> {
-    if !from.is_dir() {
+    if !system::is_dir(from) {
         return Ok(vec![from.to_owned()]);
     }
-    let entries = fs::read_dir(from).with_context(|| format!("cannot read {}", from.display()))?;
-    let mut files = Vec::new();
-    for entry in entries {
-        let path = entry.with_context(|| format!("cannot read {}", from.display()))?.path();
-        if path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json")) && path.is_file() {
-            files.push(path);
-        }
-    }
+    let mut files = system::list_dir(from).with_context(|| format!("cannot read {}", from.display()))?;
+    files.retain(|path| {
+        path.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("json")) && system::is_file(path)
+    });
     if files.is_empty() {
         bail!("{} has no files *.json; name a document, or the directory that holds them", from.display());
     }
@@ -182,13 +174,7 @@ fn documents(from: &Path) -> anyhow::Result<Vec<PathBuf>> {
 
 /// Reads the document, and at most one byte beyond the longest allowed one, so that its reader can refuse it.
 fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
-    let mut document = Vec::new();
-    let opened = fs::File::open(file).with_context(|| format!("cannot read {}", file.display()))?;
-    opened
-        .take(MAX_DOCUMENT as u64 + 1)
-        .read_to_end(&mut document)
-        .with_context(|| format!("cannot read {}", file.display()))?;
-    Ok(document)
+    system::read_start(file, MAX_DOCUMENT as u64 + 1).with_context(|| format!("cannot read {}", file.display()))
 }
 
 fn one(
@@ -276,19 +262,17 @@ fn understand(document: &[u8], network: Option<&Network>) -> Result<(Vec<(u64, I
 /// document; its files are then removed.
 fn write(directory: &Path, text: &str, job: &ImportedJob) -> anyhow::Result<Result<JobReport, String>> {
     let shown = directory.display();
-    if directory.exists() && fs::read_dir(directory).map_or(true, |mut entries| entries.next().is_some()) {
+    if system::exists(directory) && !system::is_empty_dir(directory) {
         let problem =
             format!("{shown} is there already, and not an empty directory: say with `--out` where else to put it");
         return Ok(Err(problem));
     }
-    fs::create_dir_all(directory).with_context(|| format!("cannot create {shown}"))?;
     let manifest = directory.join(MANIFEST);
-    fs::write(&manifest, text).with_context(|| format!("cannot write {}", manifest.display()))?;
+    system::write(&manifest, text).with_context(|| format!("cannot write {}", manifest.display()))?;
     let opened = Project::open(directory, &[]).map_err(|error| format!("{error:#}"));
     let made = opened.and_then(|project| same(&project, job).map(|()| report(&project, job, directory)));
     if made.is_err() {
-        fs::remove_file(&manifest).with_context(|| format!("cannot remove {}", manifest.display()))?;
-        fs::remove_dir(directory).with_context(|| format!("cannot remove {shown}"))?;
+        system::remove_dir(directory).with_context(|| format!("cannot remove {shown}"))?;
     }
     Ok(made)
 }

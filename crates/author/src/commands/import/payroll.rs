@@ -15,6 +15,7 @@ use crate::model::attempts::is_daily_at_most;
 use crate::model::erc20::decimalsCall;
 use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
 use crate::model::payments::list::List;
+use crate::system;
 
 const TABLE: &str = include_str!("../template/payroll.toml");
 /// The name of the file's copy.
@@ -84,8 +85,8 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     ];
     scaffold::make_manifest(&directory, &network, destination.account, TABLE, &values)?;
     // The copy must be writable even if the original is not.
-    let content = std::fs::read(&flags.file).with_context(|| format!("cannot read {}", flags.file.display()))?;
-    std::fs::write(&copy, content).with_context(|| format!("cannot write {}", copy.display()))?;
+    let content = system::read(&flags.file).with_context(|| format!("cannot read {}", flags.file.display()))?;
+    system::write(&copy, content).with_context(|| format!("cannot write {}", copy.display()))?;
     keep_if_valid(&directory)?;
     let fields = json!({
         "token": flags.token, "decimals": decimals, "recipients": summary.recipients, "total": summary.total.to_string(),

@@ -9,6 +9,7 @@ use serde_json::Value;
 use crate::commands::scaffold::Network;
 use crate::model::amount::Amount;
 use crate::model::document::ImportedJob;
+use crate::system::PROGRAM;
 
 /// Gas that the policy allows a job's calls, as in the template. If there are many calls, each gets a minimum.
 const LEAST_GAS: u64 = 1_000_000;
@@ -54,7 +55,7 @@ fn write(of: &Source<'_>, out: &mut String) -> std::fmt::Result {
         "# Job {:?} of the Ditto workflow document {file:?}. It makes the calls under [[steps]] whenever it is",
         of.imported.id
     )?;
-    writeln!(out, "# due, without a script. `ditto-operator workflow check` says what is missing or wrong.\n")?;
+    writeln!(out, "# due, without a script. `{PROGRAM} check` says what is missing or wrong.\n")?;
     writeln!(out, "name = {}", string(of.name))?;
     match of.account {
         Some(account) => writeln!(out, "account = \"{account}\"")?,

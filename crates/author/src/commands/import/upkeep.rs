@@ -4,7 +4,6 @@
 //! in `performUpkeep`. The workflow calls the first, and then sends the second.
 
 use alloy::primitives::{Address, Bytes, hex};
-use anstream::println;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
@@ -18,6 +17,7 @@ use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::project::Project;
 use crate::model::publication;
+use crate::system::{self, PROGRAM, println};
 
 const CONDITIONAL: &str = include_str!("../template/upkeep.ts");
 const LOGS: &str = include_str!("../template/upkeep-log.ts");
@@ -114,7 +114,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
     // Refuses an invalid signature now, instead of at publication.
     let project = Project::open(&directory, &[])?;
     if let Err(error) = publication::triggers(&project.manifest) {
-        std::fs::remove_dir_all(&directory).with_context(|| format!("cannot remove {}", directory.display()))?;
+        system::remove_dir(&directory).with_context(|| format!("cannot remove {}", directory.display()))?;
         bail!("--event: {}", error.problem);
     }
     if options.json {
@@ -129,7 +129,7 @@ pub(crate) async fn run(contract: Address, options: &ImportOptions) -> anyhow::R
         println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning, 11));
     }
     println!("\nNext:");
-    println!("  {BOLD}ditto-operator workflow run {shown}{BOLD:#}   asks it now, and tries the call as your account");
+    println!("  {BOLD}{PROGRAM} run {shown}{BOLD:#}   asks it now, and tries the call as your account");
     println!(
         "{DIM}A contract that lets only Automation's forwarder or registry perform has to authorize your account: {DIM:#}\n\
          {DIM}otherwise `run` shows its revert.{DIM:#}"

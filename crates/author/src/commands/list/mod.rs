@@ -6,7 +6,6 @@ pub(crate) mod vaults;
 use std::collections::BTreeSet;
 
 use alloy::primitives::Address;
-use anstream::{eprintln, println};
 use anyhow::Context;
 use clap::Args;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
@@ -22,6 +21,7 @@ use crate::chain::pruning;
 use crate::commands::addresses::address;
 use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
+use crate::system::{PROGRAM, eprintln, println};
 use crate::trial::listing::{Entry, Line, View, entries, executed};
 use crate::trial::sources::Sources;
 
@@ -180,11 +180,11 @@ impl Listed {
         if !left_open.is_empty() {
             println!("\n{WARNING}sessions of workflows that have ended are still open{WARNING:#}. To close them:");
             for id in left_open {
-                println!("  ditto-operator workflow cancel {id}{flags} --key FILE");
+                println!("  {PROGRAM} cancel {id}{flags} --key FILE");
             }
         }
         if let Some(line) = lines.last() {
-            println!("\n{DIM}more:{DIM:#} ditto-operator workflow status {}{flags}", line.workflow);
+            println!("\n{DIM}more:{DIM:#} {PROGRAM} status {}{flags}", line.workflow);
         }
     }
 }

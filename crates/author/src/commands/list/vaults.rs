@@ -1,13 +1,13 @@
 //! Prints vaults as text.
 
 use alloy::primitives::U256;
-use anstream::println;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::internal::Code;
 
 use crate::chain::published::times;
 use crate::model::amount::{Amount, ether};
 use crate::model::units::{counted, date, grouped};
+use crate::system::println;
 use crate::trial::vaults::next::Next;
 use crate::trial::vaults::payments::{Projection, Tokens, Unpaid};
 use crate::trial::vaults::runs::{Run, Runs};

@@ -10,7 +10,6 @@ mod summary;
 use alloy::primitives::B256;
 use alloy::rpc::types::TransactionReceipt;
 use alloy::sol_types::SolEvent;
-use anstream::println;
 use anyhow::bail;
 use ditto_chain::ContractsConfig;
 use ditto_chain::bindings::registry::WorkflowRegistry;
@@ -33,6 +32,7 @@ use crate::send::options::{PublishOptions, SigningFlags};
 use crate::send::plan::Plan;
 use crate::send::preparation::{Keys, Prepared};
 use crate::send::steps::{Step, Steps, operation_gas, transaction_gas};
+use crate::system::{PROGRAM, println};
 
 /// Publishes the workflow.
 ///
@@ -167,8 +167,8 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
             println!("  {DIM}due{DIM:#}    {}", hanging(&format!("{WARNING}not as it is{WARNING:#}: {why}"), 9));
         }
     }
-    println!("  {DIM}watch{DIM:#}  ditto-operator workflow status {id}{flags}");
-    println!("  {DIM}stop{DIM:#}   ditto-operator workflow cancel {id}{flags}{key}");
+    println!("  {DIM}watch{DIM:#}  {PROGRAM} status {id}{flags}");
+    println!("  {DIM}stop{DIM:#}   {PROGRAM} cancel {id}{flags}{key}");
 }
 
 /// The sent transactions, and the workflow's id.

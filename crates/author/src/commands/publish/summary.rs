@@ -1,7 +1,6 @@
 //! The output of `publish` before it prompts: the plan and its cost, as text and as JSON.
 
 use alloy::primitives::{B256, U256};
-use anstream::println;
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_evaluator::internal::{Diagnostic, rendered};
 use ditto_tx::sender::{Payer, REPLACEMENT_NOTE};
@@ -14,6 +13,7 @@ use crate::model::units::grouped;
 use crate::send::permits::Permits;
 use crate::send::plan::Plan;
 use crate::send::steps::{Step, Steps};
+use crate::system::println;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 11;

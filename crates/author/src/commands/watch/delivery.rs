@@ -3,7 +3,6 @@
 use std::collections::VecDeque;
 use std::path::Path;
 
-use anstream::{eprintln, println};
 use anyhow::Context;
 use ditto_core::terminal::{BAD, GOOD};
 use ditto_evaluator::internal::{Code, Diagnostic, Severity};
@@ -13,6 +12,7 @@ use serde_json::json;
 use crate::chain::governance;
 use crate::chain::webhook::Webhook;
 use crate::model::trouble::{Message, Open};
+use crate::system::{self, eprintln, println};
 
 /// Maximum number of messages that wait for an unavailable webhook. The oldest are dropped first.
 const WAITING: usize = 200;
@@ -83,7 +83,7 @@ pub(super) async fn deliver(webhook: Option<&Webhook>, waiting: &mut VecDeque<No
 }
 
 pub(super) fn read(path: &Path) -> anyhow::Result<SavedState> {
-    match std::fs::read(path) {
+    match system::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes)
             .with_context(|| format!("--state: {} is not a file of this command", path.display())),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedState::default()),
@@ -93,7 +93,7 @@ pub(super) fn read(path: &Path) -> anyhow::Result<SavedState> {
 
 /// Replaces the file atomically, so that a crash leaves no partial file.
 pub(super) fn write(path: &Path, kept: &SavedState) -> anyhow::Result<()> {
-    ditto_core::keystore::replace(path, &serde_json::to_vec(kept)?).context("--state")
+    system::replace(path, &serde_json::to_vec(kept)?).context("--state")
 }
 
 /// This test needs real time, because a webhook's timeout is fixed.

@@ -6,17 +6,16 @@ mod fees;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::path::PathBuf;
+use std::pin::pin;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
-use anstream::{eprintln, println};
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{DIM, WARNING, with_causes};
 use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
-use tracing_subscriber::layer::SubscriberExt;
-use tracing_subscriber::util::SubscriberInitExt;
+use futures::future::{Either, pending, select};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
 use crate::chain::cache::Cache;
@@ -38,8 +37,9 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::trouble::{Funds, Kind, Open};
 use crate::model::units::{counted, date};
+use crate::system::{self, PROGRAM, eprintln, println};
 use crate::trial::forecasts::{Forecasts, Predicted};
-use crate::trial::log_notes::LogNotes;
+use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, Search};
 use crate::trial::missed::Memory;
 use crate::trial::overdue::{OverdueCheck, patience};
@@ -109,17 +109,17 @@ pub struct WatchOptions {
 /// # Errors
 /// When the first check fails, which means that the command's options are wrong.
 pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
-    tracing_subscriber::registry().with(LogNotes::default()).try_init().ok();
+    log_notes::collect();
     let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
     let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
     let mut watcher = Watcher::new(&options);
     let mut failed = 0_u32;
     // One listener for the whole loop, so that no signal is lost between two waits.
-    let mut interrupted = std::pin::pin!(tokio::signal::ctrl_c());
+    let mut interrupted = pin!(async { if options.once { pending().await } else { system::interrupted().await } });
     loop {
-        let checked = tokio::select! {
-            checked = watcher.look(&mut kept.open, &mut kept.governance) => checked,
-            _ = &mut interrupted, if !options.once => return Ok(true),
+        let checked = match select(pin!(watcher.look(&mut kept.open, &mut kept.governance)), &mut interrupted).await {
+            Either::Left((checked, _)) => checked,
+            Either::Right(_) => return Ok(true),
         };
         match checked {
             Ok(messages) => {
@@ -148,9 +148,9 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
             watcher.updates.iter().for_each(|update| println!("{WARNING}an update waits{WARNING:#}: {update}"));
             return Ok(watcher.well);
         }
-        tokio::select! {
-            () = tokio::time::sleep(Duration::from_secs(options.every)) => {}
-            _ = &mut interrupted => return Ok(true),
+        let pause = pin!(system::sleep(Duration::from_secs(options.every)));
+        if let Either::Right(_) = select(pause, &mut interrupted).await {
+            return Ok(true);
         }
     }
 }
@@ -349,7 +349,7 @@ impl<'a> Watcher<'a> {
             messages.extend(losses);
             let follows = if is_over(status) { None } else { Following::of_workflow(network, &status.found).await };
             let Some(follows) = follows else { continue };
-            let leave = format!("`ditto-operator workflow cancel {id}{}`", network.flags);
+            let leave = format!("`{PROGRAM} cancel {id}{}`", network.flags);
             for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
                 let what = format!("version {}", next.version);
                 let message = open.curated(id, &what, format!("workflow {id}{name} changes: {change}"));

@@ -19,7 +19,7 @@ use ditto_executor::packing::{MOST_GAS, Success, smallest};
 use ditto_executor::prices;
 use ditto_executor::situation::Situation;
 use ditto_protocol::internal::FeeCap;
-use ditto_settlement::tx::Fees;
+use ditto_tx::Fees;
 use serde_json::Value;
 
 use crate::chain::headroom;
@@ -55,7 +55,10 @@ impl Executors {
     /// When the endpoint does not respond.
     pub(crate) async fn at(registry: &VaultRegistry) -> anyhow::Result<Self> {
         let block = registry.block;
-        let chain = Batcher::start(registry.rpc.clone(), registry.rpc.batch());
+        let chain = cfg_select! {
+            target_family = "wasm" => Batcher(registry.rpc.clone()),
+            _ => Batcher::start(registry.rpc.clone(), registry.rpc.batch()),
+        };
         let node = Node::connect(chain, registry.entry_point, Address::ZERO).await?;
         let (parent, base_fee) = (B256::ZERO, block.base_fee_per_gas.unwrap_or_default());
         let head = Head { number: block.number, hash: block.hash, parent, timestamp: block.timestamp, base_fee };

@@ -10,7 +10,7 @@ use ditto_executor::contracts::Workflow;
 use ditto_executor::internal::{Decision, decide};
 use ditto_executor::node::Node;
 use ditto_executor::situation::Situation;
-use ditto_settlement::tx::Fees;
+use ditto_tx::Fees;
 use serde_json::json;
 
 use crate::trial::vaults::next::Next;

@@ -19,7 +19,6 @@ use alloy::primitives::{Address, Bytes, U64, U256};
 use anyhow::Context;
 use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
-use ditto_evm::Step;
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
 use futures::{StreamExt, TryStreamExt, stream};
@@ -36,6 +35,7 @@ use crate::chain::nodes::{self, At};
 use crate::model::decoder::Decoder;
 use crate::model::erc20::balanceOfCall;
 use crate::model::units::{digits, maybe_digits};
+use crate::system::{self, TracedCall};
 
 /// The number of workflows that are read concurrently.
 const CONCURRENCY: usize = 8;
@@ -302,9 +302,9 @@ impl VaultRegistry {
     }
 
     /// Calls a contract in a process of ours, and returns the calls that it makes. Empty where that is impossible.
-    async fn traced(&self, from: Address, to: Address, data: Vec<u8>) -> Vec<Step> {
+    async fn traced(&self, from: Address, to: Address, data: Vec<u8>) -> Vec<TracedCall> {
         let call = json!([{ "from": from, "to": to, "data": Bytes::from(data) }, at(self.block.hash)]);
         let request = Request::new("eth_call", &call).anchored(Anchor::Hash(self.block.hash));
-        self.tracer.trace(&request).await.unwrap_or_default()
+        system::trace(&self.tracer, &request).await
     }
 }

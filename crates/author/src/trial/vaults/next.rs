@@ -5,7 +5,6 @@ use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
 use ditto_chain::Request;
-use ditto_evm::Step;
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -13,6 +12,7 @@ use serde_json::json;
 use crate::model::decoder::Decoder;
 use crate::model::erc20;
 use crate::model::units::{digits, grouped};
+use crate::system::{PROGRAM, TracedCall};
 use crate::trial::report;
 use crate::trial::vaults::VaultRegistry;
 use crate::trial::vaults::payments::Tokens;
@@ -96,7 +96,7 @@ impl Next {
     pub(crate) fn in_words(&self, known: &Decoder) -> String {
         if let Ok(CuratedCalls::runCall { curator, name }) = CuratedCalls::runCall::abi_decode(&self.data) {
             let curated = format!("{curator}/{}", text(name));
-            return format!("the calls of {curated}, which `ditto-operator workflow curated {curated}` shows");
+            return format!("the calls of {curated}, which `{PROGRAM} curated {curated}` shows");
         }
         let call = Call { to: self.target.into(), value: self.value_wei.to_be_bytes(), data: self.data.to_vec() };
         report::of_calls(&[call], known).iter().map(crate::trial::report::in_words).collect()
@@ -180,7 +180,7 @@ async fn module(registry: &VaultRegistry, account: Address, id: U256) -> Option<
     let request = AccountWorkflows::payPrefundCall { workflowId: id }.abi_encode();
     let steps = registry.traced(registry.entry_point, account, request).await;
     let handles =
-        |step: &&Step| step.to != account && step.data.starts_with(&AccountWorkflows::payPrefundCall::SELECTOR);
+        |step: &&TracedCall| step.to != account && step.data.starts_with(&AccountWorkflows::payPrefundCall::SELECTOR);
     steps.iter().find(handles).map(|step| step.to)
 }
 

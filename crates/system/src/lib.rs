@@ -1,0 +1,27 @@
+//! Files, time and the terminal, for code that runs both natively and as WebAssembly. In WebAssembly the standard library's
+//! functions for them compile, but fail or panic.
+
+mod common;
+mod entry;
+#[cfg(target_family = "wasm")]
+mod host;
+#[cfg(not(target_family = "wasm"))]
+mod native;
+#[cfg(target_family = "wasm")]
+mod wasm;
+
+#[cfg(not(target_family = "wasm"))]
+use native as target;
+#[cfg(target_family = "wasm")]
+use wasm as target;
+
+/// For the other crates of this repository. No release promises these items.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::common::*;
+    pub use crate::entry::Entry;
+    #[cfg(target_family = "wasm")]
+    pub use crate::host::{finish_task, host, host_task};
+    pub use crate::target::*;
+    pub use crate::{print_error_line as eprintln, print_line as println};
+}
