@@ -7,22 +7,22 @@
 #![warn(unreachable_pub)]
 
 mod command;
-mod network;
-mod options;
-mod remote;
-mod runner;
 mod session;
 
-use ditto_author_core::internal::package;
+use ditto_author_core::internal::package::channel::Channel;
+use ditto_author_core::internal::{package, system};
 
 /// Serves a request of the package's actions.
 #[unsafe(no_mangle)]
 extern "C" fn step() {
-    session::serve(|request, channel| Box::pin(async move { package::answer(&request, channel).await }));
+    session::serve(
+        |request, channel| Box::pin(async move { package::answer(&request, channel).await }),
+        Channel::receive,
+    );
 }
 
-/// Serves a list of arguments of `ditto-workflow`. Web pages get no code that only this function reaches.
+/// Runs `ditto-workflow`. Web pages get no code that only this function reaches.
 #[unsafe(no_mangle)]
 extern "C" fn command() {
-    session::serve(|request, channel| Box::pin(command::answer(request, channel)));
+    session::serve(|_, _| Box::pin(command::answer()), |_, line| system::finish_task(line));
 }

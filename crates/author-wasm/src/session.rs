@@ -25,16 +25,18 @@ fn fail(problem: impl ToString) {
 
 /// Turns a session's first line into its last one.
 type Answer = fn(String, Arc<Channel>) -> LocalBoxFuture<'static, String>;
+/// Takes each further line.
+type Receive = fn(&Channel, &str) -> serde_json::Result<()>;
 
-pub(crate) fn serve(answer: Answer) {
-    SESSION.with_borrow_mut(|session| advance(session, answer).unwrap_or_else(fail));
+pub(crate) fn serve(answer: Answer, receive: Receive) {
+    SESSION.with_borrow_mut(|session| advance(session, answer, receive).unwrap_or_else(fail));
 }
 
-fn advance(session: &mut Option<(LocalPool, Arc<Channel>)>, answer: Answer) -> anyhow::Result<()> {
+fn advance(session: &mut Option<(LocalPool, Arc<Channel>)>, answer: Answer, receive: Receive) -> anyhow::Result<()> {
     let line: String = host(&json!(["line"]))?;
     let (pool, _) = match session {
         Some(session) => {
-            session.1.receive(&line)?;
+            receive(&session.1, &line)?;
             session
         }
         None => {

@@ -29,6 +29,8 @@ use ditto_author_core::internal::{package, system};
 pub mod internal {
     pub use crate::commands::command_line::AuthorCommand;
     pub use crate::commands::export::simulate;
+    #[cfg(target_family = "wasm")]
+    pub use crate::commands::npm::main as npm_command;
 }
 
 #[cfg(not(target_family = "wasm"))]

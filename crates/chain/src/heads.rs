@@ -20,8 +20,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::poll::{KEPT, advance};
 use self::tracker::{Announcements, Tracker};
-pub use crate::head::Head;
-use crate::head::RawHead;
+use crate::head::{Head, RawHead};
 use crate::stall::{Stall, next_block, no_block_since};
 use crate::{ChainConfig, Request, Rpc, RpcError, subscription};
 

@@ -24,7 +24,8 @@ impl RpcUrl {
     /// WebAssembly leaves URLs to its host, so it has no parser.
     #[cfg(target_family = "wasm")]
     pub fn redacted(&self) -> String {
-        "…".into()
+        let is_plain = self.0.split_once("://").is_some_and(|(_, rest)| !rest.contains(['@', '/', '\\', '?', '#']));
+        if is_plain { self.0.clone() } else { "…".into() }
     }
 
     /// Scheme, host and port, and `…` for the omitted rest.

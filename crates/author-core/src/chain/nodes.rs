@@ -12,7 +12,7 @@ use serde_json::json;
 
 use crate::chain::block::Block;
 use crate::model::manifest::Manifest;
-use crate::system::{IS_NATIVE, PROGRAM};
+use crate::system::PROGRAM;
 
 /// The chain id of anvil and the devnet: a network on the author's own machine.
 pub const DEVNET: u64 = 31_337;
@@ -43,14 +43,10 @@ fn for_commands(mut limits: RpcLimits) -> RpcLimits {
     limits
 }
 
-/// The endpoint of a chain besides the target, from a flag or from the network's file.
+/// The endpoint of a chain besides the target, from a flag or from the network's file. A dapp has none.
 pub(crate) fn of_chain(chains: &BTreeMap<u64, ChainConfig>, flags: &[RpcFlag], chain: u64) -> Option<Arc<Rpc>> {
-    // A dapp's wallet reaches only the target chain.
-    if !IS_NATIVE {
-        return None;
-    }
     let config = match flags.iter().rfind(|flag| flag.chain == Some(chain)) {
-        Some(flag) => serde_json::from_value(json!({ "rpc": [flag.url] })).ok()?,
+        Some(flag) => ChainConfig::new(vec![flag.url.as_str().into()]),
         None => chains.get(&chain).filter(|config| !config.rpc.is_empty())?.clone(),
     };
     client(chain, &config).ok().map(Arc::new)

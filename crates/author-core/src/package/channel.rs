@@ -41,19 +41,14 @@ impl Channel {
         }
         Ok(())
     }
-
-    /// Both arguments are JSON.
-    pub fn ask(&self, urls: &str, body: &str) -> BoxFuture<'_, Result<Vec<u8>, String>> {
-        let id = self.ids.fetch_add(1, Ordering::Relaxed);
-        let (sender, responses) = oneshot::channel();
-        self.waiting.lock().insert(id, sender);
-        (self.write)(&format!(r#"{{"id":{id},"urls":{urls},"batch":{body}}}"#));
-        Box::pin(async { responses.await.map_err(|error| error.to_string()) })
-    }
 }
 
 impl Host for Channel {
     fn answer(&self, body: String) -> BoxFuture<'_, Result<Vec<u8>, String>> {
-        self.ask("null", &body)
+        let id = self.ids.fetch_add(1, Ordering::Relaxed);
+        let (sender, responses) = oneshot::channel();
+        self.waiting.lock().insert(id, sender);
+        (self.write)(&format!(r#"{{"id":{id},"batch":{body}}}"#));
+        Box::pin(async { responses.await.map_err(|error| error.to_string()) })
     }
 }

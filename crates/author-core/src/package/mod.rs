@@ -98,17 +98,32 @@ async fn act(request: &str, channel: Arc<Channel>) -> anyhow::Result<Value> {
     })
 }
 
-/// The plan for a workflow's directory. `parameters` are those of the action "publish".
+/// The plan for a workflow's directory, as `ditto-workflow publish --json` prints it, with the findings of its script's run.
+/// `parameters` are those of the action "publish".
 pub async fn publication(
     network: &crate::chain::network::Network,
-    description: &Description,
     project: crate::model::project::Project,
     parameters: &Value,
+    tried: Vec<Diagnostic>,
 ) -> anyhow::Result<Value> {
     let mut asked: publish::Publication = read("", parameters)?;
     let _cache = Cache::open(network);
     asked.opened = Some(project);
-    Ok(json!(publish::plan(network, description, asked).await?))
+    let mut plan = publish::plan(network, &Description::read(network).await?, asked).await?;
+    for found in tried {
+        if plan.diagnostics.iter().all(|known| known.message != found.message) {
+            plan.warnings.push(found.to_string());
+            plan.diagnostics.push(found);
+        }
+    }
+    let mut fields: serde_json::Map<String, Value> = serde_json::from_value(json!(plan))?;
+    if let Some(Value::Object(details)) = fields.shift_remove("details") {
+        fields.extend(details);
+    }
+    for gas in fields["transactions"].as_array_mut().into_iter().flatten().filter_map(|one| one.get_mut("gas")) {
+        *gas = gas.to_string().into();
+    }
+    Ok(fields.into())
 }
 
 /// Reads a value. An error names its key, below `prefix`.

@@ -1,14 +1,17 @@
-//! The command line of `ditto-operator workflow`: the released commands, and later additions.
+//! The command line of `ditto-operator workflow` and `ditto-workflow`: the released commands, and later additions.
 //!
 //! Released types cannot gain variants or fields (docs/promises.md). So additions have private types, which are attached
 //! to the released commands here.
 
-use clap::{ArgMatches, Args, Command, FromArgMatches, Subcommand};
+use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
+use crate::chain::locate::NetworkFlags;
 use crate::commands::WorkflowCommand;
 use crate::commands::account::FundsCommand;
+use crate::commands::dapp;
 use crate::commands::import::importers::Importer;
 use crate::commands::items_csv::CsvFlag;
+use crate::commands::network_file::{self, SaveFlag};
 use crate::commands::retry::{self, RetryOptions};
 use crate::commands::status::{self, StatusOptions};
 
@@ -34,6 +37,7 @@ enum Parsed {
     Funds(Box<FundsCommand>),
     Import(Box<Importer>),
     Status(Box<StatusOptions>, CsvFlag),
+    Network(NetworkFlags, SaveFlag),
     Added(Box<Added>),
 }
 
@@ -53,6 +57,10 @@ impl AuthorCommand {
             Parsed::Funds(command) => Box::pin(command.run()).await.map(|()| true),
             Parsed::Import(importer) => Box::pin(importer.run()).await,
             Parsed::Status(options, later) => Box::pin(status::run_with(&options, &later)).await,
+            Parsed::Network(flags, SaveFlag { save }) => match save {
+                Some(file) => Box::pin(network_file::save(&flags, &file)).await.map(|()| true),
+                None => Box::pin(dapp::describe(&flags)).await.map(|()| true),
+            },
             Parsed::Added(command) => Box::pin(command.run()).await,
         }
     }
@@ -61,12 +69,14 @@ impl AuthorCommand {
 impl Subcommand for AuthorCommand {
     fn augment_subcommands(command: Command) -> Command {
         let command = Added::augment_subcommands(WorkflowCommand::augment_subcommands(command));
-        command.mut_subcommands(|released| match released.get_name() {
+        let command = command.mut_subcommands(|released| match released.get_name() {
             "account" => FundsCommand::augment_subcommands(released),
             "import" => Importer::attach(released),
             "status" => CsvFlag::augment_args(released),
+            "network" => SaveFlag::augment_args(released),
             _ => released,
-        })
+        });
+        with_format(command)
     }
 
     fn augment_subcommands_for_update(command: Command) -> Command {
@@ -76,6 +86,19 @@ impl Subcommand for AuthorCommand {
     fn has_subcommand(name: &str) -> bool {
         WorkflowCommand::has_subcommand(name) || Added::has_subcommand(name)
     }
+}
+
+/// Adds `--format` beside each `--json`, which prints other fields in some commands of `ditto-workflow`.
+fn with_format(command: Command) -> Command {
+    let command = command.mut_subcommands(with_format);
+    if !command.get_arguments().any(|flag| flag.get_id() == "json") {
+        return command;
+    }
+    let format =
+        Arg::new("format").long("format").value_name("FORMAT").value_parser(["text", "json"]).conflicts_with("json");
+    command
+        .arg(format.help("`json` is like --json, with the same fields in ditto-operator and ditto-workflow"))
+        .mut_arg("json", |json| json.default_value_if("format", "json", "true"))
 }
 
 impl FromArgMatches for AuthorCommand {
@@ -89,6 +112,9 @@ impl FromArgMatches for AuthorCommand {
             }
             Some(("status", status)) => {
                 Parsed::Status(Box::new(StatusOptions::from_arg_matches(status)?), CsvFlag::from_arg_matches(status)?)
+            }
+            Some(("network", network)) => {
+                Parsed::Network(NetworkFlags::from_arg_matches(network)?, SaveFlag::from_arg_matches(network)?)
             }
             Some((name, _)) if Added::has_subcommand(name) => {
                 Parsed::Added(Box::new(Added::from_arg_matches(matches)?))

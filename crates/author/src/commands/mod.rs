@@ -19,6 +19,9 @@ pub(crate) mod feed;
 pub(crate) mod import;
 mod items_csv;
 pub(crate) mod list;
+mod network_file;
+#[cfg(target_family = "wasm")]
+pub(crate) mod npm;
 #[cfg(not(target_family = "wasm"))]
 mod package_copy;
 #[cfg(target_family = "wasm")]

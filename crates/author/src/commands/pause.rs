@@ -41,7 +41,11 @@ fn time(text: &str) -> Result<u64, String> {
     if let Ok(seconds) = text.parse() {
         return Ok(seconds);
     }
-    let parsed = DateTime::parse_from_rfc3339(text).ok().and_then(|time| u64::try_from(time.timestamp()).ok());
+    let without_seconds = |_| DateTime::parse_from_str(&text.to_uppercase().replace(' ', "T"), "%Y-%m-%dT%H:%M%#z");
+    let parsed = DateTime::parse_from_rfc3339(text)
+        .or_else(without_seconds)
+        .ok()
+        .and_then(|time| u64::try_from(time.timestamp()).ok());
     parsed.ok_or_else(|| "write Unix seconds, or a time such as 2027-01-31T12:00:00Z".into())
 }
 
@@ -105,6 +109,7 @@ mod tests {
     fn a_time_is_read_as_in_manifests() {
         assert_eq!(time("1800000000"), Ok(1_800_000_000));
         assert_eq!(time("2027-01-15T08:00:00Z"), Ok(1_800_000_000));
+        assert_eq!(time("2027-01-15 08:00Z"), Ok(1_800_000_000));
         assert!(time("tomorrow").is_err());
     }
 }

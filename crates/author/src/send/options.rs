@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use alloy::primitives::U256;
 use clap::Args;
 
 use crate::chain::feeds::FeedFlags;
@@ -56,6 +57,9 @@ pub struct PublishOptions {
     /// Deposit although the same amount was deposited for this workflow in the last 20 hours
     #[arg(long, requires = "deposit")]
     pub again: bool,
+    /// Raise the account's deposit to this amount, such as "0.05 ether". The key pays for publishing
+    #[arg(long, value_name = "AMOUNT", value_parser = with_unit, conflicts_with = "deposit")]
+    pub min_deposit: Option<Amount>,
     /// File with another key that sends the transactions, and pays for code, policy and deposit
     #[arg(long, value_name = "FILE")]
     pub payer_key: Option<PathBuf>,
@@ -87,4 +91,11 @@ pub struct PublishOptions {
     /// Set one key of the manifest. Repeatable
     #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
     pub overrides: Vec<(String, String)>,
+}
+
+impl PublishOptions {
+    /// The wei to add to a deposit of `present`.
+    pub(crate) fn added_deposit(&self, present: U256) -> U256 {
+        self.min_deposit.map_or(self.deposit.unwrap_or_default().0, |least| least.0.saturating_sub(present))
+    }
 }

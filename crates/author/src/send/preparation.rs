@@ -142,7 +142,7 @@ impl Prepared {
         let others = checks::other_grants(manifest, &plan, grants);
         warnings.extend(others.iter().map(|other| other.warning(&network.flags)).chain(unread));
         plan.first_run = Some(FirstRun::of(inputs, &plan).await);
-        warnings.extend(checks::lacks_gas(inputs, options.deposit.unwrap_or_default().0).filter(|_| !plan.is_empty()));
+        warnings.extend(checks::lacks_gas(inputs, options.added_deposit(found.deposit)).filter(|_| !plan.is_empty()));
         if let Some(follows) = &plan.wanted.follows {
             let changes = follows.changes(&format!("do not publish this, or run `{PROGRAM} cancel`"));
             warnings.extend(Code::Curator.warnings(changes.into_iter().chain(follows.doubts())));
@@ -166,7 +166,7 @@ impl Prepared {
         let Network { rpc, block, .. } = &*network;
         let mut expected =
             expected::of::<ScriptRunner>(everywhere, block, options.feeds.clone(), plan.resets_state).await;
-        if options.deposit.is_some() && project.manifest.paymaster.is_none() {
+        if !options.added_deposit(found.deposit).is_zero() && project.manifest.paymaster.is_none() {
             // The dry run does not see the deposit that this publication adds.
             expected.warnings.retain(|warning| warning.code != Code::NoGasFunds);
         }
@@ -185,7 +185,7 @@ impl Prepared {
         let repeats = network.is_in_second_edition() && !manifest.overlap && manifest.late_hours != Some(0);
         let session = (plan.wanted.account, plan.session_until);
         let mut permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
-        let deposit = found.deposit.saturating_add(options.deposit.unwrap_or_default().0);
+        let deposit = found.deposit.saturating_add(options.added_deposit(found.deposit));
         // The account pays for publishing from its deposit first.
         let from_balance = steps.account_pays().saturating_sub(deposit);
         let funds = GasFunds {

@@ -106,7 +106,7 @@ impl Steps {
                 true => operation_gas(network, account, &plan.what, &data, known).await?,
                 false => gas::operation(storage, data.len()),
             };
-            if operation::reservoir_gas(storage, gas) > 0 {
+            if operation::reservoir_gas(storage, gas) > 0 || options.min_deposit.is_some() {
                 operation_fees = Fees { max: 0, priority: 0 };
             }
             all.push(Step::Operation { what: plan.what.clone(), calls: plan.calls.clone(), gas });
@@ -294,12 +294,16 @@ pub(crate) async fn operation_gas(
 /// The requested deposit, unless an earlier run of this command has made it.
 async fn deposit(
     plan: &mut Plan,
-    Inputs { network, .. }: Inputs<'_>,
+    Inputs { network, found, .. }: Inputs<'_>,
     options: &PublishOptions,
 ) -> anyhow::Result<Option<Intent>> {
-    let Some(amount) = options.deposit.filter(|amount| !amount.0.is_zero()) else { return Ok(None) };
+    let amount = Amount(options.added_deposit(found.deposit));
+    if amount.0.is_zero() {
+        return Ok(None);
+    }
     let intent = repeated::deposit(network.contracts.entry_point, plan.wanted.account, amount, plan.wanted.session_key);
     if !options.again
+        && options.min_deposit.is_none()
         && let Some(hash) = repeated::earlier_deposit(network, plan.wanted.account, &intent).await?
     {
         plan.already.push(format!("the deposit of {amount}, from transaction {hash}; `--again` makes another one"));

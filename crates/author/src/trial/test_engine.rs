@@ -13,6 +13,7 @@ use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::{Outcome, Report};
 use ditto_sandbox_api::{Edition, ReadAnswer, ReadRequest, event};
 use ditto_workflow::feeds::{Feed, Value};
+use futures::lock::Mutex;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -24,6 +25,9 @@ use crate::system::{host, now_ms};
 use crate::trial::notes::Notes;
 use crate::trial::recorder::{RecordedRead, RecordedRun};
 use crate::trial::runner::Runner;
+
+/// The engine has one script at a time.
+static TURN: Mutex<()> = Mutex::new(());
 
 /// What a script does next.
 #[derive(Deserialize)]
@@ -78,6 +82,7 @@ impl Runner for TestEngine {
 
     /// The engine limits the number of reads.
     async fn run(&self, job: Job) -> anyhow::Result<RecordedRun> {
+        let _turn = TURN.lock().await;
         let started = now_ms();
         let mut reads = Vec::new();
         let mut step = start(&job)?;

@@ -7,7 +7,7 @@ mod end_grants;
 mod prepare;
 mod send;
 mod top_up;
-mod transactions;
+pub(super) mod transactions;
 
 use clap::Subcommand;
 

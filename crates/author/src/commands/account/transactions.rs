@@ -32,7 +32,7 @@ impl AccountFlags {
     }
 }
 
-pub(super) struct Transactions<'a> {
+pub(crate) struct Transactions<'a> {
     network: &'a Network,
     flags: &'a OwnerFlags,
     sender: Option<Sender>,
@@ -42,7 +42,7 @@ pub(super) struct Transactions<'a> {
 }
 
 impl<'a> Transactions<'a> {
-    pub(super) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
+    pub(crate) async fn new(network: &'a Network, flags: &'a OwnerFlags) -> anyhow::Result<Self> {
         let base_fee = network.block.base_fee_per_gas.unwrap_or_default();
         let sender = match owner::load_unless(flags.dry_run, flags.key.as_ref(), &flags.signing)? {
             Some(key) => Some(Sender::new(network.rpc.clone(), key, base_fee).await?.for_command()),
@@ -59,12 +59,12 @@ impl<'a> Transactions<'a> {
     }
 
     /// The key's address, if there is a key.
-    pub(super) fn signer(&self) -> Option<Address> {
+    pub(crate) fn signer(&self) -> Option<Address> {
         self.sender.as_ref().map(Sender::address)
     }
 
     /// Asks only before the first transaction.
-    pub(super) async fn send(&mut self, from: Address, intents: &[Intent]) -> anyhow::Result<()> {
+    pub(crate) async fn send(&mut self, from: Address, intents: &[Intent]) -> anyhow::Result<()> {
         let flags = self.flags;
         if intents.is_empty() {
             return flags.signing.discard();

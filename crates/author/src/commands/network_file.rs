@@ -1,21 +1,32 @@
-//! `ditto-workflow network --save`: the file from which `new` copies a network's settings.
+//! `workflow network --save`: the file from which `new` copies a network's settings.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, ensure};
-use ditto_author_core::internal::chain::network::Network;
-use ditto_author_core::internal::commands::scaffold;
-use ditto_author_core::internal::system;
+use clap::Args;
 use ditto_chain::RpcUrl;
 use serde_json::json;
 
+use crate::chain::locate::NetworkFlags;
+use crate::chain::network::Network;
+use crate::commands::scaffold;
+use crate::system;
+
+#[derive(Args)]
+pub(super) struct SaveFlag {
+    /// Instead, write its settings and the endpoint's URL to this new file, for `--network`
+    #[arg(long, value_name = "FILE")]
+    pub save: Option<PathBuf>,
+}
+
 /// The whole URLs of the target chain's endpoints.
-pub(crate) fn urls(network: &Network) -> Vec<&str> {
+pub(super) fn urls(network: &Network) -> Vec<&str> {
     network.chains[&network.rpc.chain()].rpc.iter().map(RpcUrl::expose).collect()
 }
 
-pub(crate) fn save(network: &Network, file: &Path) -> anyhow::Result<()> {
-    ensure!(system::entry(file).is_err(), "{} exists already; choose another name", file.display());
+pub(super) async fn save(flags: &NetworkFlags, file: &Path) -> anyhow::Result<()> {
+    let network = &flags.open().await?;
+    ensure!(!system::exists(file), "{} exists already; choose another name", file.display());
     let schedule = network.schedule.context("the network has not announced its slots; ask its founder for a file")?;
     let id = network.rpc.chain();
     let chain = &network.chains[&id];
