@@ -1,6 +1,6 @@
 //! Tools for workflow authors: commands, document import, and a web page. No pipeline stage uses them.
 //!
-//! Each layer imports only those before it: `system`, `model`, `chain`, `trial`, `send`, `package`, and then `commands`
+//! Each layer imports only those before it: `system`, `model`, `chain`, `trial`, `send`, `package`, `anvil`, and then `commands`
 //! and `author_api`. Only `commands` prints.
 //!
 //! What dapps also run is in `ditto-author-core`, which has the same layers. This crate re-exports each of them, and adds
@@ -10,6 +10,7 @@
 // WebAssembly leaves out the page and the released paths. The native build reports the items that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused, unreachable_pub))]
 
+mod anvil;
 #[cfg(not(target_family = "wasm"))]
 pub mod author_api;
 mod chain;

@@ -133,7 +133,8 @@ impl Rules {
     }
 
     /// Adds the gas of storage and the data fee at this block. Costs are shown without a price that cannot be read.
-    pub(crate) async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
+    #[doc(hidden)]
+    pub async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
         let (storage, rules) = futures::join!(rpc.storage_price(block), self.with_data_fee(rpc, block));
         Self { storage: storage.unwrap_or(StoragePrice::CHEAP), ..rules }
     }

@@ -34,7 +34,8 @@ const GRANTED_TRANSFER_GAS: u64 = 170_000;
 pub(crate) const GRANTED_TRANSFER_DATA: usize = 2_600;
 
 /// EntryPoint v0.7 has the same address on every chain (ERC-4337's deployments).
-pub(crate) const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
+#[doc(hidden)]
+pub const ENTRY_POINT: Address = address!("0000000071727De22E5E9d8BAf0edAc6f37da032");
 
 /// The account's deposit at the EntryPoint, and its own balance, in wei.
 ///

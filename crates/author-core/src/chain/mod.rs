@@ -19,6 +19,7 @@ pub(crate) mod holding;
 pub mod index;
 pub mod inspect;
 pub mod items;
+pub(crate) mod later;
 pub mod locate;
 pub mod logs;
 pub mod moved;

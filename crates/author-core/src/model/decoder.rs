@@ -153,10 +153,15 @@ impl Decoder {
         });
         for value in values {
             let abi = value.get("abi").unwrap_or(&value);
-            for item in abi.as_array().into_iter().flatten() {
-                let kind = item["type"].as_str().unwrap_or_default();
-                self.learn_one(kind, &item.to_string(), &Structs::default());
-            }
+            self.learn_abi(abi.as_array().into_iter().flatten());
+        }
+    }
+
+    /// The items of an ABI in JSON.
+    #[doc(hidden)]
+    pub fn learn_abi<'a>(&mut self, items: impl Iterator<Item = &'a Value>) {
+        for item in items {
+            self.learn_one(item["type"].as_str().unwrap_or_default(), &item.to_string(), &Structs::default());
         }
     }
 

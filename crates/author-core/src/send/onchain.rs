@@ -60,7 +60,7 @@ pub struct OnChain {
 
 /// The items to look up.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Wanted {
+pub struct Wanted {
     /// keccak256 of the code.
     pub code: B256,
     /// keccak256 of the policy.
@@ -77,7 +77,7 @@ pub(crate) struct Wanted {
 ///
 /// # Errors
 /// When the endpoint does not respond, or the contracts or the account are not as expected.
-pub(crate) async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
+pub async fn read(network: &Network, wanted: &Wanted) -> anyhow::Result<OnChain> {
     let Network { rpc, contracts, block, first_block, .. } = network;
     let Wanted { account, session_key, .. } = *wanted;
     let has_code = async |(what, address)| {

@@ -1,5 +1,7 @@
 //! One run of a workflow's script, with real chains.
 
+pub mod actual;
+
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -26,7 +28,7 @@ use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
 use crate::chain::saved_state::{self, StateChange};
-use crate::chain::{holding, sdk};
+use crate::chain::{holding, later, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::project::{EDITION, Project};
@@ -148,7 +150,7 @@ pub async fn simulate_with<R: Runner>(
             gas: None,
         });
     }
-    let chains = nodes::connect(manifest).await?;
+    let mut chains = nodes::connect(manifest).await?;
     let target = target(manifest, options.slot, published.as_ref())?;
     let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
     if let Some(block) = blocks.get_mut(&manifest.target_chain) {
@@ -156,6 +158,7 @@ pub async fn simulate_with<R: Runner>(
         let chain = &manifest.chains[&manifest.target_chain];
         block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await;
     }
+    let mut warnings = later::advance(&mut chains, &mut blocks, target).await?;
     let pins: Vec<Pin> =
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
     let edition = blocks[&manifest.target_chain].rules.edition;
@@ -201,7 +204,7 @@ pub async fn simulate_with<R: Runner>(
     described.discards = discards;
     described.state = state;
     let mut refusal = Code::ScriptFails;
-    let mut warnings = Vec::from_iter(refuse_discards(project, edition, &mut described));
+    warnings.extend(refuse_discards(project, edition, &mut described));
     warnings.extend(static_warnings::<R>(project, sdk, &chains, &blocks).await);
     if let Outcome::Calls(calls) = &made.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);

@@ -5,6 +5,7 @@
 
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches, Subcommand};
 
+use crate::anvil::execution::TestOptions;
 use crate::chain::locate::NetworkFlags;
 use crate::commands::WorkflowCommand;
 use crate::commands::account::FundsCommand;
@@ -14,17 +15,21 @@ use crate::commands::items_csv::CsvFlag;
 use crate::commands::network_file::{self, SaveFlag};
 use crate::commands::retry::{self, RetryOptions};
 use crate::commands::status::{self, StatusOptions};
+use crate::commands::test;
 
 #[derive(Subcommand)]
 enum Added {
     /// Pay the items and events that a workflow skipped, as the account's owner. Asking twice pays once
     Retry(RetryOptions),
+    /// Execute what is due on your own anvil, at its own time. Deploys and publishes what it needs, and signs nothing
+    Test(TestOptions),
 }
 
 impl Added {
     async fn run(self) -> anyhow::Result<bool> {
         match self {
             Self::Retry(options) => retry::run(&options).await.map(|()| true),
+            Self::Test(options) => test::run(&options).await,
         }
     }
 }

@@ -39,6 +39,7 @@ pub(crate) mod sending;
 pub(crate) mod shared;
 pub(crate) mod status;
 pub(crate) mod stop;
+mod test;
 pub(crate) mod watch;
 pub(crate) mod withdraw;
 

@@ -1,13 +1,16 @@
 //! Installs validators in ERC-7579 accounts.
 
 use alloy::primitives::{Address, Bytes, U256};
-use alloy::sol_types::SolCall;
+use alloy::sol_types::{SolCall, SolValue};
 use ditto_chain::bindings::validator_module::DittoValidatorModule::isInitializedCall;
 use ditto_chain::{Request, RpcError, at};
+use ditto_sandbox_api::Call;
+use ditto_workflow::policy::account::executeCall;
 use serde_json::json;
 
 use crate::chain::network::Network;
 use crate::chain::owners::optional;
+use crate::chain::wallet::{Maker, Wallet};
 
 /// The module type of validators.
 const VALIDATOR: U256 = U256::ONE;
@@ -20,6 +23,18 @@ alloy::sol! {
 /// The account's call to itself that installs a validator.
 pub(crate) fn install(module: Address, data: Bytes) -> Vec<u8> {
     installModuleCall { kind: VALIDATOR, module, data }.abi_encode()
+}
+
+/// The same for the network's module, with the data that this kind of account expects.
+pub(crate) fn installation(network: &Network, account: Address, wallet: &Wallet) -> Call {
+    let data = if wallet.maker == Maker::Kernel { of_kernel() } else { Bytes::new() };
+    Call { to: account.into(), value: [0; 32], data: install(network.contracts.validator_module, data) }
+}
+
+/// Kernel's installation data: no hook, no data for validator and hook, and the function that the validator may use.
+fn of_kernel() -> Bytes {
+    let rest = (Bytes::new(), Bytes::new(), Bytes::from(executeCall::SELECTOR)).abi_encode_params();
+    [Address::ZERO.as_slice(), &rest].concat().into()
 }
 
 /// The question whether an account has the network's module.
@@ -39,4 +54,14 @@ pub(crate) async fn is_known(network: &Network, account: Address) -> Result<bool
 
 pub(crate) async fn storage(network: &Network, account: Address, slot: U256) -> Result<U256, RpcError> {
     network.rpc.ask_for(Request::new("eth_getStorageAt", &json!([account, slot, at(network.block.hash)]))).await
+}
+
+/// The creation code of DittoAccount, for addresses that have no code to install a validator in.
+pub(crate) fn account_code(entry_point: Address) -> anyhow::Result<Vec<u8>> {
+    #[derive(serde::Deserialize)]
+    struct Artifact {
+        bytecode: Bytes,
+    }
+    let artifact: Artifact = serde_json::from_str(include_str!("../../../../abi/DittoAccount.json"))?;
+    Ok([&artifact.bytecode[..], entry_point.into_word().as_slice()].concat())
 }

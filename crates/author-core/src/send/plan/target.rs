@@ -51,7 +51,7 @@ impl Target {
 
     /// The items to look up on the chain.
     #[must_use]
-    pub(crate) fn look_for(&self) -> Wanted {
+    pub fn look_for(&self) -> Wanted {
         Wanted {
             code: self.code_hash,
             policy: self.policy_hash,

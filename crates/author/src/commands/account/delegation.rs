@@ -36,12 +36,7 @@ alloy::sol! {
 
 /// The delegate's address, and its creation code.
 pub(crate) fn delegate(entry_point: Address) -> anyhow::Result<(Address, Vec<u8>)> {
-    #[derive(serde::Deserialize)]
-    struct Artifact {
-        bytecode: Bytes,
-    }
-    let artifact: Artifact = serde_json::from_str(include_str!("../../../../../abi/DittoAccount.json"))?;
-    let code = [&artifact.bytecode[..], entry_point.into_word().as_slice()].concat();
+    let code = modules::account_code(entry_point)?;
     Ok((DEPLOYER.create2_from_code(B256::ZERO, &code), code))
 }
 

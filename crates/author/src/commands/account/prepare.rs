@@ -1,14 +1,12 @@
 //! `workflow account prepare`: installs the validator module in a wallet that exists. It opens no session, so operators
 //! can do nothing until a workflow is published.
 
-use alloy::primitives::{Address, B256, Bytes};
-use alloy::sol_types::{SolCall, SolValue};
+use alloy::primitives::{Address, B256};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
 use ditto_sandbox_api::Call;
 use ditto_tx::sender::Intent;
-use ditto_workflow::policy::account::executeCall;
 use serde_json::json;
 
 use crate::chain::network::Network;
@@ -18,7 +16,7 @@ use crate::commands::addresses::recipient;
 use crate::commands::export::Origin;
 use crate::commands::sending::OwnerFlags;
 use crate::model::units::counted;
-use crate::send::modules::{install, is_installed};
+use crate::send::modules::{installation, is_installed};
 use crate::send::sessions::Move;
 use crate::send::{owner, safe};
 use crate::system::println;
@@ -75,11 +73,6 @@ pub(crate) async fn run(options: &PrepareOptions) -> anyhow::Result<()> {
         .await
 }
 
-fn installation(network: &Network, account: Address, wallet: &Wallet) -> Call {
-    let data = if wallet.maker == Maker::Kernel { of_kernel() } else { Bytes::new() };
-    Call { to: account.into(), value: [0; 32], data: install(network.contracts.validator_module, data) }
-}
-
 async fn move_here(
     network: &Network,
     options: &PrepareOptions,
@@ -98,12 +91,6 @@ async fn move_here(
     let table = toml::to_string(&network.contracts)?;
     let next = format!("Its workflows continue here. Give each workflow.toml these contracts:\n{table}");
     crate::commands::sending::send(network, &options.flags, account, &what, calls, &next).await
-}
-
-/// Kernel's installation data: no hook, no data for validator and hook, and the function that the validator may use.
-fn of_kernel() -> Bytes {
-    let rest = (Bytes::new(), Bytes::new(), Bytes::from(executeCall::SELECTOR)).abi_encode_params();
-    [Address::ZERO.as_slice(), &rest].concat().into()
 }
 
 async fn for_safe(

@@ -1,0 +1,146 @@
+//! Builds a due run's next operation on the chain as it is. Unlike a dry run, this assumes neither gas funds nor an
+//! unspent budget, so the operation can execute.
+
+use std::sync::Arc;
+
+use alloy::primitives::B256;
+use anyhow::{Context, bail};
+use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
+use ditto_evaluator::internal::{
+    Code, Diagnostic, Evaluation, Evaluator, Join, Owed, Pricing, Ran, Refusal, Run, Skipped, without_script,
+};
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::Occurrence;
+use ditto_sandbox_api::ReadAnswer;
+use ditto_sandbox_api::limits::Limits;
+use serde_json::json;
+
+use super::{Pinned, RunOptions, Sandboxed};
+use crate::chain::feeds::FeedFlags;
+use crate::chain::history::Chains;
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, At};
+use crate::chain::published::Found;
+use crate::chain::simulator::Assumed;
+use crate::chain::{cost, items};
+use crate::model::decoder::Decoder;
+use crate::model::project::Project;
+use crate::trial::evaluation::in_words;
+use crate::trial::explain::{Explanation, Facts, explain};
+use crate::trial::notes::Notes;
+use crate::trial::recorder::RecordedRun;
+use crate::trial::runner::Runner;
+
+/// A run of a published project that is due at the network's block.
+pub struct DueRun<'a> {
+    pub project: &'a Project,
+    pub network: &'a Network,
+    pub found: &'a Found,
+    pub chains: &'a Chains<'a>,
+    pub owed: &'a Owed,
+    pub feeds: &'a FeedFlags,
+}
+
+pub struct Evaluated {
+    /// Never `Trouble`, which is an error.
+    pub evaluation: Evaluation,
+    /// The script's run with all events.
+    pub run: RecordedRun,
+    /// Why that run failed.
+    failure: Option<Explanation>,
+}
+
+impl DueRun<'_> {
+    /// Runs the script, and has the evaluator build the operation.
+    pub async fn evaluate<R: Runner>(&self, notes: &Notes) -> anyhow::Result<Evaluated> {
+        let Self { project, network, found, chains, owed, feeds } = *self;
+        let Network { rpc, block, contracts, .. } = network;
+        let Chains { workflow, slot, .. } = chains;
+        let manifest = &project.manifest;
+        let endpoints = nodes::connect(manifest).await?;
+        let mut blocks = nodes::blocks(&endpoints, rpc.chain(), At::Hash(block.hash), &[]).await?;
+        blocks.insert(rpc.chain(), *block);
+        let pins =
+            Vec::from_iter(blocks.iter().map(|(id, at)| Pin { chain_id: *id, number: at.number, hash: at.hash }));
+        let script = Sandboxed {
+            project,
+            options: &RunOptions { id: found.id, feeds: feeds.clone(), ..RunOptions::default() },
+            pinned: &Pinned::new(manifest, &blocks, Some(*slot)),
+            pins: &pins,
+            runner: &R::new(manifest, &endpoints, &pins, notes),
+            handled: owed.progress.as_ref().and_then(|progress| progress.handled_keys()),
+        };
+        let run = match without_script(project.code_bytes(), owed) {
+            Some(outcome) => RecordedRun::without_run(outcome),
+            None => script.record((owed.logs.to_vec(), owed.more)).await?,
+        };
+        let limits = limitsOfCall { account: workflow.account, sessionKey: workflow.session_key };
+        let evaluator = Evaluator {
+            chain: &Assumed {
+                rpc,
+                block,
+                contracts: *contracts,
+                policy: Arc::new(found.policy.clone().context("the workflow's session has no policy")?),
+                limits: rpc.call(contracts.validator_module, &limits, block.hash).await?,
+                session: Some(json!({})),
+            },
+            script: &script,
+            network: &chains.rules,
+            contracts: *contracts,
+            pricing: Pricing {
+                slot: *slot,
+                edition: block.rules.edition,
+                terms: block.rules.terms,
+                timestamp: block.timestamp,
+                base_fee: block.base_fee_per_gas.unwrap_or_default(),
+                members: cost::OPERATORS,
+            },
+            run: Run {
+                workflow,
+                occurrence: Occurrence { workflow: found.id, slot: *slot },
+                is_declared: project.declared.is_some(),
+                owed,
+            },
+        };
+        let ran = Ran { outcome: run.report.outcome.clone(), reads: B256::ZERO };
+        let evaluation = Box::pin(evaluator.evaluate(ran)).await?;
+        let facts = Facts {
+            code: &project.code,
+            args: &manifest.args,
+            limits: &Limits::default(),
+            wall: run.report.wall,
+            reads: &run.reads,
+            notes: &notes.take(),
+        };
+        let failure = explain(&run.report.outcome, &facts);
+        if let Evaluation::Trouble(kind) = evaluation {
+            bail!("the script did not finish: {}", failure.as_ref().map_or(kind, |failure| &failure.headline));
+        }
+        Ok(Evaluated { evaluation, run, failure })
+    }
+}
+
+impl Evaluated {
+    /// Explains the evaluation's refusal.
+    pub fn problems(&self, refusal: &Refusal, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
+        let Some(failure) = self.failure.as_ref().filter(|_| refusal.code() == Code::ScriptFails) else {
+            let problem = refusal.code().error(in_words(refusal.cause(), known));
+            let Refusal::At { key, .. } = refusal else { return vec![problem] };
+            let key = key.to_string();
+            return vec![problem.prefixed(&format!("the run waits at {key:?}: ")).with("key", key)];
+        };
+        let place = failure.line.map_or_else(|| project.code_name(), |line| project.place(line));
+        let failed = Code::ScriptFails.error(format!("{place}: {}", failure.headline));
+        let reverted = self.run.reads.iter().rev().find_map(|read| match &read.answer {
+            Some(ReadAnswer::Reverted(data)) => Some(format!("a read reverted: {}", known.revert(data))),
+            _ => None,
+        });
+        [vec![failed.remedy(Join::Line, &failure.advice)], Code::Reverts.warnings(reverted)].concat()
+    }
+}
+
+/// Reports an item that an operation has skipped.
+pub fn skip_warning(skipped: &Skipped, known: &Decoder) -> Diagnostic {
+    let key = skipped.key.to_string();
+    Code::ItemsSkipped.warning(format!("skipped {key:?}: {}", items::reason(skipped, known))).with("key", key)
+}

@@ -1,0 +1,224 @@
+//! Executes the run that is due at anvil's time, one operation in each slot.
+
+use std::path::PathBuf;
+
+use alloy::primitives::{Address, B256, U256};
+use alloy::sol_types::{SolCall, SolStruct};
+use anyhow::{Context, bail, ensure};
+use clap::Args;
+use ditto_chain::bindings::PackedUserOperation;
+use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
+use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, MAX_ITEMS};
+use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::task::WorkflowId;
+use serde::Serialize;
+
+use super::artifacts;
+use super::deployment::DEPLOYER;
+use super::node::Transaction;
+use super::publication::Installed;
+use crate::chain::feeds::FeedFlags;
+use crate::chain::history::Chains;
+use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
+use crate::chain::published;
+use crate::model::decoder::Decoder;
+use crate::model::project::Project;
+use crate::model::units::digits;
+use crate::system;
+use crate::trial::ScriptRunner;
+use crate::trial::notes::Notes;
+use crate::trial::report::{self, CallReport};
+use crate::trial::simulation::actual::{DueRun, skip_warning};
+
+/// How far a schedule's next time is searched: a year and a day.
+const SEARCH_SECONDS: u64 = 366 * 86_400;
+
+alloy::sol! {
+    /// Of the DittoHook, with the protocol's type of operation.
+    function handover(PackedUserOperation[] operations, bytes32[] consents, address beneficiary);
+}
+
+#[derive(Args)]
+pub(crate) struct TestOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    path: PathBuf,
+    /// The URL of your anvil; CHAIN=URL for another chain that the workflow reads
+    #[arg(long, value_name = "[CHAIN=]URL", required = true)]
+    rpc: Vec<RpcFlag>,
+    /// The compiled contracts whose errors are decoded. Default: `out` of the surrounding Foundry project
+    #[arg(long, value_name = "DIRECTORY")]
+    artifacts: Option<PathBuf>,
+    #[command(flatten)]
+    feeds: FeedFlags,
+    /// Set one key of the manifest, such as `policy.max_call_gas=900000`. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    overrides: Vec<(String, String)>,
+    /// Print everything as JSON
+    #[arg(long)]
+    pub json: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Outcome {
+    #[default]
+    NotDue,
+    /// It was due, and its script returned nothing.
+    NothingToDo,
+    Executed,
+    /// Operators would not send the run's next operation.
+    Refused,
+    /// An operation passed its dry runs, and failed in its block.
+    Reverted,
+}
+
+#[derive(Default, Serialize)]
+pub(crate) struct Report {
+    pub name: String,
+    pub workflow: WorkflowId,
+    pub account: Address,
+    /// Whether this call has published the workflow or an edit.
+    pub published: bool,
+    pub outcome: Outcome,
+    /// The start of the last evaluated slot, in Unix seconds.
+    pub time: u64,
+    /// The next time of its schedule, if it has one.
+    pub next_time: Option<u64>,
+    /// Those that succeeded.
+    pub operations: Vec<Operation>,
+    pub logs: Vec<String>,
+    pub diagnostics: Vec<Diagnostic>,
+}
+
+#[derive(Serialize)]
+pub(crate) struct Operation {
+    pub transaction: B256,
+    pub calls: Vec<CallReport>,
+    #[serde(serialize_with = "digits")]
+    pub fee_wei: U256,
+}
+
+struct Test<'a> {
+    options: &'a TestOptions,
+    installed: Installed,
+    known: Decoder,
+    /// Artifacts can be large, so they are read only when something fails.
+    unread_artifacts: Option<PathBuf>,
+    report: Report,
+}
+
+/// Publishes the workflow if it has changed, and executes at most one run.
+pub(crate) async fn run(options: &TestOptions, notes: &Notes) -> anyhow::Result<Report> {
+    let project = Project::open(&options.path, &options.overrides)?;
+    ensure!(!project.manifest.overlap, "`overlap`: a test executes one run at a time, so add `--set overlap=false`");
+    let unread_artifacts = match &options.artifacts {
+        Some(dir) if !system::is_dir(dir) => bail!("--artifacts: there is no directory {}", dir.display()),
+        Some(dir) => Some(dir.clone()),
+        None => artifacts::foundry_out(&project.dir)?,
+    };
+    let known = Decoder::gather(&project.manifest, &project.code);
+    let installed = Installed::new(project, &options.rpc).await?;
+    let publication = Box::pin(installed.publish(&known)).await?;
+    let report = Report {
+        name: installed.project.manifest.name.clone(),
+        workflow: publication.id,
+        account: installed.account,
+        published: publication.is_new,
+        diagnostics: publication.warnings,
+        ..Report::default()
+    };
+    let mut test = Test { options, installed, known, unread_artifacts, report };
+    // Each operation handles at least one item.
+    for _ in 0..MAX_ITEMS {
+        if !Box::pin(test.slot(notes)).await? {
+            return Ok(test.report);
+        }
+    }
+    bail!("the run has not ended after {MAX_ITEMS} operations")
+}
+
+impl Test<'_> {
+    /// Does what operators do in the next slot, and returns whether the run continues.
+    async fn slot(&mut self, notes: &Notes) -> anyhow::Result<bool> {
+        let network = self.installed.network().await?;
+        let found = published::find(&network, self.report.workflow).await?;
+        let chains = Chains::open(&network, &found).await?.context("operators cannot read the workflow's options")?;
+        let chains =
+            chains.with_sources(&[]).await.context("a trigger's chain does not answer: add `--rpc CHAIN=URL`")?;
+        let Chains { workflow, slot, .. } = &chains;
+        let schedule = chains.rules.schedule();
+        let is_open = |slot: &u64| workflow.is_open(*slot, &schedule, network.block.rules.pin_lag);
+        let first = schedule.slot_at_ms(workflow.valid_after.saturating_mul(1_000)).unwrap_or_default().max(slot + 1);
+        let next = workflow.next_due_time(first, first + SEARCH_SECONDS / schedule.slot_seconds, &schedule);
+        let next = next.filter(|next| workflow.is_scheduled() && is_open(next));
+        self.report.next_time = next.map(|slot| schedule.start_seconds(slot));
+        self.report.time = schedule.start_seconds(*slot);
+        let Some(owed) = chains.owed().await?.filter(|_| is_open(slot)) else { return Ok(false) };
+
+        let project = &self.installed.project;
+        let feeds = &self.options.feeds;
+        let due = DueRun { project, network: &network, found: &found, chains: &chains, owed: &owed, feeds };
+        let evaluated = due.evaluate::<ScriptRunner>(notes).await?;
+        self.report.logs.extend_from_slice(&evaluated.run.report.logs);
+        match &evaluated.evaluation {
+            Evaluation::Operation(built) => {
+                self.report.outcome = self.execute(&network, built).await?;
+                return Ok(self.report.outcome == Outcome::Executed && built.task.terms.share.leaves_events());
+            }
+            Evaluation::Refused(refusal) => {
+                self.read_artifacts()?;
+                self.report.outcome = Outcome::Refused;
+                self.report.diagnostics.extend(evaluated.problems(refusal, &self.installed.project, &self.known));
+            }
+            _ if self.report.operations.is_empty() => self.report.outcome = Outcome::NothingToDo,
+            _ => {}
+        }
+        Ok(false)
+    }
+
+    /// Hands an operation to the hook at the start of its slot, as a batch of its own.
+    async fn execute(&mut self, network: &Network, built: &Built) -> anyhow::Result<Outcome> {
+        let ContractsConfig { attestation_center, entry_point, hook, .. } = network.contracts;
+        let mut task = built.task.clone();
+        task.op.pre_verification_gas += built.certificate.surcharge(1);
+        let domain = SigningDomain { chain_id: network.rpc.chain(), attestation_center, entry_point };
+        let handover = handoverCall {
+            operations: vec![task.packed()],
+            consents: vec![domain.consent(&task).eip712_hash_struct()],
+            beneficiary: DEPLOYER,
+        };
+        let anvil = &self.installed.anvil;
+        anvil.advance_to(self.report.time).await?;
+        let receipt = anvil.send(Transaction::call(attestation_center, hook, handover.abi_encode())).await?;
+        let transaction = receipt.transaction_hash;
+        let mut decoder = OutcomeDecoder::default();
+        let mut logs = receipt.logs.iter().filter(|log| log.address == entry_point);
+        let executed = logs.find_map(|log| decoder.decode(log.topics(), &log.data.data));
+        let executed = executed.with_context(|| format!("transaction {transaction} did not execute the operation"))?;
+        if let Some(failure) = executed.failure {
+            self.read_artifacts()?;
+            let reason = match failure {
+                OperationFailure::Calls(data) | OperationFailure::Paymaster(data) => self.known.revert(&data),
+                OperationFailure::NoReason => self.known.revert(&[]),
+            };
+            let reverted =
+                Code::Reverts.error(format!("the operation of transaction {transaction} reverted: {reason}"));
+            self.report.diagnostics.push(reverted.with("transaction", transaction.to_string()));
+            return Ok(Outcome::Reverted);
+        }
+        for skipped in built.trailer.part.iter().flat_map(|part| &part.skipped) {
+            self.read_artifacts()?;
+            self.report.diagnostics.push(skip_warning(skipped, &self.known));
+        }
+        let calls = report::of_calls(&built.calls, &self.known);
+        self.report.operations.push(Operation { transaction, calls, fee_wei: executed.gas_cost });
+        Ok(Outcome::Executed)
+    }
+
+    fn read_artifacts(&mut self) -> anyhow::Result<()> {
+        let Some(out) = self.unread_artifacts.take() else { return Ok(()) };
+        artifacts::learn_errors(&mut self.known, &out).with_context(|| format!("cannot read {}", out.display()))
+    }
+}

@@ -1,0 +1,116 @@
+//! Brings a project onto anvil: the contracts, the account and the workflow, each only if it is missing or has changed.
+
+use alloy::primitives::Address;
+use anyhow::{Context, bail, ensure};
+use ditto_chain::ChainConfig;
+use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_protocol::task::WorkflowId;
+
+use super::deployment::{self, DEPLOYER};
+use super::node::{Anvil, Transaction};
+use crate::chain::block::{Block, Rules};
+use crate::chain::cache::Cache;
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, RpcFlag};
+use crate::chain::versions;
+use crate::chain::wallet::Wallet;
+use crate::model::decoder::Decoder;
+use crate::model::project::Project;
+use crate::send::plan::{self, Choices, Inputs, Plan};
+use crate::send::{modules, onchain, preparation};
+use crate::trial::compile::build;
+use crate::trial::hazards;
+
+/// The account of a manifest that has none, as in unit tests.
+const TEST_ACCOUNT: Address = Address::repeat_byte(0x11);
+/// A fork fetches state from its own endpoint while it answers.
+const TIMEOUT_MS: u64 = 60_000;
+
+/// A project whose manifest names the contracts on an anvil.
+pub(super) struct Installed {
+    pub anvil: Anvil,
+    pub project: Project,
+    pub account: Address,
+}
+
+pub(super) struct Publication {
+    pub id: WorkflowId,
+    /// Whether the chain did not have this version, with this session.
+    pub is_new: bool,
+    pub warnings: Vec<Diagnostic>,
+}
+
+impl Installed {
+    /// Replaces the manifest's network by one on the anvil that the flags name.
+    pub(super) async fn new(mut project: Project, flags: &[RpcFlag]) -> anyhow::Result<Self> {
+        let manifest = &mut project.manifest;
+        ensure!(manifest.follow.is_none(), "`follow`: a test has no curators, so test the curator's own directory");
+        let target = manifest.target_chain;
+        let url = nodes::url_for(flags, target).context("name your anvil with `--rpc URL`")?;
+        let mut chain = ChainConfig { timeout_ms: TIMEOUT_MS, ..ChainConfig::new(vec![url.into()]) };
+        let anvil = Anvil::connect(target, &chain).await?;
+        let deployed = deployment::contracts(&anvil, &project.dir).await?;
+        chain.contracts = Some(deployed.contracts);
+        nodes::apply(manifest, flags)?;
+        manifest.chains.insert(target, chain);
+        manifest.network = Some(deployed.schedule);
+        manifest.registry_first_block = deployed.first_block;
+        let account = *manifest.account.get_or_insert(TEST_ACCOUNT);
+        Ok(Self { anvil, project, account })
+    }
+
+    /// The network at a new block, with the newest edition's rules.
+    pub(super) async fn network(&self) -> anyhow::Result<Network> {
+        let rpc = &self.anvil.rpc;
+        let block = self.anvil.mine().await?;
+        let rules = Rules::usual(rpc.chain()).with_prices(rpc, block.hash).await;
+        let contracts = nodes::contracts(&self.project.manifest)?;
+        Ok(preparation::network(&self.project, rpc, contracts, Block { rules, ..block }))
+    }
+
+    /// Publishes the project or its edit, and moves the clock to where it may act.
+    pub(super) async fn publish(&self, known: &Decoder) -> anyhow::Result<Publication> {
+        let Self { anvil, project, account } = self;
+        let mut warnings = Vec::from_iter(hazards::of(project).iter().map(|hazard| hazard.diagnostic(project)));
+        if let Some(mistake) = warnings.iter().find(|warning| warning.is_error()) {
+            bail!("it cannot be published: {mistake}");
+        }
+        let mut network = self.network().await?;
+        if !modules::is_known(&network, *account).await? {
+            deployment::account(anvil, &network, *account).await?;
+            network = self.network().await?;
+        }
+        let plan = self.plan(&network, known).await?;
+        // A session ends after its workflow, and the plan would open it again.
+        let has_ended = plan.session_until != 0 && plan.session_until <= network.block.timestamp;
+        if let Some(id) = plan.published.filter(|_| plan.is_empty() || has_ended) {
+            return Ok(Publication { id, is_new: false, warnings: Vec::new() });
+        }
+        warnings.extend(plan.warnings);
+        warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
+        for upload in plan.uploads {
+            let transaction = Transaction::call(DEPLOYER, upload.intent.to, upload.intent.data);
+            anvil.send(transaction).await.with_context(|| format!("cannot publish {}", upload.content))?;
+        }
+        for call in plan.calls {
+            let transaction = Transaction::call(*account, call.to.into(), call.data);
+            anvil.send(transaction).await.with_context(|| format!("cannot {}", plan.what))?;
+        }
+        let network = self.network().await?;
+        let found = versions::current(&network, *account, plan.wanted.session_key).await?;
+        let found = found.context("the registry does not have the workflow after its publication")?;
+        let pace = network.pace().context("the slots are unknown")?;
+        anvil.advance_to(pace.schedule.start_seconds(found.for_operators().first_turn(&pace))).await?;
+        Ok(Publication { id: found.id, is_new: true, warnings })
+    }
+
+    async fn plan(&self, network: &Network, known: &Decoder) -> anyhow::Result<Plan> {
+        let _cache = Cache::open(network);
+        let manifest = &self.project.manifest;
+        let wallet = Wallet::of(&network.rpc, self.account, network.block.hash).await?;
+        let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
+        let found = onchain::read(network, &wanted.look_for()).await?;
+        let inputs = Inputs { network, manifest, options: Choices::default(), found: &found, known, would_act: None };
+        Box::pin(Plan::make(inputs, wanted)).await
+    }
+}

@@ -1,0 +1,53 @@
+//! `workflow test`: executes what is due on the developer's anvil.
+
+use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+
+use crate::anvil::execution::{self, Outcome, Report, TestOptions};
+use crate::model::units::{counted, date};
+use crate::system::println;
+use crate::trial::dry_run::plain;
+use crate::trial::{log_notes, report};
+
+/// The width of a line's label.
+const INDENT: usize = 11;
+
+/// Prints the report, and returns whether nothing failed.
+pub(super) async fn run(options: &TestOptions) -> anyhow::Result<bool> {
+    let report = Box::pin(execution::run(options, &log_notes::collect())).await?;
+    if options.json {
+        println!("{}", serde_json::to_string_pretty(&report)?);
+    } else {
+        show(&report);
+    }
+    Ok(!matches!(report.outcome, Outcome::Refused | Outcome::Reverted))
+}
+
+fn show(report: &Report) {
+    let verdict = match report.outcome {
+        Outcome::NotDue => "is not due".to_owned(),
+        Outcome::NothingToDo => "has nothing to do".to_owned(),
+        Outcome::Executed => format!("executed {}", counted(report.operations.len(), "operation")),
+        Outcome::Refused => "is refused".to_owned(),
+        Outcome::Reverted => "reverted".to_owned(),
+    };
+    println!("{BOLD}{} {verdict}{BOLD:#} at {}", plain(&report.name), date(report.time));
+    let line =
+        |style, label: &str, text: &str| println!("  {style}{label:9}{style:#}{}", hanging(&plain(text), INDENT));
+    if report.published {
+        line(DIM, "setup", &format!("published as workflow {} of account {}", report.workflow, report.account));
+    }
+    report.logs.iter().for_each(|log| line(DIM, "log", log));
+    for operation in &report.operations {
+        operation.calls.iter().for_each(|call| line(DIM, "call", &report::in_words(call)));
+        line(GOOD, "done", &operation.transaction.to_string());
+    }
+    for diagnostic in &report.diagnostics {
+        match diagnostic.is_error() {
+            true => line(BAD, "error", &diagnostic.to_string()),
+            false => line(WARNING, "warning", &diagnostic.to_string()),
+        }
+    }
+    if let Some(time) = report.next_time {
+        line(DIM, "next", &format!("{} (Unix time {time})", date(time)));
+    }
+}
