@@ -217,7 +217,7 @@ pub async fn blocks(
     Ok(found)
 }
 
-pub(crate) async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
+pub async fn block(rpc: &Rpc, at: At) -> anyhow::Result<Block> {
     let chain = rpc.chain();
     let (method, which, named) = match at {
         At::Latest => ("eth_getBlockByNumber", json!("latest"), "a newest block".to_owned()),

@@ -42,6 +42,7 @@ pub async fn existing(
     known: &Decoder,
 ) -> anyhow::Result<Existing> {
     let Network { rpc, contracts, block, .. } = network;
+    hazards::payments::check(manifest, rpc, block.hash).await?;
     let sought = Wanted { is_new, ..wanted.look_for() };
     let mut found = onchain::read(network, &sought).await?;
     let mut unsearched = None;

@@ -1,9 +1,13 @@
-//! Finds a list's header, and the columns with its addresses and amounts.
+//! Finds a list's header, and what its columns mean.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use serde::Serialize;
 
 use crate::model::payments::amounts::is_number;
-use crate::model::payments::error::{Cause, Column, Mistake};
+use crate::model::payments::currency;
+use crate::model::payments::error::{Cause, Cells, Column, Mistake};
 use crate::model::payments::records::{Record, resembles_address};
 
 const ADDRESS_WORDS: [&str; 10] =
@@ -13,25 +17,65 @@ const AMOUNT_WORDS: [&str; 13] = [
     "montant",
 ];
 /// Words that leave an amount an amount. Others may not, as in "pay grade" or "annual salary".
-const QUALIFIERS: [&str; 17] = [
-    "net", "gross", "monthly", "weekly", "due", "to", "in", "token", "tokens", "usd", "usdc", "usdt", "dai", "eur",
-    "eurc", "gbp", "chf",
+const QUALIFIERS: [&str; 9] = ["net", "gross", "monthly", "weekly", "due", "to", "in", "token", "tokens"];
+/// Among several columns of numbers, only one with such a name is paid. Net pay is right for a salary, but not for an invoice.
+const PLAIN_AMOUNT_WORDS: [&str; 3] = ["amount", "betrag", "montant"];
+/// Beside such a column, the amount may be that before deductions or additions. Examples are "take-home" and "to pay".
+const RESULT_WORDS: [&str; 10] = ["net", "netto", "home", "to", "total", "sum", "payable", "payout", "due", "final"];
+/// Columns whose numbers are no money.
+const LABEL_WORDS: [&str; 10] = ["id", "no", "nr", "number", "index", "row", "phone", "zip", "date", "decimals"];
+const CURRENCY_WORDS: [&str; 12] = [
+    "currency",
+    "ccy",
+    "cur",
+    "curr",
+    "denomination",
+    "token",
+    "asset",
+    "coin",
+    "symbol",
+    "währung",
+    "devise",
+    "moneda",
 ];
-const CURRENCY_NAMES: [&str; 3] = ["currency", "token", "asset"];
 /// Columns for free text, where a number is more probably the rest of an amount.
 const TEXT_WORDS: [&str; 8] = ["name", "note", "notes", "memo", "comment", "comments", "description", "remarks"];
 
 /// The rows with payments, and their columns.
 pub(super) struct Layout<'a> {
+    pub titles: &'a [Record],
     pub header: Option<&'a Record>,
     pub rows: &'a [Record],
     pub address: usize,
     pub amount: usize,
-    pub currency: Option<usize>,
+    pub id: Option<usize>,
+    /// The columns that say what is paid.
+    pub checked: BTreeMap<usize, Role>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Role {
+    /// A currency's name, or a token's symbol or address.
+    Currency,
+    TokenAddress,
+    TokenType,
+    Decimals,
+    Chain,
+}
+
+/// The names of a file's columns, by their use.
+#[derive(Debug, Serialize)]
+pub struct Columns {
+    address: String,
+    amount: String,
+    id: Option<String>,
+    checked: Vec<String>,
+    ignored: Vec<String>,
 }
 
 impl<'a> Layout<'a> {
-    pub(super) fn of(records: &'a [Record]) -> Result<Self, Mistake> {
+    /// `id` names the column with the rows' keys.
+    pub(super) fn of(records: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         // A row with an address is never skipped as a title.
         let leading = &records[..records.iter().position(Record::has_address).unwrap_or(records.len())];
         let names = |record: &Record, known| record.filled().any(|cell| has_word(cell, known));
@@ -40,55 +84,169 @@ impl<'a> Layout<'a> {
         let is_known = |record: &Record| names(record, &ADDRESS_WORDS[..]) && names(record, &AMOUNT_WORDS[..]);
         let known = leading.iter().position(|record| is_wide(record) && is_known(record));
         match known.or_else(|| leading.iter().position(is_header)) {
-            Some(at) => Self::named(&records[at], &records[at + 1..]),
-            None => Self::unnamed(records),
+            Some(at) => Ok(Self { titles: &records[..at], ..Self::named(&records[at], &records[at + 1..], id)? }),
+            None => Self::unnamed(records, id),
         }
     }
 
-    fn named(header: &'a Record, rows: &'a [Record]) -> Result<Self, Mistake> {
+    fn named(header: &'a Record, rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         if rows.is_empty() {
             return Err(Cause::Empty.into());
         }
-        let missing = |column| Cause::MissingColumn(column, header.filled().collect()).at(header.line);
-        let find = |column, known: &[&str], fits: fn(&str) -> bool| {
-            let named: Vec<usize> = (0..header.cells.len()).filter(|at| has_word(header.cell(*at), known)).collect();
-            // The content tells a wallet's address from an email address, and a payment from its date.
-            let filled = columns_with(rows, fits);
-            let fitting: Vec<usize> = named.iter().copied().filter(|at| filled.contains(at)).collect();
-            match if fitting.is_empty() { named.as_slice() } else { fitting.as_slice() } {
-                [] => Err(missing(column)),
-                [only] => Ok(*only),
-                several => {
-                    let names = several.iter().map(|at| header.cell(*at)).collect();
-                    Err(Cause::AmbiguousColumn(column, names).at(header.line))
-                }
-            }
-        };
-        let address = find(Column::Address, &ADDRESS_WORDS, resembles_address)?;
-        let amount = find(Column::Amount, &AMOUNT_WORDS, is_number)?;
-        let is_harmless = |word: &String| AMOUNT_WORDS.contains(&word.as_str()) || QUALIFIERS.contains(&word.as_str());
-        if !words(header.cell(amount)).iter().all(is_harmless) {
-            return Err(missing(Column::Amount));
-        }
-        let currency = header.cells.iter().position(|name| CURRENCY_NAMES.contains(&name.to_lowercase().as_str()));
-        Ok(Self { header: Some(header), rows, address, amount, currency })
+        let in_header = |cause: Cause| cause.at(header.line);
+        let id = id.map(|name| id_column(header, name)).transpose().map_err(in_header)?;
+        let address = address_column(header, rows).map_err(in_header)?;
+        let amount = amount_column(header, rows, id).map_err(in_header)?;
+        let layout = Self { titles: &[], header: Some(header), rows, address, amount, id, checked: BTreeMap::new() };
+        Ok(layout.with_roles())
     }
 
-    fn unnamed(rows: &'a [Record]) -> Result<Self, Mistake> {
+    fn unnamed(rows: &'a [Record], id: Option<&str>) -> Result<Self, Mistake> {
         let first = rows.first().ok_or(Cause::Empty)?;
+        if let Some(name) = id {
+            return Err(Cause::NoIdColumn(name.into(), first.filled().collect()).at(first.line));
+        }
         let find = |column, fits: fn(&str) -> bool| match Vec::from_iter(columns_with(rows, fits))[..] {
             [only] => Ok(only),
             _ => Err(Cause::NoHeader(column).at(first.line)),
         };
         let address = find(Column::Address, resembles_address)?;
         let amount = find(Column::Amount, is_number)?;
-        Ok(Self { header: None, rows, address, amount, currency: None })
+        Ok(Self { titles: &[], header: None, rows, address, amount, id: None, checked: BTreeMap::new() }.with_roles())
+    }
+
+    fn with_roles(self) -> Self {
+        Self { checked: self.others().filter_map(|at| Some((at, self.role(at)?))).collect(), ..self }
+    }
+
+    /// The columns besides the address, the amount and the id.
+    fn others(&self) -> impl Iterator<Item = usize> {
+        let mut all = columns_with(self.rows, |cell| !cell.is_empty());
+        all.extend(
+            self.header.iter().flat_map(|header| (0..header.cells.len()).filter(|at| !header.cell(*at).is_empty())),
+        );
+        all.into_iter().filter(|at| *at != self.address && *at != self.amount && Some(*at) != self.id)
+    }
+
+    fn role(&self, column: usize) -> Option<Role> {
+        let name = self.header.map_or("", |header| header.cell(column));
+        let cells = Vec::from_iter(self.rows.iter().map(|row| row.cell(column)).filter(|cell| !cell.is_empty()));
+        // "Dai" and "Ron" are people.
+        let is_code = |cell: &str| !(cell.contains(char::is_lowercase) && cell.contains(char::is_uppercase));
+        let currencies = cells.iter().filter(|cell| is_code(cell) && currency::is_known(cell)).count();
+        Some(match words(name).concat().as_str() {
+            "tokenaddress" => Role::TokenAddress,
+            "tokentype" => Role::TokenType,
+            "decimals" | "tokendecimals" => Role::Decimals,
+            "chainid" => Role::Chain,
+            _ if cells.iter().all(|cell| is_number(cell)) => return None,
+            "unit" | "paidin" => Role::Currency,
+            _ if has_word(name, &["chain", "network", "blockchain"]) => Role::Chain,
+            _ if has_word(name, &CURRENCY_WORDS) || 2 * currencies >= cells.len() => Role::Currency,
+            _ if cells.iter().any(|cell| matches!(*cell, "erc20" | "native" | "nft")) => Role::TokenType,
+            _ => return None,
+        })
+    }
+
+    pub(super) fn columns(&self) -> Columns {
+        let name = |at: usize| match self.header.map_or("", |header| header.cell(at)) {
+            "" => format!("column {}", at + 1),
+            name => name.to_owned(),
+        };
+        Columns {
+            address: name(self.address),
+            amount: name(self.amount),
+            id: self.id.map(name),
+            checked: self.checked.keys().copied().map(name).collect(),
+            ignored: self.others().filter(|at| !self.checked.contains_key(at)).map(name).collect(),
+        }
     }
 
     /// Whether the header expects no numbers in a column.
     pub(super) fn is_for_text(&self, column: usize) -> bool {
         self.header.is_some_and(|header| header.cell(column).is_empty() || has_word(header.cell(column), &TEXT_WORDS))
     }
+}
+
+impl fmt::Display for Columns {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let uses = [
+            ("addresses from", std::slice::from_ref(&self.address)),
+            ("; amounts from", std::slice::from_ref(&self.amount)),
+            ("; ids from", self.id.as_slice()),
+            ("; checked", &self.checked[..]),
+            ("; ignored", &self.ignored[..]),
+        ];
+        for (label, names) in uses.into_iter().filter(|(_, names)| !names.is_empty()) {
+            write!(f, "{label} {}", Cells::from_iter(names.iter().map(String::as_str)))?;
+        }
+        Ok(())
+    }
+}
+
+fn id_column(header: &Record, name: &str) -> Result<usize, Cause> {
+    match called(header, |cell| cell.to_lowercase() == name.trim().to_lowercase())[..] {
+        [only] => Ok(only),
+        _ => Err(Cause::NoIdColumn(name.into(), header.filled().collect())),
+    }
+}
+
+fn address_column(header: &Record, rows: &[Record]) -> Result<usize, Cause> {
+    let is_of_token =
+        |name: &str| has_word(name, &CURRENCY_WORDS) && !has_word(name, &["recipient", "receiver", "wallet"]);
+    let named = called(header, |name| has_word(name, &ADDRESS_WORDS) && !is_of_token(name));
+    only(header, Column::Address, &named, &columns_with(rows, resembles_address))
+}
+
+fn amount_column(header: &Record, rows: &[Record], id: Option<usize>) -> Result<usize, Cause> {
+    let is_label = |name: &str| {
+        let last = words(name).pop().unwrap_or_default();
+        name.ends_with('#') || LABEL_WORDS.contains(&last.as_str()) || TEXT_WORDS.contains(&last.as_str())
+    };
+    let mut numeric = columns_with(rows, is_number);
+    // Net pay counts even if it is a formula, or has a currency that cannot be read.
+    numeric.extend(called(header, |name| has_word(name, &["net", "netto"])));
+    numeric.retain(|at| *at < header.cells.len() && Some(*at) != id && !is_label(header.cell(*at)));
+    let mut named = called(header, |name| has_word(name, &AMOUNT_WORDS));
+    named.retain(|at| Some(*at) != id);
+    if numeric.len() > 1 {
+        let is_plain =
+            |name: &str| has_word(name, &PLAIN_AMOUNT_WORDS) && is_amount(name) && !has_word(name, &["gross", "net"]);
+        // Beside a column "USDC", the amount is probably in another currency.
+        let is_converted =
+            |name: &str| is_amount(name) && currency::named_in(name).next().is_some() && !has_word(name, &["gross"]);
+        named = called(header, |name| is_plain(name) || is_converted(name) || has_word(name, &RESULT_WORDS));
+        named.retain(|at| numeric.contains(at));
+        if !matches!(named[..], [only] if is_plain(header.cell(only))) {
+            return Err(Cause::SeveralAmounts(numeric.iter().map(|at| header.cell(*at)).collect()));
+        }
+    }
+    let column = only(header, Column::Amount, &named, &numeric)?;
+    match is_amount(header.cell(column)) {
+        true => Ok(column),
+        false => Err(Cause::MissingColumn(Column::Amount, header.filled().collect())),
+    }
+}
+
+/// Whether nothing in a column's name gives its numbers another meaning.
+fn is_amount(name: &str) -> bool {
+    let is_harmless =
+        |word: &str| AMOUNT_WORDS.contains(&word) || QUALIFIERS.contains(&word) || currency::is_known(word);
+    !name.contains('%') && words(name).iter().all(|word| is_harmless(word))
+}
+
+/// The one column among those `named`. The content tells a wallet's address from an email address, and a payment from its date.
+fn only(header: &Record, column: Column, named: &[usize], fitting: &BTreeSet<usize>) -> Result<usize, Cause> {
+    let both = Vec::from_iter(named.iter().copied().filter(|at| fitting.contains(at)));
+    match if both.is_empty() { named } else { both.as_slice() } {
+        [] => Err(Cause::MissingColumn(column, header.filled().collect())),
+        [only] => Ok(*only),
+        several => Err(Cause::AmbiguousColumn(column, several.iter().map(|at| header.cell(*at)).collect())),
+    }
+}
+
+fn called(header: &Record, fits: impl Fn(&str) -> bool) -> Vec<usize> {
+    (0..header.cells.len()).filter(|at| fits(header.cell(*at))).collect()
 }
 
 /// The columns in which at least one cell fits.
@@ -108,14 +266,19 @@ fn has_word(name: &str, known: &[&str]) -> bool {
 
 /// The words of a name such as `Wallet address`, `wallet_address` or `walletAddress`, in lower case.
 fn words(name: &str) -> Vec<String> {
+    spaced(name).split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+}
+
+/// Separates the words of a name such as `walletAddress`.
+pub(super) fn spaced(name: &str) -> String {
     let mut spaced = String::new();
     let mut follows_lower_case = false;
     for c in name.chars() {
         if follows_lower_case && c.is_uppercase() {
             spaced.push(' ');
         }
-        spaced.extend(c.to_lowercase());
+        spaced.push(c);
         follows_lower_case = c.is_lowercase();
     }
-    spaced.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    spaced
 }

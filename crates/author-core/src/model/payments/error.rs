@@ -11,6 +11,10 @@ use crate::model::units::{bytes, grouped};
 pub(super) const MAX_ROWS: usize = 10_000;
 /// Enough for that many rows with names and notes, and little enough in case the path is wrong.
 pub(super) const MAX_BYTES: u64 = 4 << 20;
+/// Each column is examined in all rows.
+pub(super) const MAX_CELLS: usize = 1_000;
+/// The longest key of an item.
+pub(super) const MAX_ID_BYTES: usize = 66;
 
 /// Characters of a cell that a message shows: enough for an address with a prefix.
 const SHOWN: usize = 60;
@@ -42,6 +46,8 @@ pub(super) enum Cause {
     TooLarge,
     #[error("it has more than {} rows: split it between several workflows", grouped(MAX_ROWS as u64))]
     TooManyRows,
+    #[error("it has more than {MAX_CELLS} cells: write one payment in each line")]
+    TooManyCells,
     #[error("it is a spreadsheet's own file, such as .xlsx: save it as CSV")]
     Spreadsheet,
     #[error("it is not text: save it as CSV")]
@@ -54,6 +60,11 @@ pub(super) enum Cause {
     MissingColumn(Column, Cells),
     #[error("the {0} could be in several columns, {1}: keep that name for one, and rename or remove the others")]
     AmbiguousColumn(Column, Cells),
+    #[error(
+        "several columns have numbers that could be the payment, {0}: call the one to pay \"amount\", and rename \
+         any other that is called \"amount\", \"net\", \"total\" or after a currency"
+    )]
+    SeveralAmounts(Cells),
     #[error(
         "there is no header, and not exactly one column could be the {0}: add a first line that names the columns, such \
          as name,address,amount. Columns are separated by commas, semicolons or tabs"
@@ -94,8 +105,32 @@ pub(super) enum Cause {
     AmbiguousAmount(Cell, String, String),
     #[error("{0} and the amount in line {1} use points and commas differently: write all amounts in one way")]
     MixedMarks(Cell, u64),
-    #[error("its currency {0} differs from that in line {1}, but a list pays one token")]
-    MixedCurrencies(Cell, u64),
+    #[error("its currency {0} differs from that in line {1}, {2}. A list pays one token, and converts nothing")]
+    MixedCurrencies(Cell, u64, Cell),
+    #[error(
+        "it names the currency {0}, but the token is {1}. Nothing is converted: write the amounts in {1}, or pay another token"
+    )]
+    OtherCurrency(Cell, Cell),
+    #[error("it names the token {0}, but the list pays {1}: give each token its own list")]
+    OtherToken(Cell, Address),
+    #[error("it has no token's address, which stands for ether. A list pays only an ERC-20 token")]
+    NoToken,
+    #[error("its token has the type {0}. A list pays only an ERC-20 token, and neither ether nor NFTs")]
+    TokenType(Cell),
+    #[error("it names {0} decimals, but the token has {1}")]
+    OtherDecimals(Cell, u8),
+    #[error("its chain {0} differs from that in line {1}: give each chain its own list")]
+    MixedChains(Cell, u64),
+    #[error("it names the chain {0}, but the workflow pays on chain {1}")]
+    OtherChain(Cell, u64),
+    #[error("the ids need one column of their own that is called {0}. The first row has {1}")]
+    NoIdColumn(Cell, Cells),
+    #[error("its id {0} must be one line of 1 to {MAX_ID_BYTES} bytes")]
+    InvalidId(Cell),
+    #[error("the id {0} is in line {1} too")]
+    DuplicateId(Cell, u64),
+    #[error("Disperse would read only the first part of {0}: write it like 4200.50")]
+    GroupedAmount(Cell),
     #[error("the amount {0} has more decimals than the token, which has {1}: round it")]
     TooManyDecimals(Cell, u8),
     #[error("the amount {0} is too large")]

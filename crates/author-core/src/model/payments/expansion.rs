@@ -59,9 +59,10 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
     let token = table.token.ok_or(PaymentsError::NoToken)?;
     let decimals = table.decimals.ok_or(PaymentsError::NoDecimals)?;
     let file = dir.join(&table.file);
-    let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals)?;
+    let list = List::read(file.strip_prefix(".").unwrap_or(&file), token, decimals, table.id_column.as_deref())?;
     let summary = list.summary();
     table.summary = Some(summary);
+    table.stated = list.stated.clone();
     let code = script::of(&list, table.packed, max_code)?;
     let is_own = |allow: &AllowTable| allow.target == token && selector(allow) == Ok(transferCall::SELECTOR.into());
     if !manifest.policy.allow.iter().any(is_own) {
@@ -75,11 +76,11 @@ pub(crate) fn expand(manifest: &mut Manifest, dir: &Path, max_code: usize) -> Re
 }
 
 fn entry(list: &List, attempts: u8) -> AllowTable {
-    let recipients: Value = list.amounts.keys().map(ToString::to_string).collect();
+    let recipients: Value = list.payments.rows.iter().map(|row| row.recipient.to_string()).collect();
     let total = list.summary().total;
     let per_day = Some(Amount(total.saturating_mul(U256::from(attempts))));
     AllowTable {
-        target: list.token,
+        target: list.payments.token,
         call: Some(TRANSFER.into()),
         max_value: Amount::default(),
         bounds: [("to".to_owned(), recipients)].into_iter().collect(),

@@ -3,22 +3,24 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::Address;
 
 use crate::model::payments::Summary;
-use crate::model::payments::amounts::{self, Written, is_digits};
-use crate::model::payments::columns::Layout;
-use crate::model::payments::error::MAX_ROWS;
-use crate::model::payments::error::{Cause, ListError, Mistake};
+use crate::model::payments::amounts::{self, Mark, Written, is_digits};
+use crate::model::payments::columns::{Columns, Layout, Role};
+use crate::model::payments::error::{Cause, ListError, MAX_ID_BYTES, MAX_ROWS, Mistake};
 use crate::model::payments::records::{self, Record};
+use crate::model::payments::rows::{Row, Rows};
+use crate::model::payments::stated::Stated;
 
 /// Payments of one token.
 #[derive(Debug)]
 pub struct List {
-    pub(super) token: Address,
+    /// Ordered by address, because the file's order could reveal names.
+    pub(super) payments: Rows,
     pub(super) decimals: u8,
-    /// In the smallest unit. Ordered by address, because the file's order could reveal names.
-    pub(super) amounts: BTreeMap<Address, U256>,
+    pub stated: Stated,
+    pub columns: Columns,
 }
 
 /// A row that pays something.
@@ -29,22 +31,29 @@ struct Payment<'a> {
 }
 
 impl List {
-    pub fn read(file: &Path, token: Address, decimals: u8) -> Result<Self, ListError> {
-        let list = records::read(file).map_err(Mistake::from).and_then(|bytes| Self::parse(&bytes, token, decimals));
+    pub fn read(file: &Path, token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, ListError> {
+        let list = records::read(file)
+            .map_err(Mistake::from)
+            .and_then(|bytes| Self::parse(&bytes, token, decimals, id_column));
         list.map_err(|mistake| ListError { file: file.to_owned(), mistake })
     }
 
-    pub(super) fn parse(bytes: &[u8], token: Address, decimals: u8) -> Result<Self, Mistake> {
+    pub(super) fn parse(bytes: &[u8], token: Address, decimals: u8, id_column: Option<&str>) -> Result<Self, Mistake> {
         let sheet = records::parse(bytes)?;
-        let layout = Layout::of(&sheet.records)?;
+        let layout = Layout::of(&sheet.records, id_column)?;
         if layout.rows.len() > MAX_ROWS {
             return Err(Cause::TooManyRows.into());
         }
         let mut payments = Vec::new();
         let mut lines = BTreeMap::new();
+        let mut stated = Stated::above(&layout)?;
         for row in layout.rows {
             check_cells(row, &layout, sheet.separator).map_err(|cause| cause.at(row.line))?;
             let Some(payment) = payment(row, &layout, token).map_err(|cause| cause.at(row.line))? else { continue };
+            stated.add_row(row, &layout, token, decimals)?;
+            if let Some(currency) = payment.amount.currency {
+                stated.add_currency(currency, row.line)?;
+            }
             if let Some(first) = lines.insert(payment.recipient, row.line) {
                 return Err(Cause::Duplicate { address: payment.recipient, first }.at(row.line));
             }
@@ -53,19 +62,27 @@ impl List {
         if payments.is_empty() {
             return Err(Cause::Empty.into());
         }
-        check_currency(&payments, |payment| payment.amount.currency)?;
-        check_currency(&payments, |payment| Some(payment.row.cell(layout.currency?)).filter(|cell| !cell.is_empty()))?;
-        let mark = amounts::common_mark(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?;
-        let amounts = payments.iter().map(|payment| {
+        if let Some(column) = layout.id {
+            check_ids(&payments, column)?;
+        }
+        // Disperse and CSV Airdrop know only the decimal point.
+        let is_airdrop = sheet.separator == b',' && layout.checked.values().any(|role| *role == Role::TokenAddress);
+        let has_commas = payments.iter().any(|payment| payment.row.cell(layout.amount).contains(','));
+        let usual = ((is_airdrop || sheet.separator == b' ') && !has_commas).then_some(Mark::Point);
+        let mark = amounts::common_mark(payments.iter().map(|payment| (payment.row.line, &payment.amount)))?.or(usual);
+        let rows = payments.iter().map(|payment| {
             let units = payment.amount.units(mark, decimals).map_err(|cause| cause.at(payment.row.line))?;
-            Ok((payment.recipient, units))
+            Ok(Row::new(layout.id.map(|column| payment.row.cell(column)), payment.recipient, units))
         });
-        Ok(Self { token, decimals, amounts: amounts.collect::<Result<_, Mistake>>()? })
+        let mut rows = rows.collect::<Result<Vec<_>, Mistake>>()?;
+        rows.sort_unstable_by_key(|row| row.recipient);
+        Ok(Self { payments: Rows { token, rows }, decimals, stated, columns: layout.columns() })
     }
 
     pub fn summary(&self) -> Summary {
-        let total = self.amounts.values().sum();
-        Summary { token: self.token, decimals: self.decimals, recipients: self.amounts.len(), total }
+        let Rows { token, rows } = &self.payments;
+        let total = rows.iter().map(|row| row.amount).sum();
+        Summary { token: *token, decimals: self.decimals, recipients: rows.len(), total }
     }
 }
 
@@ -118,14 +135,16 @@ fn address(cell: &str) -> Result<Address, Cause> {
     Ok(address)
 }
 
-fn check_currency<'a>(
-    payments: &[Payment<'a>],
-    currency: impl Fn(&Payment<'a>) -> Option<&'a str>,
-) -> Result<(), Mistake> {
-    let mut named = payments.iter().filter_map(|payment| Some((payment.row.line, currency(payment)?)));
-    let Some((first_line, first)) = named.next() else { return Ok(()) };
-    match named.find(|(_, other)| !other.eq_ignore_ascii_case(first)) {
-        Some((line, other)) => Err(Cause::MixedCurrencies(other.into(), first_line).at(line)),
-        None => Ok(()),
+fn check_ids(payments: &[Payment<'_>], column: usize) -> Result<(), Mistake> {
+    let mut lines = BTreeMap::new();
+    for Payment { row, .. } in payments {
+        let id = row.cell(column);
+        if !(1..=MAX_ID_BYTES).contains(&id.len()) || id.contains(char::is_control) {
+            return Err(Cause::InvalidId(id.into()).at(row.line));
+        }
+        if let Some(first) = lines.insert(id.to_lowercase(), row.line) {
+            return Err(Cause::DuplicateId(id.into(), first).at(row.line));
+        }
     }
+    Ok(())
 }

@@ -2,11 +2,14 @@
 
 mod amounts;
 mod columns;
+mod currency;
 mod error;
 pub mod expansion;
 pub mod list;
 mod records;
+pub mod rows;
 pub mod script;
+pub mod stated;
 #[cfg(test)]
 mod tests;
 
@@ -28,12 +31,18 @@ pub struct PaymentsTable {
     /// The token's decimals. Required.
     #[serde(default)]
     pub decimals: Option<u8>,
+    /// The column whose values identify the rows, so that a person can change address during a run. They become public.
+    /// Default: a row's address identifies it.
+    #[serde(default)]
+    pub(crate) id_column: Option<String>,
     /// Whether to publish the rows in base 64, which is a third smaller. People cannot read them on the chain.
     #[serde(default)]
     pub(crate) packed: bool,
     /// Known once the file has been read.
     #[serde(skip)]
     pub(crate) summary: Option<Summary>,
+    #[serde(skip)]
+    pub(crate) stated: stated::Stated,
 }
 
 /// What a run pays.

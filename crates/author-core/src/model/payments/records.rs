@@ -3,12 +3,13 @@
 use std::path::Path;
 
 use crate::model::payments::amounts::is_number;
-use crate::model::payments::error::{Cause, MAX_BYTES, MAX_ROWS, Mistake};
+use crate::model::payments::error::{Cause, MAX_BYTES, MAX_CELLS, MAX_ROWS, Mistake};
 use crate::system;
 
 /// Rows that may precede the payments: titles, and the header.
 const MAX_LEADING_ROWS: usize = 20;
 const SEPARATORS: [u8; 3] = *b",;\t";
+const DISPERSE: [char; 6] = [' ', '=', ':', ',', ';', '\t'];
 /// How the files of spreadsheets begin: ZIP (.xlsx, .ods, .numbers), and Excel's older .xls.
 const SPREADSHEETS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 /// Invisible characters that come with pasted text, and the end-of-file mark of DOS.
@@ -38,6 +39,7 @@ impl Record {
 }
 
 pub(super) struct Sheet {
+    /// A space for Disperse's lines.
     pub separator: u8,
     pub records: Vec<Record>,
 }
@@ -64,6 +66,9 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {
         return Err(Cause::TooLarge.into());
     }
     let text = decode(bytes)?.replace("\r\n", "\n").replace('\r', "\n");
+    if text.lines().any(is_of_disperse) {
+        return disperse(&text);
+    }
     let (separator, text) = match declared_separator(&text) {
         Some(declared) => declared,
         None => (likely_separator(&text), text.as_str()),
@@ -75,10 +80,40 @@ pub(super) fn parse(bytes: &[u8]) -> Result<Sheet, Mistake> {
     if records.len() > MAX_LEADING_ROWS + MAX_ROWS {
         return Err(Cause::TooManyRows.into());
     }
+    if let Some(record) = records.iter().find(|record| record.filled().count() > MAX_CELLS) {
+        return Err(Cause::TooManyCells.at(record.line));
+    }
     match records.iter().find(|record| record.filled().any(hides_rows)) {
         Some(record) => Err(Cause::OpenQuote.at(record.line)),
         None => Ok(Sheet { separator, records }),
     }
+}
+
+/// Whether a line has only an address and a number, without a separator of CSV between them.
+fn is_of_disperse(line: &str) -> bool {
+    let pair = trimmed(line).split_once([' ', '=', ':']);
+    pair.is_some_and(|(address, amount)| {
+        let amount = amount.trim_start_matches([' ', '=', ':']);
+        resembles_address(address) && !amount.starts_with(DISPERSE) && is_number(amount)
+    })
+}
+
+/// Disperse's lines have an address and an amount, and each may have its own separator.
+fn disperse(text: &str) -> Result<Sheet, Mistake> {
+    let mut records = Vec::new();
+    let lines = text.lines().map(trimmed).zip(1..).filter(|(text, _)| !text.is_empty());
+    for (text, line) in lines {
+        if records.len() > MAX_ROWS {
+            return Err(Cause::TooManyRows.into());
+        }
+        let (address, amount) = text.split_once(DISPERSE).unwrap_or((text, ""));
+        let amount = amount.trim_matches(DISPERSE);
+        if amount.split(DISPERSE).filter(|part| is_number(part)).count() > 1 {
+            return Err(Cause::GroupedAmount(amount.into()).at(line));
+        }
+        records.push(Record { line, cells: vec![address.to_owned(), amount.to_owned()] });
+    }
+    Ok(Sheet { separator: b' ', records })
 }
 
 fn decode(bytes: &[u8]) -> Result<String, Cause> {

@@ -1,14 +1,20 @@
-//! Generates the script that pays a list. It contains only addresses and numbers.
+//! Generates the script that pays a list. It contains only addresses, numbers and ids, which can be read back.
 
 use alloy::primitives::{Address, U256, U512, hex};
+use serde_json::{Value, json};
 
 use crate::model::payments::list::List;
+pub use crate::model::payments::rows::{Row, Rows};
 
 /// A change of either template gives its workflows a new hash, so that `publish` replaces them.
 const READABLE: &str = include_str!("script.ts");
 /// A third smaller, but slower, and people cannot check its rows.
 const PACKED: &str = include_str!("packed.ts");
 const DIGITS: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+/// A list with ids ends in their declaration, and returns them as its keys.
+const IDS: &str = "const IDS = ";
+const BY_ADDRESS: &str = "return { items };";
+const BY_ID: &str = "return { items: items.map(({ calls }, row) => ({ key: String(IDS[row]), calls })) };";
 
 #[derive(Debug, thiserror::Error)]
 #[error(
@@ -23,31 +29,67 @@ pub(crate) struct TooLong {
 pub(super) fn of(list: &List, always_packs: bool, max_code: usize) -> Result<String, TooLong> {
     // The zeros that all amounts end in are written once, which saves up to a third of the code.
     let power = |zeros: u8| U256::from(10).checked_pow(U256::from(zeros));
-    let divides_all = |unit: &U256| list.amounts.values().all(|amount| (amount % unit).is_zero());
+    let rows = &list.payments.rows;
+    let divides_all = |unit: &U256| rows.iter().all(|row| (row.amount % unit).is_zero());
     let unit = (0..=list.decimals).map_while(power).take_while(divides_all).last().unwrap_or(U256::ONE);
-    let rows = |row: fn(Address, U256) -> String| {
-        Vec::from_iter(list.amounts.iter().map(|(recipient, amount)| row(*recipient, amount / unit)))
-    };
-    let filled = |template: &str, rows: &[String]| {
-        template
-            .replace("@TOKEN@", &hex::encode(list.token))
-            .replace("@UNIT@", &unit.to_string())
-            .replace("@DIGITS@", DIGITS)
-            .replace("@ROWS@", &rows.join("\n"))
-    };
-    let readable = filled(READABLE, &rows(readable_row));
+    let readable = filled(&list.payments, unit, false);
     if !always_packs && readable.len() <= max_code {
         return Ok(readable);
     }
-    let rows = rows(packed_row);
-    let packed = filled(PACKED, &rows);
+    let packed = filled(&list.payments, unit, true);
     if packed.len() <= max_code {
         return Ok(packed);
     }
     // Any choice of that many rows must fit.
-    let longest = rows.iter().map(String::len).max().unwrap_or_default();
-    let room = max_code.saturating_sub(filled(PACKED, &[]).len());
-    Err(TooLong { recipients: rows.len(), fitting: room / (longest + 1) })
+    let size = |row: &Row| {
+        let id = if row.has_id() { json!(row.key.to_string()).to_string().len() + 1 } else { 0 };
+        packed_row(row.recipient, row.amount / unit).len() + 1 + id
+    };
+    let room = max_code.saturating_sub(packed.len().saturating_sub(rows.iter().map(size).sum()));
+    Err(TooLong { recipients: rows.len(), fitting: room / rows.iter().map(size).max().unwrap_or(1) })
+}
+
+fn filled(payments: &Rows, unit: U256, is_packed: bool) -> String {
+    let template = if is_packed { PACKED } else { READABLE };
+    let line = if is_packed { packed_row } else { readable_row };
+    let lines = Vec::from_iter(payments.rows.iter().map(|row| line(row.recipient, row.amount / unit)));
+    let code = template
+        .replace("@TOKEN@", &hex::encode(payments.token))
+        .replace("@UNIT@", &unit.to_string())
+        .replace("@DIGITS@", DIGITS)
+        .replace("@ROWS@", &lines.join("\n"));
+    if !payments.has_ids() {
+        return code;
+    }
+    let ids: Value = payments.rows.iter().map(|row| row.key.to_string()).collect();
+    format!("{}\n{IDS}{ids};\n", code.replace(BY_ADDRESS, BY_ID))
+}
+
+/// The rows that published code pays. `None` unless it is exactly the script for those rows.
+pub fn read(code: &[u8]) -> Option<Rows> {
+    let code = std::str::from_utf8(code).ok().filter(|_| is_generated(code))?;
+    let between = |start: &str, end: &str| Some(code.split_once(start)?.1.split_once(end)?.0);
+    let token = between("` = \"", "\"")?.parse().ok()?;
+    let unit = between("UNIT = BigInt(\"", "\"")?.parse::<U256>().ok().filter(|unit| !unit.is_zero())?;
+    let ids: Vec<String> = serde_json::from_str(between(IDS, ";\n").unwrap_or("[]")).ok()?;
+    let lines = between("ROWS = `\n", "`")?;
+    let is_packed = !lines.contains(' ');
+    let rows = lines.lines().enumerate().map(|(at, line)| {
+        let (recipient, amount) = read_row(line)?;
+        Some(Row::new(ids.get(at).map(String::as_str), recipient, amount.checked_mul(unit)?))
+    });
+    let payments = Rows { token, rows: rows.collect::<Option<_>>()? };
+    (filled(&payments, unit, is_packed) == code).then_some(payments)
+}
+
+fn read_row(line: &str) -> Option<(Address, U256)> {
+    if let Some((recipient, amount)) = line.split_once(' ') {
+        return recipient.parse().ok().zip(amount.parse().ok());
+    }
+    let digits: Option<Vec<u64>> = line.chars().map(|digit| Some(DIGITS.find(digit)? as u64)).collect();
+    let bytes = U512::from_base_be(DIGITS.len() as u64, digits?).ok()?.to_be_bytes::<64>();
+    let (amount, recipient) = bytes.split_last_chunk::<20>()?;
+    Some((Address::new(*recipient), U256::from_be_bytes(*amount.last_chunk::<32>()?)))
 }
 
 /// Whether published code is such a script, which has work at every due time.

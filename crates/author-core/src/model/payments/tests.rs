@@ -16,15 +16,16 @@ const TOKEN: Address = Address::repeat_byte(0x77);
 const ANN: &str = "0xd8dA6BF26964aF9D7eEd9e03E53415D37aA96045";
 const BOB: &str = "0x00000000000000000000000000000000000000b0";
 
-/// `@A` and `@B` stand for two addresses.
+/// `@A` and `@B` stand for two addresses, and `@T` for the token.
 fn file(text: &str) -> String {
-    text.replace("@A", ANN).replace("@B", BOB)
+    text.replace("@A", ANN).replace("@B", BOB).replace("@T", &TOKEN.to_string())
 }
 
 /// The amounts in hundredths, or the line and cause of the refusal.
 fn read(bytes: &[u8]) -> Result<BTreeMap<Address, U256>, String> {
-    let list = List::parse(bytes, TOKEN, 2);
-    list.map(|list| list.amounts).map_err(|mistake| format!("{}: {}", mistake.line.unwrap_or(0), mistake.cause))
+    let list = List::parse(bytes, TOKEN, 2, None);
+    list.map(|list| list.payments.rows.iter().map(|row| (row.recipient, row.amount)).collect())
+        .map_err(|mistake| format!("{}: {}", mistake.line.unwrap_or(0), mistake.cause))
 }
 
 fn paid(ann: u64, bob: u64) -> Result<BTreeMap<Address, U256>, String> {
@@ -41,6 +42,13 @@ fn layouts_are_recognised() {
         "Payroll, December,,\n,,\nname,wallet,pay\n\"Doe,\nAnn\",@A,\"$4,200.50\"\n\nBob,@B,$7",
         "name, walletAddress, amount\nAnn, \u{a0}@A , \"4,200.50\"\nBob, @B, 7",
         "Recipient,Email address,Wallet,Pay date,Amount\nAnn,a@b.c,@A,31.12.2026,4200.5\nBob,,@B,2026-12-31,7.000",
+        "token_type,token_address,receiver,amount,id\nerc20,@T,@A,4200.5,0\nerc20,@T,@B,7,1",
+        "token_address,receiver,value,decimals\n@T,@A,4200.5,2\n@T,@B,7,",
+        "@A 4200.50\n@B,7",
+        "address amount\n @A = 4200.5\n\n@B: 7,",
+        "Wallet,Gross pay,Tax amount,Amount\n@A,5000,799.50,4200.50\n@B,9,2,7",
+        "Employee no.,Wallet,Salary\n1,@A,4200.50\n2,@B,7",
+        "Dai,@A,4200.50\nRon,@B,7",
         "Ann,@A,4200.50\nBob,@B,7",
         "4200.50\t\"Doe,\n,\"\t@A\n7\t\"Doe,\n,\"\t@B",
         "address,amount,id\n@A,4200.50,1\n@B,7,200\n@A,0,3\n,0.00,\n",
@@ -124,6 +132,21 @@ fn a_doubtful_file_is_refused() {
         ("address,amount (cents)\n@A,5", "no column is named for the amount"),
         ("address,gross pay,net pay\n@A,5,4", "\"gross pay\", \"net pay\""),
         ("old wallet,new wallet,amount\n@A,@B,4", "\"old wallet\", \"new wallet\""),
+        ("wallet,Gross pay,Tax,Net\n@A,5,1,4", "several columns have numbers"),
+        ("wallet,Gross pay,Net\n@A,5,=B2*0.8", "several columns have numbers"),
+        ("wallet,amount,tax,net\n@A,5,1,4", "several columns have numbers"),
+        ("wallet,net amount,VAT,gross\n@A,4,1,5", "several columns have numbers"),
+        ("wallet,amount,rate,USDC\n@A,830,83,10", "several columns have numbers"),
+        ("wallet,salary,bonus\n@A,5,1", "several columns have numbers"),
+        ("wallet,payout %\n@A,5", "no column is named for the amount"),
+        ("token_type,token_address,receiver,amount,id\nnative,,@A,1.5,", "2: its token has the type \"native\""),
+        ("native,,@A,1.5,", "1: its token has the type"),
+        ("token_address,receiver,amount\n@T,@A,1\n,@B,1", "3: it has no token's address"),
+        ("token,receiver,amount\n@B,@A,1", "2: it names the token"),
+        ("receiver,amount,decimals\n@A,1,18", "2: it names \"18\" decimals"),
+        ("to,amount,network\n@A,1,Base\n@B,1,Polygon", "3: its chain"),
+        ("@A 4,200\n@B 7.5", "1: Disperse would read"),
+        ("@A 4\n@B 7 ETH", "2: \"7 ETH\" is not an amount"),
         ("1,@A,5", "no header"),
         ("@A,500\n@B,4,200", "no header"),
         ("address,amount,note\n@A,4,200.50", "2: \"4,200.50\" may be one amount"),
@@ -136,6 +159,65 @@ fn a_doubtful_file_is_refused() {
     ] {
         let refusal = read(file(text).as_bytes()).unwrap_err();
         assert!(refusal.contains(cause), "{cause}: {refusal}");
+    }
+}
+
+#[test]
+fn the_formats_of_other_tools_have_a_decimal_point() {
+    for text in ["@A 4.200\n@B=7", "token_address,receiver,amount\n@T,@A,4.200\n@T,@B,7"] {
+        assert_eq!(read(file(text).as_bytes()), paid(420, 700), "{text}");
+    }
+}
+
+#[test]
+fn a_sheet_is_paid_only_in_its_currency_and_on_its_chain() {
+    let check = |text: &str, symbol, chain| {
+        List::parse(file(text).as_bytes(), TOKEN, 2, None).unwrap().stated.check("a.csv".as_ref(), symbol, chain)
+    };
+    let request = "Wallet Address,Amount,Denomination Currency,Payment Chain,Payment Currency\n@A,4,USD,Ethereum,USDC";
+    for (text, right, wrong) in [
+        (request, "USDC", "USDT"),
+        ("to,amount\n@A,$4", "DAI", "WETH"),
+        ("to,amount (€)\n@A,4", "EURC", "USDC"),
+        ("to,amountUsdt\n@A,4", "USD₮0", "USDC"),
+        ("All amounts in CHF\nto,amount\n@A,4", "ZCHF", "USDC"),
+        ("to,amount,payout token\n@A,4,acme", "ACME", "USDC"),
+        ("@A,4,WETH", "WETH", "USDC"),
+    ] {
+        assert!(check(text, Some(right), 1).unwrap().is_empty(), "{text}");
+        assert!(check(text, Some(wrong), 1).unwrap_err().to_string().contains("names the currency"), "{text}");
+        assert!(!check(text, None, 1).unwrap().is_empty(), "{text}");
+    }
+    assert!(check(request, Some("USDC"), 8_453).unwrap_err().to_string().contains("names the chain"));
+    assert_eq!(check(request, Some("USDC"), 31_337).unwrap().len(), 1);
+    let rupees = file(&format!("{request}\n@B,250000,INR,Ethereum,USDC"));
+    assert!(read(rupees.as_bytes()).unwrap_err().starts_with("3: its currency \"INR\""));
+}
+
+#[test]
+fn published_rows_are_read_back() {
+    let text = file("Staff,to,amount\n007,@A,4200.50\n\"`${a}\"\";\\@ROWS@\",@B,7");
+    for id_column in [None, Some("staff")] {
+        let list = List::parse(text.as_bytes(), TOKEN, 6, id_column).unwrap();
+        assert_eq!(list.payments.rows[1].key.to_string(), id_column.map_or(ANN, |_| "007").to_lowercase());
+        for packs in [false, true] {
+            let code = super::script::of(&list, packs, MAX_UPLOAD).unwrap();
+            assert_eq!(super::script::read(code.as_bytes()).as_ref(), Some(&list.payments));
+            assert_eq!(super::script::read(code.replace("* UNIT", "* 2n").as_bytes()), None);
+        }
+    }
+}
+
+#[test]
+fn ids_are_present_and_distinct() {
+    for (text, cause) in [
+        ("to,amount\n@A,1", "called \"id\""),
+        ("@A,1", "called \"id\""),
+        ("id,to,amount\n,@A,1", "1 to 66 bytes"),
+        ("id,to,amount\na,@A,1\nA,@B,1", "in line 2 too"),
+    ] {
+        let refusal = List::parse(file(text).as_bytes(), TOKEN, 2, Some("id")).unwrap_err().cause.to_string();
+        assert!(refusal.contains(cause), "{refusal}");
     }
 }
 
@@ -157,7 +239,7 @@ proptest! {
         separator in prop::sample::select(vec![",", ";", "\t"]),
         end in prop::sample::select(vec!["\n", "\r\n", "\r", "\n\n"]),
         order in Just(vec![0_usize, 1, 2]).prop_shuffle(),
-        name in "[a-zé][a-zé,;\"\t\n ]{0,12}",
+        name in "[A-ZÉ][a-zé][a-zé,;\"\t\n ]{0,12}",
         has_header: bool,
     ) {
         let line = |cells: [&str; 3]| {
@@ -254,7 +336,7 @@ fn a_list_that_cannot_be_published_is_refused_with_the_size_that_can() {
 #[test]
 fn a_list_is_packed_on_request() {
     let rows = Vec::from_iter((0..MAX_LISTED).map(|number| format!("{},9999.123456789012345678\n", recipient(number))));
-    let list = List::parse(rows.concat().as_bytes(), TOKEN, 18).ok().unwrap();
+    let list = List::parse(rows.concat().as_bytes(), TOKEN, 18, None).ok().unwrap();
     let size = |packs| super::script::of(&list, packs, MAX_UPLOAD).unwrap().len();
     // Under Glamsterdam, a block of 60 million gas stores this many bytes.
     let room = 37_000;

@@ -51,7 +51,8 @@ pub(crate) async fn of_network(
     messages.extend(Code::FeeLimit.warnings(daily_fees(manifest, block)));
     messages.extend(Code::Schedule.warnings(interval::warning(manifest, Some(block.rules.edition), block.timestamp)));
     messages.extend(Code::ManifestMistake.warnings(budget_units(manifest, written, rpc, block).await));
-    messages.extend(Code::ManifestMistake.warnings(payments::wrong_decimals(manifest, rpc, block).await));
+    let of_list = payments::check(manifest, rpc, block.hash).await;
+    messages.extend(of_list.unwrap_or_else(|error| vec![Code::ManifestMistake.warning(format!("{error:#}"))]));
     if manifest.contracts().is_none() {
         return messages;
     }

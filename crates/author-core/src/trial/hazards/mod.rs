@@ -14,7 +14,7 @@ mod first_event;
 mod grants;
 pub(crate) mod interval;
 pub(crate) mod old_state;
-mod payments;
+pub mod payments;
 mod repeats;
 pub(crate) mod swaps;
 mod unawaited;

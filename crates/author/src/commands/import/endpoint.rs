@@ -10,7 +10,7 @@ use crate::chain::nodes::{self, RpcFlag};
 use crate::commands::scaffold::Network;
 
 /// A node of the target chain.
-pub(super) struct Endpoint(Rpc);
+pub(super) struct Endpoint(pub Rpc);
 
 impl Endpoint {
     /// The node that `--rpc` names, or else the network's.

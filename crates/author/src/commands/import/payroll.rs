@@ -5,17 +5,19 @@ use std::path::PathBuf;
 use alloy::primitives::Address;
 use anyhow::Context;
 use clap::Args;
+use ditto_core::terminal::hanging;
 use serde_json::json;
 
+use crate::chain::nodes::{self, At};
 use crate::commands::import::destination::{Destination, checked_address, keep_if_valid};
 use crate::commands::import::endpoint::Endpoint;
 use crate::commands::placeholders::quoted;
 use crate::commands::scaffold::{self, Network};
 use crate::model::attempts::is_daily_at_most;
-use crate::model::erc20::decimalsCall;
 use crate::model::payments::expansion::{MAX_LISTED, budget_entry};
 use crate::model::payments::list::List;
 use crate::system;
+use crate::trial::hazards::payments::Token;
 
 const TABLE: &str = include_str!("../template/payroll.toml");
 /// The name of the file's copy.
@@ -41,23 +43,37 @@ pub(crate) struct PayrollFlags {
     /// The token's decimals. Default: read from the token
     #[arg(long, value_name = "N", requires = "file")]
     decimals: Option<u8>,
+    /// The name of the workflow and its directory. Publishing replaces the workflow of the same name, so a second list
+    /// needs its own. Default: payroll
+    #[arg(long, value_name = "NAME", requires = "file", value_parser = plain_name)]
+    name: Option<String>,
+    /// The column that identifies people, so that a change of address does not pay them again. These ids become public
+    #[arg(long, value_name = "COLUMN", requires = "file")]
+    id_column: Option<String>,
 }
 
 pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyhow::Result<()> {
     let network = destination.network()?;
-    let decimals = match flags.decimals {
-        Some(decimals) => decimals,
-        None => read_decimals(flags.token, &network, destination)
-            .await
-            .context("cannot read the token's decimals (check `--token`, or pass `--decimals`)")?,
+    let token = read_token(flags.token, &network, destination).await;
+    let decimals = match &token {
+        Ok(token) => token.decimals(flags.decimals)?,
+        Err(error) => flags.decimals.with_context(|| {
+            format!("cannot read the token's decimals (check the endpoint, or pass `--decimals`): {error:#}")
+        })?,
     };
-    let summary = List::read(&flags.file, flags.token, decimals)?.summary();
-    let directory = destination.directory("payroll");
+    let list = List::read(&flags.file, flags.token, decimals, flags.id_column.as_deref())?;
+    let summary = list.summary();
+    let directory = destination.directory(flags.name.as_deref().unwrap_or("payroll"));
     let copy = directory.join(COPY);
+    let public = if flags.id_column.is_some() { "ids, addresses" } else { "addresses" };
     let mut warnings = vec![
         format!("the workflow reads {}: change that copy, and publish again", copy.display()),
-        "publishing makes the addresses and amounts public, but not the file's other columns".to_owned(),
+        format!("publishing makes the {public} and amounts public, but not the file's other columns"),
     ];
+    match token {
+        Ok(token) => warnings.extend(token.check(&flags.file, &list.stated)?),
+        Err(error) => warnings.push(format!("only `publish` can compare the file with the token: {error:#}")),
+    }
     // With a more frequent schedule, room for retries would pay the list again.
     let attempts = if is_daily_at_most(&flags.cron) { ATTEMPTS } else { 1 };
     let mut entry =
@@ -74,6 +90,10 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         Some(zone) => format!("time_zone = {}", quoted(zone)),
         None => "# time_zone = \"Europe/Berlin\"       # default: UTC".to_owned(),
     };
+    let ids = match &flags.id_column {
+        Some(column) => format!("id_column = {}", quoted(column)),
+        None => "# id_column = \"id\"                  # identifies a person whose address changes".to_owned(),
+    };
     let values = [
         ("CRON", quoted(&flags.cron)),
         ("ZONE", zone),
@@ -81,6 +101,7 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
         ("FILE", quoted(COPY)),
         ("TOKEN", flags.token.to_string()),
         ("DECIMALS", decimals.to_string()),
+        ("IDS", ids),
         ("ENTRY", entry),
     ];
     scaffold::make_manifest(&directory, &network, destination.account, TABLE, &values)?;
@@ -90,11 +111,22 @@ pub(super) async fn run(flags: &PayrollFlags, destination: &Destination) -> anyh
     keep_if_valid(&directory)?;
     let fields = json!({
         "token": flags.token, "decimals": decimals, "recipients": summary.recipients, "total": summary.total.to_string(),
+        "columns": list.columns,
     });
-    destination.report(&directory, &summary.to_string(), fields, &warnings);
+    let does = format!("{summary}\n  columns  {}", hanging(&list.columns.to_string(), 11));
+    destination.report(&directory, &does, fields, &warnings);
     Ok(())
 }
 
-async fn read_decimals(token: Address, network: &Network, destination: &Destination) -> anyhow::Result<u8> {
-    Endpoint::of(network, &destination.rpc)?.call(token, &decimalsCall {}).await
+async fn read_token(token: Address, network: &Network, destination: &Destination) -> anyhow::Result<Token> {
+    let Endpoint(rpc) = Endpoint::of(network, &destination.rpc)?;
+    let block = nodes::block(&rpc, At::Latest).await?;
+    Ok(Token::read(&rpc, token, block.hash).await?)
+}
+
+fn plain_name(text: &str) -> Result<String, &'static str> {
+    match text.trim().is_empty() || text.starts_with('.') || text.contains(['/', '\\']) {
+        true => Err("write a name such as contractors; `--out` takes a path"),
+        false => Ok(text.to_owned()),
+    }
 }
