@@ -222,6 +222,7 @@ jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs --rollup
 	$(PYTHON) -m scenarios.jobs.round_trips
 	$(PYTHON) -m scenarios.jobs.vaults
+	$(PYTHON) -m scenarios.jobs.edits
 	$(PYTHON) -m scenarios.jobs.successor
 	@$(MAKE) --no-print-directory crash
 	@$(MAKE) --no-print-directory geth-jobs

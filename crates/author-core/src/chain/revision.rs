@@ -4,8 +4,10 @@
 //! prepared. The module counts revisions for that. Earlier modules do not, so a `StateGuard` compares the session there, and
 //! nonces that the account raises at the EntryPoint take the place of the revision.
 
+use std::collections::BTreeMap;
+
 use alloy::primitives::aliases::{U48, U192};
-use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::primitives::{Address, B256, Bytes, U256, hex, keccak256};
 use alloy::sol_types::{SolCall, SolConstructor};
 use ditto_chain::RpcError::Reverted;
 use ditto_chain::bindings::EntryPoint::getNonceCall;
@@ -15,6 +17,8 @@ use ditto_chain::bindings::validator_module::DittoValidatorModule::{
     setSessionStartCall,
 };
 use ditto_chain::{Request, RpcError};
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::userop::nonce_keys;
 use ditto_sandbox_api::Call;
 
 use crate::chain::network::Network;
@@ -22,6 +26,8 @@ use crate::chain::owners::optional;
 
 /// Keeps these nonce keys apart from those of operations.
 const LANE_TAG: [u8; 4] = *b"rev1";
+/// Bounds the requests in flight for a long list.
+const NONCES_AT_ONCE: usize = 100;
 
 mod guard {
     alloy::sol!(StateGuard, "../../abi/StateGuard.json");
@@ -60,19 +66,32 @@ pub async fn once(network: &Network, account: Address, payment: &Bytes) -> Resul
 }
 
 /// The first calls of a batch with these payments, with which each of them executes once. The caller has checked that
-/// none [`is_used`] at the network's block.
+/// none is [`raised`] at the network's block.
 pub async fn each_once(network: &Network, account: Address, payments: &[Address]) -> Result<Vec<Call>, RpcError> {
     let reads: Vec<Call> = payments.iter().map(|key| nonce(network, account, *key)).collect();
     let raises = payments.iter().map(|key| supersede(network, *key));
     Ok([unchanged(network, &reads).await?].into_iter().chain(raises).collect())
 }
 
-/// Whether a payment of [`each_once`] has executed.
-pub(crate) async fn is_used(network: &Network, account: Address, payment: Address) -> Result<bool, RpcError> {
-    let request = getNonceCall { sender: account, key: lane(payment) };
-    let [sequence, ..] =
-        network.rpc.call(network.contracts.entry_point, &request, network.block.hash).await?.into_limbs();
-    Ok(sequence != 0)
+/// The nonces of those payments of [`each_once`] that have executed.
+pub(crate) async fn raised(
+    network: &Network,
+    account: Address,
+    payments: &[Address],
+) -> Result<BTreeMap<Address, u64>, RpcError> {
+    let request = |key: &Address| {
+        Request::call(network.contracts.entry_point, &nonce(network, account, *key).data, network.block.hash)
+    };
+    let mut raised = BTreeMap::new();
+    for keys in payments.chunks(NONCES_AT_ONCE) {
+        for (key, answer) in keys.iter().zip(network.rpc.ask_all(keys.iter().map(request).collect()).await) {
+            let word: B256 = serde_json::from_str(answer?.get())
+                .map_err(|error| RpcError::shape(network.rpc.chain(), error.to_string()))?;
+            let [sequence, ..] = U256::from_be_bytes(word.0).into_limbs();
+            raised.extend((sequence != 0).then_some((*key, sequence)));
+        }
+    }
+    Ok(raised)
 }
 
 /// On an earlier module, makes the prepared batches for a session revert. The zero key stands for all sessions.
@@ -142,6 +161,26 @@ pub async fn unchanged(network: &Network, reads: &[Call]) -> Result<Call, RpcErr
     let arguments = guard::StateGuard::constructorCall { expectations }.abi_encode();
     let data = [B256::ZERO.as_slice(), &guard::StateGuard::BYTECODE, &arguments].concat();
     Ok(Call { to: DEPLOYER.into(), value: [0; 32], data })
+}
+
+/// A call that reverts once a serial workflow has had a further operation.
+pub(crate) async fn without_further_operation(
+    network: &Network,
+    account: Address,
+    workflow: WorkflowId,
+) -> Result<Call, RpcError> {
+    let keys = nonce_keys(network.contracts.validator_module, Occurrence { workflow, slot: 0 }.workflow_lane());
+    let read =
+        |key: U256| call(network.contracts.entry_point, &getNonceCall { sender: account, key: key.wrapping_to() });
+    unchanged(network, &keys.map(read)).await
+}
+
+/// A call that reverts after a Unix time. Like `StateGuard`, which cannot read the time, its contract removes itself, so
+/// that nobody can block the batch by creating it first.
+pub(crate) fn not_after(time: u64) -> Call {
+    // PUSH8 time, TIMESTAMP, GT, PUSH1 16, JUMPI, CALLER, SELFDESTRUCT; at 16: JUMPDEST, PUSH0, PUSH0, REVERT
+    let data = [B256::ZERO.as_slice(), &hex!("67"), &time.to_be_bytes(), &hex!("421160105733ff5b5f5ffd")].concat();
+    Call { to: DEPLOYER.into(), value: [0; 32], data }
 }
 
 fn nonce(network: &Network, account: Address, key: Address) -> Call {

@@ -3,7 +3,6 @@
 use alloy::primitives::{Address, U256};
 use anyhow::{bail, ensure};
 use ditto_evaluator::internal::{Code, Diagnostic};
-use ditto_sandbox_api::outcome::Outcome;
 use ditto_workflow::policy;
 use ditto_workflow::registry::Workflow;
 use futures::future::join_all;
@@ -34,7 +33,7 @@ use crate::send::gas_limit;
 use crate::send::onchain::Wanted;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
 use crate::trial::call_check::{self, RunContext};
-use crate::trial::evaluation::{self, Declared, Subject};
+use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::hazards;
 
 #[derive(Deserialize)]
@@ -117,8 +116,8 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
     let Existing { found, mut warnings, .. } =
         checks::existing(network, manifest, &wanted, creation.is_some(), &known).await?;
     warnings.extend(unsupported);
-    let options = Choices { reset_state, keep_state, keep_earlier: false };
-    let inputs = Inputs { network, manifest, options, found: &found, known: &known, would_act: None };
+    let options = Choices { reset_state, keep_state, ..Choices::default() };
+    let inputs = Inputs { network, manifest, options, found: &found, known: &known, script: None };
     let plan = Plan::make(inputs, wanted).await?;
     warnings.extend(plan.warnings.iter().cloned().chain(checks::compare(inputs, &plan, &Nearby::nothing()).await.0));
 
@@ -268,12 +267,17 @@ async fn dry_run(network: &Network, project: &Project, known: &mut Decoder) -> a
     let policy = publication::policy(manifest)?;
     let evaluated = match Subject::unpublished(manifest, 1, block) {
         Some(subject) => {
-            let run = (&Declared(&declared.calls), Outcome::Calls(declared.calls.clone()));
-            let evaluation =
-                evaluation::evaluate((manifest.contracts(), manifest.network), &subject, &policy, &context, run, true);
+            let case = Case {
+                contracts: manifest.contracts(),
+                schedule: manifest.network,
+                subject: &subject,
+                policy: &policy,
+                context: &context,
+            };
+            let evaluation = case.of_steps(&declared.calls);
             futures::join!(
                 evaluation,
-                prefetch::read(call_check::of(manifest, &declared.calls, &policy, known, &context))
+                prefetch::read(call_check::of(manifest, &declared.calls, None, &policy, known, &context))
             )
             .0
         }

@@ -4,6 +4,7 @@ pub(crate) mod before;
 pub mod checks;
 pub mod closing;
 pub mod direct;
+pub mod edit;
 pub mod exit;
 pub(crate) mod first_run;
 pub mod gas_limit;

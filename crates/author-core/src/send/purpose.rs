@@ -12,6 +12,7 @@ use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::KIND_LIMIT;
 
 use crate::model::grant::Grant;
+use crate::model::payments::script;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Purpose {
@@ -38,7 +39,10 @@ impl Purpose {
                 let words = call.data.get(4..).unwrap_or_default().chunks_exact(32);
                 words.filter_map(address).chain([Address::from(call.to)])
             })),
-            None => parties.extend(written(&String::from_utf8_lossy(code))),
+            None => match script::read(code) {
+                Some(list) => parties.extend(list.rows.iter().map(|row| row.recipient)),
+                None => parties.extend(written(&String::from_utf8_lossy(code))),
+            },
         }
         // The target of a plain transfer is a recipient.
         let is_called = |party: &Address| calls.iter().any(|(target, selector)| target == party && !selector.is_zero());

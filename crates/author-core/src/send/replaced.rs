@@ -30,7 +30,11 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) ->
     for Earlier { id, workflow } in &plan.replaced {
         let Ok(found) = published::surrounded(network, *id, workflow.clone(), false, None).await else { continue };
         let code = published::code(network, &found).await.unwrap_or_default();
-        let before = Purpose::of(workflow, &code, found.policy.as_ref());
+        let mut before = Purpose::of(workflow, &code, found.policy.as_ref());
+        if plan.changes.is_some() {
+            // The plan shows the rows.
+            before.parties.clear();
+        }
         let mut arguments = arguments(&workflow.args, &plan.wanted.workflow.args);
         arguments.extend(steps(&code, &plan.wanted.code, known));
         let differences = differences(&before, &wanted, arguments);

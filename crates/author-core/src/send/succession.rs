@@ -17,8 +17,7 @@ use crate::model::decoder::Decoder;
 use crate::model::state::State;
 use crate::model::units::date;
 use crate::send::onchain::Earlier;
-use crate::trial::open_run::{WouldAct, open_run};
-use crate::trial::unknown_history::has_unknown_events;
+use crate::trial::assessment::{RunScript, Scope, open_run};
 
 /// The new version's option `takes_over`, and a warning about the run that the old version still owes.
 pub(crate) async fn takeover(
@@ -26,7 +25,7 @@ pub(crate) async fn takeover(
     old: &Earlier,
     new: &WorkflowRegistry::Workflow,
     known: &Decoder,
-    would_act: Option<WouldAct>,
+    script: Option<RunScript>,
 ) -> anyhow::Result<(Option<Takeover>, Option<Diagnostic>)> {
     let id = old.id;
     let Some(pace) = network.pace() else {
@@ -86,9 +85,11 @@ pub(crate) async fn takeover(
     if has_events && new.valid_after > now {
         return Ok((takeover, dropped("the new version's `valid_after` is later")));
     }
+    let scope = Scope { script, ..Scope::of(network, known) };
+    let open = if is_done { Ok(None) } else { Box::pin(open_run(&scope, &status)).await };
     let has_other_events = !new.events().map(|(_, event)| event).eq(old.events().map(|(_, event)| event));
     if takeover.is_some_and(|takeover| takeover.events_since.is_some())
-        && (is_done || has_other_events || Box::pin(has_unknown_events(network, &status.found)).await)
+        && (is_done || has_other_events || open.is_err())
     {
         let mut warning = format!(
             "the new version takes over the events that wait for workflow {id}: all that match its own triggers and follow \
@@ -101,8 +102,12 @@ pub(crate) async fn takeover(
         }
         return Ok((takeover, Some(takes_over(id, warning))));
     }
-    let since = published::publication_time(network, &status.found).await.unwrap_or(unknown);
-    let open = if is_done { None } else { open_run(network, &status, since, would_act).await };
+    let open = match open {
+        Err(gap) if takeover.is_none() => {
+            return Ok((takeover, Some(drops(id, format!("this edit may drop a run of workflow {id}: {gap}")))));
+        }
+        open => open.unwrap_or_default(),
+    };
     let warning = open.map(|due| {
         let owed = match old.events().next() {
             Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
@@ -125,7 +130,7 @@ pub(crate) async fn takeover(
 }
 
 /// Refuses an edit that could repeat a payment.
-fn unknown_history(id: WorkflowId, what: &str) -> Diagnostic {
+pub(super) fn unknown_history(id: WorkflowId, what: &str) -> Diagnostic {
     Code::EndpointIncomplete
         .error(format!("this edit of workflow {id} depends on {what}, and the endpoint does not serve those logs"))
         .with("workflow", id)

@@ -85,6 +85,10 @@ pub struct PublishOptions {
     /// Send without asking
     #[arg(long, short)]
     pub yes: bool,
+    /// Refuse a publication that could pay somebody again, or that drops owed payments or most recipients. Without
+    /// this, `--yes` only warns
+    #[arg(long)]
+    pub strict: bool,
     /// Print the result as JSON; implies --yes
     #[arg(long)]
     pub json: bool,

@@ -27,6 +27,7 @@ use crate::model::project::Project;
 use crate::model::tokens::Units;
 use crate::model::{limits, publication, urgency};
 use crate::send::checks::{self, Existing};
+use crate::send::edit::Sending;
 use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
 use crate::send::permits::Permits;
@@ -35,10 +36,10 @@ use crate::send::steps::Steps;
 use crate::send::{elsewhere, operation, owner, renewal};
 use crate::system::PROGRAM;
 use crate::trial::ScriptRunner;
+use crate::trial::attempt;
 use crate::trial::compile::build;
 use crate::trial::expected;
 use crate::trial::hazards;
-use crate::trial::missed;
 
 /// The key that signs the account's operation, and the one that sends the transactions.
 pub(crate) struct Keys {
@@ -119,14 +120,14 @@ impl Prepared {
         let (outdated, notes) = renewal::outdated(&network, &project, &found, &wanted, options.renew).await;
         found.outdated = outdated;
         let PublishOptions { reset_state, keep_state, keep_earlier, .. } = *options;
-        let choices = Choices { reset_state, keep_state, keep_earlier };
+        let choices = Choices { reset_state, keep_state, keep_earlier, sending: sending(options, &wanted.wallet) };
         let inputs = Inputs {
             network: &network,
             manifest,
             options: choices,
             found: &found,
             known: &known,
-            would_act: Some(missed::would_act),
+            script: Some(attempt::for_assessment),
         };
         let mut plan = Plan::make(inputs, wanted).await?;
         let steps = Steps::of(&mut plan, inputs, options, &keys.payer).await?;
@@ -229,6 +230,16 @@ impl Keys {
             }
         };
         Ok(Self { owner, sender, payer })
+    }
+}
+
+fn sending(options: &PublishOptions, wallet: &Wallet) -> Sending {
+    if options.dry_run || options.signing.file().is_some() || !wallet.signs_here() {
+        Sending::Later
+    } else if options.strict || !(options.yes || options.json) {
+        Sending::Reviewed
+    } else {
+        Sending::Regardless
     }
 }
 

@@ -17,6 +17,7 @@ use crate::chain::{numbering, revision, saved_state};
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::ManifestError;
 use crate::model::publication::{self, Beside};
+use crate::send::edit::Edit;
 use crate::send::onchain::Earlier;
 use crate::send::plan::{Inputs, Plan};
 use crate::send::{opening, room, succession};
@@ -156,13 +157,13 @@ impl Plan {
         if calls.is_empty() {
             return Ok(());
         }
-        self.calls =
-            [revision::guard(inputs.network, self.wanted.account, self.wanted.session_key).await?, calls].concat();
+        let guard = revision::guard(inputs.network, self.wanted.account, self.wanted.session_key).await?;
+        self.calls = [guard, std::mem::take(&mut self.calls), calls].concat();
         self.what = format!("have the account {}", parts.join(", "));
         Ok(())
     }
 
-    /// The workflow with everything that it inherits from the versions in `replaces`.
+    /// The workflow with everything that it inherits from the versions in `replaces`. Adds the edit's guards to the calls.
     async fn publication(
         &mut self,
         inputs: Inputs<'_>,
@@ -203,12 +204,26 @@ impl Plan {
         }
         if let Some(old) = self.replaced.last() {
             let (takeover, warning) =
-                succession::takeover(network, old, &self.wanted.workflow, known, inputs.would_act).await?;
+                succession::takeover(network, old, &self.wanted.workflow, known, inputs.script).await?;
             options.takes_over = takeover.map(Box::new);
             self.warnings.extend(warning);
             if takeover.is_some_and(|takeover| takeover.events_since.is_some()) {
                 of_runs.unexpired_since = succession::unexpired_since(network, old).await?;
             }
+        }
+        if let Some(old) = self.replaced.last().or(self.resumed.as_ref()) {
+            let edit = Edit {
+                replaces: old.id,
+                workflow: &self.wanted.workflow,
+                code: &self.wanted.code,
+                takeover: options.takes_over.as_deref().copied(),
+                sending: inputs.options.sending,
+            };
+            let review = Box::pin(edit.review(network)).await?;
+            options.takes_over = review.takeover.map(Box::new);
+            self.changes = review.changes;
+            self.warnings.extend(review.warnings);
+            self.calls.extend(review.guards);
         }
         let args = options.write(&for_script(&args)).and_then(|args| of_runs.write(&args));
         let args = args.filter(|args| args.len() <= publication::MAX_ARGS);

@@ -18,8 +18,9 @@ use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::Manifest;
 use crate::model::units::bytes;
+use crate::send::edit::{Changes, Sending};
 use crate::send::onchain::{Earlier, OnChain};
-use crate::trial::open_run::WouldAct;
+use crate::trial::assessment::RunScript;
 
 /// Validation gas that the default limits leave for an account that pays from its balance.
 const PREFUND_GAS: u64 = 35_000;
@@ -36,6 +37,7 @@ pub struct Choices {
     pub reset_state: bool,
     pub keep_state: bool,
     pub keep_earlier: bool,
+    pub sending: Sending,
 }
 
 #[derive(Debug)]
@@ -55,7 +57,7 @@ pub struct Inputs<'a> {
     pub found: &'a OnChain,
     pub known: &'a Decoder,
     /// `None` where scripts cannot run.
-    pub would_act: Option<WouldAct>,
+    pub script: Option<RunScript>,
 }
 
 /// A transaction that stores content in the registry.
@@ -87,6 +89,8 @@ pub struct Plan {
     pub replaced: Vec<Earlier>,
     /// The version that was cancelled before, and that it continues.
     pub resumed: Option<Earlier>,
+    /// How its rows differ from the last version's, if both pay a CSV file.
+    pub changes: Option<Changes>,
     /// Whether it clears the saved state.
     pub resets_state: bool,
     /// When the session will end, in Unix seconds; zero if it does not end by itself.
@@ -126,6 +130,7 @@ impl Plan {
             publishes: None,
             replaced: Vec::new(),
             resumed: None,
+            changes: None,
             resets_state: false,
             session_until: 0,
             first_run: None,

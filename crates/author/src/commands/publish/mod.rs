@@ -5,6 +5,7 @@
 //! EntryPoint. The chain is read first, so publishing twice changes nothing, and publishing a changed workflow with
 //! the same name replaces the old one.
 
+mod risks;
 mod summary;
 
 use alloy::primitives::B256;
@@ -41,7 +42,8 @@ use crate::system::{PROGRAM, println};
 pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     let Prepared { project, network, keys, found, plan, steps, known, permits, watching, warnings, twins } =
         Prepared::read(&options).await?;
-    let (Keys { owner, sender, payer }, rpc) = (keys, network.rpc.clone());
+    let Keys { owner, sender, payer } = keys;
+    let rpc = network.rpc.clone();
     // If the account does not expose its owner, there is no balance to read.
     let balance = match sender.is_none() && payer.address() == plan.wanted.account {
         true => None,
@@ -53,6 +55,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
             println!("  {WARNING}warning{WARNING:#}  {}", hanging(&warning.to_string(), 11));
         }
     }
+    risks::accept(&options, &plan, &warnings)?;
     if let Some(balance) = balance.filter(|_| sender.is_some() || options.dry_run) {
         steps.affordable(balance)?;
     }
@@ -62,7 +65,9 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
     if let Some((sender, owner)) = sender.as_ref().zip(owner.as_ref()).filter(|_| can_try) {
         for step in &steps.all {
             let Step::Operation { what, calls, gas } = step else { continue };
-            let (account, data, fees) = (plan.wanted.account, operation::call_data(calls), steps.operation_fees);
+            let account = plan.wanted.account;
+            let data = operation::call_data(calls);
+            let fees = steps.operation_fees;
             let signed =
                 operation::sign(&network, account, (owner, sender.address()), what.clone(), data, *gas, fees).await?;
             signed.rehearse(&rpc, sender.address()).await?;
@@ -134,7 +139,8 @@ fn adds_workflow(network: &Network, plan: &Plan, found: &OnChain) -> bool {
 
 /// Prints when the workflow is due next, or why it is not, and how to watch and stop it.
 async fn afterwards(project: &Project, options: &PublishOptions, mut network: Network, id: u64) {
-    let (flags, rpc) = (network.flags.clone(), network.rpc.clone());
+    let flags = network.flags.clone();
+    let rpc = network.rpc.clone();
     let key = options.key.as_ref().map_or_else(String::new, |key| format!(" --key {}", key.display()));
     let chain = rpc.chain();
     // The transaction is in a later block.
@@ -148,7 +154,8 @@ async fn afterwards(project: &Project, options: &PublishOptions, mut network: Ne
             println!("  {DIM}due{DIM:#}    now: it continues the run in progress");
         }
         Some(status) if status.state.goes_on() => {
-            let (next, dates) = (status.next(&network, 3), status.found.due_dates());
+            let next = status.next(&network, 3);
+            let dates = status.found.due_dates();
             let by_clock = publication::triggers(&project.manifest).ok().and_then(|triggers| {
                 // Whether it also depends on chain state.
                 due::next(&project.manifest, &triggers, due::now(), 0)
@@ -233,7 +240,8 @@ async fn write_file(
     if signing.file().is_none() {
         return Ok(());
     }
-    let (mut intents, mut operation) = (Vec::new(), ("", &[][..]));
+    let mut intents = Vec::new();
+    let mut operation = ("", &[][..]);
     for step in &steps.all {
         match step {
             Step::Transaction { intent, .. } => intents.extend(with_content.then(|| intent.clone())),

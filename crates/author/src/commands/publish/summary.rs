@@ -53,6 +53,13 @@ pub(crate) fn show(
             last = if name.is_empty() { last } else { name };
         }
     }
+    let decimals = project.manifest.payments.as_ref().and_then(|table| table.decimals);
+    if let Some((changes, decimals)) = plan.changes.as_ref().zip(decimals) {
+        println!();
+        for (at, line) in changes.lines(decimals).iter().enumerate() {
+            entry(if at == 0 { "rows" } else { "" }, line);
+        }
+    }
     println!();
     for done in &plan.already {
         println!("  {GOOD}exists{GOOD:#}   {done}");
@@ -155,6 +162,9 @@ pub(crate) fn report(
     });
     if let Some(follows) = &plan.wanted.follows {
         output["follows"] = json!(follows);
+    }
+    if let Some(changes) = &plan.changes {
+        output["rows"] = changes.to_json();
     }
     if !plan.wanted.limits.is_empty() {
         output["session_limits"] = json!(plan.wanted.limits);

@@ -1,0 +1,163 @@
+//! Reviews an edit: which rows it changes, whether it pays somebody twice or not at all, and for how long that holds.
+
+mod changes;
+mod previous;
+#[cfg(test)]
+mod tests;
+mod timing;
+
+use std::collections::BTreeSet;
+
+use alloy::primitives::Address;
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
+use ditto_protocol::task::WorkflowId;
+use ditto_sandbox_api::Call;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::options::{Takeover, for_script};
+use ditto_workflow::registry::triggers::Trigger;
+
+pub use self::changes::Changes;
+use self::previous::{Previous, Run};
+use crate::chain::history::Chains;
+use crate::chain::network::Network;
+use crate::chain::{following, published, revision};
+use crate::model::payments::rows::key_of;
+use crate::model::payments::script;
+use crate::model::units::{counted, date};
+use crate::send::purpose::Purpose;
+
+/// When a plan executes.
+#[derive(Clone, Copy, Default)]
+pub enum Sending {
+    /// At any time, as a Safe's file or a wallet's request.
+    #[default]
+    Later,
+    /// Soon, by an owner who relies on its warnings.
+    Reviewed,
+    /// At once, whatever its warnings.
+    Regardless,
+}
+
+/// A new version of a workflow.
+pub(crate) struct Edit<'a> {
+    pub replaces: WorkflowId,
+    pub workflow: &'a WorkflowRegistry::Workflow,
+    pub code: &'a [u8],
+    /// What its triggers allow it to take over.
+    pub takeover: Option<Takeover>,
+    pub sending: Sending,
+}
+
+#[derive(Default)]
+pub(crate) struct Review {
+    /// Without what the replaced version has given up.
+    pub takeover: Option<Takeover>,
+    /// If both versions pay a CSV file.
+    pub changes: Option<Changes>,
+    pub warnings: Vec<Diagnostic>,
+    /// Calls that revert once this review is outdated.
+    pub guards: Vec<Call>,
+}
+
+impl Edit<'_> {
+    pub(crate) async fn review(&self, network: &Network) -> anyhow::Result<Review> {
+        let now = network.block.timestamp;
+        let found = published::read(network, self.replaces).await?;
+        let mut review = Review { takeover: self.takeover, ..Review::default() };
+        let Some(chains) = Chains::open(network, &found).await? else { return Ok(review) };
+        let old = Previous::read(&chains, &found, now).await;
+        let new = Workflow::new(0, self.workflow.clone(), now);
+        review.takeover = self.takeover.map(|takeover| old.without_given_up(&new, takeover)).transpose()?;
+
+        let code =
+            following::content(&network.rpc, network.contracts.registry, &network.block, found.workflow.codeHash)
+                .await?;
+        let old_rows = script::read(&code);
+        let new_rows = script::read(self.code);
+        let has_sheet = old_rows.is_some() || new_rows.is_some();
+        let recipients = Purpose::of(&found.workflow, &code, found.policy.as_ref()).parties;
+        let removed = &recipients - &Purpose::of(self.workflow, self.code, None).parties;
+        if has_sheet && !old.has_ended {
+            review.warnings.extend(drops_most(found.id, &recipients, &removed));
+        }
+        review.changes = old_rows.zip(new_rows).map(|(before, after)| Changes::of(&before, &after, &old.run));
+        if let Some(changes) = &review.changes {
+            review.warnings.extend(changes.check(&old.run)?);
+        } else if let Run::Begun(begun) = &old.run {
+            // Only a run shows a script's keys, but they are often the addresses that it names.
+            let removed = BTreeSet::from_iter(removed.into_iter().map(key_of));
+            let gone = Vec::from_iter(begun.handled.iter().filter(|key| has_sheet || removed.contains(key)));
+            review.warnings.extend(changes::pays_again(&gone, "the open run"));
+        }
+
+        // Events have a cursor, and no Safe could sign between the runs of a frequent keeper.
+        let is_rare = old.is_rare();
+        if old.workflow.events().next().is_some() || !(has_sheet || old.has_parts || is_rare) {
+            return Ok(review);
+        }
+        review.warnings.extend(old.repeated_run(&new));
+        if self.takeover.is_some() {
+            review.warnings.extend(old.ended_early(&new));
+        }
+        let keeps_times = self.takeover.is_some()
+            && schedules(&found.workflow) == schedules(self.workflow)
+            && old.open_slots(&new) == old.open_slots(&old.workflow)
+            && new.valid_after <= now;
+        let keeps_items = match &review.changes {
+            Some(changes) => changes.suit_any_run(),
+            None if has_sheet => false,
+            None => !is_rare || matches!(old.run, Run::Begun(_)) || !self.may_change_list(&found.workflow, &code),
+        };
+        let needs_guards = match self.sending {
+            Sending::Later => !(keeps_times && keeps_items),
+            Sending::Reviewed => review.changes.as_ref().is_some_and(Changes::may_rekey),
+            Sending::Regardless => false,
+        };
+        if needs_guards && !old.has_ended {
+            let until = old.unchanged_until(&new);
+            review.guards.push(revision::without_further_operation(network, new.account, found.id).await?);
+            review.guards.extend(until.map(revision::not_after));
+            review.warnings.push(expires(found.id, until));
+        }
+        Ok(review)
+    }
+
+    /// Whether the old script may return a list, and the new one another.
+    fn may_change_list(&self, old: &WorkflowRegistry::Workflow, code: &[u8]) -> bool {
+        let args = |version: &WorkflowRegistry::Workflow| for_script(&String::from_utf8_lossy(&version.args));
+        String::from_utf8_lossy(code).contains("items") && (code != self.code || args(old) != args(self.workflow))
+    }
+}
+
+fn schedules(version: &WorkflowRegistry::Workflow) -> Vec<&WorkflowRegistry::Trigger> {
+    version
+        .triggers
+        .iter()
+        .filter(|one| Trigger::parse(one.kind, &one.data).is_ok_and(|one| one.is_schedule()))
+        .collect()
+}
+
+/// It counts addresses, because two lists may both number their people from 1.
+fn drops_most(id: WorkflowId, recipients: &BTreeSet<Address>, removed: &BTreeSet<Address>) -> Option<Diagnostic> {
+    let message = format!(
+        "this replaces workflow {id}, which has the same name, and STOPS PAYING {} of its {}",
+        removed.len(),
+        counted(recipients.len(), "recipient")
+    );
+    let warning = Code::EditDropsRecipients.warning(message).with("workflow", id).with("count", removed.len());
+    let remedy = "If this is a second list, give it another `name`";
+    (2 * removed.len() > recipients.len()).then(|| warning.remedy(Join::Sentence, remedy))
+}
+
+fn expires(id: WorkflowId, until: Option<u64>) -> Diagnostic {
+    let late = until.map(|until| format!("after {}, or ", date(until))).unwrap_or_default();
+    let message = format!(
+        "this edit reverts {late}once workflow {id} executes again, because it could then repeat or drop a payment"
+    );
+    Code::PlanExpires
+        .note(message)
+        .with("workflow", id)
+        .with("until", until)
+        .remedy(Join::Sentence, "Prepare it again then")
+}

@@ -1,0 +1,106 @@
+//! What an edit does to due times and deadlines.
+
+use ditto_evaluator::internal::{Code, Diagnostic, Join, last_chance};
+use ditto_protocol::clock::Slot;
+use ditto_workflow::internal::finality;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::options::Takeover;
+
+use crate::model::due::DAY;
+use crate::model::units::date;
+use crate::send::edit::previous::{Previous, Run};
+use crate::send::succession::unknown_history;
+
+/// Due times are searched for this long.
+const YEAR: u64 = 366 * DAY;
+/// The day on which clocks go forward.
+const SHORTEST_DAY: u64 = 23 * 3_600;
+
+impl Previous {
+    /// Leaves out what this version has given up, which its owner may have paid by hand. Only a version that waits longer
+    /// would execute that.
+    pub(super) fn without_given_up(&self, new: &Workflow, mut takeover: Takeover) -> anyhow::Result<Takeover> {
+        let old = &self.workflow;
+        let waits_longer = self.open_slots(new) > self.open_slots(old);
+        if waits_longer || finality(new) > finality(old) || (new.is_scheduled() && !old.is_scheduled()) {
+            takeover.events_since = takeover.events_since.map(|since| since.max(self.expired.unwrap_or_default()));
+        }
+        let Some(since) = takeover.due_since.filter(|_| waits_longer) else { return Ok(takeover) };
+        let open_from = match self.run {
+            Run::Begun(_) => return Ok(takeover),
+            Run::Unknown => return Err(unknown_history(old.id, "whether its last run has finished").into()),
+            Run::Due(due) => due,
+            Run::None => self.slot.saturating_sub(self.open_slots(old)),
+        };
+        // A served due time stays, because `interval` counts from it.
+        let is_served =
+            |due: Slot| self.past.as_ref().is_some_and(|past| past.whole >= Some(due) && !past.has_backlog());
+        let given_up = self.last_due_time(open_from.saturating_sub(1)).filter(|due| !is_served(*due));
+        Ok(Takeover { due_since: Some(since.max(given_up.map_or(0, |due| self.seconds(due + 1)))), ..takeover })
+    }
+
+    /// Warns if the new version's deadline or validity ends the run that it takes over.
+    pub(super) fn ended_early(&self, new: &Workflow) -> Option<Diagnostic> {
+        let first_turn = self.slot + self.pace.attempt_every;
+        let is_too_late = self.deadline(new)? < first_turn;
+        let is_invalid =
+            new.valid_after > self.seconds(self.run.due()?) || (1..self.seconds(first_turn)).contains(&new.valid_until);
+        let cause = if is_invalid { "validity" } else { "`late_hours`" };
+        let id = self.workflow.id;
+        let message = format!("the new version's {cause} gives up the run that workflow {id} still owes");
+        let warning = Code::EditDropsWork.warning(message).with("workflow", id);
+        (is_too_late || is_invalid).then(|| warning.remedy(Join::Sentence, "Publish this when the run has ended"))
+    }
+
+    /// Warns if the new schedule's first run is nearer to the last run than to the one that would have followed.
+    pub(super) fn repeated_run(&self, new: &Workflow) -> Option<Diagnostic> {
+        let old = &self.workflow;
+        let success = self.past.as_ref().and_then(|past| past.success);
+        // The owner may have paid a missed run by hand.
+        let last = self.last_due_time(self.slot).filter(|_| !self.has_ended || self.past.is_none()).max(success)?;
+        let usual = self.next_due_time(old, last + 1)?;
+        let rest = new.limit().map_or(0, |limit| limit.interval_seconds) / self.pace.schedule.slot_seconds;
+        let next = self.next_due_time(new, self.slot.max(last + rest.max(1)))?;
+        let [last_date, next_date, usual_date] = [last, next, usual].map(|slot| date(self.seconds(slot)));
+        let message = format!(
+            "the last run was due at {last_date}, and the new schedule pays again at {next_date}, instead of {usual_date}"
+        );
+        let warning = Code::EditPaysAgain.warning(message).with("workflow", old.id);
+        (next < last.midpoint(usual))
+            .then(|| warning.remedy(Join::Sentence, "To leave that run out, set `valid_after`"))
+    }
+
+    /// Whether it is due at most daily, which leaves a Safe's owners the time to sign between two runs.
+    pub(super) fn is_rare(&self) -> bool {
+        let Some(next) = self.next_due_time(&self.workflow, self.slot) else { return false };
+        let following = self.next_due_time(&self.workflow, next + 1);
+        following.is_none_or(|following| self.seconds(following) - self.seconds(next) >= SHORTEST_DAY)
+    }
+
+    /// The last Unix time at which an edit takes effect before a further run is due, or the open one is given up.
+    pub(super) fn unchanged_until(&self, new: &Workflow) -> Option<u64> {
+        let changes =
+            [&*self.workflow, new].map(|version| [self.next_due_time(version, self.slot), self.deadline(version)]);
+        let first = changes.into_iter().flatten().flatten().filter(|slot| *slot >= self.slot).min()?;
+        Some(self.seconds(first).saturating_sub(self.pace.pin_lag))
+    }
+
+    /// The last slot in which a version attempts the open run.
+    fn deadline(&self, version: &Workflow) -> Option<Slot> {
+        match &self.run {
+            Run::Due(due) => Some(due + self.open_slots(version)),
+            Run::Begun(begun) => Some(last_chance(&self.rules, version, begun.last)),
+            Run::None | Run::Unknown => None,
+        }
+    }
+
+    fn next_due_time(&self, version: &Workflow, from: Slot) -> Option<Slot> {
+        let schedule = &self.pace.schedule;
+        let first = from.max(self.pace.slot_from(version.valid_after));
+        version.next_due_time(first, first + YEAR / schedule.slot_seconds, schedule).filter(|_| version.is_scheduled())
+    }
+
+    fn seconds(&self, slot: Slot) -> u64 {
+        self.pace.schedule.start_seconds(slot)
+    }
+}
