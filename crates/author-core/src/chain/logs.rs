@@ -60,6 +60,12 @@ pub(super) async fn first_page(
     cache::once(network, key, Box::pin(read)).await
 }
 
+/// The newest log up to a block, if it is in the newest `pages`.
+pub(super) async fn last(network: &Network, filter: &Value, to: u64, pages: usize) -> Result<Option<Log>, RpcError> {
+    let parsed = parse(&network.rpc, filter, network.first_block.min(to)..=to)?;
+    network.rpc.find_last_log(anchor(network).await?, &parsed, pages, |log| Some(log.clone())).await
+}
+
 async fn anchor(network: &Network) -> Result<BlockNumHash, RpcError> {
     cache::once(network, Key::Anchor, Box::pin(network.rpc.log_anchor(network.block.number))).await
 }

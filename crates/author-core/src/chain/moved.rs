@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use alloy::primitives::{Address, Bytes, I256, U256};
+use alloy::primitives::{Address, B256, Bytes, I256, U256};
 use alloy::rpc::types::Log;
 use alloy::sol_types::{SolCall, SolEvent, SolValue};
 use ditto_chain::Request;
@@ -18,6 +18,7 @@ use serde_json::json;
 use crate::chain::executions::{Ended, Execution, locate};
 use crate::chain::network::Network;
 use crate::model::amount::Amount;
+use crate::model::erc20::{transferCall, transferFromCall};
 use crate::model::tokens::{LOGGED_ETHER, Units};
 
 alloy::sol! {
@@ -54,9 +55,35 @@ impl Changes {
     }
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Payment {
+    /// `None` is ether.
+    pub token: Option<Address>,
+    pub from: Address,
+    pub to: Address,
+    pub amount: U256,
+}
+
+impl Payment {
+    /// What an account's call pays, if it sends ether or is a token's transfer.
+    pub fn of_call(account: Address, call: &Call) -> Option<Self> {
+        let token = Some(call.to.into());
+        if let Ok(transferCall { to, amount }) = transferCall::abi_decode(&call.data) {
+            return Some(Self { token, from: account, to, amount });
+        }
+        if let Ok(transferFromCall { from, to, amount }) = transferFromCall::abi_decode(&call.data) {
+            return Some(Self { token, from, to, amount });
+        }
+        let amount = U256::from_be_bytes(call.value);
+        (!amount.is_zero()).then_some(Self { token: None, from: account, to: call.to.into(), amount })
+    }
+}
+
 #[derive(Default)]
 pub struct Moved {
     pub calls: Vec<Call>,
+    /// The transfers of tokens in order, and then the ether that the calls sent.
+    pub payments: Vec<Payment>,
     pub changes: Changes,
 }
 
@@ -71,7 +98,8 @@ pub async fn of_run(
     let reads = Vec::from_iter([first].into_iter().chain(further).map(|operation| of(network, session, operation)));
     let mut run = Moved::default();
     for moved in futures::future::join_all(reads).await {
-        let Moved { calls, changes } = moved?;
+        let Moved { calls, payments, changes } = moved?;
+        run.payments.extend(payments);
         run.calls.extend(calls);
         changes.0.into_iter().for_each(|(token, change)| run.changes.add(token, change));
     }
@@ -80,6 +108,16 @@ pub async fn of_run(
 
 /// Reads a successful execution from its transaction; `None` if the endpoint no longer has that.
 pub(crate) async fn of(network: &Network, session: (Address, Address), execution: &Execution) -> Option<Moved> {
+    let hash = execution.transaction.filter(|_| execution.ended == Ended::Succeeded)?;
+    in_transaction(network, session, Occurrence { workflow: execution.workflow, slot: execution.slot }, hash).await
+}
+
+pub(super) async fn in_transaction(
+    network: &Network,
+    session: (Address, Address),
+    occurrence: Occurrence,
+    hash: B256,
+) -> Option<Moved> {
     #[derive(Deserialize)]
     struct Transaction {
         input: Bytes,
@@ -88,20 +126,28 @@ pub(crate) async fn of(network: &Network, session: (Address, Address), execution
     struct Receipt {
         logs: Vec<Log>,
     }
-    let hash = json!([execution.transaction.filter(|_| execution.ended == Ended::Succeeded)?]);
+    let hash = json!([hash]);
     let Transaction { input } = network.rpc.ask_for(Request::new("eth_getTransactionByHash", &hash)).await.ok()?;
     let Receipt { logs } = network.rpc.ask_for(Request::new("eth_getTransactionReceipt", &hash)).await.ok()?;
     let entry_point = network.contracts.entry_point;
     let of_entry_point = logs.iter().filter(|log| log.address() == entry_point).cloned().collect();
-    let (start, end) =
-        locate(&input, of_entry_point, session, Occurrence { workflow: execution.workflow, slot: execution.slot })?;
+    let (start, end) = locate(&input, of_entry_point, session, occurrence)?;
     let calls = calls(input.get(start..)?)?;
     // A batch has other operations, and those may pay the same account.
     let borders = [BeforeExecution::SIGNATURE_HASH, UserOperationEvent::SIGNATURE_HASH];
     let is_border =
         |log: &Log| log.address() == entry_point && log.topic0().is_some_and(|topic| borders.contains(topic));
     let own = logs.get(..logs.iter().position(|log| *log == end)?)?.rsplit(is_border).next()?;
-    Some(Moved { changes: changes(session.0, &calls, own), calls })
+    Some(Moved { changes: changes(session.0, &calls, own), payments: payments(session.0, &calls, own), calls })
+}
+
+fn payments(account: Address, calls: &[Call], logs: &[Log]) -> Vec<Payment> {
+    let of_tokens = logs.iter().filter(|log| log.address() != LOGGED_ETHER).filter_map(|log| {
+        let Transfer { from, to, value } = Transfer::decode_log_data(log.data()).ok()?;
+        Some(Payment { token: Some(log.address()), from, to, amount: value })
+    });
+    let of_calls = calls.iter().filter_map(|call| Payment::of_call(account, call));
+    of_tokens.chain(of_calls.filter(|payment| payment.token.is_none())).collect()
 }
 
 /// The calls of the ABI-encoded operation with which these bytes begin.

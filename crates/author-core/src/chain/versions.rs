@@ -13,13 +13,3 @@ pub async fn current(network: &Network, account: Address, session_key: Address) 
     let Some(id) = ids.max() else { return Ok(None) };
     Ok(Some(published::find(network, id).await?))
 }
-
-/// Whether a later version has taken over the run with this due time, in Unix seconds.
-pub async fn is_taken_over(network: &Network, found: &Found, due: u64) -> anyhow::Result<bool> {
-    let all = index::from_state(network, found.workflow.account).await?;
-    Ok(all.into_iter().any(|one| {
-        let later = ditto_workflow::registry::Workflow::new(one.id, one.workflow, 0);
-        let since = later.takeover().and_then(|takeover| takeover.due_since);
-        later.replaces().contains(&found.id) && since.is_some_and(|since| since <= due)
-    }))
-}

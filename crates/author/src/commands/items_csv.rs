@@ -1,96 +1,265 @@
 //! `workflow status --csv`: writes the outcome of every item, and the events and due times that did not execute.
 
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use anyhow::Context;
+use alloy::primitives::{Address, B256, U256};
+use anyhow::{Context, bail, ensure};
 use clap::Args;
 
-use crate::chain::items::Runs;
+use crate::chain::block::time_of;
+use crate::chain::items::{Item, Ledger, Operation, Outcome, Run, Stage, receipts};
+use crate::chain::moved::Payment;
 use crate::chain::network::Network;
-use crate::chain::published::Found;
+use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
-use crate::model::units::timestamp;
+use crate::model::erc20::decimalsCall;
+use crate::model::tokens::decimal;
+use crate::model::units::{counted, timestamp};
 use crate::system;
 use crate::trial::losses::{Loss, Losses, RunSummary};
 
-/// Work that was given up is searched in this many runs, because each needs several requests.
-pub(crate) const RUNS: usize = 100;
+/// The file has all runs.
+pub(crate) const RUNS: usize = usize::MAX;
 /// Spreadsheets read a file as UTF-8 only if it begins with this.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
-const COLUMNS: [&str; 5] = ["due", "key", "outcome", "reason", "transaction"];
+const COLUMNS: [&str; 11] =
+    ["due", "key", "outcome", "reason", "transaction", "amount", "token", "time", "fee", "from", "to"];
+const ETHER_DECIMALS: u8 = 18;
 
 // Later flags of `status`.
 #[derive(Args, Default)]
 pub(crate) struct CsvFlag {
-    /// Write every executed or skipped item, and every skipped event, to this CSV file
+    /// Write every item's outcome, amount, transaction and fee to this CSV file
     #[arg(long, value_name = "FILE")]
     pub csv: Option<PathBuf>,
 }
 
-/// Writes the file, and returns a warning if it lacks older runs.
+#[derive(Default)]
+struct Row {
+    due: Option<u64>,
+    key: String,
+    outcome: &'static str,
+    reason: String,
+    payment: Option<Payment>,
+    booking: Option<Booking>,
+}
+
+/// A row's transaction, and its share of the fee in wei.
+#[derive(Clone, Copy)]
+struct Booking {
+    transaction: B256,
+    block: u64,
+    fee: U256,
+}
+
+impl Booking {
+    fn of(operation: &Operation) -> Self {
+        Self { transaction: operation.transaction, block: operation.block, fee: operation.fee }
+    }
+
+    /// The shares add up to the fee.
+    fn shares(self, count: usize) -> impl Iterator<Item = Self> {
+        let (share, rest) = self.fee.div_rem(U256::from(count.max(1)));
+        (0..count).map(move |index| Self { fee: if index == 0 { share + rest } else { share }, ..self })
+    }
+}
+
+impl Row {
+    fn new(due: u64, key: &str, outcome: &'static str, reason: &str) -> Self {
+        Self { due: Some(due), key: key.to_owned(), outcome, reason: reason.to_owned(), ..Self::default() }
+    }
+
+    fn of_fee(operation: &Operation, reason: &str) -> Self {
+        Self { outcome: "fee", reason: reason.to_owned(), booking: Some(Booking::of(operation)), ..Self::default() }
+    }
+}
+
+struct Export<'a> {
+    network: &'a Network,
+    ledger: &'a Ledger,
+    known: &'a Decoder,
+    /// The owner's payments and settlements, by the item's nonce key.
+    later: BTreeMap<Address, Booking>,
+    rows: Vec<Row>,
+    /// What the endpoint did not show.
+    gaps: BTreeSet<&'static str>,
+}
+
+/// Writes the file, and returns warnings about what it lacks.
 pub(crate) async fn write(
     path: &Path,
     network: &Network,
-    found: &Found,
     losses: &Losses,
     known: &Decoder,
-) -> anyhow::Result<Option<String>> {
-    let schedule = network
-        .schedule
-        .context("--csv: the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
-    let runs = Runs::since(network, found, 0).await?;
-    let mut file = csv::Writer::from_writer(BYTE_ORDER_MARK.as_bytes().to_vec());
-    file.write_record(COLUMNS)?;
-    for run in &runs.runs {
-        let due = timestamp(schedule.start_seconds(run.due));
-        for item in &run.items {
-            let key = as_text(item.key.to_string());
-            file.write_record([
-                &due,
-                &key,
-                item.outcome(),
-                &as_text(item.reason(known)),
-                &item.transaction.to_string(),
-            ])?;
+) -> anyhow::Result<Vec<String>> {
+    ensure!(
+        network.schedule.is_some(),
+        "--csv: the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`"
+    );
+    if let Some(failure) = &losses.failure {
+        bail!("--csv: nothing was written: {failure:#}");
+    }
+    let ledger = &losses.ledger;
+    let mut export = Export { network, ledger, known, later: BTreeMap::new(), rows: Vec::new(), gaps: BTreeSet::new() };
+    export.gaps.extend(losses.is_incomplete.then_some("some runs or outcomes"));
+    export.read_later().await;
+    for run in &ledger.runs {
+        export.add_run(run).await;
+    }
+    let Export { mut rows, gaps, .. } = export;
+    rows.extend(losses.given_up.iter().flat_map(rows_of_events));
+    rows.extend(losses.progress.iter().flat_map(open_rows));
+    rows.extend(ledger.reverts.iter().map(|operation| Row::of_fee(operation, "the operation reverted")));
+    let warnings =
+        Vec::from_iter(gaps.iter().map(|gap| format!("the file lacks {gap}, which the endpoint does not show")));
+    let unknown = Outcome::Unknown.code();
+    rows.extend(warnings.iter().map(|warning| Row { outcome: unknown, reason: warning.clone(), ..Row::default() }));
+    let file = encode(network, rows).await.context("--csv: nothing was written")?;
+    system::write_file(path, file).with_context(|| format!("--csv: cannot write {}", path.display()))?;
+    Ok(warnings)
+}
+
+impl Export<'_> {
+    async fn read_later(&mut self) {
+        let found = receipts::of_owner(self.network, self.ledger).await;
+        for one in found.iter().flatten() {
+            let booking = Booking { transaction: one.hash, block: one.block, fee: one.fee };
+            self.later.extend(one.items.iter().copied().zip(booking.shares(one.items.len())));
+        }
+        let mut paid = self.ledger.runs.iter().flat_map(|run| run.with(Outcome::PaidLater));
+        if found.is_err() || paid.any(|item| !self.later.contains_key(&item.payment)) {
+            self.gaps.insert("transactions of the owner");
         }
     }
-    for row in losses.given_up.iter().flat_map(rows).chain(losses.progress.iter().flat_map(open_rows)) {
-        file.write_record(row)?;
+
+    async fn add_run(&mut self, run: &Run) {
+        for operation in &run.operations {
+            self.add_operation(run, operation).await;
+        }
+        for item in run.items.iter().filter(|item| item.operation.is_none()) {
+            self.rows.push(self.row(run, item));
+        }
+        if matches!(run.stage, Stage::Closed { .. } | Stage::Unknown) && (run.unnamed > 0 || run.is_bare()) {
+            let reason = match run.unnamed {
+                0 => reason(run.rest()).to_owned(),
+                count => format!("{} that cannot be named", counted(count as usize, "item")),
+            };
+            self.rows.push(Row::new(run.due, "", run.rest().code(), &reason));
+        }
     }
-    system::write_file(path, file.into_inner()?).with_context(|| format!("--csv: cannot write {}", path.display()))?;
-    let warning = |block| {
-        format!("{} lacks the runs before block {block}: the endpoint returns too few logs at once", path.display())
-    };
-    Ok(runs.searched_from.map(warning))
+
+    async fn add_operation(&mut self, run: &Run, operation: &Operation) {
+        let is_own = |item: &&Item| item.operation.is_some_and(|own| own.occurrence == operation.occurrence);
+        let executed = Vec::from_iter(run.with(Outcome::Executed).filter(is_own));
+        let mut paid = receipts::Attributed::default();
+        if executed.iter().any(|item| item.calls.is_empty()) {
+            let keys = Vec::from_iter(executed.iter().map(|item| &item.key));
+            match receipts::of_operation(self.network, self.ledger.nonces, operation, &keys).await {
+                Ok(found) => paid = found,
+                Err(_) => self.gaps.extend(["some amounts"]),
+            }
+        }
+        let free = Booking { fee: U256::ZERO, ..Booking::of(operation) };
+        for (item, share) in executed.iter().zip(Booking::of(operation).shares(executed.len())) {
+            let row = self.row(run, item);
+            self.rows.push(Row { payment: row.payment.or(paid.by_key.remove(&item.key)), booking: Some(share), ..row });
+        }
+        for item in run.items.iter().filter(is_own).filter(|item| item.skipped.is_some()) {
+            let row = self.row(run, item);
+            self.rows.push(if item.outcome == Outcome::Skipped { Row { booking: Some(free), ..row } } else { row });
+        }
+        for payment in paid.others {
+            let row = Row::new(run.due, "", "transfer", "it belongs to no single item");
+            self.rows.push(Row { payment: Some(payment), booking: Some(free), ..row });
+        }
+        if executed.is_empty() {
+            self.rows.push(Row { due: Some(run.due), ..Row::of_fee(operation, "the operation executed no item") });
+        }
+    }
+
+    fn row(&self, run: &Run, item: &Item) -> Row {
+        let reason = if item.operation.is_some() { item.reason(self.known) } else { reason(run.rest()).to_owned() };
+        Row {
+            payment: item.amount(self.ledger.nonces.account),
+            booking: self.later.get(&item.payment).copied(),
+            ..Row::new(run.due, &item.key.to_string(), item.outcome.code(), &reason)
+        }
+    }
+}
+
+/// Why no operation has handled an item.
+fn reason(rest: Outcome) -> &'static str {
+    match rest {
+        Outcome::Open => "its run is in progress",
+        Outcome::GivenUp => "its run ended before it",
+        Outcome::Missed => "its due time passed without a run",
+        _ => "the endpoint does not show how its run ended",
+    }
 }
 
 /// Items that cannot be named share one row without a key.
-fn rows(loss: &Loss) -> Vec<[String; COLUMNS.len()]> {
-    let row = |due: u64, key: &str, outcome: &str| {
-        [timestamp(due), as_text(key.to_owned()), outcome.to_owned(), loss.text.clone(), String::new()]
-    };
-    let of_items = if loss.is_uncertain { "open" } else { "given_up" };
-    let mut rows = Vec::from_iter(loss.items.iter().map(|key| row(loss.from, key, of_items)));
-    rows.extend(loss.has_unnamed_items().then(|| row(loss.from, "", of_items)));
-    rows.extend(loss.events.iter().map(|key| row(loss.from, key, "expired")));
-    rows.extend(loss.due_times.iter().map(|due| row(*due, "", "missed")));
+fn rows_of_events(loss: &Loss) -> Vec<Row> {
+    let row = |key: &str, outcome| Row::new(loss.from, key, outcome, &loss.text);
+    let mut rows = Vec::new();
+    if loss.is_list_of_events() {
+        rows.extend(loss.items.iter().map(|key| row(key, Outcome::GivenUp.code())));
+        rows.extend(loss.items.is_empty().then(|| row("", Outcome::GivenUp.code())));
+    }
+    rows.extend(loss.events.iter().map(|key| row(key, "expired")));
     rows
 }
 
-/// The items and events that a run in progress has yet to handle.
-fn open_rows(run: &RunSummary) -> Vec<[String; COLUMNS.len()]> {
-    if run.finished {
+/// The items and events that a script's run in progress has yet to handle.
+fn open_rows(run: &RunSummary) -> Vec<Row> {
+    if run.finished || run.is_named {
         return Vec::new();
     }
-    let row = |key: &str, reason: String| {
-        [timestamp(run.due), as_text(key.to_owned()), "open".to_owned(), reason, String::new()]
-    };
+    let row = |key: &str, reason: &str| Row::new(run.due, key, Outcome::Open.code(), reason);
     let keys = run.item_keys.iter().chain(&run.event_keys);
-    let mut rows = Vec::from_iter(keys.map(|key| row(key, "its run is in progress".to_owned())));
+    let mut rows = Vec::from_iter(keys.map(|key| row(key, reason(Outcome::Open))));
     if run.item_keys.is_empty() && run.open > run.open_events {
-        rows.push(row("", run.in_words()));
+        rows.push(row("", &run.in_words()));
     }
     rows
+}
+
+async fn encode(network: &Network, rows: Vec<Row>) -> anyhow::Result<Vec<u8>> {
+    let Network { rpc, block, .. } = network;
+    let mut file = csv::Writer::from_writer(BYTE_ORDER_MARK.as_bytes().to_vec());
+    file.write_record(COLUMNS)?;
+    let mut decimals = BTreeMap::from([(None, ETHER_DECIMALS)]);
+    let mut times = BTreeMap::new();
+    for Row { due, key, outcome, reason, payment, booking } in rows {
+        if let Some(token) = payment.and_then(|payment| payment.token)
+            && let Entry::Vacant(entry) = decimals.entry(Some(token))
+        {
+            entry.insert(optional(rpc.call(token, &decimalsCall {}, block.hash).await)?.unwrap_or_default());
+        }
+        if let Some(Booking { block, .. }) = booking
+            && let Entry::Vacant(entry) = times.entry(block)
+        {
+            entry.insert(
+                time_of(rpc, block).await.with_context(|| format!("the endpoint does not return block {block}"))?,
+            );
+        }
+        let cells: [Option<String>; COLUMNS.len()] = [
+            due.map(timestamp),
+            Some(as_text(key)),
+            Some(outcome.to_owned()),
+            Some(as_text(reason)),
+            booking.map(|booking| booking.transaction.to_string()),
+            payment.map(|payment| decimal(payment.amount, decimals[&payment.token])),
+            payment.map(|payment| payment.token.map_or_else(|| "ether".to_owned(), |token| token.to_string())),
+            booking.map(|booking| timestamp(times[&booking.block])),
+            booking.map(|booking| decimal(booking.fee, ETHER_DECIMALS)),
+            payment.map(|payment| payment.from.to_string()),
+            payment.map(|payment| payment.to.to_string()),
+        ];
+        file.write_record(cells.map(Option::unwrap_or_default))?;
+    }
+    Ok(file.into_inner()?)
 }
 
 /// Keeps a spreadsheet from evaluating a key as a formula.
@@ -105,7 +274,7 @@ mod tests {
 
     #[test]
     fn a_waiting_run_has_rows_for_its_open_items() {
-        let keys = |run: &RunSummary| Vec::from_iter(open_rows(run).into_iter().map(|[_, key, ..]| key));
+        let keys = |run: &RunSummary| Vec::from_iter(open_rows(run).into_iter().map(|row| row.key));
         let mut run = RunSummary { open: 2, ..RunSummary::default() };
         assert_eq!(keys(&run), [""]);
         run.item_keys = vec!["a".to_owned(), "b".to_owned()];

@@ -5,15 +5,18 @@
 
 use chrono::DateTime;
 use clap::Args;
+use ditto_core::terminal::{WARNING, hanging};
+use serde_json::{Value, json};
 
 use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
 use crate::chain::published::{self, Found};
-use crate::commands::sending::{OwnerFlags, as_flag, can_send, nothing, send};
+use crate::commands::sending::{Extras, OwnerFlags, as_flag, can_send, nothing, send_and_report};
 use crate::model::units::date;
 use crate::send::closing::sharing;
 use crate::send::stopping::{self, Pause};
-use crate::system::PROGRAM;
+use crate::system::{PROGRAM, eprintln, println};
+use crate::trial::open_items::Notice;
 
 /// Options of `workflow pause`.
 #[derive(Args)]
@@ -73,7 +76,8 @@ pub async fn pause(options: &PauseOptions) -> anyhow::Result<()> {
         false => "runs that were missed within `late_hours` before that are then made up for by one run",
     };
     let next = format!("From this block on, nothing executes for it. {goes_on}; {missed}.");
-    send(&network, flags, found.workflow.account, &what, calls, &next).await
+    let extras = Extras { fields: &[show_open_items(&network, flags, &found, false).await], once: false };
+    send_and_report(&network, flags, found.workflow.account, &what, calls, &next, extras).await
 }
 
 /// Resumes a workflow.
@@ -91,7 +95,25 @@ pub async fn resume(options: &ResumeOptions) -> anyhow::Result<()> {
     }
     let what = format!("resume workflow {id}{}", with_others(&network, &found).await);
     let next = format!("It runs when it is due. `{PROGRAM} status {id}{}` shows when.", network.flags);
-    send(&network, flags, found.workflow.account, &what, calls, &next).await
+    let extras = Extras { fields: &[show_open_items(&network, flags, &found, false).await], once: false };
+    send_and_report(&network, flags, found.workflow.account, &what, calls, &next, extras).await
+}
+
+/// Names the open items, and returns the JSON's field for them.
+pub(super) async fn show_open_items(
+    network: &Network,
+    flags: &OwnerFlags,
+    found: &Found,
+    cancels: bool,
+) -> (&'static str, Value) {
+    let notice = Notice::of(network, found, cancels).await;
+    for warning in &notice.warnings {
+        match flags.json {
+            true => eprintln!("warning: {warning}"),
+            false => println!("{WARNING}warning{WARNING:#}  {}", hanging(warning, 9)),
+        }
+    }
+    ("open_items", json!(notice.keys))
 }
 
 /// Names the other workflows that the session's pause concerns.

@@ -17,6 +17,7 @@ use crate::chain::chosen::Chosen;
 use crate::chain::network::Network;
 use crate::chain::residence::Residence;
 use crate::chain::{open_grants, published};
+use crate::commands::pause::show_open_items;
 use crate::commands::sending::{Extras, OwnerFlags, can_send, nothing, send_and_report};
 use crate::model::amount::Amount;
 use crate::model::units::counted;
@@ -59,7 +60,8 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
         None => closing.in_words(&network.flags),
     };
     let calls = stopping::cancel(&network, &found, &closing).await?;
-    let grants = grants_after(&network, flags, account, &|user| user == id).await;
+    let mut fields = grants_after(&network, flags, account, &|user| user == id).await;
+    fields.push(show_open_items(&network, flags, &found, true).await);
     let closes = matches!(closing, Closing::Ends(..));
     let (what, next) = match (found.cancelled, closes) {
         (true, false) => {
@@ -78,7 +80,7 @@ pub async fn cancel(options: &CancelOptions) -> anyhow::Result<()> {
             (format!("cancel workflow {id}{with}"), next)
         }
     };
-    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &grants, once: false }).await
+    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
 }
 
 /// Shows the grants that stay open when these workflows end, and returns the JSON's fields about them.

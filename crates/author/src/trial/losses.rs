@@ -1,6 +1,6 @@
 //! Finds what a workflow has skipped or given up lately: items, events and due times.
 
-use ditto_evaluator::internal::{Code, Diagnostic, History, Join, Key, Owed, Progress, last_chance, pace};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Key, Owed, Progress};
 use ditto_protocol::clock::Slot;
 use ditto_sandbox_api::event::{Event, next_run};
 use ditto_workflow::registry::declared_calls;
@@ -8,22 +8,21 @@ use serde::Serialize;
 
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
-use crate::chain::items::{Run, Runs};
+use crate::chain::items::{Ledger, Outcome, Run, Stage, beginnings};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
-use crate::chain::{published, versions};
+use crate::chain::published;
 use crate::model::decoder::Decoder;
-use crate::model::payments::script::is_generated;
 use crate::model::state::State;
 use crate::model::units::{counted, date, timestamp};
 use crate::trial::attempt;
-use crate::trial::open_items::OpenList;
+use crate::trial::open_items::{self, OpenItems, OpenList};
 use crate::trial::overdue::patience;
 
 /// A report usually covers the time since this many runs ago.
 pub(crate) const RUNS: usize = 3;
-/// Most due times that are counted between two runs.
-const MAX_DUE_TIMES: usize = 1_000;
+/// Expired events are searched in at most this many runs, because each needs several requests.
+const MAX_RUNS_OF_EVENTS: usize = 100;
 
 /// How thoroughly a view searches.
 #[derive(Clone, Copy)]
@@ -51,6 +50,11 @@ pub(crate) struct Losses {
     /// Whether an endpoint failed, so that the lists may lack entries.
     #[serde(rename = "losses_unknown", skip_serializing_if = "std::ops::Not::not")]
     pub is_incomplete: bool,
+    /// Why the search failed, if it did.
+    #[serde(skip)]
+    pub failure: Option<anyhow::Error>,
+    #[serde(skip)]
+    pub ledger: Ledger,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -62,6 +66,7 @@ pub(crate) struct RunSummary {
     pub executed: usize,
     pub skipped: usize,
     pub paid_later: usize,
+    pub settled: usize,
     /// Items and events.
     pub open: u64,
     /// The open events for which the script has returned no items yet.
@@ -72,6 +77,9 @@ pub(crate) struct RunSummary {
     /// The keys of the open items, if a dry run has continued the run.
     #[serde(skip)]
     pub item_keys: Vec<String>,
+    /// Whether the ledger has its open items.
+    #[serde(skip)]
+    pub is_named: bool,
     /// When its open items are given up unless an operation succeeds, in Unix seconds. Events have their own expiry.
     #[serde(skip)]
     pub deadline: Option<u64>,
@@ -117,7 +125,7 @@ pub(crate) struct Loss {
     pub events: Vec<String>,
     /// In Unix seconds.
     pub due_times: Vec<u64>,
-    /// Whether nothing may be lost: the script may ignore the events, or a later version may continue the run.
+    /// Whether nothing may be lost: the script may ignore the events, or the endpoint does not show the outcome.
     #[serde(rename = "uncertain")]
     pub is_uncertain: bool,
     #[serde(skip)]
@@ -125,75 +133,148 @@ pub(crate) struct Loss {
 }
 
 impl Loss {
-    pub(crate) fn has_unnamed_items(&self) -> bool {
-        self.list.is_some() && self.items.is_empty()
+    pub(crate) fn is_list_of_events(&self) -> bool {
+        self.list.is_some()
     }
 
-    async fn name_items(&mut self, network: &Network, chains: &Chains<'_>, nodes: &[RpcFlag]) {
-        let Some(list) = &self.list else { return };
-        let Some(open) = list.items(network, chains, nodes).await else {
-            self.text += ". The items cannot be named, because the script no longer returns that list";
-            return;
+    /// The items that a run did not handle, and that are still owed.
+    fn of_items(run: &Run) -> Option<Self> {
+        let rest = run.rest();
+        let count = run.count(rest);
+        let due = date(run.due);
+        let items = counted(count, "item");
+        let text = match rest {
+            _ if count == 0 => return None,
+            Outcome::GivenUp => {
+                format!("the run that was due at {due} ended with {items} that it had not handled{}", advice(run))
+            }
+            Outcome::Unknown => format!("the run that was due at {due} left {items}, which may have been paid since"),
+            _ => return None,
         };
-        if open.is_from_present {
-            self.text += ". The keys are from the script's present list, which may have changed since";
+        let items = run.with(rest).map(|item| item.key.to_string()).collect();
+        let is_uncertain = rest == Outcome::Unknown;
+        Some(Self { code: "items", count: count as u64, from: run.due, text, items, is_uncertain, ..Self::default() })
+    }
+
+    /// The missed ones among consecutive due times.
+    fn of_due_times(runs: &[Run]) -> Option<Self> {
+        let is_missed = |run: &&Run| run.rest() == Outcome::Missed && (run.is_bare() || run.unpaid() > 0);
+        let missed = Vec::from_iter(runs.iter().filter(is_missed));
+        let first = missed.first()?;
+        let times = counted(missed.len(), "due time");
+        let text = format!("{times} passed without a run, the first at {}{}", date(first.due), advice(first));
+        let due_times = missed.iter().map(|run| run.due).collect();
+        Some(Self {
+            code: "due_times",
+            count: missed.len() as u64,
+            from: first.due,
+            text,
+            due_times,
+            ..Self::default()
+        })
+    }
+}
+
+fn advice(run: &Run) -> String {
+    let retry = format!("workflow retry {} --due {}", run.version, timestamp(run.due));
+    match run.is_sheet {
+        _ if run.is_bare() => String::new(),
+        true => format!(". `{retry}` pays its unpaid rows, and with `--settled` records a payment by hand"),
+        false => format!(". `{retry} --settled` records a payment by hand"),
+    }
+}
+
+fn naming_note(named: Option<&OpenItems>) -> &'static str {
+    match named {
+        None => ". The items cannot be named, because the script could not return that list again",
+        Some(open) if open.is_from_present => {
+            ". The keys are from the script's present list, which may have changed since"
         }
-        self.items = open.keys;
+        Some(_) => "",
     }
 }
 
 impl Losses {
     pub(crate) async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder, search: Search<'_>) -> Self {
         let mut losses = Self::default();
-        let mut chains = match Chains::open(network, &status.found).await {
-            Ok(Some(chains)) => chains,
-            Ok(None) => return losses,
-            Err(_) => return Self { is_incomplete: true, ..losses },
-        };
-        let beginnings = beginnings(&chains);
-        let latest = &beginnings[beginnings.len().saturating_sub(search.runs)..];
-        if let Some(first) = latest.first().filter(|_| network.block.rules.edition.rules().parts) {
-            let since = chains.now().history.pin_times(network.rpc.chain()).at(*first);
-            match Runs::since(network, &status.found, since).await {
-                Ok(runs) => losses.add_runs(network, &chains, status, &runs, known).await,
-                Err(_) => losses.is_incomplete = true,
-            }
-        }
-        // Nothing is owed while a workflow is paused or has ended.
+        losses.failure = Box::pin(losses.search(network, status, known, search)).await.err();
+        losses.is_incomplete |= losses.failure.is_some();
+        losses
+    }
+
+    async fn search(
+        &mut self,
+        network: &Network,
+        status: &WorkflowStatus,
+        known: &Decoder,
+        search: Search<'_>,
+    ) -> anyhow::Result<()> {
+        let found = &status.found;
+        let Some(chains) = Chains::open(network, found).await? else { return Ok(()) };
+        let code = published::code(network, found).await?;
+        let mut ledger = Ledger::read(network, found, search.runs).await?;
         let is_running = matches!(status.state, State::Active | State::Resting);
-        let mut ends: Vec<Slot> = latest.iter().copied().chain(is_running.then_some(chains.slot)).collect();
+        // Any other script may have had nothing to do.
+        let always_acts = declared_calls(&code).is_some() || ledger.runs.iter().any(|run| run.first.is_some());
+        let last = chains.operations.last().map_or(0, |(last, _)| chains.rules.schedule().start_seconds(last.slot));
+        ledger.runs.retain(|run| {
+            let had_work = if run.due <= last { always_acts } else { is_running && (always_acts || search.is_overdue) };
+            run.first.is_some() || run.is_sheet || (had_work && had_time(network, &chains, run.due))
+        });
+        for run in &mut ledger.runs {
+            // The next attempt names the items of a run that continues.
+            let is_wanted =
+                (search.names_items || run.hides_settled) && !(run.is_open() && status.state == State::Active);
+            let mut note = "";
+            if let Some(nodes) = search.nodes.filter(|_| is_wanted && run.unnamed > 0) {
+                note = naming_note(open_items::name(network, found, ledger.nonces, run, nodes).await?.as_ref());
+            }
+            self.given_up.extend(Loss::of_items(run).map(|loss| Loss { text: format!("{}{note}", loss.text), ..loss }));
+        }
+        self.is_incomplete = ledger.is_incomplete;
+        self.add_runs(status, &ledger, known);
+        self.ledger = ledger;
+        if chains.workflow.events().next().is_some() {
+            self.add_events(network, status, chains, &code, search).await;
+        }
+        Ok(())
+    }
+
+    async fn add_events(
+        &mut self,
+        network: &Network,
+        status: &WorkflowStatus,
+        chains: Chains<'_>,
+        code: &[u8],
+        search: Search<'_>,
+    ) {
+        let mut ends = beginnings(&chains.operations);
+        ends.drain(..ends.len().saturating_sub(search.runs.min(MAX_RUNS_OF_EVENTS)));
+        // Nothing is owed while a workflow is paused or has ended.
+        ends.extend(matches!(status.state, State::Active | State::Resting).then_some(chains.slot));
         if chains.workflow.published_at == 0 {
             // Without its publication, it is unknown what it owed before its first operation.
             let first = chains.operations.iter().find(|(occurrence, _)| occurrence.workflow == status.found.id);
             let is_known = |end: &Slot| first.is_some_and(|(first, _)| first.slot < *end);
-            losses.is_incomplete |= !ends.iter().all(is_known);
+            self.is_incomplete |= !ends.iter().all(is_known);
             ends.retain(is_known);
         }
-        let Ok(code) = published::code(network, &status.found).await else { return losses };
-        if chains.workflow.events().next().is_none() {
-            // Any other script may have had nothing to do.
-            if declared_calls(&code).is_some() || is_generated(&code) || losses.progress.is_some() {
-                losses.given_up.extend(ends.iter().filter_map(|end| due_times(network, &chains, *end)));
-            } else if search.is_overdue {
-                losses.given_up.extend(due_times(network, &chains, chains.slot));
-            }
-        } else {
-            let Some(with_sources) = chains.with_sources(search.nodes.unwrap_or_default()).await else {
-                return Self { is_incomplete: true, ..losses };
-            };
-            chains = with_sources;
-            for end in ends {
-                losses.add_expired(network, status, &chains, &code, search.nodes, end).await;
-            }
-            losses.add_open_events(&chains).await;
-            losses.is_incomplete |= chains.lacks_events();
+        let Some(chains) = chains.with_sources(search.nodes.unwrap_or_default()).await else {
+            self.is_incomplete = true;
+            return;
+        };
+        for end in ends {
+            self.add_expired(network, status, &chains, code, search.nodes, end).await;
         }
-        if let Some(nodes) = search.nodes.filter(|_| search.names_items) {
-            for loss in &mut losses.given_up {
-                loss.name_items(network, &chains, nodes).await;
-            }
+        self.add_open_events(&chains).await;
+        self.is_incomplete |= chains.lacks_events();
+        let Some(nodes) = search.nodes.filter(|_| search.names_items) else { return };
+        for loss in &mut self.given_up {
+            let Some(list) = &loss.list else { continue };
+            let named = list.items(network, &chains, nodes).await;
+            loss.text += naming_note(named.as_ref());
+            loss.items = named.map(|open| open.keys).unwrap_or_default();
         }
-        losses
     }
 
     /// Adds the events that had expired when the slot `end` began.
@@ -285,74 +366,44 @@ impl Losses {
         skipped.chain(self.given_up.iter().map(given_up)).chain(unknown).collect()
     }
 
-    async fn add_runs(
-        &mut self,
-        network: &Network,
-        chains: &Chains<'_>,
-        status: &WorkflowStatus,
-        runs: &Runs,
-        known: &Decoder,
-    ) {
-        self.is_incomplete |= runs.searched_from.is_some();
-        let is_finished = |run: &Run| status.unfinished.is_none_or(|unfinished| unfinished.first != run.first);
-        let has_events = chains.workflow.events().next().is_some();
-        let latest = runs.runs.iter().rfind(|run| !run.items.is_empty()).map(|run| run.first);
-        for run in &runs.runs {
-            let due = chains.rules.schedule().start_seconds(run.due);
-            let skipped_in_run = run.items.len() - run.count("executed");
-            let due_flag = if has_events { String::new() } else { format!(" --due {}", timestamp(due)) };
-            for item in run.items.iter().filter(|item| !item.is_paid_later) {
+    fn add_runs(&mut self, status: &WorkflowStatus, ledger: &Ledger, known: &Decoder) {
+        let has_events = status.found.for_operators().events().next().is_some();
+        let latest = ledger.latest(status.found.id).map(|run| run.due);
+        for run in &ledger.runs {
+            let skipped_in_run = run.items.iter().filter(|item| item.skipped.is_some()).count();
+            for item in run.with(Outcome::Skipped) {
                 let Some(skipped) = &item.skipped else { continue };
-                let code = skipped.failure.code();
                 self.skipped.push(SkippedItem {
-                    due,
+                    due: run.due,
                     key: item.key.to_string(),
-                    code,
+                    code: skipped.failure.code(),
                     reason: item.reason(known),
-                    due_flag: due_flag.clone(),
-                    is_of_latest_run: latest == Some(run.first),
+                    due_flag: if has_events { String::new() } else { format!(" --due {}", timestamp(run.due)) },
+                    is_of_latest_run: latest == Some(run.due),
                     skipped_in_run,
                 });
             }
-            // The items of events wait for the next run.
-            if run.open > 0 && is_finished(run) && !has_events {
-                let open = counted(run.open as usize, "item");
-                let is_uncertain = status.state == State::Cancelled
-                    && latest == Some(run.first)
-                    && Box::pin(versions::is_taken_over(network, &status.found, due)).await.unwrap_or(true);
-                let text = match is_uncertain {
-                    true => format!(
-                        "the run that was due at {} had {open} open when this version ended. A later version may have \
-                         paid them: see its status",
-                        date(due)
-                    ),
-                    false => format!("the run that was due at {} ended with {open} that it had not handled", date(due)),
-                };
-                let list = run.last.map(|last| OpenList { last, events: Vec::new(), open: run.open });
-                self.given_up.push(Loss {
-                    code: "items",
-                    count: run.open,
-                    from: due,
-                    text,
-                    is_uncertain,
-                    list,
-                    ..Loss::default()
-                });
-            }
-            let waiting = status.unfinished.filter(|_| !has_events && !is_finished(run));
-            let last_slot = waiting.map(|waiting| last_chance(&chains.rules, &chains.workflow, waiting.last));
-            self.progress = Some(RunSummary {
-                due,
-                finished: is_finished(run),
-                operations: run.operations,
-                executed: run.count("executed"),
-                skipped: run.count("skipped"),
-                paid_later: run.count("paid_later"),
-                open: run.open,
-                deadline: last_slot.map(|slot| chains.rules.schedule().start_seconds(slot)),
-                ..RunSummary::default()
-            });
         }
+        // Each of a sheet's latest paydays is a loss of its own, so that `watch` reports it.
+        let paydays = ledger.runs.iter().rev().take(RUNS).take_while(|run| run.is_sheet).count();
+        let (earlier, latest) = ledger.runs.split_at(ledger.runs.len() - paydays);
+        let stretches = earlier.split(|run| run.first.is_some()).chain(latest.chunks(1));
+        self.given_up.extend(stretches.filter_map(Loss::of_due_times));
+        let Some(run) = ledger.runs.iter().rfind(|run| run.first.is_some()) else { return };
+        let has_waiting_events = has_events && status.unfinished.map(|unfinished| unfinished.first) == run.first;
+        self.progress = Some(RunSummary {
+            due: run.due,
+            finished: !run.is_open() && !has_waiting_events,
+            operations: run.operations.len(),
+            executed: run.count(Outcome::Executed),
+            skipped: run.count(Outcome::Skipped),
+            paid_later: run.count(Outcome::PaidLater),
+            settled: run.count(Outcome::Settled),
+            open: run.count(run.rest()) as u64,
+            is_named: run.is_open() && run.unnamed == 0,
+            deadline: if let Stage::Open { until } = run.stage { Some(until) } else { None },
+            ..RunSummary::default()
+        });
     }
 }
 
@@ -363,6 +414,7 @@ impl RunSummary {
             (self.executed as u64, "executed"),
             (self.skipped as u64, "skipped"),
             (self.paid_later as u64, "paid later"),
+            (self.settled as u64, "settled"),
             (self.open, if self.finished { "not handled" } else { "open" }),
         ];
         let counts =
@@ -380,21 +432,6 @@ impl RunSummary {
         }
         text
     }
-}
-
-/// The slots of the operations that do not continue an earlier one.
-fn beginnings(chains: &Chains<'_>) -> Vec<Slot> {
-    let mut beginnings = Vec::new();
-    let mut continues = None;
-    for (occurrence, share) in &chains.operations {
-        // Only the first operation of a run counts towards its limit.
-        if continues.is_none() || (share.makes_calls() && continues == Some(true)) {
-            beginnings.push(occurrence.slot);
-            continues = None;
-        }
-        continues = share.leaves_events().then(|| continues == Some(true) || share.makes_calls());
-    }
-    beginnings
 }
 
 #[derive(Default)]
@@ -437,37 +474,11 @@ async fn is_ignored(
     tried.is_ok_and(|tried| tried.attempt.outcome == "nothing_to_do")
 }
 
-/// The due times without a run, between the operation before a slot and that slot.
-fn due_times(network: &Network, chains: &Chains<'_>, end: Slot) -> Option<Loss> {
-    let workflow = &chains.workflow;
-    let has_interval = workflow.limit().is_some_and(|limit| limit.interval_seconds != 0);
-    let by_clock = workflow.chains().next().is_none() && workflow.feed_triggers().next().is_none();
-    if !workflow.is_scheduled() || !by_clock || has_interval {
-        return None;
-    }
-    let pace = pace(&chains.rules, &chains.now().history.pin_times(network.rpc.chain()), workflow);
-    let previous = chains.operations.iter().map(|(occurrence, _)| occurrence.slot).rfind(|slot| *slot < end);
-    let first = workflow.first_due_time(&pace).max(previous.map_or(0, |previous| previous + 1));
-    let mut next = workflow.last_due_time(first, end, &pace.schedule)?;
-    // The latest due time is the one that a run in `end` serves, unless it is too old by now.
-    let is_over = end == chains.slot && next + workflow.late_slots(&pace.schedule) < end;
-    let least = patience(network) / pace.schedule.slot_seconds;
-    let mut missed = Vec::from_iter((is_over && next + least < end).then_some(next));
-    for _ in 0..MAX_DUE_TIMES {
-        let Some(due) = next.checked_sub(1).and_then(|last| workflow.last_due_time(first, last, &pace.schedule)) else {
-            break;
-        };
-        // A schedule that is faster than an operation passes due times on a healthy network too.
-        if next - due <= least {
-            break;
-        }
-        missed.push(due);
-        next = due;
-    }
-    let from = pace.schedule.start_seconds(*missed.last()?);
-    let text = format!("{} passed without a run, the first at {}", counted(missed.len(), "due time"), date(from));
-    let due_times = missed.iter().rev().map(|due| pace.schedule.start_seconds(*due)).collect();
-    Some(Loss { code: "due_times", count: missed.len() as u64, from, text, due_times, ..Loss::default() })
+/// Whether a healthy network would have served this due time by now, and before the next one.
+fn had_time(network: &Network, chains: &Chains<'_>, due: u64) -> bool {
+    let Some(pace) = network.pace() else { return false };
+    let overdue = pace.slot_from(due + patience(network));
+    overdue < chains.slot && chains.workflow.next_due_time(pace.slot_from(due) + 1, overdue, &pace.schedule).is_none()
 }
 
 #[cfg(test)]

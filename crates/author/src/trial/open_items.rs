@@ -1,15 +1,28 @@
 //! Names the items that a run left open. The chain has only their number, so the script makes its list again.
 
+use std::time::Duration;
+
 use ditto_evaluator::internal::{History, Owed, Progress};
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
+use ditto_workflow::registry::declared_calls;
+use futures::future::{Either, select};
 
 use crate::chain::history::Chains;
+use crate::chain::items::nonces::Nonces;
+use crate::chain::items::{Ledger, Outcome, Run, Stage};
 use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found};
 use crate::chain::versions;
+use crate::model::units::{counted, date};
+use crate::system;
 use crate::trial::attempt;
+
+/// Most keys in a message.
+const NAMED: usize = 10;
+/// An owner who stops a workflow must not wait long for an endpoint's logs.
+const PATIENCE: Duration = Duration::from_secs(10);
 
 /// A list that was not finished.
 #[derive(Debug)]
@@ -21,7 +34,7 @@ pub(super) struct OpenList {
     pub open: u64,
 }
 
-pub(super) struct OpenItems {
+pub(crate) struct OpenItems {
     pub keys: Vec<String>,
     /// Whether the script read the present state, because the endpoint lacks that of the run.
     pub is_from_present: bool,
@@ -34,6 +47,95 @@ pub(crate) async fn present_keys(network: &Network, found: &Found) -> Option<Vec
     let code = published::code(network, version).await.ok()?;
     let tried = attempt::of_owed(network, version, &code, &[], None, None).await.ok()?;
     matches!(tried.attempt.outcome, "calls" | "nothing_to_do").then_some(tried.keys)
+}
+
+/// Names the unhandled items of a script's run without events. `None` if it has none, or the script does not return them.
+pub(crate) async fn name(
+    network: &Network,
+    found: &Found,
+    nonces: Nonces,
+    run: &mut Run,
+    nodes: &[RpcFlag],
+) -> anyhow::Result<Option<OpenItems>> {
+    let Some(last) = run.last.filter(|_| run.unnamed > 0 && run.stage != Stage::Handled) else { return Ok(None) };
+    let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
+    let list = OpenList { last, events: Vec::new(), open: run.unnamed };
+    let named = Box::pin(list.items(network, &chains, nodes)).await;
+    if let Some(named) = &named {
+        run.name(network, nonces, &named.keys).await?;
+    }
+    Ok(named)
+}
+
+/// Describes the items of a run that operators can still execute, if it has any.
+pub(crate) fn in_words(run: &Run) -> Option<String> {
+    let Stage::Open { until } = run.stage else { return None };
+    Some(format!("{}. Unless it continues, they are given up at {}", listed(run)?, date(until)))
+}
+
+fn listed(run: &Run) -> Option<String> {
+    let count = run.count(Outcome::Open);
+    let keys = Vec::from_iter(run.with(Outcome::Open).take(NAMED).map(|item| format!("{:?}", item.key.to_string())));
+    let names = match count - keys.len() {
+        _ if keys.is_empty() => String::new(),
+        0 => format!(": {}", keys.join(", ")),
+        more => format!(": {} and {more} more", keys.join(", ")),
+    };
+    (count > 0).then(|| format!("the run that was due at {} has {}{names}", date(run.due), counted(count, "open item")))
+}
+
+/// What an owner should know before pausing, resuming or cancelling a workflow.
+pub(crate) struct Notice {
+    /// `None` if they are unknown.
+    pub keys: Option<Vec<String>>,
+    pub warnings: Vec<String>,
+}
+
+impl Notice {
+    pub(crate) async fn of(network: &Network, found: &Found, cancels: bool) -> Self {
+        let read = select(Box::pin(open_runs(network, found)), Box::pin(system::sleep(PATIENCE))).await;
+        let export = format!("`workflow status {} --csv FILE` lists all items", found.id);
+        let Either::Left((Ok(runs), _)) = read else {
+            return Self {
+                keys: None,
+                warnings: vec![format!("it is unknown whether a run has open items. {export}")],
+            };
+        };
+        let describe = |run: &Run| match cancels {
+            true => listed(run).map(|open| format!("{open}. Cancelling gives them up")),
+            false => in_words(run).or_else(|| listed(run)),
+        };
+        Self {
+            keys: Some(runs.iter().flat_map(|run| run.with(Outcome::Open)).map(|item| item.key.to_string()).collect()),
+            warnings: runs.iter().filter_map(describe).map(|text| format!("{text}. {export}")).collect(),
+        }
+    }
+}
+
+async fn open_runs(network: &Network, found: &Found) -> anyhow::Result<Vec<Run>> {
+    let has_lists = network.block.rules.edition.rules().parts && !found.cancelled && !found.options().overlap;
+    if !has_lists || declared_calls(&published::code(network, found).await?).is_some() {
+        return Ok(Vec::new());
+    }
+    let Ledger { mut runs, nonces, is_incomplete, .. } = Ledger::read(network, found, 1).await?;
+    anyhow::ensure!(!is_incomplete, "the endpoint lacks logs");
+    runs.retain(|run| run.count(Outcome::Open) > 0);
+    for run in &mut runs {
+        if run.is_open() {
+            name(network, found, nonces, run, &[]).await?;
+        } else if let Some(owed) = owed_events(network, found).await? {
+            let code = published::code(network, found).await?;
+            let tried = attempt::of_owed(network, found, &code, &[], None, Some(owed)).await?;
+            run.name(network, nonces, &tried.keys).await?;
+        }
+    }
+    Ok(runs)
+}
+
+async fn owed_events(network: &Network, found: &Found) -> anyhow::Result<Option<Owed>> {
+    let Some(chains) = Chains::open(network, found).await? else { return Ok(None) };
+    let Some(chains) = chains.with_sources(&[]).await else { return Ok(None) };
+    Ok(chains.owed().await?)
 }
 
 impl OpenList {

@@ -1,0 +1,258 @@
+//! Combines a workflow's versions, operations, deadlines and nonces.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::Context;
+use ditto_chain::RpcError;
+use ditto_evaluator::internal::{Key, MAX_ITEMS, Part, Skipped, Unknown, last_chance};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_sandbox_api::Call;
+
+use super::deadlines::{Deadline, Preceding, Timeline};
+use super::lineage::{Lineage, Sheet, beginnings};
+use super::nonces::Nonces;
+use super::operations::{self, Logged};
+use super::{Item, Operation, Outcome, Run, Stage};
+use crate::chain::cache::Cache;
+use crate::chain::network::Network;
+use crate::chain::published::Found;
+
+/// Most due times without a run: almost three years of a daily schedule.
+const MAX_DUE_TIMES: usize = 1_000;
+/// Most unhandled rows that are named, which take about 100 MB.
+const MAX_ROWS: usize = 200_000;
+
+/// What all versions of a workflow have owed, and what became of it.
+#[derive(Debug, Default)]
+pub struct Ledger {
+    /// Oldest first.
+    pub runs: Vec<Run>,
+    /// The operations of lists that reverted. They cost a fee, and handled nothing.
+    pub reverts: Vec<Operation>,
+    /// Whether runs may be missing, or have an unknown stage.
+    pub is_incomplete: bool,
+    pub nonces: Nonces,
+    pub(super) lineage: Lineage,
+    sheets: BTreeMap<WorkflowId, Sheet>,
+}
+
+impl Ledger {
+    /// Reads the time since this many runs ago. Any version's `found` gives the same result.
+    pub async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
+        let unknown = "the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`";
+        let pace = network.pace().context(unknown)?;
+        let rules = network.block.rules.network(pace.schedule).context(unknown)?;
+        let _cache = Cache::open(network);
+        let nonces = Nonces { account: found.workflow.account, session_key: found.workflow.sessionKey };
+        let mut ledger = Self { nonces, lineage: Lineage::read(network, found, runs).await?, ..Self::default() };
+        let beginnings = beginnings(&ledger.lineage.operations);
+        let mut from = beginnings.len().checked_sub(runs.max(1)).map_or(0, |index| beginnings[index]);
+        let mut logged = ledger.logged(network, &rules, from).await?;
+        // Reverts can hide where a run began.
+        let first = logged.iter().filter_map(|one| Some(one.part.as_ref()?.first)).min();
+        if let Some(first) = first.filter(|first| *first < from) {
+            from = first;
+            ledger.lineage = Lineage::read(network, found, usize::MAX).await?;
+            logged = ledger.logged(network, &rules, from).await?;
+        }
+        let before = ledger.lineage.operations.iter().map(|(one, _)| *one).rfind(|one| one.slot < from);
+        let oldest = before.map_or(0, |before| before.workflow);
+        let oldest = logged.iter().map(|one| one.occurrence.workflow).fold(oldest, WorkflowId::min);
+        ledger.sheets = ledger.lineage.sheets(network, oldest).await?;
+        let due_times = logged.iter().filter_map(|one| Some(one.part.as_ref()?.due));
+        let mut first_due = due_times.fold(before.map_or(0, |before| before.slot + 1), Slot::min);
+        if let Some(gap) = logged.iter().rfind(|one| ledger.lacks_logs(one)).map(|one| one.occurrence.slot) {
+            ledger.is_incomplete = true;
+            let is_affected = |one: &Logged| one.part.as_ref().map_or(one.occurrence.slot, |part| part.first) <= gap;
+            let last = logged.iter().rfind(|one| is_affected(one)).map_or(gap, |one| one.occurrence.slot);
+            logged.retain(|one| !is_affected(one));
+            // That run may have kept later due times open.
+            let ends = ledger.lineage.versions.values().map(|version| last_chance(&rules, version, last));
+            first_due = ends.fold(last, Slot::max) + 1;
+        }
+        let versions = Box::pin(ledger.lineage.dated(network, found, &pace, oldest)).await?;
+        let timeline = Timeline { rules, pace, versions };
+        let now = network.block.timestamp;
+        let begun = ledger.add_runs(&timeline, &logged, now);
+        ledger.add_due_times(&timeline, &logged, &begun, first_due, now);
+        ledger.runs.sort_by_key(|run| run.first.unwrap_or(pace.slot_from(run.due)));
+        ledger.add_rows(runs.saturating_mul(MAX_ITEMS).min(MAX_ROWS));
+        ledger.is_incomplete |= ledger.runs.iter().any(|run| run.stage == Stage::Unknown);
+        nonces.read(network, &mut ledger.runs).await?;
+        Ok(ledger)
+    }
+
+    /// The run that `workflow retry` selects by default: the latest with items, preferably of this version or an earlier one.
+    pub fn latest(&self, id: WorkflowId) -> Option<&Run> {
+        let mut runs = self.runs.iter().filter(|run| !run.items.is_empty() && (run.first.is_some() || !run.is_open()));
+        let began_in = |run: &Run| run.operations.first().map_or(run.version, |first| first.occurrence.workflow);
+        runs.clone().rfind(|run| began_in(run) <= id).or_else(|| runs.next_back())
+    }
+
+    /// The rows of the latest version, if it pays a sheet.
+    pub fn latest_sheet(&self) -> Option<&BTreeMap<Key, Vec<Call>>> {
+        self.sheets.get(self.lineage.versions.keys().next_back()?)
+    }
+
+    /// The operations from this slot on that can have a part.
+    async fn logged(&self, network: &Network, rules: &NetworkConfig, from: Slot) -> anyhow::Result<Vec<Logged>> {
+        let mut operations = self.lineage.operations.clone();
+        operations.retain(|(one, _)| {
+            let edition = rules.edition(one.slot);
+            one.slot >= from && edition.rules().parts && self.lineage.versions[&one.workflow].is_serial(edition)
+        });
+        let Some((first, _)) = operations.first() else { return Ok(Vec::new()) };
+        let since = rules.pin_times(rules.target_chain, network.block.rules.pin_lag).at(first.slot);
+        operations::read(network, self.nonces.account, &operations, since).await
+    }
+
+    fn lacks_logs(&self, logged: &Logged) -> bool {
+        let version = &self.lineage.versions[&logged.occurrence.workflow];
+        // A sheet's only operation without a part re-arms its crossing.
+        let is_of_sheet = self.sheets.contains_key(&version.id) && !version.has_crossing();
+        let needs_part = version.events().next().is_none() && (is_of_sheet || logged.share.leaves_events());
+        logged.result.is_none() || (needs_part && logged.part.is_none())
+    }
+
+    /// Adds the runs that have begun, and returns how long each lasted, by its first slot.
+    fn add_runs(&mut self, timeline: &Timeline, logged: &[Logged], now: u64) -> BTreeMap<Slot, Preceding> {
+        let mut by_first: BTreeMap<Slot, Vec<_>> = BTreeMap::new();
+        for one in logged {
+            let Some((result, part)) = one.result.zip(one.part.as_ref()) else { continue };
+            match result.succeeded {
+                true => by_first.entry(part.first).or_default().push((result, part, one.share)),
+                false => self.reverts.push(result),
+            }
+        }
+        let mut begun = BTreeMap::new();
+        for (&first, parts) in &by_first {
+            let Some(&(Operation { occurrence: last, .. }, part, share)) = parts.last() else { continue };
+            let due = timeline.pace.schedule.start_seconds(part.due);
+            let mut run = Run { due, first: Some(first), version: last.workflow, ..Run::default() };
+            parts.iter().for_each(|(operation, part, _)| self.add_part(&mut run, *operation, part));
+            let mut until = last.slot;
+            if run.unnamed > 0 && part.end.is_empty() {
+                let next = by_first.range(first + 1..).next().map_or(Slot::MAX, |(next, _)| *next);
+                let deadline = match share.leaves_events() {
+                    true => timeline.of_run(part.due, last).map(|end| Deadline { slot: end.slot.min(next), ..end }),
+                    false => Ok(Deadline { version: last.workflow, slot: last.slot }),
+                };
+                until = deadline.map_or(next, |deadline| deadline.slot);
+                run.end_at(timeline, deadline, now);
+            }
+            begun.insert(first, Preceding { last_success: last.slot, until });
+            self.runs.push(run);
+        }
+        begun
+    }
+
+    fn add_part(&self, run: &mut Run, operation: Operation, part: &Part) {
+        let occurrence = operation.occurrence;
+        if part.keys().next().is_some() {
+            run.unnamed = part.left;
+            run.last = Some(occurrence);
+        }
+        let item = |key: &Key, skipped: Option<&Skipped>| {
+            let row = self.sheets.get(&occurrence.workflow).and_then(|sheet| sheet.get(key));
+            Item {
+                key: key.clone(),
+                outcome: if skipped.is_some() { Outcome::Skipped } else { Outcome::Executed },
+                calls: row.or(skipped.map(|skipped| &skipped.calls)).cloned().unwrap_or_default(),
+                operation: Some(operation),
+                skipped: skipped.cloned(),
+                payment: self.nonces.of_handled(occurrence, key),
+            }
+        };
+        run.items.extend(part.executed.iter().filter(|key| !key.is_opening()).map(|key| item(key, None)));
+        run.items.extend(part.skipped.iter().map(|skipped| item(&skipped.key, Some(skipped))));
+        run.operations.push(operation);
+        run.spent = part.spent.clone();
+    }
+
+    /// Adds the due times from `first` on at which no run began.
+    fn add_due_times(
+        &mut self,
+        timeline: &Timeline,
+        logged: &[Logged],
+        begun: &BTreeMap<Slot, Preceding>,
+        first: Slot,
+        now: u64,
+    ) {
+        let pace = &timeline.pace;
+        let mut beginnings = BTreeSet::from_iter(self.lineage.operations.iter().map(|(one, _)| one.slot));
+        // A list's further operations and reverts serve no due time.
+        for one in logged.iter().filter(|one| one.part.is_some() && !begun.contains_key(&one.occurrence.slot)) {
+            beginnings.remove(&one.occurrence.slot);
+        }
+        let served = BTreeSet::from_iter(self.runs.iter().map(|run| run.due));
+        let most = MAX_DUE_TIMES + beginnings.range(first..).count();
+        let present = pace.slot_from(now + 1).saturating_sub(1);
+        let mut due_times = BTreeMap::new();
+        for version in timeline.versions.iter().rev() {
+            let found = timeline.due_times(version, first, present, most.saturating_sub(due_times.len()));
+            self.is_incomplete |= found.is_err();
+            due_times.extend(found.into_iter().flatten().map(|slot| (slot, &version.workflow)));
+        }
+        for (&slot, workflow) in &due_times {
+            let due = pace.schedule.start_seconds(slot);
+            let next = due_times.range(slot + 1..).next().map_or(Slot::MAX, |(next, _)| *next);
+            // A schedule that is faster than an operation passes due times on a healthy network too.
+            let is_fast = workflow.next_due_time(slot + 1, slot + pace.attempt_every, &pace.schedule).is_some();
+            if is_fast || served.contains(&due) || beginnings.range(slot..next).next().is_some() {
+                continue;
+            }
+            self.is_incomplete |= due_times.len() >= most && self.sheets.contains_key(&workflow.id);
+            let preceding = begun.range(..slot).next_back().map(|(_, run)| *run);
+            let mut run = Run { due, version: workflow.id, ..Run::default() };
+            run.end_at(timeline, timeline.of_due_time(Occurrence { workflow: workflow.id, slot }, preceding), now);
+            self.runs.push(run);
+        }
+    }
+
+    /// Adds the unhandled rows of sheets, from the newest run on.
+    fn add_rows(&mut self, mut room: usize) {
+        for run in self.runs.iter_mut().rev() {
+            let Some(sheet) = self.sheets.get(&run.version) else { continue };
+            run.is_sheet = true;
+            // With a `count`, operators make up for a missed due time at a later one.
+            let has_count = self.lineage.versions[&run.version].limit().is_some_and(|limit| limit.count != 0);
+            let is_postponed = has_count && run.rest() == Outcome::Missed;
+            if matches!(run.stage, Stage::Handled | Stage::Unknown) || is_postponed || sheet.len() > room {
+                continue;
+            }
+            room -= sheet.len();
+            run.add_unhandled(self.nonces, sheet.clone());
+        }
+    }
+}
+
+impl Run {
+    /// Adds the keys that a script returns for the unhandled items. Its calls are not trusted to be those of the run.
+    pub async fn name(&mut self, network: &Network, nonces: Nonces, keys: &[String]) -> Result<(), RpcError> {
+        self.add_unhandled(nonces, keys.iter().map(|key| (Key::new(key), Vec::new())));
+        nonces.read(network, std::slice::from_mut(self)).await
+    }
+
+    fn add_unhandled(&mut self, nonces: Nonces, list: impl IntoIterator<Item = (Key, Vec<Call>)>) {
+        let handled = BTreeSet::from_iter(self.items.iter().map(|item| item.key.clone()));
+        self.hides_settled = false;
+        let outcome = self.rest();
+        for (key, calls) in list.into_iter().filter(|(key, _)| !handled.contains(key)) {
+            let payment = nonces.of_unhandled(self.due, &key);
+            self.items.push(Item { key, outcome, calls, operation: None, skipped: None, payment });
+        }
+        self.unnamed = 0;
+    }
+
+    fn end_at(&mut self, timeline: &Timeline, deadline: Result<Deadline, Unknown>, now: u64) {
+        self.version = deadline.map_or(self.version, |deadline| deadline.version);
+        // The last slot's operation may still be in flight.
+        self.stage = match deadline.map(|deadline| timeline.rules.valid_until(deadline.slot)) {
+            Ok(until) if now <= until => Stage::Open { until },
+            Ok(at) => Stage::Closed { at },
+            Err(Unknown) => Stage::Unknown,
+        };
+    }
+}

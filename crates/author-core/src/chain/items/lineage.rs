@@ -1,0 +1,172 @@
+//! Finds all versions of a workflow. Each names only its latest predecessors, so the search continues from those.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alloy::primitives::{B256, U256};
+use alloy::sol_types::SolEvent;
+use anyhow::{Context, ensure};
+use ditto_chain::bindings::registry::WorkflowRegistry::WorkflowCancelled;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::SessionRevoked;
+use ditto_evaluator::internal::{Key, Unknown};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, Share, WorkflowId};
+use ditto_sandbox_api::Call;
+use ditto_workflow::registry::Workflow;
+use ditto_workflow::registry::due_slots::Pace;
+use serde_json::json;
+
+use super::deadlines::{Version, is_by_clock};
+use crate::chain::following::content;
+use crate::chain::history::Chains;
+use crate::chain::network::Network;
+use crate::chain::published::{self, Found};
+use crate::chain::{index, logs, publication_time, recent, spent};
+use crate::model::payments::script;
+
+/// A daily edit for five years. Each version takes several requests.
+const MAX_VERSIONS: usize = 2_000;
+/// Pages that are searched for a cancellation: three months of Ethereum at the usual 10,000 blocks.
+const PAGES: usize = 64;
+
+/// The calls of a sheet's rows.
+pub(super) type Sheet = BTreeMap<Key, Vec<Call>>;
+
+#[derive(Debug, Default)]
+pub(super) struct Lineage {
+    pub versions: BTreeMap<WorkflowId, Workflow>,
+    /// The latest version, unless it is cancelled.
+    pub current: Option<WorkflowId>,
+    /// Oldest first.
+    pub operations: Vec<(Occurrence, Share)>,
+}
+
+impl Lineage {
+    /// Reads the later versions, and the earlier ones until they have more than this many runs.
+    pub(super) async fn read(network: &Network, found: &Found, runs: usize) -> anyhow::Result<Self> {
+        let account = found.workflow.account;
+        let mut lineage = Self { current: (!found.cancelled).then_some(found.id), ..Self::default() };
+        lineage.versions.insert(found.id, found.for_operators());
+        if found.cancelled {
+            for one in index::from_state(network, account).await? {
+                let later = Workflow::new(one.id, one.workflow, 0);
+                if later.replaces().iter().any(|id| lineage.versions.contains_key(id)) {
+                    lineage.current = (!one.cancelled).then_some(one.id);
+                    lineage.versions.insert(one.id, later);
+                }
+            }
+        }
+        let mut seen = BTreeSet::from_iter(lineage.versions.keys().copied());
+        loop {
+            ensure!(seen.len() <= MAX_VERSIONS, "the workflow has more than {MAX_VERSIONS} versions");
+            let ids = Vec::from_iter(lineage.versions.keys().copied());
+            lineage.operations = spent::of_versions(network, account, &ids).await?;
+            let mut earlier = Vec::from_iter(lineage.versions.values().flat_map(Workflow::replaces).copied());
+            earlier.retain(|id| seen.insert(*id));
+            if earlier.is_empty() || beginnings(&lineage.operations).len() > runs {
+                return Ok(lineage);
+            }
+            earlier.sort_unstable();
+            let read = index::workflows(&network.rpc, network.contracts.registry, &network.block, &earlier).await?;
+            let own = earlier.into_iter().zip(read).filter(|(_, workflow)| workflow.account == account);
+            lineage.versions.extend(own.map(|(id, workflow)| (id, Workflow::new(id, workflow, 0))));
+        }
+    }
+
+    /// When a version was replaced or cancelled, in Unix seconds.
+    pub(super) async fn end(&self, network: &Network, id: WorkflowId) -> Result<Option<u64>, Unknown> {
+        if self.current == Some(id) {
+            return Ok(None);
+        }
+        // A takeover shows that one transaction cancelled it and published the next.
+        let next = self.versions.values().find(|later| later.replaces().contains(&id));
+        if let Some(next) = next.filter(|next| next.takeover().is_some()) {
+            return publication_time::exact(network, next.id).await.map(Some).ok_or(Unknown);
+        }
+        let topics = [WorkflowCancelled::SIGNATURE_HASH, B256::from(U256::from(id))];
+        let filter = json!({ "address": network.contracts.registry, "topics": topics });
+        let log = logs::last(network, &filter, network.block.number, PAGES).await.or(Err(Unknown))?.ok_or(Unknown)?;
+        recent::time_of_log(&network.rpc, &log).await.map(Some).ok_or(Unknown)
+    }
+
+    /// The versions from `oldest` on that have deadlines. Events have their own expiry.
+    pub(super) async fn dated(
+        &self,
+        network: &Network,
+        found: &Found,
+        pace: &Pace,
+        oldest: WorkflowId,
+    ) -> anyhow::Result<Vec<Version>> {
+        let mut versions = Vec::new();
+        for (&id, workflow) in self.versions.range(oldest..) {
+            if workflow.events().next().is_some() {
+                continue;
+            }
+            let mut owes_until = Slot::MAX;
+            if is_by_clock(workflow) && self.current == Some(id) {
+                owes_until = session_end(network, found).await?.map_or(Slot::MAX, |end| pace.slot_from(end));
+            }
+            if is_by_clock(workflow) && workflow.limit().is_some_and(|limit| limit.count != 0) {
+                owes_until = owes_until.min(last_counted(network, id).await?);
+            }
+            let published_at = publication_time::exact(network, id).await.unwrap_or_default();
+            let end = self.end(network, id).await;
+            versions.push(Version { workflow: Workflow { published_at, ..workflow.clone() }, end, owes_until });
+        }
+        Ok(versions)
+    }
+
+    /// The sheets of those versions from `oldest` on that pay one.
+    pub(super) async fn sheets(
+        &self,
+        network: &Network,
+        oldest: WorkflowId,
+    ) -> anyhow::Result<BTreeMap<WorkflowId, Sheet>> {
+        let mut sheets = BTreeMap::new();
+        for (id, version) in self.versions.range(oldest..) {
+            let code = content(&network.rpc, network.contracts.registry, &network.block, version.code_hash).await?;
+            sheets.extend(sheet(&code).map(|sheet| (*id, sheet)));
+        }
+        Ok(sheets)
+    }
+}
+
+/// When the session ends or was revoked, in Unix seconds.
+async fn session_end(network: &Network, found: &Found) -> anyhow::Result<Option<u64>> {
+    if let Some(session) = &found.session {
+        return Ok(Some(session.validUntil.to()).filter(|end| *end != 0));
+    }
+    let workflow = &found.workflow;
+    let topics = [SessionRevoked::SIGNATURE_HASH, workflow.account.into_word(), workflow.sessionKey.into_word()];
+    let filter = json!({ "address": network.contracts.validator_module, "topics": topics });
+    let unknown = "the endpoint does not show when the session was revoked";
+    let log = logs::last(network, &filter, network.block.number, PAGES).await?.context(unknown)?;
+    recent::time_of_log(&network.rpc, &log).await.map(Some).context(unknown)
+}
+
+/// The slot in which a version used up its `count`, if it has.
+async fn last_counted(network: &Network, id: WorkflowId) -> anyhow::Result<Slot> {
+    let found = published::read(network, id).await?;
+    let Some(chains) = Chains::open(network, &found).await? else { return Ok(0) };
+    let past = chains.past().await?;
+    Ok(if past.is_used_up(&chains.workflow) { past.success.unwrap_or_default() } else { Slot::MAX })
+}
+
+fn sheet(code: &[u8]) -> Option<Sheet> {
+    let sheet = script::read(code)?;
+    Some(sheet.rows.iter().map(|row| (row.key.clone(), vec![row.call(sheet.token)])).collect())
+}
+
+/// The slots of the operations that do not continue an earlier one. A revert may look like such a beginning.
+pub fn beginnings(operations: &[(Occurrence, Share)]) -> Vec<Slot> {
+    let mut beginnings = Vec::new();
+    let mut continues = None;
+    for (occurrence, share) in operations {
+        // Only the first operation of a run counts towards its limit.
+        if continues.is_none() || (share.makes_calls() && continues == Some(true)) {
+            beginnings.push(occurrence.slot);
+            continues = None;
+        }
+        continues = share.leaves_events().then(|| continues == Some(true) || share.makes_calls());
+    }
+    beginnings
+}

@@ -1,0 +1,178 @@
+//! Gives every item that a workflow has owed its outcome. Views, the export and `retry` only render a [`Ledger`].
+//!
+//! | Source | Shows |
+//! |---|---|
+//! | `lineage` | the workflow's versions, and the rows of their sheets |
+//! | `operations` | the items that operators executed or skipped |
+//! | `deadlines` | the due times without a run, and until when operators can pay the rest |
+//! | `nonces` | what the owner has paid or settled since |
+
+mod deadlines;
+mod ledger;
+mod lineage;
+pub mod nonces;
+mod operations;
+pub mod receipts;
+pub mod terms;
+
+use alloy::primitives::{Address, B256, U256};
+use ditto_evaluator::internal::{Failure, Key, Skipped, Spent};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_sandbox_api::Call;
+
+pub use self::ledger::Ledger;
+pub use self::lineage::beginnings;
+use crate::model::decoder::Decoder;
+
+/// A run that has items or several operations, or a due time at which no run began.
+#[derive(Debug, Default)]
+pub struct Run {
+    /// In Unix seconds.
+    pub due: u64,
+    /// The slot of its first successful operation; `None` if it has not begun.
+    pub first: Option<Slot>,
+    /// The last version that could execute it. Its sheet and limits apply to the unhandled items.
+    pub version: WorkflowId,
+    /// The successful ones.
+    pub operations: Vec<Operation>,
+    /// The last operation that handled items.
+    pub last: Option<Occurrence>,
+    pub items: Vec<Item>,
+    /// The number of unhandled items that `items` lacks, because only the script knows their keys.
+    pub unnamed: u64,
+    /// Whether the owner has paid or settled some of the items that `items` lacks.
+    pub hides_settled: bool,
+    pub spent: Spent,
+    pub stage: Stage,
+    /// Whether its version pays a sheet, and so has work at every due time.
+    pub is_sheet: bool,
+}
+
+/// Whether operators can still execute a run's unhandled items. Times are in Unix seconds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Stage {
+    /// No item is left, or the rest waits as long as its events do.
+    #[default]
+    Handled,
+    /// They can until this time. A successful operation extends it.
+    Open { until: u64 },
+    /// No block after this time can execute them.
+    Closed { at: u64 },
+    /// The endpoint does not show when one of its versions began or ended.
+    Unknown,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub struct Operation {
+    pub occurrence: Occurrence,
+    pub succeeded: bool,
+    pub transaction: B256,
+    pub block: u64,
+    /// In wei.
+    pub fee: U256,
+}
+
+#[derive(Debug)]
+pub struct Item {
+    pub key: Key,
+    pub outcome: Outcome,
+    /// Empty unless a skip has recorded them, or the item is a sheet's row.
+    pub calls: Vec<Call>,
+    /// The operation that executed or skipped it.
+    pub operation: Option<Operation>,
+    pub skipped: Option<Skipped>,
+    /// The key of the nonce that its later payment or settlement spends.
+    pub payment: Address,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    Executed,
+    Open,
+    Skipped,
+    /// It was open when its run ended.
+    GivenUp,
+    /// Its run never began.
+    Missed,
+    PaidLater,
+    /// The owner has recorded that it is no longer owed.
+    Settled,
+    Unknown,
+}
+
+impl Outcome {
+    /// Its stable name in JSON and CSV.
+    pub fn code(self) -> &'static str {
+        match self {
+            Self::Executed => "executed",
+            Self::Open => "open",
+            Self::Skipped => "skipped",
+            Self::GivenUp => "given_up",
+            Self::Missed => "missed",
+            Self::PaidLater => "paid_later",
+            Self::Settled => "settled",
+            Self::Unknown => "unknown",
+        }
+    }
+
+    /// Whether it is still owed, and only the owner can pay it.
+    pub fn is_unpaid(self) -> bool {
+        matches!(self, Self::Skipped | Self::GivenUp | Self::Missed)
+    }
+}
+
+impl Run {
+    pub fn is_open(&self) -> bool {
+        matches!(self.stage, Stage::Open { .. })
+    }
+
+    /// The outcome of the items that neither operators nor the owner have handled.
+    pub fn rest(&self) -> Outcome {
+        match self.stage {
+            _ if self.hides_settled => Outcome::Unknown,
+            Stage::Handled | Stage::Open { .. } => Outcome::Open,
+            Stage::Closed { .. } if self.first.is_some() => Outcome::GivenUp,
+            Stage::Closed { .. } => Outcome::Missed,
+            Stage::Unknown => Outcome::Unknown,
+        }
+    }
+
+    pub fn with(&self, outcome: Outcome) -> impl Iterator<Item = &Item> {
+        self.items.iter().filter(move |item| item.outcome == outcome)
+    }
+
+    /// Includes the unnamed items.
+    pub fn count(&self, outcome: Outcome) -> usize {
+        self.with(outcome).count() + if outcome == self.rest() { self.unnamed as usize } else { 0 }
+    }
+
+    pub fn unpaid(&self) -> usize {
+        self.count(Outcome::Skipped) + self.count(Outcome::GivenUp) + self.count(Outcome::Missed)
+    }
+
+    /// Whether it is a due time whose work is not known as items.
+    pub fn is_bare(&self) -> bool {
+        self.first.is_none() && self.items.is_empty()
+    }
+}
+
+impl Item {
+    /// Why it was skipped; empty if it was not.
+    pub fn reason(&self, known: &Decoder) -> String {
+        self.skipped.as_ref().map(|skipped| reason(skipped, known)).unwrap_or_default()
+    }
+}
+
+/// Why an item or event is skipped.
+pub(crate) fn reason(skipped: &Skipped, known: &Decoder) -> String {
+    match skipped.failure {
+        Failure::Reverted if skipped.data.is_empty() => "a call reverts without a reason".to_owned(),
+        Failure::Reverted => format!("a call reverts: {}", known.revert(&skipped.data)),
+        Failure::ReturnedFalse => "the token returns false".to_owned(),
+        Failure::NotAllowed => "the policy or the session's limits do not allow its calls".to_owned(),
+        Failure::TooLarge => "it needs more gas than `max_call_gas` or an operation allows".to_owned(),
+        Failure::ScriptFailed => "the script fails on this event".to_owned(),
+        Failure::RevertedOnChain => "its operations revert on the chain, although their dry runs succeed".to_owned(),
+    }
+}

@@ -1,0 +1,198 @@
+//! What an accountant needs besides the outcomes: each item's payment, and the transactions of the owner.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use alloy::primitives::{Address, B256, Bytes, U256};
+use alloy::rpc::types::Log;
+use alloy::sol_types::SolEvent;
+use anyhow::{Context, bail};
+use ditto_chain::Request;
+use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_evaluator::internal::Key;
+use serde::Deserialize;
+use serde_json::json;
+
+use super::ledger::Ledger;
+use super::nonces::Nonces;
+use super::{Item, Operation, Outcome};
+use crate::chain::index::MAX_REQUESTS;
+use crate::chain::moved::{self, Payment, Transfer};
+use crate::chain::network::Network;
+use crate::chain::{block_search, logs};
+
+/// Most transactions of an account that are examined, at one request each.
+const MAX_TRANSACTIONS: usize = 10_000;
+/// Nodes accept 1,000 alternatives for an address or a topic.
+const MAX_ALTERNATIVES: usize = 1_000;
+
+alloy::sol! {
+    /// A Safe's transaction.
+    event ExecutionSuccess(bytes32 indexed hash, uint256 payment);
+}
+
+/// A transaction in which the owner paid or settled items.
+pub struct OwnerTransaction {
+    pub hash: B256,
+    pub block: u64,
+    /// What its sender paid, in wei.
+    pub fee: U256,
+    /// The items' nonce keys.
+    pub items: Vec<Address>,
+}
+
+impl Item {
+    /// What its calls pay, if they are known and transfer one token between two addresses.
+    pub fn amount(&self, account: Address) -> Option<Payment> {
+        sum(self.calls.iter().filter_map(|call| Payment::of_call(account, call)))
+    }
+}
+
+fn sum(mut payments: impl Iterator<Item = Payment>) -> Option<Payment> {
+    let first = payments.next()?;
+    payments.try_fold(first, |sum, next| {
+        let is_alike = Payment { amount: sum.amount, ..next } == sum;
+        is_alike.then(|| Payment { amount: sum.amount.saturating_add(next.amount), ..sum })
+    })
+}
+
+/// An operation's transfers, divided among the items that it executed.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Attributed {
+    pub by_key: BTreeMap<Key, Payment>,
+    /// The transfers that belong to no single item.
+    pub others: Vec<Payment>,
+}
+
+/// Reads what an operation of a script has paid. `keys` are in the order of execution.
+pub async fn of_operation(
+    network: &Network,
+    of: Nonces,
+    operation: &Operation,
+    keys: &[&Key],
+) -> anyhow::Result<Attributed> {
+    let hash = operation.transaction;
+    let moved = moved::in_transaction(network, (of.account, of.session_key), operation.occurrence, hash).await;
+    let moved = moved.with_context(|| format!("the endpoint does not return transaction {hash}"))?;
+    Ok(attributed(keys, moved.payments))
+}
+
+/// The chain does not record which calls belong to an item. A key that is an address gets that address's transfers.
+/// Otherwise the transfers are assigned in order, if each item has one.
+fn attributed(keys: &[&Key], mut payments: Vec<Payment>) -> Attributed {
+    let mut by_key = BTreeMap::new();
+    for key in keys {
+        let Ok(party) = key.to_string().parse::<Address>() else { continue };
+        let is_own = |payment: &Payment| payment.from == party || payment.to == party;
+        if let Some(payment) = sum(payments.iter().copied().filter(is_own)) {
+            by_key.insert((*key).clone(), payment);
+            payments.retain(|payment| !is_own(payment));
+        }
+    }
+    // The order between ether and tokens is unknown.
+    let is_ordered = payments.windows(2).all(|pair| pair[0].token.is_some() == pair[1].token.is_some());
+    if by_key.is_empty() && is_ordered && payments.len() == keys.len() {
+        by_key.extend(keys.iter().copied().cloned().zip(payments.drain(..)));
+    }
+    Attributed { by_key, others: payments }
+}
+
+/// Finds the transactions that spent the items' nonces. That leaves no log, so it searches the input of the account's
+/// operations, Safe transactions and transfers. A settlement through any other kind of transaction is not found.
+pub async fn of_owner(network: &Network, ledger: &Ledger) -> anyhow::Result<Vec<OwnerTransaction>> {
+    #[derive(Deserialize)]
+    struct Transaction {
+        input: Bytes,
+    }
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Receipt {
+        gas_used: U256,
+        effective_gas_price: U256,
+        /// A rollup's data fee.
+        l1_fee: Option<U256>,
+    }
+    let is_spent = |item: &Item| matches!(item.outcome, Outcome::PaidLater | Outcome::Settled);
+    let Some(first) = ledger.runs.iter().find(|run| run.items.iter().any(is_spent)) else { return Ok(Vec::new()) };
+    let spent = Vec::from_iter(ledger.runs.iter().flat_map(|run| &run.items).filter(|item| is_spent(item)));
+    let mut candidates = candidates(network, ledger.nonces.account, &spent, first.due).await?;
+    for operation in ledger.runs.iter().flat_map(|run| &run.operations) {
+        candidates.remove(&(operation.block, operation.transaction));
+    }
+    let mut wanted = BTreeSet::from_iter(spent.iter().map(|item| item.payment));
+    let mut found = Vec::new();
+    for (block, hash) in candidates.into_iter().take(MAX_TRANSACTIONS) {
+        let request = |method| Request::new(method, &json!([hash]));
+        let Transaction { input } = network.rpc.ask_for(request("eth_getTransactionByHash")).await?;
+        let named = input.windows(Address::len_bytes()).map(Address::from_slice);
+        let items = Vec::from_iter(named.filter(|key| wanted.remove(key)));
+        if !items.is_empty() {
+            let receipt: Receipt = network.rpc.ask_for(request("eth_getTransactionReceipt")).await?;
+            let fee = receipt.gas_used.saturating_mul(receipt.effective_gas_price);
+            found.push(OwnerTransaction {
+                hash,
+                block,
+                fee: fee.saturating_add(receipt.l1_fee.unwrap_or_default()),
+                items,
+            });
+        }
+        if wanted.is_empty() {
+            break;
+        }
+    }
+    Ok(found)
+}
+
+/// The blocks and hashes of the account's successful transactions since a Unix time.
+async fn candidates(
+    network: &Network,
+    account: Address,
+    items: &[&Item],
+    since: u64,
+) -> anyhow::Result<BTreeSet<(u64, B256)>> {
+    let from = block_search::after(network, since).await.context("the endpoint does not return old blocks")?;
+    let operations = json!([UserOperationEvent::SIGNATURE_HASH, null, account.into_word()]);
+    let mut filters = vec![
+        json!({ "address": network.contracts.entry_point, "topics": operations }),
+        json!({ "address": account, "topics": [ExecutionSuccess::SIGNATURE_HASH] }),
+    ];
+    let payments = || items.iter().filter_map(|item| item.amount(account)).take(MAX_ALTERNATIVES);
+    let tokens = BTreeSet::from_iter(payments().filter_map(|payment| payment.token));
+    let payers = BTreeSet::from_iter(payments().map(|payment| payment.from.into_word()));
+    if !tokens.is_empty() {
+        filters.push(json!({ "address": tokens, "topics": [Transfer::SIGNATURE_HASH, payers] }));
+    }
+    let mut all = BTreeSet::new();
+    for filter in filters {
+        let found = logs::cached(network, &filter, from..=network.block.number, MAX_REQUESTS).await?;
+        if found.from > from {
+            bail!("the endpoint returns logs only back to block {}", found.from);
+        }
+        let has_failed = |log: &Log| UserOperationEvent::decode_log_data(log.data()).is_ok_and(|event| !event.success);
+        let successes = found.logs.iter().filter(|log| !has_failed(log));
+        all.extend(successes.filter_map(|log| log.block_number.zip(log.transaction_hash)));
+    }
+    Ok(all)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn to(recipient: u8, amount: u64) -> Payment {
+        Payment { token: None, from: Address::ZERO, to: Address::repeat_byte(recipient), amount: U256::from(amount) }
+    }
+
+    #[test]
+    fn an_address_gets_its_own_transfers() {
+        let [one, two] = [1, 2].map(|byte| Key::new(&Address::repeat_byte(byte).to_string()));
+        let found = attributed(&[&one, &two], vec![to(2, 5), to(9, 1), to(2, 6)]);
+        assert_eq!(found, Attributed { by_key: [(two, to(2, 11))].into(), others: vec![to(9, 1)] });
+    }
+
+    #[test]
+    fn other_keys_need_one_transfer_each() {
+        let [a, b] = ["a", "b"].map(Key::new);
+        assert_eq!(attributed(&[&b, &a], vec![to(1, 5), to(2, 6)]).by_key[&a], to(2, 6));
+        assert_eq!(attributed(&[&b, &a], vec![to(1, 5)]), Attributed { by_key: [].into(), others: vec![to(1, 5)] });
+    }
+}

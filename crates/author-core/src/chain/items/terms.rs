@@ -1,0 +1,60 @@
+//! The policy and the limits under which a version ran. An edit replaces them, so those of earlier versions are in logs.
+
+use alloy::primitives::B256;
+use alloy::sol_types::SolEvent;
+use anyhow::Context;
+use ditto_chain::bindings::validator_module::DittoValidatorModule::{
+    Limits, LimitsRemoved, SessionEnabled, SessionLimited, limitsOfCall,
+};
+use ditto_protocol::task::WorkflowId;
+use ditto_workflow::policy::Policy;
+use serde_json::json;
+
+use super::ledger::Ledger;
+use crate::chain::index::MAX_REQUESTS;
+use crate::chain::network::Network;
+use crate::chain::published::{self, Found};
+use crate::chain::{block_search, logs, residence};
+
+pub struct Terms {
+    pub policy: Policy,
+    pub limits: Limits,
+}
+
+impl Terms {
+    /// Those of the session now, if it has a policy.
+    pub async fn present(network: &Network, found: &Found) -> anyhow::Result<Option<Self>> {
+        let Some(policy) = found.policy.clone() else { return Ok(None) };
+        let request = limitsOfCall { account: found.workflow.account, sessionKey: found.workflow.sessionKey };
+        let limits = network.rpc.call(network.contracts.validator_module, &request, network.block.hash).await?;
+        Ok(Some(Self { policy, limits }))
+    }
+
+    /// The last ones that a version of this workflow had.
+    pub async fn of(network: &Network, found: &Found, ledger: &Ledger, version: WorkflowId) -> anyhow::Result<Self> {
+        let unknown = || format!("the endpoint does not serve the logs with the limits of workflow {version}");
+        let present = Self::present(network, found).await?;
+        let is_unlimited = present.as_ref().is_none_or(|terms| terms.limits.rules.is_empty());
+        let last_block = match (ledger.lineage.end(network, version).await.with_context(unknown)?, present) {
+            (None, Some(present)) => return Ok(present),
+            (None, None) => network.block.number,
+            (Some(end), _) => block_search::after(network, end - 1).await.with_context(unknown)?.saturating_sub(1),
+        };
+        let modules = residence::modules(network).await.with_context(unknown)?;
+        let last = async |events: &[B256]| {
+            let topics = json!([events, found.workflow.account.into_word(), found.workflow.sessionKey.into_word()]);
+            logs::last(network, &json!({ "address": modules, "topics": topics }), last_block, MAX_REQUESTS).await
+        };
+        let enabled = last(&[SessionEnabled::SIGNATURE_HASH]).await?.with_context(unknown)?;
+        let session = SessionEnabled::decode_log_data(enabled.data())?.session;
+        let policy = published::policy_of(network, session.policyHash).await?.with_context(unknown)?;
+        let limits = match last(&[SessionLimited::SIGNATURE_HASH, LimitsRemoved::SIGNATURE_HASH]).await? {
+            Some(log) if log.topic0() == Some(&SessionLimited::SIGNATURE_HASH) => {
+                SessionLimited::decode_log_data(log.data())?.limits
+            }
+            None if !is_unlimited => anyhow::bail!(unknown()),
+            _ => Limits { rules: Vec::new(), budgets: Vec::new() },
+        };
+        Ok(Self { policy, limits })
+    }
+}

@@ -1,0 +1,197 @@
+//! `workflow retry`: the owner pays unpaid items, or records that they are settled.
+
+mod choice;
+
+use std::collections::BTreeSet;
+
+use anyhow::ensure;
+use chrono::{DateTime, Utc};
+use clap::Args;
+use ditto_core::terminal::{DIM, WARNING};
+use ditto_evaluator::internal::Key;
+use serde_json::json;
+
+use self::choice::Choice;
+use crate::chain::cache::Cache;
+use crate::chain::chosen::Chosen;
+use crate::chain::items::{Item, Ledger, Outcome, Run, Stage};
+use crate::chain::moved::Payment;
+use crate::chain::network::Network;
+use crate::chain::published::{self, Found};
+use crate::commands::sending::{Extras, OwnerFlags, nothing, send_and_report};
+use crate::model::decoder::Decoder;
+use crate::model::tokens::Units;
+use crate::model::units::{counted, timestamp};
+use crate::system::{eprintln, println};
+use crate::trial::{open_items, report};
+
+/// Most other runs that are named: a year of monthly ones.
+const NAMED_RUNS: usize = 12;
+
+#[derive(Args)]
+pub(crate) struct RetryOptions {
+    /// The workflow's number, or its name
+    id: Chosen,
+    /// Only the item with this key. Repeatable
+    #[arg(long = "item", value_name = "KEY", allow_hyphen_values = true)]
+    items: Vec<String>,
+    /// The items of the run with this due time, as `status --csv` writes it. Default: the latest run with items, or all
+    /// runs of a workflow with events
+    #[arg(long, value_name = "TIME")]
+    due: Option<DateTime<Utc>>,
+    /// Pay nothing, and record that the items were paid by hand or are no longer owed. This cannot be undone
+    #[arg(long)]
+    settled: bool,
+    #[command(flatten)]
+    flags: OwnerFlags,
+}
+
+pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
+    let flags = &options.flags;
+    let network = flags.network.open().await?;
+    let _cache = Cache::open(&network);
+    let found = published::find(&network, options.id.id(&network).await?).await?;
+    let account = found.workflow.account;
+    let mut known = Decoder::standard();
+    if let Ok(code) = published::code(&network, &found).await {
+        known.learn_code(&String::from_utf8_lossy(&code));
+    }
+    let mut ledger = Ledger::read(&network, &found, usize::MAX).await?;
+    let has_events = found.for_operators().events().next().is_some();
+    // A later run of a list may have paid what an earlier one left, so only its owner can choose an earlier run.
+    let latest = ledger.latest(found.id).filter(|_| !has_events).map(|run| run.due);
+    let due = options.due.map(|due| due.timestamp().unsigned_abs()).or(latest);
+    let is_chosen = |run: &Run| due.map_or(has_events, |due| run.due == due) && !run.is_bare();
+    for run in ledger.runs.iter_mut().filter(|run| is_chosen(run) && matches!(run.stage, Stage::Closed { .. })) {
+        open_items::name(&network, &found, ledger.nonces, run, &[]).await?;
+    }
+    let (runs, others): (Vec<&Run>, Vec<&Run>) = ledger.runs.iter().partition(|run| is_chosen(run));
+    let unknown = "nothing was sent: the endpoint does not show all of the workflow's history";
+    ensure!(!runs.is_empty() || !ledger.is_incomplete, unknown);
+    let mut choice = Choice::of_final(&network, account, selected(options, &runs)?).await?;
+    match options.settled {
+        true => choice.keep_fitting(&network, account).await,
+        false => Box::pin(choice.keep_payable(&network, &found, &ledger, &known)).await?,
+    }
+    if !flags.json {
+        known.units = Units::on(network.rpc.chain());
+        let called = choice.chosen.iter().flat_map(|(_, item)| item.calls.iter().map(|call| call.to.into()));
+        known.units.learn(&network.rpc, network.block.hash, called).await;
+        show(&choice, options.settled, &known);
+    }
+    warn_of_other_runs(&ledger, &others);
+    let unpaid = runs.iter().map(|run| run.unpaid()).sum::<usize>() - choice.chosen.len();
+    let (verb, done) = if options.settled { ("settle", "settled") } else { ("pay", "paid") };
+    if choice.chosen.is_empty() {
+        let left = choice.left.len().max(if options.items.is_empty() { unpaid } else { 0 });
+        ensure!(runs.iter().all(|run| run.rest() != Outcome::Unknown), unknown);
+        ensure!(left == 0, "nothing was sent: {} cannot be {done} now", counted(left, "item"));
+        ensure!(!ledger.is_incomplete || options.due.is_some(), unknown);
+        return nothing(flags, "no selected item is left for the owner to pay", account);
+    }
+    if !has_events && !options.settled {
+        warn_of_later_runs(&choice, &ledger);
+        Box::pin(warn_of_changed_items(&network, &found, &ledger, &choice)).await;
+    }
+    let calls = ledger.nonces.spend(&network, &choice.chosen, options.settled).await?;
+    let what = format!("{verb} {} of workflow {}", counted(choice.chosen.len(), "unpaid item"), found.id);
+    let next = match unpaid {
+        0 => "No unpaid item of this run is left.".to_owned(),
+        left if choice.left.is_empty() => format!("{} left, which this did not select.", counted(left, "unpaid item")),
+        left => format!("{} left; run this again when that has changed.", counted(left, "unpaid item")),
+    } + " Files that were prepared for this workflow are void now.";
+    let keys: Vec<String> = choice.chosen.iter().map(|(_, item)| item.key.to_string()).collect();
+    let left = choice.left.iter().map(|(item, reason)| json!({ "key": item.key.to_string(), "reason": reason }));
+    let fields = [(done, json!(keys)), ("left", left.collect())];
+    send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
+}
+
+/// The owed items that the flags select. Open ones count only if they are asked for, and are then refused.
+fn selected<'a>(options: &RetryOptions, runs: &[&'a Run]) -> anyhow::Result<Vec<(&'a Run, &'a Item)>> {
+    ensure!(
+        options.due.is_none() || !runs.is_empty(),
+        "--due: no run with items was due at that time; `workflow status --csv FILE` lists them"
+    );
+    let keys = BTreeSet::from_iter(options.items.iter().map(|key| Key::new(key)));
+    let mut items = Vec::from_iter(runs.iter().flat_map(|run| run.items.iter().map(move |item| (*run, item))));
+    items.retain(|(_, item)| item.outcome != Outcome::Executed && (keys.is_empty() || keys.contains(&item.key)));
+    for key in &keys {
+        ensure!(
+            items.iter().any(|(_, item)| item.key == *key),
+            "--item: {:?} was not skipped or given up in this run; `workflow status --csv FILE` lists all items",
+            key.to_string()
+        );
+    }
+    let is_asked = options.settled || options.due.is_some() || !keys.is_empty();
+    items.retain(|(_, item)| item.outcome.is_unpaid() || (is_asked && item.outcome == Outcome::Open));
+    Ok(items)
+}
+
+fn warn(text: &str) {
+    eprintln!("{WARNING}warning{WARNING:#}: {text}");
+}
+
+fn warn_of_other_runs(ledger: &Ledger, others: &[&Run]) {
+    for run in others.iter().rev().filter(|run| run.unpaid() > 0).take(NAMED_RUNS) {
+        warn(&format!(
+            "`--due {}` selects another run, with {}",
+            timestamp(run.due),
+            counted(run.unpaid(), "unpaid item")
+        ));
+    }
+    ledger.runs.iter().filter_map(open_items::in_words).for_each(|open| warn(&open));
+}
+
+/// Only the owner knows whether a later run's item with the same key was another payment, as in a payroll.
+fn warn_of_later_runs(choice: &Choice<'_>, ledger: &Ledger) {
+    let mut repeated = choice.chosen.iter().filter(|(run, item)| {
+        let later = ledger.runs.iter().filter(|other| other.due > run.due);
+        later.flat_map(|other| other.with(Outcome::Executed)).any(|other| other.key == item.key)
+    });
+    if let Some((_, first)) = repeated.next() {
+        let count = repeated.count() + 1;
+        let key = first.key.to_string();
+        warn(&format!("a later run executed {count} of these keys, such as {key:?}. This pays them in addition"));
+    }
+}
+
+/// An edit may have replaced an unpaid item, for example to correct its address.
+async fn warn_of_changed_items(network: &Network, found: &Found, ledger: &Ledger, choice: &Choice<'_>) {
+    let sheet = ledger.latest_sheet();
+    let listed = match sheet {
+        Some(sheet) => Some(sheet.keys().map(Key::to_string).collect()),
+        None => open_items::present_keys(network, found).await,
+    };
+    let Some(listed) = listed else { return warn("the script could not run, so these items may have left its list") };
+    let account = found.workflow.account;
+    for (_, item) in &choice.chosen {
+        let key = item.key.to_string();
+        let present = sheet.and_then(|sheet| Payment::of_call(account, sheet.get(&item.key)?.first()?));
+        if !listed.contains(&key) {
+            warn(&format!(
+                "{key:?} is no longer in the workflow's list. If another item replaced it, this pays it in addition"
+            ));
+        } else if let Some((then, now)) = item.amount(account).zip(present).filter(|(then, now)| then.to != now.to) {
+            warn(&format!(
+                "this pays {key:?} at {}, but the sheet now has {}. To use that address, pay by hand and add `--settled`",
+                then.to, now.to
+            ));
+        }
+    }
+}
+
+fn show(choice: &Choice<'_>, settles: bool, known: &Decoder) {
+    for (run, item) in &choice.chosen {
+        let name = format!("{:?}, due at {}", item.key.to_string(), timestamp(run.due));
+        if settles {
+            println!("  {DIM}settle{DIM:#} {name}, without a payment");
+            continue;
+        }
+        for call in report::of_calls(&item.calls, known) {
+            println!("  {DIM}pay{DIM:#}    {name}: {}", report::in_words(&call));
+        }
+    }
+    for (item, reason) in &choice.left {
+        println!("  {WARNING}left{WARNING:#}   {:?}: {}", item.key.to_string(), reason.replace(char::is_control, " "));
+    }
+}
