@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 
 use alloy::primitives::{Address, B256, U256};
-use alloy::sol_types::{SolCall, SolStruct};
+use alloy::sol_types::{SolCall, SolStruct, SolValue};
 use anyhow::{Context, bail, ensure};
 use clap::Args;
-use ditto_chain::bindings::PackedUserOperation;
+use ditto_chain::bindings::hook::DittoHook::handoverCall;
 use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
 use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, MAX_ITEMS};
 use ditto_protocol::consent::SigningDomain;
@@ -33,11 +33,6 @@ use crate::trial::simulation::actual::{DueRun, skip_warning};
 
 /// How far a schedule's next time is searched: a year and a day.
 const SEARCH_SECONDS: u64 = 366 * 86_400;
-
-alloy::sol! {
-    /// Of the DittoHook, with the protocol's type of operation.
-    function handover(PackedUserOperation[] operations, bytes32[] consents, address beneficiary);
-}
 
 #[derive(Args)]
 pub(crate) struct TestOptions {
@@ -184,14 +179,12 @@ impl Test<'_> {
         let mut task = built.task.clone();
         task.op.pre_verification_gas += built.certificate.surcharge(1);
         let domain = SigningDomain { chain_id: network.rpc.chain(), attestation_center, entry_point };
-        let handover = handoverCall {
-            operations: vec![task.packed()],
-            consents: vec![domain.consent(&task).eip712_hash_struct()],
-            beneficiary: DEPLOYER,
-        };
+        // The hook's bindings have their own copy of the operation's type.
+        let arguments = (vec![task.packed()], vec![domain.consent(&task).eip712_hash_struct()], DEPLOYER);
+        let handover = [&handoverCall::SELECTOR[..], &arguments.abi_encode_params()].concat();
         let anvil = &self.installed.anvil;
         anvil.advance_to(self.report.time).await?;
-        let receipt = anvil.send(Transaction::call(attestation_center, hook, handover.abi_encode())).await?;
+        let receipt = anvil.send(Transaction::call(attestation_center, hook, handover)).await?;
         let transaction = receipt.transaction_hash;
         let mut decoder = OutcomeDecoder::default();
         let mut logs = receipt.logs.iter().filter(|log| log.address == entry_point);

@@ -110,7 +110,7 @@ impl Installed {
         let wallet = Wallet::of(&network.rpc, self.account, network.block.hash).await?;
         let wanted = plan::wanted(manifest, build(&self.project)?.code, None, wallet)?;
         let found = onchain::read(network, &wanted.look_for()).await?;
-        let inputs = Inputs { network, manifest, options: Choices::default(), found: &found, known, would_act: None };
+        let inputs = Inputs { network, manifest, options: Choices::default(), found: &found, known, script: None };
         Box::pin(Plan::make(inputs, wanted)).await
     }
 }
