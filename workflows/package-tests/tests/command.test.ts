@@ -1,16 +1,14 @@
 // `ditto-workflow` from the tarball, with only Node in PATH.
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
 import { stringify } from "smol-toml";
 import { parseEther } from "viem";
 import { expect, test } from "vitest";
-import { directory, exec, workflowJson } from "./support/commands";
+import { directory, exec, withOnlyNode, workflowJson } from "./support/commands";
 import { connect, keyOf } from "./support/devnet";
 
 const devnet = await connect();
-const onlyNode = directory();
-symlinkSync(process.execPath, `${onlyNode}/node`);
-const command = (cwd: string, ...args: string[]) => exec(cwd, "env", "-i", `PATH=${onlyNode}`, resolve("node_modules/.bin/ditto-workflow"), ...args);
+const onlyNode = withOnlyNode();
+const command = (cwd: string, ...args: string[]) => exec(cwd, "env", ...onlyNode, ...args);
 const json = async (cwd: string, ...args: string[]) => JSON.parse(await command(cwd, ...args, "--json"));
 const payee = `0x${"c0".repeat(20)}` as const;
 
@@ -19,9 +17,9 @@ function project(files: Record<string, string>, fields = {}) {
   return directory({ "workflow.toml": stringify(manifest), ...files });
 }
 
-test("an author creates, tries, publishes and stops a workflow, and closes its account", async () => {
+test("the released flags, exit codes and JSON keep their meaning", async () => {
   const client = await devnet.wallet("command");
-  const home = directory({ key: `\uFEFF${keyOf("command")}\r\n`, other: keyOf("other") });
+  const home = directory({ key: `\uFEFF"${keyOf("command")}"\r\n`, other: keyOf("other") });
   const key = ["--key", `${home}/key`];
   const { rpc, contracts } = devnet.tables.chains[devnet.network.chainId];
   const save = ["network", "--node-url", rpc[0], "--contract-addr", contracts.attestation_center, "--save", "network.toml"];
@@ -35,18 +33,23 @@ test("an author creates, tries, publishes and stops a workflow, and closes its a
   expect(await command(dir, "check")).toMatch(/outside the operators' sandbox.*can be published/s);
   expect(await command(dir, "run")).toMatch(/makes 1 call.*allows it.*memory/s);
 
-  await expect(command(dir, "publish", ...key)).rejects.toThrow("add `--yes`");
-  await expect(json(dir, "publish", "--key", `${home}/other`)).rejects.toThrow("the key belongs to");
-  expect(await json(dir, "publish", "--dry-run")).toMatchObject({ hashes: [] });
+  await expect(command(dir, "publish", ...key)).rejects.toThrow("`--yes`");
+  await expect(json(dir, "publish", "--key", `${home}/other`)).rejects.toThrow(`only ${client.account.address} can send`);
+  expect(await json(dir, "publish", "--dry-run")).toMatchObject({ hashes: [], firstRun: expect.any(Number) });
+  await expect(json(dir, "publish", "--unsigned", "file")).rejects.toThrow("--format json");
   const { id } = await json(dir, "publish", "--deposit", "0.1 ether", ...key);
   await expect.poll(() => client.getBalance({ address: payee }), { timeout: 100_000, interval: 500 }).toBeGreaterThan(0n);
   await workflowJson(dir, "publish", "--unsigned", "again.json");
   expect(JSON.parse(readFileSync(`${dir}/again.json`, "utf8")).transactions).toEqual([]);
+  expect(await command(dir, "publish", "--deposit", "0.01 ether", "--yes", ...key)).toContain("nothing to do");
+  expect(await command(dir, "status", "--account", account, "--all")).toContain("top up");
+  expect(await command(dir, "cancel", `${id}`, "--end-grants", "--dry-run")).toContain("nothing was sent");
   for (const [change, state] of [["pause", "paused"], ["resume", "active"], ["cancel", "cancelled"]]) {
     await command(dir, change, `${id}`, "--yes", ...key);
-    expect(await command(dir, "status", `${id}`)).toContain(`workflow ${id} is ${state}`);
+    expect(await command(dir, "list", `${id}`)).toContain(state);
+    expect(await json(dir, "status", `${id}`)).toMatchObject({ workflows: [{ id: `${id}`, state, failing: false }] });
   }
-  for (const args of [["revoke"], ["account", "top-up", "1 gwei"], ["account", "close"]]) expect((await json(dir, ...args, ...key)).hashes).not.toEqual([]);
+  for (const args of [["revoke"], ["account", "top-up", "1 gwei"], ["account", "top-up", "1 gwei"], ["account", "close"]]) expect((await json(dir, ...args, ...key)).hashes).not.toEqual([]);
   expect(await client.getBalance({ address: account })).toBe(0n);
 });
 

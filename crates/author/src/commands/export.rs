@@ -48,7 +48,7 @@ pub async fn simulate(rpc: &Rpc, from: Address, calls: &[Intent]) -> anyhow::Res
     };
     let sent: Vec<_> = calls.iter().map(sent).collect();
     let results = rehearsal::simulate(rpc, head.hash, head.timestamp + 1, &sent).await.unwrap_or_else(|error| {
-        anstream::eprintln!("warning: the file's transactions were not simulated: {error}");
+        system::eprintln!("warning: the file's transactions were not simulated: {error}");
         Vec::new()
     });
     let Some((call, result)) = calls.iter().zip(results).find(|(_, result)| !result.works()) else { return Ok(()) };

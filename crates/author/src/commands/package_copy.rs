@@ -18,7 +18,7 @@ pub(super) fn write(project: &Path) -> io::Result<()> {
     let program = std::env::current_exe().unwrap_or_default();
     let Some(installed) = installed(&program) else {
         // This copy runs the program instead.
-        return system::write(&project.join("sdk/engine/.program"), &program.to_string_lossy());
+        return system::write(&project.join("sdk/engine/.program"), program.as_os_str().as_encoded_bytes());
     };
     for entry in fs::read_dir(installed.join(BUILT))? {
         let entry = entry?;

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 export const root = process.env.REPOSITORY as string;
@@ -25,6 +25,13 @@ export function directory(files: Record<string, string> = {}) {
     writeFileSync(join(dir, name), text, { mode: 0o600 });
   }
   return dir;
+}
+
+/** The arguments of `env` that run `ditto-workflow` with only Node in PATH. */
+export function withOnlyNode() {
+  const dir = directory();
+  symlinkSync(process.execPath, `${dir}/node`);
+  return ["-i", `PATH=${dir}`, `HOME=${dir}`, resolve("node_modules/.bin/ditto-workflow")];
 }
 
 export async function stop(child: ChildProcess) {

@@ -126,6 +126,7 @@ impl<'a> Action<'a> {
         let mut is_good = true;
         for entry in entries(&network, account, &Nearby::of(&flags), View::DryRun).await? {
             if let Some(workflow) = workflows.iter_mut().find(|workflow| id_of(workflow) == Some(entry.line.workflow)) {
+                workflow["assessment"] = json!(entry.verdict);
                 workflow["failing"] = json!(entry.line.failing);
                 workflow["hindrances"] = json!(entry.line.hindrances);
                 workflow["diagnostics"] = json!(entry.diagnostics);
@@ -233,7 +234,7 @@ impl<'a> Action<'a> {
         });
         let mut plan = package::publication(&network, project, &parameters, tried).await?;
         let mut diagnostics = plan["diagnostics"].as_array().into_iter().flatten();
-        if let Some(twin) = diagnostics.find(|found| found["code"] == json!(Code::Duplicate)) {
+        if let Some(twin) = diagnostics.find(|found| found["code"] == Code::Duplicate.name()) {
             let sends_unasked = (yes || json) && !dry_run && plan["transactions"] != json!([]);
             ensure!(
                 options.beside || !sends_unasked,

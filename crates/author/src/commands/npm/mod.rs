@@ -52,7 +52,9 @@ async fn run(matches: &ArgMatches) -> anyhow::Result<bool> {
 fn command() -> Command {
     let switch = |name: &'static str| Arg::new(name).long(name).action(ArgAction::SetTrue);
     let end_grants = switch("end-grants").help("Also end the grants that no workflow uses afterwards");
-    let checked = |command: Command| command.mut_arg("check", |flag| flag.default_value("true"));
+    let checked = |command: Command| {
+        command.mut_args(|flag| if flag.get_id() == "check" { flag.default_value("true") } else { flag })
+    };
     AuthorCommand::augment_subcommands(Command::new(PROGRAM))
         .about("Write, try, publish and stop workflows on Ditto's operator network")
         .version(env!("CARGO_PKG_VERSION"))
