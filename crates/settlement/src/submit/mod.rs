@@ -172,7 +172,6 @@ impl Submit {
             let Preflight { view, trial, tip, sender, next_block } = self.preflight(certified, &data).await?;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;
-            let fees = self.within_balance(fees, gas, sender.balance);
             self.covers_base_fee(certified, &trial)?;
             self.is_worth_it(certified, &trial, fees, &view)?;
             let ceiling = self.ceiling(&trial);

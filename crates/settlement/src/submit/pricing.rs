@@ -10,7 +10,6 @@ use ditto_tx::{FeeRule, Fees, Submission};
 use serde_json::json;
 
 use super::backlog::ChainView;
-use super::stranded::FEE_STEP_PARTS;
 use super::trial::Trial;
 use super::{Submit, SubmitError, worth};
 use crate::batch::Certified;
@@ -20,8 +19,6 @@ use crate::block_space::BlockSpace;
 const BUMPS: usize = 7;
 /// The share of its surplus that a submitter bids in crowded blocks, in percent. The rest pays for cancellations.
 const BID_PERCENT: u64 = 75;
-/// A balance is low if it covers fewer unmined transactions of a size than this.
-const AMPLE_TRANSACTIONS: u64 = 4;
 
 pub(super) fn tip_request() -> Request {
     Request::new("eth_maxPriorityFeePerGas", &json!([]))
@@ -61,16 +58,6 @@ impl Submit {
             _ => tip,
         };
         Ok(self.fees_with(trial.gas, tip.max(paid), self.ceiling(trial))?.within(most, floor))
-    }
-
-    /// With a low balance, offers only what the next block can require. A pool then holds nearly twice as many transactions.
-    pub(super) fn within_balance(&self, fees: Fees, gas: u64, balance: U256) -> Fees {
-        if balance >= U256::from(gas) * U256::from(fees.max) * U256::from(AMPLE_TRANSACTIONS) {
-            return fees;
-        }
-        let base = self.base_fee();
-        let next = u64::try_from(base.saturating_add(base.div_ceil(FEE_STEP_PARTS))).unwrap_or(u64::MAX);
-        Fees { max: fees.max.min(next.saturating_add(fees.priority)), ..fees }
     }
 
     /// Refuses operations whose fee limits the base fee has passed since their pin, if the submitter would pay the

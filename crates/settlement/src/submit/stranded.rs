@@ -13,7 +13,7 @@ use super::{InFlight, Submit};
 /// Slots after its expiry for which a transaction waits for a successor: the pins must show the new fee first.
 const WAIT_SLOTS: u64 = 3;
 /// The base fee changes by at most one part in this many per block (EIP-1559).
-pub(super) const FEE_STEP_PARTS: u128 = 8;
+const FEE_STEP_PARTS: u128 = 8;
 
 /// The last transaction of each unmined nonce, and whether a new certificate may replace it.
 #[derive(Debug, Default)]
