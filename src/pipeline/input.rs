@@ -1,6 +1,7 @@
 //! The input of a script's run, built alike by the simulate stage, workers and verifiers.
 
 use alloy::primitives::{Address, B256};
+use ditto_evaluator::internal::Progress;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::reads_chain;
 use ditto_protocol::network::NetworkConfig;
@@ -88,10 +89,14 @@ pub(crate) fn input_of(due: &Due, network: &NetworkConfig, registry: Address) ->
     let mut input = SlotInput::new(network, registry, &due.context).of(&due.workflow, due.occurrence);
     input.additions.extend(due.events.inputs.for_script(&due.workflow));
     let owed = &due.events.owed;
-    // Earlier SDKs have no lists, and take no additions.
-    let progress = owed.progress.as_ref().filter(|_| input.edition >= Edition::Three);
-    input
-        .additions
-        .extend(progress.and_then(|progress| progress.handled_keys()).map(|(name, keys)| (name, keys.into())));
+    if let Some(progress) = &owed.progress {
+        leave_out_handled(&mut input, progress);
+    }
     Input { events: owed.logs.to_vec(), more_events: owed.more, ..input }
+}
+
+/// Tells the SDK which items of a list are handled. Earlier SDKs have no lists, and take no additions.
+pub(crate) fn leave_out_handled(input: &mut Input, progress: &Progress) {
+    let handled = progress.handled_keys().filter(|_| input.edition >= Edition::Three);
+    input.additions.extend(handled.map(|(name, keys)| (name, keys.into())));
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use alloy::primitives::{Address, B256, keccak256};
-use ditto_evaluator::internal::{Ran, Script};
+use ditto_evaluator::internal::{Progress, Ran, Script};
 use ditto_protocol::network::NetworkConfig;
 use ditto_sandbox::{Busy, Event, Input, Job, Limits, Observed, Outcome, ReadRequest, Reads, Report, Sandbox};
 use ditto_workflow::reads::Reader;
@@ -12,7 +12,7 @@ use tokio::sync::oneshot;
 use tracing::Span;
 
 use crate::load::costs::Costs;
-use crate::pipeline::input::input_of;
+use crate::pipeline::input::{input_of, leave_out_handled};
 use crate::pipeline::messages::{Due, Trouble};
 
 /// An attester's deadline is this many times longer, because slow hardware is no reason for a verdict.
@@ -95,16 +95,28 @@ impl DueScript<'_> {
         }
         Ok((report, observed))
     }
-}
 
-impl Script for DueScript<'_> {
-    async fn run(&self, events: &[Event], more: bool) -> Ran {
-        let input =
-            Input { events: events.to_vec(), more_events: more, ..input_of(self.due, self.network, self.registry) };
+    fn input(&self, events: &[Event], more: bool) -> Input {
+        Input { events: events.to_vec(), more_events: more, ..input_of(self.due, self.network, self.registry) }
+    }
+
+    async fn ran(&self, input: Input) -> Ran {
         match self.with(input).await {
             Ok((report, _)) => Ran { reads: hash_reads(&report.reads), outcome: report.outcome },
             Err(_) => Ran { outcome: Outcome::Crashed, reads: B256::ZERO },
         }
+    }
+}
+
+impl Script for DueScript<'_> {
+    async fn run(&self, events: &[Event], more: bool) -> Ran {
+        self.ran(self.input(events, more)).await
+    }
+
+    async fn run_after(&self, events: &[Event], more: bool, progress: &Progress) -> Ran {
+        let mut input = self.input(events, more);
+        leave_out_handled(&mut input, progress);
+        self.ran(input).await
     }
 }
 

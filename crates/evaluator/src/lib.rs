@@ -6,7 +6,7 @@
 //!                              fewer events ───────┘ └─ Simulator
 //! ```
 //!
-//! 1. `due` decides whether a serial workflow is due at a pin, and with which events. It reads the chains through
+//! 1. `due` decides whether a workflow is due at a pin, and with which events. It reads the chains through
 //!    `History`.
 //! 2. `build` turns the script's outcome into the operation. It tries calls through `Simulator`, and runs the script
 //!    again through `Script` if a run's events do not fit one operation.
@@ -44,6 +44,7 @@ pub mod internal {
     pub use crate::due::expiry::{LONGEST_WAIT_DAYS, waits_long};
     pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};
     pub use crate::due::lineage::predecessors;
+    pub use crate::due::overlap::{Window, Windows, overlapping_attempts};
     pub use crate::due::past::Past;
     pub use crate::due::reverts::{MOST_REVERTS, pause_ends, suspending_reverts};
     pub use crate::due::{AtSlot, Decided, Fired, NotDue, Stop, all_fired, pace};
@@ -51,5 +52,5 @@ pub mod internal {
     pub use crate::list::{Item, Key, List, MAX_ITEMS};
     pub use crate::owed::{Owed, Progress};
     pub use crate::refusal::Refusal;
-    pub use crate::trailer::{Failure, Part, Skipped, Spent, Trailer};
+    pub use crate::trailer::{Failure, Narrowing, Part, Skipped, Spent, Trailer};
 }

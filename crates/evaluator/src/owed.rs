@@ -9,7 +9,7 @@ use ditto_sandbox_api::Event;
 
 use crate::cursor::Cursor;
 use crate::list::Key;
-use crate::trailer::Spent;
+use crate::trailer::{Narrowing, Spent};
 
 #[derive(Clone, Debug, Default)]
 pub struct Owed {
@@ -56,6 +56,8 @@ pub struct Progress {
     pub reverts: usize,
     /// [`Past::follows_reverts`](crate::due::past::Past::follows_reverts).
     pub follows_reverts: bool,
+    /// That of the run's last success.
+    pub narrowing: Option<Narrowing>,
 }
 
 impl Progress {
@@ -64,6 +66,14 @@ impl Progress {
     pub(crate) fn redeems_again(&self) -> bool {
         let is_opened = self.handled.iter().any(Key::is_opening);
         is_opened && !self.listed_until.is_empty() && !self.is_counted && !self.spent.has_redeemed
+    }
+
+    /// The same state, as if these items were handled too.
+    #[must_use]
+    pub fn after(&self, keys: impl IntoIterator<Item = Key>) -> Self {
+        let mut after = self.clone();
+        after.handled.extend(keys);
+        after
     }
 
     /// The entry of a run's `additions` that tells the SDK which items to leave out.

@@ -48,6 +48,16 @@ pub struct Part {
     /// The items that this operation executed.
     pub executed: Vec<Key>,
     pub skipped: Vec<Skipped>,
+    pub narrowing: Option<Narrowing>,
+}
+
+/// The search for an item or event that reverts only on the chain. Operations stay small until they have passed it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, RlpEncodable, RlpDecodable)]
+pub struct Narrowing {
+    /// The reverts that it has caused.
+    pub reverts: u8,
+    /// The search ends once this many further items or events have executed.
+    pub within: u64,
 }
 
 /// The amounts that are limited for all operations of a run together.
@@ -127,6 +137,7 @@ impl Part {
 }
 
 #[derive(RlpEncodable, RlpDecodable)]
+#[rlp(trailing)]
 struct Encoded {
     cursor: Bytes,
     due: u64,
@@ -141,6 +152,7 @@ struct Encoded {
     left: u64,
     executed: Vec<Key>,
     skipped: Vec<EncodedSkip>,
+    narrowing: Option<Narrowing>,
 }
 
 #[derive(RlpEncodable, RlpDecodable)]
@@ -205,6 +217,7 @@ impl Trailer {
             left: part.left,
             executed: part.executed.clone(),
             skipped: part.skipped.iter().map(EncodedSkip::from).collect(),
+            narrowing: part.narrowing,
         };
         [vec![MARKER], alloy_rlp::encode(encoded)].concat().into()
     }
@@ -236,6 +249,7 @@ impl Trailer {
             left: encoded.left,
             executed: encoded.executed,
             skipped: encoded.skipped.into_iter().map(EncodedSkip::read).collect::<Option<_>>()?,
+            narrowing: encoded.narrowing,
         };
         Some(Self { cursor: Cursor::decode(&encoded.cursor), part: Some(part) })
     }

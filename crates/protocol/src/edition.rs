@@ -119,6 +119,10 @@ pub struct Rules {
     pub binding_prices: bool,
     /// A run whose operation no performer proposed is attempted again in the next slot.
     pub retries_unproposed: bool,
+    /// With skipping, failing items and events neither stop a run nor suspend its workflow, however many they are.
+    pub isolated_failures: bool,
+    /// A workflow can let its waiting events begin the next run.
+    pub draining: bool,
 }
 
 impl Edition {
@@ -180,6 +184,8 @@ impl Edition {
             urgency: sixth,
             binding_prices: sixth,
             retries_unproposed: sixth,
+            isolated_failures: sixth,
+            draining: sixth,
         }
     }
 }

@@ -103,6 +103,8 @@ pub enum Action {
     TokenStopped(bool),
     /// From now on, the token refuses the events and items whose ids are multiples of this number; 0: none.
     Refuses(u64),
+    /// From now on, all but the multiples of this number fail, for a cause that a dry run does not show.
+    Lapsed(u64),
     /// Replaces the items that its script returns.
     List(Vec<u64>),
     /// An operator has accepted its feed's value for this period.
@@ -165,6 +167,8 @@ pub struct Urgency {
     pub spare_gas: u64,
     /// Whether reverts cause a pause instead of a suspension.
     pub pauses: bool,
+    /// Whether the events that a run leaves begin the next one.
+    pub drains: bool,
 }
 
 /// What a script pays in a run.

@@ -95,6 +95,7 @@ impl History {
             spent: run.spent() + run.paid_by(execution).len() as u64,
             sent: run.sent() + execution.part.value,
             redemptions: run.redemptions() + execution.part.redemptions,
+            suspects: run.suspects_after(execution),
         });
         ledger.finished.push((execution.time, ledger.payments - u64::from(ledger.open.is_some() && is_counted)));
         ledger.backlog = left.first().map(|_| slot);

@@ -99,7 +99,8 @@ impl History {
                 Action::Paused(paused) => standing.is_paused = *paused,
                 Action::Funded(funded) => standing.is_unfunded = !*funded,
                 Action::TokenStopped(stopped) => standing.token.is_stopped = *stopped,
-                Action::Refuses(every) => standing.token.refuses = *every,
+                Action::Refuses(every) => standing.token = Token { refuses: *every, lapsed: 0, ..standing.token },
+                Action::Lapsed(every) => standing.token = Token { refuses: 0, lapsed: *every, ..standing.token },
                 Action::List(items) => standing.list = items,
             }
         }
@@ -197,7 +198,8 @@ impl Moment<'_> {
         if has_events && events.is_empty() {
             return None;
         }
-        let is_triggered_again = !expires_with_events || self.waiting(&seen).len() > events.len();
+        let is_triggered_again =
+            !expires_with_events || version.urgency.drains || self.waiting(&seen).len() > events.len();
         let is_allowed = |due: u64| due >= first_due && self.ledger.served < Some(due) && self.keeps_interval(due);
         let has_successor = is_triggered_again
             && !self.is_used_up()
@@ -218,6 +220,9 @@ impl Moment<'_> {
         let list = if is_same_list { ledger.list.clone() } else { fresh() };
         let items = standing.list.iter().filter(|_| version.payments == Payments::PerItem);
         let has_parts = history.has_parts(slot);
+        let isolates_failures = history.has_sixth(slot) && version.skips_failures;
+        let suspects = open.and_then(|open| open.suspects).filter(|_| isolates_failures);
+        let reverts = ledger.reverts_of(id) + suspects.map_or(0, |suspects| suspects.reverts);
         let release = history.release(version, slot);
         Run {
             id,
@@ -236,10 +241,12 @@ impl Moment<'_> {
             has_parts,
             open: open.cloned(),
             has_successor: false,
+            reverts,
+            isolates_failures,
             gives_up: has_parts
                 && version.skips_failures
-                && ledger.reverts_of(id) + 1 == REVERTS
-                && ledger.spared != Some(id),
+                && reverts + 1 == REVERTS
+                && (isolates_failures || ledger.spared != Some(id)),
         }
     }
 

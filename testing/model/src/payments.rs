@@ -2,11 +2,13 @@
 
 use crate::history::{Effect, Execution, Part, Payments, Version};
 use crate::ledger::Ledger;
-use crate::run::{Listed, Run, Token};
+use crate::run::{Listed, Run, Suspects, Token};
 use crate::violation::Violation;
 
 /// The most payments of an operation after this many reverts in a row.
 const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
+/// The payments among which the cause of this many reverts lies.
+const SUSPECTS: [(usize, usize); 2] = [(2, 512), (3, 8)];
 
 impl Token {
     fn refuses(self, payee: u64) -> bool {
@@ -82,14 +84,29 @@ impl Run {
             || self.is_spent()
             || is_day_spent
             || (self.fails(first) && !self.version.skips_failures)
-            || (self.payees().iter().any(|payee| self.version.is_oversized(*payee)) && !self.has_working_payee())
+            || (self.payees().iter().any(|payee| self.needs_proof(*payee)) && !self.has_working_payee())
     }
 
     fn fails(&self, payee: u64) -> bool {
-        self.token.refuses(payee) || self.version.is_oversized(payee)
+        self.token.refuses(payee) || self.needs_proof(payee)
     }
 
-    /// An oversized payment is skipped only if another one works. Otherwise the limit may be what is wrong.
+    /// Whether a payment fails, and is skipped only if another one works. Otherwise the limit or the contract may be at fault.
+    fn needs_proof(&self, payee: u64) -> bool {
+        self.version.is_oversized(payee) || (self.token.lapsed != 0 && !payee.is_multiple_of(self.token.lapsed))
+    }
+
+    /// A success does not end the search for the payment that has caused reverts, until all suspects are paid.
+    pub(crate) fn suspects_after(&self, execution: &Execution) -> Option<Suspects> {
+        let (reverts, all) =
+            SUSPECTS.into_iter().find(|(reverts, _)| *reverts == self.reverts && self.isolates_failures)?;
+        let continued =
+            self.open.as_ref().and_then(|open| open.suspects).filter(|suspects| suspects.reverts == reverts);
+        let payments =
+            continued.map_or(all, |suspects| suspects.payments).saturating_sub(self.paid_by(execution).len());
+        (payments > 0).then_some(Suspects { reverts, payments })
+    }
+
     fn has_working_payee(&self) -> bool {
         !self.token.is_stopped && self.payees().iter().any(|payee| !self.fails(*payee))
     }
@@ -98,7 +115,10 @@ impl Run {
     /// again and stop at the same place, unless it is the budget that is missing, or that run can skip the item.
     pub(crate) fn must_end(&self) -> bool {
         let is_at_oversized = self.payees().first().is_some_and(|first| self.version.is_oversized(*first));
-        let next_run_helps = if is_at_oversized { self.version.skips_failures } else { self.is_spent() };
+        let is_at_lapsed =
+            self.payees().first().is_some_and(|first| self.needs_proof(*first)) && !self.token.is_stopped;
+        let may_skip = self.version.skips_failures && (is_at_oversized || (is_at_lapsed && !self.has_working_payee()));
+        let next_run_helps = may_skip || (!is_at_oversized && self.is_spent());
         self.is_blocked() && self.has_successor && (!self.events.is_empty() || next_run_helps)
     }
 
@@ -123,8 +143,10 @@ impl Run {
             self.check_items(execution)?;
         }
         let first = self.payees().first().copied();
-        let is_own_failure = |payee: u64| match self.version.is_oversized(payee) {
-            true => self.has_working_payee(),
+        // The rest of an earlier run's list needs no proof once it holds up later events.
+        let holds_up_events = self.isolates_failures && self.open.is_none() && ledger.backlog.is_some();
+        let is_own_failure = |payee: u64| match self.needs_proof(payee) {
+            true => self.has_working_payee() || holds_up_events,
             false => self.token.refuses(payee) && !self.token.is_stopped,
         };
         let may_skip = |payee: u64| {
@@ -141,8 +163,7 @@ impl Run {
             return Err(Violation::OtherRelease { slot, release });
         }
         self.check_totals(execution, ledger)?;
-        let reverts = ledger.reverts_of(execution.id);
-        let is_too_large = AFTER_REVERTS.iter().any(|(after, most)| reverts >= *after && paid.len() > *most);
+        let is_too_large = AFTER_REVERTS.iter().any(|(after, most)| self.reverts >= *after && paid.len() > *most);
         if self.has_parts && (is_too_large || (self.gives_up && execution.effect == Effect::Reverted)) {
             return Err(Violation::RevertIgnored { slot });
         }

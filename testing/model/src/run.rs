@@ -48,7 +48,11 @@ pub(crate) struct Run {
     pub open: Option<Open>,
     /// Whether another run is due behind it.
     pub has_successor: bool,
-    /// Whether it skips its first payment, because one more revert would suspend the workflow.
+    /// The reverts that a payment which fails only on the chain has caused so far.
+    pub reverts: usize,
+    /// Whether it skips by the sixth edition's rules.
+    pub isolates_failures: bool,
+    /// Whether it skips its first payment, because that has reverted alone.
     pub gives_up: bool,
 }
 
@@ -75,6 +79,14 @@ pub(crate) struct Open {
     /// The wei that it has sent.
     pub sent: u64,
     pub redemptions: u64,
+    pub suspects: Option<Suspects>,
+}
+
+/// The next payments, of which one has caused reverts.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Suspects {
+    pub reverts: usize,
+    pub payments: usize,
 }
 
 /// The token of a workflow's payments, at a slot's pin.
@@ -84,4 +96,6 @@ pub(crate) struct Token {
     pub is_stopped: bool,
     /// It refuses the multiples of this number; 0: none.
     pub refuses: u64,
+    /// All but the multiples of this number fail without a visible cause; 0: none do.
+    pub lapsed: u64,
 }

@@ -14,7 +14,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::options::Options;
 
-use crate::chain::token::Change;
+use crate::chain::token::{Change, Refusal};
 use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};
 use crate::plan::DEEPEST;
 use crate::sessions;
@@ -214,6 +214,7 @@ fn finished_runs(target: &Chain, spec: &Spec) -> u64 {
 fn seen_by_model(change: &Change) -> Option<Action> {
     match change {
         Change::Stop(stop) => Some(Action::TokenStopped(stop.is_some())),
+        Change::Refuse(Some((every, Refusal::Lapsed))) => Some(Action::Lapsed(*every)),
         Change::Refuse(refusal) => {
             Some(Action::Refuses(refusal.filter(|(_, how)| how.shows_in_dry_runs()).map_or(0, |(every, _)| every)))
         }

@@ -183,13 +183,14 @@ impl Spec {
             feeds: version.follows_feed.then_some(feed).into_iter().collect(),
             ..inherited
         };
-        let Urgency { tip, spare_gas, pauses } = version.urgency;
+        let Urgency { tip, spare_gas, pauses, drains } = version.urgency;
         let run_options = RunOptions {
             skip_failures: version.skips_failures,
             unexpired_since: self.unexpired_since,
             tip_wei: (tip != 0).then_some(tip),
             spare_call_gas: (spare_gas != 0).then_some(spare_gas),
             pause_after_reverts: pauses,
+            drain_events: drains,
         };
         let args = options.write("{}").and_then(|args| run_options.write(&args));
         Ok(Workflow {

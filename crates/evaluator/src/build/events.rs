@@ -78,8 +78,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Err(failed @ (Failed::Refused(_) | Failed::Nothing)) => failed,
             built => return built,
         };
-        // No later event works, but the failures before it may need no such proof.
-        match (passed.skipped(false), passed.failed.first()) {
+        // The search has reached no event that works, but the failures may need no such proof.
+        let needs_proof = passed.skipped(false).is_none() && self.isolates_failures();
+        let another_works = needs_proof && Box::pin(self.has_working_event(&session, passed.count)).await?;
+        match (passed.skipped(another_works), passed.failed.first()) {
             (Some(skipped), Some(_)) => {
                 self.build(&session, Work { events: passed.count, skipped, reads, ..self.no_work() }).await
             }
@@ -160,11 +162,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         passed.count += count;
         passed.failed.push((key, miss));
         Ok(())
-    }
-
-    async fn run_with(&self, start: usize, count: usize) -> Ran {
-        let owed = self.run.owed;
-        self.script.run(&owed.logs[start..start + count], owed.more || start + count < owed.logs.len()).await
     }
 
     /// The fault of a failed script, if fewer events may avoid it. A script also throws in order to wait, so that counts only

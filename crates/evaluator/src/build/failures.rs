@@ -10,7 +10,6 @@ use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::{RunOptions, Trial, with_margin};
 use ditto_workflow::policy::{Breach, account};
-use ditto_workflow::registry::REVERTS;
 
 use super::Evaluator;
 use super::session::Session;
@@ -30,9 +29,6 @@ const CALL_OVERHEAD_GAS: u64 = 2_000;
 const RECORDED_DATA: usize = 4 + 3 * 32;
 /// Most call data that is recorded for a skipped item. The account pays 40 gas for a byte.
 const RECORDED_CALL_BYTES: usize = 2_048;
-/// The most items or events of an operation, by the number of operations that have reverted in a row. After one, the dry
-/// run usually shows the bad item. After more, smaller operations isolate it.
-const AFTER_REVERTS: [usize; 4] = [usize::MAX, usize::MAX, 8, 1];
 
 /// Why calls cannot execute.
 #[derive(Clone, Debug)]
@@ -56,13 +52,18 @@ impl Fault {
         Self { refusal, blame: Blame::Run }
     }
 
+    /// The cause for which it may be skipped, given whether another item works.
+    pub(super) fn failure(&self, another_works: bool) -> Option<Failure> {
+        match self.blame {
+            Blame::Item(failure) => Some(failure),
+            Blame::Unproven(failure) if another_works => Some(failure),
+            Blame::Unproven(_) | Blame::Run => None,
+        }
+    }
+
     /// The record of skipping these calls, given whether another item works; `None` if they may not be skipped.
     pub(super) fn skipped(&self, key: Key, calls: &[Call], another_works: bool) -> Option<Skipped> {
-        let failure = match self.blame {
-            Blame::Item(failure) => failure,
-            Blame::Unproven(failure) if another_works => failure,
-            Blame::Unproven(_) | Blame::Run => return None,
-        };
+        let failure = self.failure(another_works)?;
         let data = match &self.refusal {
             Refusal::Reverts { data, .. } => Bytes::copy_from_slice(&data[..data.len().min(RECORDED_DATA)]),
             _ => Bytes::new(),
@@ -114,16 +115,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         RunOptions::of(self.run.workflow).skip_failures
     }
 
-    /// The most items or events of this operation.
-    pub(super) fn most_after_reverts(&self) -> usize {
-        AFTER_REVERTS[self.progress().map_or(0, |progress| progress.reverts).min(AFTER_REVERTS.len() - 1)]
-    }
-
-    /// Whether the first item or event is skipped, because one more revert would suspend the workflow. If the last success
-    /// followed as many reverts, the cause is no single item, and the suspension protects the account's funds.
-    pub(super) fn skips_first(&self) -> bool {
-        let is_last_chance = self.progress().is_some_and(|of| of.reverts + 1 == REVERTS && !of.follows_reverts);
-        is_last_chance && self.skips_failures()
+    /// Whether the run must get past any number of failing items or events.
+    pub(super) fn isolates_failures(&self) -> bool {
+        self.pricing.edition.rules().isolated_failures && self.skips_failures()
     }
 
     /// What the run has spent after these calls.

@@ -69,7 +69,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         }
         let session = self.session_for(own, true).await?;
-        let steps = self.steps(&session, &list).await?;
+        let steps = self.steps(&session, &list, events).await?;
         let with_first = |count: usize| {
             let mut work = self.work_of(&steps[..count], list.open(), events);
             if count == list.open() {
@@ -114,7 +114,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
 
     /// The steps for the first items, as far as their gas and the run's limits allow. It fails if the run cannot get past
     /// the first one.
-    async fn steps<'l>(&self, session: &Session, list: &'l List) -> Result<Vec<Step<'l>>, Failed> {
+    async fn steps<'l>(&self, session: &Session, list: &'l List, events: usize) -> Result<Vec<Step<'l>>, Failed> {
         let Some(first) = list.items.first() else {
             return if list.further == 0 { Ok(Vec::new()) } else { Err(Refusal::Script("bad_output").into()) };
         };
@@ -123,7 +123,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             return Ok(skipped.map(Step::Skip).into_iter().collect());
         }
         let items = within_call_data(&list.items);
-        let tried = self.try_list(session, items).await?;
+        let mut tried = self.try_list(session, items).await?;
+        let is_proven = self.isolates_failures() && self.proves_failures(session, list, events, &tried).await?;
+        if self.isolates_failures() {
+            self.try_after_failures(session, items, is_proven, &mut tried).await?;
+        }
         let skips_failures = self.skips_failures();
         // A list that is stuck must not take the grant's amount in every run.
         let repeated = usize::from(first.key.is_opening() && self.progress().is_some_and(|it| it.redeems_again()));
@@ -155,7 +159,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     Fault::too_large(limit, session.gas)
                 }
             };
-            let another_works = has_witness(item, &fault, items, &tried);
+            let another_works = is_proven || has_witness(item, &fault, items, &tried);
             let skipped = fault.skipped(item.key.clone(), &item.calls, another_works);
             match skipped.filter(|_| skips_failures && !item.key.is_opening()) {
                 Some(skipped) => steps.push(Step::Skip(skipped)),
@@ -168,6 +172,57 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             return Err(Failed::Trouble("read_failed"));
         }
         Ok(steps)
+    }
+
+    /// Whether the failures among the `tried` first items are their own, because another one works.
+    async fn proves_failures(
+        &self,
+        session: &Session,
+        list: &List,
+        events: usize,
+        tried: &[Tried],
+    ) -> Result<bool, Failed> {
+        let mut needs_proof = false;
+        for (_, outcome) in list.items.iter().zip(tried).filter(|(item, _)| !item.key.is_opening()) {
+            match outcome {
+                // Such an item fails as too large.
+                Tried::Works(gas) | Tried::WorksAlone(gas) if estimated_limit(*gas, 0) > session.gas => {
+                    needs_proof = true
+                }
+                Tried::Works(_) | Tried::WorksAlone(_) => return Ok(true),
+                Tried::Fails(fault) => needs_proof |= matches!(fault.blame, Blame::Unproven(_)),
+            }
+        }
+        // The list of earlier events gets no further item, and later events wait for its end.
+        let holds_up_events = self.run.owed.more && self.progress().is_some_and(|of| !of.listed_until.is_empty());
+        if !needs_proof || holds_up_events || tried.len() == list.open() {
+            return Ok(holds_up_events);
+        }
+        Box::pin(self.has_working_item(session, list, events)).await
+    }
+
+    /// A few failures that burn their gas end a trial. If it has nothing else, this adds the failures that follow.
+    /// Each is tried alone, which gives the same result while all before it fail.
+    async fn try_after_failures(
+        &self,
+        session: &Session,
+        items: &[Item],
+        is_proven: bool,
+        tried: &mut Vec<Tried>,
+    ) -> Result<(), RpcError> {
+        let is_skipped = |outcome: &Tried| matches!(outcome, Tried::Fails(fault) if fault.failure(is_proven).is_some());
+        if tried.is_empty() || !tried.iter().all(is_skipped) || items[0].key.is_opening() {
+            return Ok(());
+        }
+        let mut trials = Vec::new();
+        for item in items.iter().take(MAX_REVERTED.min(self.most_after_reverts())).skip(tried.len()) {
+            trials.push(self.try_list(session, std::slice::from_ref(item)));
+        }
+        for mut alone in futures::future::try_join_all(trials).await? {
+            let Some(outcome) = alone.pop().filter(is_skipped) else { break };
+            tried.push(outcome);
+        }
+        Ok(())
     }
 
     /// Tries the first items in order, leaving out those that the session does not allow.

@@ -11,15 +11,18 @@
 //! | a list | as many items as fit: `items` |
 //!
 //! `failures` finds the calls that fail for both, `fee_cap` shrinks them at high fees, and `part` records what the operation leaves.
+//! `witness` searches for the proof that a failure may be skipped, and `narrowing` isolates one that dry runs do not show.
 
 mod events;
 mod failures;
 pub(crate) mod fee_cap;
 mod items;
+mod narrowing;
 mod operation;
 mod part;
 mod session;
 pub(crate) mod simulator;
+mod witness;
 
 use alloy::primitives::{Address, B256};
 use ditto_chain::{ContractsConfig, RpcError};
@@ -252,6 +255,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     async fn ending(&self, reads: B256) -> Result<Built, Failed> {
         let session = self.session(false).await?;
         self.build(&session, Work { gives_up: true, reads, ..self.no_work() }).await
+    }
+
+    /// Runs the script with `count` of the run's events.
+    async fn run_with(&self, start: usize, count: usize) -> Ran {
+        let owed = self.run.owed;
+        self.script.run(&owed.logs[start..start + count], owed.more || start + count < owed.logs.len()).await
     }
 
     fn progress(&self) -> Option<&Progress> {

@@ -76,6 +76,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                 left: left as u64,
                 executed: work.list.as_ref().map(|list| list.executed.clone()).unwrap_or_default(),
                 skipped: work.skipped.clone(),
+                narrowing: self.narrowing_after(work).filter(|_| leaves),
             }
         });
         (share, Trailer { cursor, part })

@@ -15,6 +15,7 @@ use ditto_workflow::internal::{Metered, Trial};
 use ditto_workflow::policy::{Breach, Policy};
 
 use super::Ran;
+use crate::owed::Progress;
 
 sol! {
     function transfer(address to, uint256 amount);
@@ -64,6 +65,11 @@ pub trait Simulator {
 pub trait Script {
     /// Runs it with some of the occurrence's events. `more` is `ctx.moreEvents`.
     async fn run(&self, events: &[Event], more: bool) -> Ran;
+
+    /// The same at a later state of the run, for which the SDK returns a long list's further items.
+    async fn run_after(&self, events: &[Event], more: bool, _progress: &Progress) -> Ran {
+        self.run(events, more).await
+    }
 }
 
 /// The call that tries items in order, with `gas` for all of them. If `payer` lacks funds, that is no item's fault.

@@ -141,6 +141,8 @@ pub enum Code {
     SessionLimits,
     /// A session stays open after its workflow ends, or the account has no room for another one.
     SessionOpen,
+    /// The endpoint's newest block is far from the clock, so the report may be outdated. The value `timestamp` is its time.
+    StaleChain,
     /// Several runs in a row have reverted, so the workflow is suspended. Remove the cause, and publish again.
     Suspended,
     /// A swap has no minimum output, or takes it from a price that anybody can move.

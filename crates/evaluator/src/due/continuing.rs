@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
-use ditto_workflow::internal::{events_start, finality};
+use ditto_workflow::internal::{RunOptions, events_start, finality};
 use ditto_workflow::registry::Workflow;
 
 use super::attempts::{last_chance, last_prompt_slot};
@@ -67,11 +67,13 @@ impl<H: History> AtSlot<'_, H> {
         }
         let mut owed = Owed::default();
         let mut listed_until = Cursor::default();
-        // A schedule's next due time succeeds the run. Without one, a workflow with events needs a later event.
+        // A schedule's next due time succeeds the run. Without one, a workflow with events needs a later event, unless
+        // it drains them.
         let mut is_triggered_again = true;
         if !part.end.is_empty() {
             let mut waiting = self.waiting(workflow, past, finality(workflow), SEARCHED_RUNS, true).await?;
-            is_triggered_again = waiting.cut_at(&part.end) || workflow.is_scheduled();
+            is_triggered_again =
+                waiting.cut_at(&part.end) || workflow.is_scheduled() || RunOptions::of(workflow).drain_events;
             if waiting.logs.is_empty() {
                 // They have expired, or an edit no longer matches them.
                 return self.new_run(workflow, past, due_time).await;
@@ -94,6 +96,7 @@ impl<H: History> AtSlot<'_, H> {
             spent: part.spent.clone(),
             listed_until,
             has_successor,
+            narrowing: part.narrowing,
             ..self.beginning(past, part.due)
         };
         Ok(Decided { due_slot: part.due, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })

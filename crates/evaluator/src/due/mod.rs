@@ -18,6 +18,7 @@ pub(crate) mod expiry;
 mod finality;
 pub(crate) mod history;
 pub(crate) mod lineage;
+pub(crate) mod overlap;
 pub(crate) mod past;
 pub(crate) mod reverts;
 

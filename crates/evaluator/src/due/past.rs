@@ -33,7 +33,8 @@ pub struct Past {
     pub parts: Vec<Slot>,
     /// Number of later executions of this publication that reverted.
     pub reverted: usize,
-    /// Whether the last success, too, came just before a suspension. It is read only if the next revert would suspend.
+    /// Whether the last success, too, came just before a suspension. Only the fifth edition reads it, and only if the
+    /// next revert would suspend.
     pub follows_reverts: bool,
     /// Number of successes that count: exact up to the limit's count, and at least that many above it.
     pub successes: u64,
@@ -106,13 +107,15 @@ impl<H: History> AtSlot<'_, H> {
             past.successes -= u64::from(share.makes_calls());
             if past.handled.is_none() && occurrence.workflow == workflow.id {
                 past.reverted += 1;
-                if past.reverted >= super::reverts::suspending_reverts(workflow) {
+                // A suspended run stays open until its deadline, because a new version would continue it.
+                if past.reverted >= super::reverts::suspending_reverts(workflow) && !has_parts {
                     break;
                 }
             }
         }
         past.parts.reverse();
-        if self.edition.rules().parts && past.reverted + 1 == REVERTS {
+        let rules = self.edition.rules();
+        if rules.parts && !rules.isolated_failures && past.reverted + 1 == REVERTS {
             past.follows_reverts = Box::pin(self.follows_reverts(workflow, &past, &executed)).await?;
         }
         if past.has_backlog() || follows_part == Some(true) {

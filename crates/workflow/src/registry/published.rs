@@ -147,6 +147,7 @@ impl Workflow {
             && (rules.crossings || !self.has_crossing())
             && (rules.feeds || !self.uses_feeds())
             && (rules.urgency || !RunOptions::of(self).has_urgency())
+            && (rules.draining || !RunOptions::of(self).drain_events)
             && (rules.parts || RunOptions::of(self) == RunOptions::default());
         let declares_zone =
             |trigger: &Trigger| matches!(trigger, Trigger::Calendar(of) if declared_rules(of).is_some());

@@ -7,7 +7,8 @@ use serde_json::{Map, Value};
 /// The arguments' key for operators.
 pub const KEY: &str = "$ditto";
 /// The keys of [`RunOptions`].
-const KEYS: [&str; 5] = ["skip_failures", "unexpired_since", "tip_wei", "spare_call_gas", "pause_after_reverts"];
+const KEYS: [&str; 6] =
+    ["skip_failures", "unexpired_since", "tip_wei", "spare_call_gas", "pause_after_reverts", "drain_events"];
 
 /// How a workflow's runs treat failures, old events and competition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,10 +29,13 @@ pub struct RunOptions {
     /// Whether consecutive reverts cause a growing pause instead of a suspension.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pause_after_reverts: bool,
+    /// Whether the events that a run cannot handle begin the next run. Otherwise that needs a later event.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub drain_events: bool,
 }
 
 impl RunOptions {
-    /// Whether it has an option of the sixth edition.
+    /// Whether it has an option for competing in a market.
     #[must_use]
     pub fn has_urgency(&self) -> bool {
         self.tip_wei.is_some() || self.spare_call_gas.is_some() || self.pause_after_reverts
@@ -98,8 +102,10 @@ mod tests {
     }
 
     #[test]
-    fn the_options_for_urgency_need_the_sixth_edition() {
-        for option in [r#""tip_wei":3"#, r#""spare_call_gas":3"#, r#""pause_after_reverts":true"#] {
+    fn the_options_for_urgency_and_draining_need_the_sixth_edition() {
+        for option in
+            [r#""tip_wei":3"#, r#""spare_call_gas":3"#, r#""pause_after_reverts":true"#, r#""drain_events":true"#]
+        {
             let workflow = Workflow { args: format!(r#"{{"$ditto":{{{option}}}}}"#), ..Workflow::bare(1) };
             assert!(Options::read(&workflow.args).is_ok());
             assert!(workflow.is_known_in(Edition::Six) && !workflow.is_known_in(Edition::Five), "{option}");

@@ -9,11 +9,14 @@ use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{LogEntry, LogFilter, Request};
-use ditto_evaluator::internal::{AtSlot, Executed, History, Position, Trailer, is_continued, outcome_in};
+use ditto_evaluator::internal::{
+    AtSlot, Executed, History, Position, Trailer, Window, Windows, is_continued, outcome_in,
+};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::PinTimes;
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::task::{Occurrence, Share, WorkflowId};
+use ditto_protocol::task::{Occurrence, Region, Share, WorkflowId};
 use ditto_sandbox::{Event, Read};
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, Workflow};
@@ -22,7 +25,7 @@ use super::blocks::Purpose;
 use super::events::Unread;
 use super::executions::Needs;
 use super::old_reads::OldReads;
-use super::{Occurrences, TriggerCheck, Unknown, pin_of, returned};
+use super::{Occurrences, TriggerCheck, Unknown, logs, pin_of, returned};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
 
@@ -56,6 +59,24 @@ impl Occurrences {
         let mut rules = self.at(context);
         rules.history.old_reads = Some(&check.old_reads);
         rules
+    }
+}
+
+impl Windows for Indexed<'_> {
+    async fn seen(
+        &self,
+        _: &Workflow,
+        trigger: u8,
+        event: &EventFilter,
+        window: Window,
+    ) -> Result<Vec<Observation>, Unknown> {
+        logs::seen(&self.of.reads, event, trigger, window).await
+    }
+
+    async fn spent(&self, workflow: &Workflow) -> Result<Executed, Unknown> {
+        let Self { of, context, .. } = *self;
+        let key = (workflow.id, Region::Whole);
+        of.executions.bitmap.of(key, workflow.account, workflow.published_at, &of.network.schedule(), context).await
     }
 }
 

@@ -1,6 +1,7 @@
 //! Finds the logs of a window, as evidence.
 
 use ditto_chain::LogEntry;
+use ditto_evaluator::internal::Window;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox::{LOG_RANGE_BLOCKS, ReadAnswer};
@@ -8,15 +9,6 @@ use ditto_sandbox::{LOG_RANGE_BLOCKS, ReadAnswer};
 use super::Unknown;
 use ditto_workflow::reads::ReadCache;
 use ditto_workflow::registry::triggers::EventFilter;
-
-/// A range of blocks.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Window {
-    /// The last block before the range; `None` when it starts with the chain.
-    pub(super) after: Option<u64>,
-    /// Its last block; `None` when it is empty.
-    pub(super) to: Option<Pin>,
-}
 
 /// The first logs of a window that match a filter, as observations of the trigger with this index.
 pub(super) async fn seen(

@@ -1,23 +1,17 @@
-//! The rules for workflows with `overlap`, and for all workflows in the first edition.
-//!
-//! - Events count in the **window** of a slot: the blocks after the previous slot's pin, up to its own pin. When an
-//!   occurrence is carried over, its window is read again. Events that a reorganisation removed are then missing.
-//! - A condition must hold at the pin of the occurrence's slot, and in a later attempt also at that attempt's pin.
-//! - A workflow with a limit may execute once in a **period** of as many slots as lie between two attempts. After that
-//!   none of its operations is in flight, so the module's spent occurrences are exactly the executed ones.
+//! Selects the checks of workflows with `overlap`, and of all workflows in the first edition, and has the evaluator decide.
 
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::B256;
+use ditto_evaluator::internal::overlapping_attempts;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, Region};
+use ditto_protocol::task::Region;
 use ditto_runtime::stage::Deadline;
-use ditto_workflow::registry::triggers::{Limit, Span};
 use ditto_workflow::registry::{REVERTS, Workflow};
 
-use super::{Candidate, Fired, Occurrences, Stop, TriggerCheck, Unknown, all_fired, logs, pin_of};
+use super::{Candidate, Occurrences, Stop, TriggerCheck, Unknown, pin_of};
 use crate::observe::failures::Work;
 use crate::pipeline::ending::NotDue;
 use crate::pipeline::messages::SlotContext;
@@ -30,105 +24,14 @@ const WAIT_PERCENT: u64 = 20;
 impl Occurrences {
     /// The occurrences to check in a slot: its own, and those that are carried over.
     pub(super) fn overlapping_checks(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
-        let schedule = self.network.schedule();
-        let lag = self.pace(workflow).pin_lag;
-        let attempts = self.network.attempts_in(slot, workflow.events().next().is_some());
-        let check = |occurrence, spans| TriggerCheck::new(occurrence, workflow.clone(), spans);
-        let may = |span: &Span| workflow.may_be_due(*span, &schedule, lag);
-        if let Some(limit) = workflow.limit() {
-            // Most workflows with a count have used it up, and stay in the registry.
-            if !self.network.ends_period(workflow.id, slot) || self.executions.bitmap.are_used_up(workflow, limit) {
-                return Vec::new();
-            }
-            let periods = (0..attempts.max(1)).zip(self.network.periods(workflow.id, slot));
-            let spans = periods.map(|(_, period)| Span { first: *period.start(), last: *period.end() });
-            let spans = spans.filter(|span| may(span) && !self.precedes_start(workflow, *span, slot));
-            let spans: Vec<Span> = spans.collect();
-            let due = !spans.is_empty() && workflow.is_open(slot, &schedule, lag);
-            let occurrence = Occurrence { workflow: workflow.id, slot };
-            return due.then(|| check(occurrence, spans)).into_iter().collect();
+        // Most workflows with a count have used it up, and stay in the registry.
+        if workflow.limit().is_some_and(|limit| self.executions.bitmap.are_used_up(workflow, limit)) {
+            return Vec::new();
         }
-        let one = |slot| (Occurrence { workflow: workflow.id, slot }, Span::of(slot));
-        let open = |occurrence| !self.in_flight.occurrence_is_over(occurrence);
-        let slots = std::iter::once(slot).chain(self.network.earlier_slots(slot, attempts));
-        let checks = slots.map(one).filter(|(occurrence, span)| may(span) && open(*occurrence));
-        checks.map(|(occurrence, span)| check(occurrence, vec![span])).collect()
-    }
-
-    /// Whether a period's due times all precede the workflow's publication or validity.
-    fn precedes_start(&self, workflow: &Workflow, period: Span, slot: Slot) -> bool {
-        let schedule = self.network.schedule();
-        let lag = self.pace(workflow).pin_lag;
-        let first = (period.first..=period.last).find(|slot| workflow.is_open(*slot, &schedule, lag));
-        let is_due = first.is_some_and(|first| workflow.may_be_due(Span { first, ..period }, &schedule, lag));
-        self.network.edition(slot).rules().prompt_retries && !is_due
-    }
-
-    async fn check(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Fired, Unknown> {
-        let Some(limit) = check.workflow.limit() else {
-            return match check.spans.as_slice() {
-                [span] => self.fired(check, *span, context).await,
-                _ => Ok(None),
-            };
-        };
-        for span in &check.spans {
-            // The latest one decides: an execution that counts against an earlier one also counts against this one.
-            if let Some(evidence) = self.fired(check, *span, context).await? {
-                let allowed = self.allowed(&check.workflow, limit, *span, context).await?;
-                return Ok(allowed.then_some(evidence));
-            }
-        }
-        Ok(None)
-    }
-
-    /// Whether a workflow's limit allows an execution for the triggers that fired in a span.
-    async fn allowed(
-        &self,
-        workflow: &Workflow,
-        limit: Limit,
-        span: Span,
-        context: &SlotContext,
-    ) -> Result<bool, Unknown> {
-        let schedule = self.network.schedule();
-        let (id, account, since) = (workflow.id, workflow.account, workflow.published_at);
-        let executed = self.executions.bitmap.of((id, Region::Whole), account, since, &schedule, context).await?;
-        let last = executed.recent.last().map(|execution| execution.slot);
-        let served = last.is_some_and(|last| last >= span.last);
-        let spent = limit.count != 0 && executed.count >= limit.count;
-        let after = |last| schedule.start_seconds(last).saturating_add(limit.interval_seconds);
-        let soon = last.is_some_and(|last| schedule.start_seconds(span.last) < after(last));
-        Ok(!served && !spent && !soon)
-    }
-
-    /// The result of the triggers that read a chain, for a span. Called after the others have fired. A trigger that
-    /// did not fire decides, even if others are unknown.
-    async fn fired(&self, check: &TriggerCheck, span: Span, context: &SlotContext) -> Result<Fired, Unknown> {
-        let workflow = &check.workflow;
-        let events = workflow.events().map(|(at, event)| async move {
-            let window = self.window(event.chain_id, span, context).await?;
-            let seen = logs::seen(&self.reads, event, at, window).await?;
-            Ok((!seen.is_empty()).then_some(seen))
-        });
-        let rules = self.checking(check, context);
-        let conditions = workflow.conditions().map(|(at, condition)| rules.holds(condition, at, span.last, 0));
-        let (events, conditions) =
-            tokio::join!(futures::future::join_all(events), futures::future::join_all(conditions));
-        all_fired(events.into_iter().chain(conditions))
-    }
-
-    /// The blocks after the pin of the slot before a span, up to the pin of its last slot.
-    async fn window(&self, chain_id: u64, span: Span, context: &SlotContext) -> Result<logs::Window, Unknown> {
-        let Some(pin) = pin_of(context, chain_id) else { return Ok(logs::Window::default()) };
-        let (before, to) = tokio::try_join!(
-            async {
-                match span.first.checked_sub(1) {
-                    Some(slot) => self.blocks.at(pin, self.pin_times(chain_id).at(slot)).await,
-                    None => Ok(None),
-                }
-            },
-            self.blocks.at(pin, self.pin_times(chain_id).at(span.last)),
-        )?;
-        Ok(logs::Window { after: before.map(|block| block.number), to })
+        let mut attempts = overlapping_attempts(&self.network, workflow, slot, self.pace(workflow).pin_lag);
+        attempts
+            .retain(|(occurrence, _)| workflow.limit().is_some() || !self.in_flight.occurrence_is_over(*occurrence));
+        attempts.into_iter().map(|(occurrence, spans)| TriggerCheck::new(occurrence, workflow.clone(), spans)).collect()
     }
 
     /// Returns those carried-over occurrences that the target chain does not show as executed at this block.
@@ -142,7 +45,7 @@ impl Occurrences {
         if context.edition.rules().suspends_after_reverts && self.is_suspended(workflow, context).await {
             return Err(NotDue::Limited(None).into());
         }
-        match self.check(check, context).await {
+        match self.checking(check, context).overlapping(workflow, &check.spans).await {
             Ok(Some(evidence)) => {
                 // Boxed, so that the checks of other workflows stay small.
                 Box::pin(self.look_up_approved(workflow, context)).await;

@@ -2,7 +2,7 @@
 
 use super::*;
 
-const PAUSES: Urgency = Urgency { tip: 0, spare_gas: 0, pauses: true };
+const PAUSES: Urgency = Urgency { tip: 0, spare_gas: 0, pauses: true, drains: false };
 
 /// One event in slot 2, whose runs revert in all of these slots but the last.
 fn attempts(urgency: Urgency, slots: &[u64]) -> Workflow {

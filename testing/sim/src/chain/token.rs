@@ -30,7 +30,10 @@ const TRANSFER_GAS: u64 = 60_000;
 const OTHER_GAS: u64 = 50_000;
 /// The module's gas for checking a transfer against a budget. The terms' verification gas covers three.
 const CHECK_GAS: u64 = 30_000;
+/// `ItemMeter` ends once failures have burnt this much, which takes three of them.
+const BURNABLE_GAS: u64 = 2_500_000;
 /// `ItemMeter`'s causes.
+const UNKNOWN: u8 = 0;
 const ITEM: u8 = 1;
 const FUNDS: u8 = 2;
 const PAUSED: u8 = 3;
@@ -51,12 +54,14 @@ pub enum Refusal {
     OnChain,
     /// The same on every second fork, so that a reorganisation changes an operation's result.
     OnEvenForks,
+    /// It refuses all others instead. They burn their gas, and `ItemMeter` finds no cause.
+    Lapsed,
 }
 
 impl Refusal {
     #[must_use]
     pub fn shows_in_dry_runs(self) -> bool {
-        matches!(self, Self::Reverts | Self::ReturnsFalse)
+        matches!(self, Self::Reverts | Self::ReturnsFalse | Self::Lapsed)
     }
 }
 
@@ -142,7 +147,7 @@ impl Payer {
     pub(super) fn reverts(&self, calls: &[Call], fork: Option<u64>) -> bool {
         payees(calls).any(|payee| match self.refusal_of(payee) {
             _ if self.stop.is_some() => true,
-            Some(Refusal::Reverts) => true,
+            Some(Refusal::Reverts | Refusal::Lapsed) => true,
             Some(Refusal::OnChain) => fork.is_some(),
             Some(Refusal::OnEvenForks) => fork.is_some_and(|fork| fork.is_multiple_of(2)),
             Some(Refusal::ReturnsFalse) | None => false,
@@ -192,6 +197,7 @@ impl Payer {
     /// The answer to `tryItems`. It ends with the item that has no gas left.
     pub(super) fn try_items(&self, call: &ItemMeter::tryItemsCall) -> Vec<ItemMeter::Outcome> {
         let mut left: u64 = call.gasCap.saturating_to();
+        let mut burnt = 0;
         let mut outcomes = Vec::new();
         for item in &call.items {
             let paid: Vec<u64> = item.iter().filter_map(|call| payee(&call.data)).collect();
@@ -200,18 +206,21 @@ impl Payer {
             let cause = match self.stop.filter(|_| !paid.is_empty()) {
                 Some(Stop::NoFunds) => Some(FUNDS),
                 Some(Stop::Paused) => Some(PAUSED),
+                None if refusal == Some(Refusal::Lapsed) => Some(UNKNOWN),
                 // The meter cannot tell a transfer without gas from one that is refused.
                 None => (refusal.is_some() || gas > left).then_some(ITEM),
             };
+            let burns = cause == Some(UNKNOWN);
+            burnt += if burns { left } else { 0 };
             outcomes.push(ItemMeter::Outcome {
                 ok: cause.is_none(),
-                gasUsed: U256::from(gas.min(left)),
+                gasUsed: U256::from(if burns { left } else { gas.min(left) }),
                 call: U256::ZERO,
                 returnedFalse: cause == Some(ITEM) && refusal == Some(Refusal::ReturnsFalse),
                 cause: cause.unwrap_or_default(),
                 reason: Bytes::new(),
             });
-            if gas > left {
+            if gas > left || burnt >= BURNABLE_GAS {
                 break;
             }
             left -= if cause.is_none() { gas } else { 0 };
@@ -220,6 +229,8 @@ impl Payer {
     }
 
     fn refusal_of(&self, payee: u64) -> Option<Refusal> {
-        self.refusal.filter(|(every, _)| payee.is_multiple_of(*every)).map(|(_, how)| how)
+        self.refusal
+            .filter(|(every, how)| payee.is_multiple_of(*every) != (*how == Refusal::Lapsed))
+            .map(|(_, how)| how)
     }
 }

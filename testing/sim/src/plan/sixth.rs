@@ -7,6 +7,7 @@ use ditto_model::Payments;
 
 use super::{DETECTION_SLOTS, FaultEvent, Setting, USUAL_FEE};
 use crate::age::NEVER;
+use crate::chain::token::{Change, Refusal};
 use crate::chain::{Demand, Key, Market};
 use crate::liar::Lie;
 use crate::random::Random;
@@ -43,6 +44,7 @@ impl Setting {
         self.add_crowd(&mut Random::new(self.seed, 42));
         self.add_splitter(&mut Random::new(self.seed, 43));
         self.add_urgency(&mut Random::new(self.seed, 44));
+        self.add_bad_customers(&mut Random::new(self.seed, 45));
         self.happenings.sort_by_key(|(time, _)| *time);
     }
 
@@ -103,6 +105,26 @@ impl Setting {
         self.happenings.push((random.within(end / 2, end), FaultEvent::Crowd(None)));
     }
 
+    /// Lets most of a job's payees fail, in dry runs or only on the chain, and lets its waiting events begin runs.
+    fn add_bad_customers(&mut self, random: &mut Random) {
+        if self.age.sixth_edition_after.is_some() {
+            return;
+        }
+        let drains = random.happens(600);
+        for step in &mut self.story {
+            match &mut step.act {
+                Act::Token(_, Change::Refuse(Some((every, Refusal::OnChain)))) if random.happens(500) => *every = 1,
+                Act::Token(_, Change::Refuse(Some((_, how @ Refusal::Reverts)))) if random.happens(600) => {
+                    *how = Refusal::Lapsed
+                }
+                Act::Publish(_, spec) if spec.script.payments() != Payments::Once => {
+                    spec.version.urgency.drains = drains && !spec.version.filters.is_empty();
+                }
+                _ => {}
+            }
+        }
+    }
+
     /// In a healthy network, the next rank has to make up for such a performer within the slot.
     fn add_splitter(&mut self, random: &mut Random) {
         if self.age.sixth_edition_after.is_some() || !random.happens(350) {
@@ -123,6 +145,11 @@ mod tests {
 
     fn publishes(setting: &Setting, has: fn(&Spec) -> bool) -> bool {
         setting.story.iter().any(|step| matches!(&step.act, Act::Publish(_, spec) if has(spec)))
+    }
+
+    fn skips(setting: &Setting, has: fn(u64, Refusal) -> bool) -> bool {
+        let refuses = |act: &Act| matches!(act, Act::Token(_, Change::Refuse(Some((every, how)))) if has(*every, *how));
+        publishes(setting, |spec| spec.version.skips_failures) && setting.story.iter().any(|step| refuses(&step.act))
     }
 
     #[test]
@@ -148,6 +175,16 @@ mod tests {
             ("limited tips", some(&|of| is_crowded(of) && publishes(of, |spec| spec.session == FRUGAL_SESSION))),
             ("spare gas", some(&|of| publishes(of, |spec| spec.version.urgency.spare_gas > 0))),
             ("pauses", some(&|of| of.is_healthy && publishes(of, |spec| spec.script == Script::Swaps))),
+            ("lapsed customers", some(&|of| skips(of, |_, how| how == Refusal::Lapsed))),
+            ("neighbours that fail on the chain", some(&|of| skips(of, |every, _| every == 1))),
+            (
+                "draining",
+                some(&|of| {
+                    publishes(of, |spec| {
+                        spec.version.urgency.drains && spec.version.per_run + spec.version.max_value > 0
+                    })
+                }),
+            ),
             ("a splitter", some(&|of| matches!(of.liars[..], [(_, Lie::Splitting)]))),
         ] {
             assert!(count >= 3, "{count} of 200 have {what}");

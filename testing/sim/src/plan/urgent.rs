@@ -105,5 +105,6 @@ fn urgency(random: &mut Random) -> Urgency {
         // With this much, a full operation reaches the policy's limit.
         spare_gas: if random.happens(300) { 100_000 } else { 0 },
         pauses: random.happens(300),
+        drains: false,
     }
 }

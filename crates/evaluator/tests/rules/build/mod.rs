@@ -4,6 +4,7 @@ mod events;
 mod failures;
 mod fee_cap;
 mod gas;
+mod isolation;
 mod items;
 mod ledger;
 mod limits;

@@ -47,16 +47,31 @@ pub struct Run {
     /// The events and `ctx.moreEvents` of the script's runs for the last operation.
     pub trials: RefCell<Vec<(Range<u64>, bool)>>,
     pub code: Box<Code>,
+    /// With this, the script returns only as many open items, as the SDK does.
+    pub page: Option<usize>,
+    pub slot: Slot,
 }
 
 impl Script for Run {
-    /// The hash of its reads is the number of the trial.
     async fn run(&self, events: &[Event], more: bool) -> Ran {
+        self.run_after(events, more, &self.progress).await
+    }
+
+    /// The hash of its reads is the number of the trial.
+    async fn run_after(&self, events: &[Event], more: bool, progress: &Progress) -> Ran {
         let first = events.first().map_or(0, |event| event.log_index);
         let range = first..first + events.len() as u64;
         let mut trials = self.trials.borrow_mut();
         trials.push((range.clone(), more));
-        Ran { outcome: (self.code)(range), reads: B256::with_last_byte(trials.len() as u8) }
+        let mut outcome = (self.code)(range);
+        if let (Some(page), Outcome::Calls(calls)) = (self.page, &mut outcome) {
+            let mut list = List::read(calls).unwrap();
+            list.items.retain(|item| !progress.handled.contains(&item.key));
+            list.further = list.items.len().saturating_sub(page);
+            list.items.truncate(page);
+            *calls = list.calls();
+        }
+        Ran { outcome, reads: B256::with_last_byte(trials.len() as u8) }
     }
 }
 
@@ -121,6 +136,8 @@ impl Run {
             skipped: Vec::new(),
             trials: RefCell::default(),
             code: Box::new(code),
+            page: None,
+            slot: SLOT,
         }
     }
 
@@ -234,6 +251,7 @@ impl Run {
             self.progress.first = Some(part.first);
             self.progress.is_counted = part.is_counted;
             self.progress.spent = part.spent.clone();
+            self.progress.narrowing = part.narrowing;
             self.progress.open_before = part.open_before();
             self.progress.listed_until = part.listed_until.clone();
             if part.left > 0 {
@@ -270,7 +288,7 @@ impl Run {
                 entry_point: ENTRY_POINT,
             },
             pricing: Pricing {
-                slot: SLOT,
+                slot: self.slot,
                 edition,
                 terms,
                 timestamp: TIMESTAMP,

@@ -313,6 +313,14 @@ fn without_a_schedule_a_runs_successor_needs_a_later_event() {
 }
 
 #[test]
+fn with_draining_it_needs_only_the_end_of_the_interval() {
+    let draining = json!({ "drain_events": true });
+    assert!(events(&[orders()], draining.clone()).progress(210).has_successor);
+    let scenario = events(&[orders(), interval(1_000)], draining);
+    assert_eq!([301, 302].map(|slot| scenario.progress(slot).has_successor), [false, true]);
+}
+
+#[test]
 fn a_due_time_that_passed_during_a_run_is_attempted_for_two_periods_after_it_whatever_late_hours() {
     let ended = |slot| {
         let mut scenario = list(&[every(100)], json!({ "late_hours": 0 }));

@@ -3,7 +3,7 @@
 use alloy::primitives::{Bytes, U256, bytes};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
-use ditto_evaluator::internal::{Cursor, Failure, Key, Part, Position, Skipped, Spent, Trailer};
+use ditto_evaluator::internal::{Cursor, Failure, Key, Narrowing, Part, Position, Skipped, Spent, Trailer};
 use ditto_protocol::task::{Occurrence, Share};
 use ditto_sandbox_api::Call;
 use proptest::prelude::*;
@@ -46,7 +46,8 @@ prop_compose! {
         let spent = Spent { value: U256::from(amount), budgets: vec![U256::MAX, U256::ZERO], has_redeemed: flags[0], has_several_payers: flags[1] };
         let previous = flags[1].then_some(Occurrence { workflow: 7, slot });
         let executed = keys.iter().map(|key| Key::new(key)).chain([Key::default()]).collect();
-        Part { due, first, is_counted: flags[2], end, listed_until, previous, spent, left, executed, skipped }
+        let narrowing = flags[0].then_some(Narrowing { reverts: 2, within: amount });
+        Part { due, first, is_counted: flags[2], end, listed_until, previous, spent, left, executed, skipped, narrowing }
     }
 }
 
