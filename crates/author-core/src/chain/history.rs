@@ -8,8 +8,11 @@ use alloy::primitives::{Address, Bytes, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{Request, Rpc, RpcError};
-use ditto_evaluator::internal::{AtSlot, Executed, Execution, History, Position, Trailer, Unknown, suspending_reverts};
+use ditto_evaluator::internal::{
+    AtSlot, Executed, Execution, History, Position, Trailer, Unknown, Window, Windows, suspending_reverts,
+};
 use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::{Observation, Observed, log_digest};
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
@@ -36,7 +39,7 @@ const COUNTED: usize = 100;
 /// The search for a trailer also covers this many earlier slots, because a list's other operations are needed next.
 const EARLIER_TRAILERS: Slot = 256;
 
-/// A serial workflow with the chains that it reads, at the network's block.
+/// A workflow with the chains that it reads, at the network's block.
 pub struct Chains<'a> {
     network: &'a Network,
     pub workflow: Arc<Workflow>,
@@ -50,6 +53,8 @@ pub struct Chains<'a> {
     reverted: Mutex<Option<Operations>>,
     trailers: Mutex<BTreeMap<Occurrence, Arc<Trailer>>>,
     lacks_events: AtomicBool,
+    /// Whether an endpoint did not name its finalized block.
+    pub(super) lacks_finality: AtomicBool,
     _cache: Arc<Cache>,
 }
 
@@ -63,12 +68,19 @@ pub struct Before<'a> {
 impl<'a> Chains<'a> {
     /// Reads a workflow's operations. `None` unless the network's slots are known, and its operations record cursors.
     pub async fn open(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
+        let edition = network.block.rules.edition;
+        let workflow = found.for_operators();
+        if !(edition.rules().cursors && workflow.is_serial(edition) && workflow.options.is_ok()) {
+            return Ok(None);
+        }
+        Self::of_any(network, found).await
+    }
+
+    /// The same for any workflow and edition. `None` unless the network's slots are known.
+    pub async fn of_any(network: &'a Network, found: &Found) -> Result<Option<Self>, RpcError> {
         let Block { rules: known, number, hash, timestamp, .. } = network.block;
         let mut workflow = found.for_operators();
-        let is_covered = known.edition.rules().cursors && workflow.is_serial(known.edition) && workflow.options.is_ok();
-        let Some(rules) = network.schedule.filter(|_| is_covered).and_then(|schedule| known.network(schedule)) else {
-            return Ok(None);
-        };
+        let Some(rules) = network.schedule.and_then(|schedule| known.network(schedule)) else { return Ok(None) };
         let cache = Cache::open(network);
         if workflow.published_at == 0 {
             // An estimate could be too late, and hide a run.
@@ -91,6 +103,7 @@ impl<'a> Chains<'a> {
             reverted: Mutex::default(),
             trailers: Mutex::default(),
             lacks_events: AtomicBool::new(false),
+            lacks_finality: AtomicBool::new(false),
             _cache: cache,
         }))
     }
@@ -137,14 +150,45 @@ impl<'a> Chains<'a> {
         self.endpoints.get(&chain).map(Arc::as_ref).ok_or(Unknown)
     }
 
+    pub(super) fn head(&self, chain: u64) -> Result<Pin, Unknown> {
+        self.pins.iter().find(|head| head.chain_id == chain).copied().ok_or(Unknown)
+    }
+
     async fn first_after(&self, pin: Pin, seconds: u64) -> Result<u64, Unknown> {
-        let head = self.pins.iter().find(|head| head.chain_id == pin.chain_id).ok_or(Unknown)?.number;
+        let head = self.head(pin.chain_id)?.number;
         let found = block_search::after_on(self.network, self.endpoint(pin.chain_id)?, head, seconds).await;
         Ok(found.ok_or(Unknown)?.min(pin.number + 1))
     }
 
     fn of_version(&self, id: WorkflowId) -> impl Iterator<Item = &(Occurrence, Share)> {
         self.operations.iter().filter(move |(occurrence, _)| occurrence.workflow == id)
+    }
+}
+
+impl Windows for Before<'_> {
+    /// Only the last log, because views name its time.
+    async fn seen(
+        &self,
+        _: &Workflow,
+        trigger: u8,
+        event: &EventFilter,
+        window: Window,
+    ) -> Result<Vec<Observation>, Unknown> {
+        let Some(to) = window.to else { return Ok(Vec::new()) };
+        let from = Position::after(window.after.unwrap_or_default());
+        let logs = self.logs(&self.chains.workflow, (trigger, event), (from, to), 1).await?;
+        Ok(Vec::from_iter(logs.last().map(|log| Observation {
+            trigger,
+            chain_id: log.chain_id,
+            block_number: log.block_number,
+            block_hash: log.block_hash,
+            observed: Observed::Log(log.log_index),
+            digest: log_digest(&log.topics, &log.data),
+        })))
+    }
+
+    async fn spent(&self, workflow: &Workflow) -> Result<Executed, Unknown> {
+        self.executions(workflow.publication()).await
     }
 }
 
@@ -247,10 +291,11 @@ impl History for Before<'_> {
         let network = self.chains.network;
         let late = workflow.options.as_ref().map_or(0, |options| options.late_hours * 3_600);
         let horizon = network.block.timestamp.saturating_sub(late + finality(workflow) + EXPIRED_SECONDS);
-        let found = trigger_logs::Search { network, rpc, event, head: pin.number, horizon }.since(from.block).await;
+        let head = self.chains.head(pin.chain_id)?.number;
+        let found = trigger_logs::Search { network, rpc, event, head, horizon }.since(from.block).await;
         self.chains.lacks_events.fetch_or(found.from > from.block, Ordering::Relaxed);
         let events = found.logs.iter().map(|log| holding::as_event(pin.chain_id, log));
-        Ok(events.filter(|event| Position::of(event) >= from).collect())
+        Ok(events.filter(|event| Position::of(event) >= from && event.block_number <= pin.number).collect())
     }
 
     async fn answer(&self, condition: &Condition, block: Pin) -> Result<Bytes, Unknown> {
@@ -263,7 +308,9 @@ impl History for Before<'_> {
 
     async fn is_final(&self, chain: u64, number: u64) -> bool {
         let Ok(rpc) = self.chains.endpoint(chain) else { return false };
-        nodes::finalized(rpc).await.is_ok_and(|finalized| finalized >= number)
+        let finalized = nodes::finalized(rpc).await;
+        self.chains.lacks_finality.fetch_or(finalized.is_err(), Ordering::Relaxed);
+        finalized.is_ok_and(|finalized| finalized >= number)
     }
 
     fn draws_ages(&self) -> bool {

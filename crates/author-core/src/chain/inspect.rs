@@ -88,8 +88,6 @@ pub struct WorkflowStatus {
     pub unfinished: Option<Unfinished>,
     /// Whether a run may be in progress, and the endpoint does not serve the logs that would tell.
     pub(crate) may_be_unfinished: bool,
-    /// What its executions have settled, if its latest operations are parts of runs.
-    pub(crate) settled: Option<Settled>,
     /// The further operations of its latest runs, by the slot of their first.
     #[doc(hidden)]
     pub continued: BTreeMap<Slot, Vec<Execution>>,
@@ -172,6 +170,21 @@ impl WorkflowStatus {
         self.reverts.in_a_row == 0 && next.is_some_and(|next| next / due::DAY > network.block.timestamp / due::DAY)
     }
 
+    /// Whether it is active, and the clock alone makes it due.
+    pub(crate) fn follows_clock(&self) -> bool {
+        let workflow = self.found.for_operators();
+        self.state == State::Active && workflow.chains().next().is_none() && workflow.feed_triggers().next().is_none()
+    }
+
+    /// Whether `count` or `valid_until` leaves it no more than this many due times.
+    #[doc(hidden)]
+    pub fn ends_within(&self, network: &Network, runs: u16) -> bool {
+        let count = self.found.limit().count;
+        let has_end = self.follows_clock() && network.schedule.is_some() && self.found.window().1 != 0;
+        (count > 0 && count.saturating_sub(self.counted()) <= u64::from(runs))
+            || (has_end && self.next(network, usize::from(runs) + 1).len() <= usize::from(runs))
+    }
+
     /// The successes that count for `count`, also those of earlier versions.
     #[must_use]
     pub fn counted(&self) -> u64 {
@@ -188,6 +201,13 @@ impl WorkflowStatus {
     #[must_use]
     pub fn latest(&self) -> Option<&Execution> {
         self.executions.first().into_iter().chain(self.earlier.first()).max_by_key(|execution| execution.slot)
+    }
+
+    /// The slot of its latest operation of any kind.
+    #[doc(hidden)]
+    pub fn last_operation(&self) -> Option<Slot> {
+        let last = self.latest().map(|last| last.slot).max(self.uncounted.last);
+        last.max(self.unfinished.map(|unfinished| unfinished.last))
     }
 
     /// The number of runs that the account, or its paymaster, can still pay for.
@@ -472,7 +492,6 @@ fn evaluate(
         uncounted: acted.uncounted,
         unfinished: acted.unfinished,
         may_be_unfinished: acted.may_be_unfinished,
-        settled: acted.settled,
         continued,
         grant: None,
         run_wei,

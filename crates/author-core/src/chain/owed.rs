@@ -1,10 +1,17 @@
 //! What a published workflow still owes, as the evaluator decides it for operators.
 
-use ditto_evaluator::internal::{History, Owed, Past, Stop, Unknown, open_slots, pace};
-use ditto_protocol::clock::Slot;
-use ditto_sandbox_api::Event;
+use std::sync::atomic::Ordering;
 
-use crate::chain::history::Chains;
+use ditto_evaluator::internal::{
+    AtSlot, Decided, History, Owed, Past, Stop, Unknown, last_chance, open_slots, pace, pause_ends,
+};
+use ditto_protocol::clock::Slot;
+use ditto_protocol::evidence::Observed;
+use ditto_sandbox_api::Event;
+use ditto_workflow::registry::due_slots::Pace;
+use ditto_workflow::registry::triggers::Span;
+
+use crate::chain::history::{Before, Chains};
 
 /// A run that its last operation did not finish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,18 +37,93 @@ impl Chains<'_> {
 
     /// The events and items of the operation that operators would attempt next; `None` if no run is due.
     pub async fn owed(&self) -> Result<Option<Owed>, Unknown> {
+        let decided = self.due_now(&self.past().await?).await?;
+        if self.lacks_events() { Err(Unknown) } else { Ok(decided.map(|decided| decided.owed)) }
+    }
+
+    /// The run that is due in the present slot. See [`Self::lacks_events`].
+    pub async fn due_now(&self, past: &Past) -> Result<Option<Decided>, Unknown> {
         let now = self.now();
+        let pace = self.pace();
+        let open = open_slots(now.edition, &self.workflow, &pace.schedule, pace.attempt_every);
+        let due_time = self.last_due_time(self.slot.saturating_sub(open), self.slot);
+        self.decide(&now, past, due_time).await
+    }
+
+    /// The run that could have begun by an earlier slot, and has not begun since. It may have expired.
+    pub(crate) async fn due_by(&self, past: &Past, latest: Slot) -> Result<Option<Decided>, Unknown> {
         let workflow = &self.workflow;
-        let pace = pace(&self.rules, &now.history.pin_times(self.rules.target_chain), workflow);
-        let open = open_slots(now.edition, workflow, &pace.schedule, pace.attempt_every);
-        let first = workflow.first_due_time(&pace).max(self.slot.saturating_sub(open));
-        let due_time = workflow.last_due_time(first, self.slot, &pace.schedule);
-        match now.decide(workflow, &self.past().await?, due_time).await {
-            _ if self.lacks_events() => Err(Unknown),
-            Ok(decided) => Ok(Some(decided.owed)),
-            Err(Stop::Unknown | Stop::Condition) => Err(Unknown),
-            Err(_) => Ok(None),
+        let mut ready = self.ready_from(past);
+        if workflow.is_scheduled() && self.before(ready).unfinished(workflow, past).is_some() {
+            ready = past.handled.map_or(ready, |(last, _)| last_chance(&self.rules, workflow, last.slot) + 1);
         }
+        let Some(due_time) = self.last_due_time(0, latest).filter(|_| ready <= latest) else { return Ok(None) };
+        // A due time at which the other triggers did not fire is closed.
+        let slot = due_time.max(ready);
+        let now = self.now();
+        let mut pins = Vec::new();
+        for head in now.pins.iter().filter(|head| workflow.chains().any(|chain| chain == head.chain_id)) {
+            let time = now.history.pin_times(head.chain_id).at(slot);
+            pins.push(now.history.block_at(*head, time).await?.ok_or(Unknown)?);
+        }
+        self.decide(&AtSlot { slot, pins: &pins, ..now }, past, Some(due_time)).await
+    }
+
+    /// The first slot after its publication, its last operation and any pause.
+    pub(crate) fn ready_from(&self, past: &Past) -> Slot {
+        let pace = self.pace();
+        let published = pace.slot_from(self.workflow.published_at.saturating_add(pace.pin_lag));
+        let after_last = past.last.map(|last| pause_ends(&self.rules, past.reverted, last).unwrap_or(last + 1));
+        published.max(after_last.unwrap_or_default())
+    }
+
+    fn pace(&self) -> Pace {
+        pace(&self.rules, &self.now().history.pin_times(self.rules.target_chain), &self.workflow)
+    }
+
+    fn last_due_time(&self, first: Slot, last: Slot) -> Option<Slot> {
+        let pace = self.pace();
+        self.workflow.last_due_time(self.workflow.first_due_time(&pace).max(first), last, &pace.schedule)
+    }
+
+    async fn decide(
+        &self,
+        at: &AtSlot<'_, Before<'_>>,
+        past: &Past,
+        due_time: Option<Slot>,
+    ) -> Result<Option<Decided>, Unknown> {
+        if !self.workflow.is_serial(at.edition) {
+            let Some(due_time) = due_time.filter(|due| past.last < Some(*due)) else { return Ok(None) };
+            return Box::pin(self.decide_overlapping(at, past, due_time)).await;
+        }
+        match Box::pin(at.decide(&self.workflow, past, due_time)).await {
+            Ok(decided) => Ok(Some(decided)),
+            Err(Stop::Unknown | Stop::Condition) => Err(Unknown),
+            Err(Stop::NotFinal) if self.lacks_finality.load(Ordering::Relaxed) => Err(Unknown),
+            Err(Stop::NotDue(_) | Stop::NotFinal | Stop::InFlight) => Ok(None),
+        }
+    }
+
+    /// Without a schedule, the slots since the last execution form one span, as far back as `late_hours`.
+    async fn decide_overlapping(
+        &self,
+        at: &AtSlot<'_, Before<'_>>,
+        past: &Past,
+        due_time: Slot,
+    ) -> Result<Option<Decided>, Unknown> {
+        let workflow = &self.workflow;
+        let pace = self.pace();
+        let oldest = due_time.saturating_sub(workflow.late_slots(&pace.schedule));
+        // The first slot's window begins before the publication.
+        let first = self.ready_from(past).max(oldest).max(workflow.first_due_time(&pace) + 1);
+        let span = Span { first: if workflow.is_scheduled() { due_time } else { first }, last: due_time };
+        let Some(evidence) = at.overlapping(workflow, &[span]).await? else { return Ok(None) };
+        let mut emitted = None;
+        for seen in evidence.iter().filter(|seen| seen.observed != Observed::Answer) {
+            let time = at.history.block_time(self.head(seen.chain_id)?, seen.block_number).await?;
+            emitted = emitted.max(Some(at.history.pin_times(seen.chain_id).first_showing(time)));
+        }
+        Ok(Some(Decided { due_slot: emitted.unwrap_or(due_time), evidence, owed: Owed::default() }))
     }
 
     /// The events that wait, whether or not the other triggers have fired. See [`Self::lacks_events`].

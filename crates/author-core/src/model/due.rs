@@ -17,10 +17,6 @@ use ditto_workflow::registry::triggers::{
 use crate::model::manifest::Manifest;
 use crate::model::publication;
 
-/// How far to search back, in minutes: a year and a day.
-const MINUTES: u64 = 366 * 24 * 60;
-/// How far to search back without a schedule in minutes, in slots.
-const SLOTS: u64 = 1_000_000;
 /// Seconds of a day.
 pub(crate) const DAY: u64 = 86_400;
 
@@ -178,26 +174,6 @@ pub fn in_a_day(manifest: &Manifest, now: u64) -> Option<u64> {
     }
 }
 
-/// The last slot after `since`, and not after `before`, in which the clock alone made the workflow due. `None` if the
-/// slots are unknown, or if only a chain decides.
-#[must_use]
-pub(crate) fn last_of(triggers: &[Trigger], schedule: SlotSchedule, (since, before): (u64, u64)) -> Option<DueSlot> {
-    let by_clock = |trigger: &&Trigger| trigger.is_schedule();
-    let clocks: Vec<&Trigger> = triggers.iter().filter(by_clock).collect();
-    let by_minutes = clocks.iter().any(|trigger| trigger.is_cron());
-    let newest = schedule.slot_at_ms(before.saturating_mul(1_000)).filter(|_| !clocks.is_empty())?;
-    let oldest = schedule.slot_at_ms(since.saturating_mul(1_000)).unwrap_or_default();
-    let candidates: Box<dyn Iterator<Item = Slot>> = if by_minutes {
-        let minutes = (0..MINUTES).map_while(move |back| (before / 60).checked_sub(back));
-        Box::new(minutes.map_while(move |minute| schedule.slot_at_ms(minute * 60_000)))
-    } else {
-        Box::new((0..=newest).rev().take(SLOTS as usize))
-    };
-    let mut candidates = candidates.take_while(|slot| *slot > oldest);
-    let slot = candidates.find(|slot| clocks.iter().all(|trigger| trigger.fires(*slot, &schedule)))?;
-    Some((slot, DateTime::from_timestamp(i64::try_from(schedule.start_seconds(slot)).ok()?, 0)?))
-}
-
 /// Dates in one line, with slot numbers if they are the network's.
 #[must_use]
 pub(crate) fn in_words(due: &[DueSlot], with_slots: bool) -> String {
@@ -299,22 +275,6 @@ mod tests {
         assert_eq!(runs(&paid(GOOD)), Some(43_200), "a slot has two seconds");
         assert_eq!(runs(&paid(&top("interval = 3600"))), Some(24));
         assert_eq!(runs(&paid(GOOD).replace("[network]", "[args.x]")), None);
-    }
-
-    #[test]
-    fn the_last_date_is_found_again() {
-        let last = |text: &str, since, before| {
-            let manifest = load(text).unwrap();
-            let published = publication::triggers(&manifest).unwrap();
-            let triggers = Trigger::parse_all(published.iter().map(|one| (one.kind, one.data.as_slice()))).unwrap();
-            last_of(&triggers, manifest.network.unwrap(), (since, before)).map(|(_, at)| at.timestamp())
-        };
-        // 2023-11-14 22:13:20, and the network's first second.
-        let begin = 1_700_000_000;
-        assert_eq!(last(GOOD, begin, begin + 7_200), Some(1_700_006_400), "midnight");
-        assert_eq!(last(GOOD, 1_700_006_400, begin + 7_200), None, "nothing since");
-        let every = GOOD.replace("cron = \"0 * * * *\"", "every = 30\nphase = 3");
-        assert_eq!(last(&every, begin, begin + 125), Some(1_700_000_066));
     }
 
     #[test]

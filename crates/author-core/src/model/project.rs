@@ -199,7 +199,7 @@ pub(crate) fn plain(text: &str) -> String {
 /// Adds advice to an error in the manifest, for the most common mistakes.
 fn advised(error: &ConfigError) -> String {
     /// Top-level keys, which must precede the first table in TOML.
-    const TOP: [&str; 19] = [
+    const TOP: [&str; 20] = [
         "state",
         "count",
         "interval",
@@ -215,6 +215,7 @@ fn advised(error: &ConfigError) -> String {
         "tip",
         "spare_call_gas",
         "after_reverts",
+        "drain_events",
         "earlier",
         "account",
         "publish",

@@ -1,4 +1,4 @@
-//! The manifest's keys for runs that compete in a market: `tip`, `spare_call_gas` and `after_reverts`.
+//! The manifest's keys for runs that must not wait: `tip`, `spare_call_gas`, `after_reverts` and `drain_events`.
 
 use alloy::primitives::U256;
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
@@ -14,6 +14,7 @@ fn keys(manifest: &Manifest) -> Vec<&'static str> {
         manifest.tip.map(|_| "tip"),
         manifest.spare_call_gas.map(|_| "spare_call_gas"),
         (manifest.after_reverts == AfterReverts::Pause).then_some("after_reverts"),
+        manifest.drain_events.then_some("drain_events"),
     ];
     all.into_iter().flatten().collect()
 }
@@ -36,7 +37,29 @@ pub(crate) fn options(manifest: &Manifest) -> Result<RunOptions, ManifestError> 
         let problem = "a workflow that pauses keeps paying for reverts, so it needs `max_fees_per_day` in [policy]";
         return Err(ManifestError::new("after_reverts", problem));
     }
-    Ok(RunOptions { tip_wei, spare_call_gas: manifest.spare_call_gas, pause_after_reverts, ..RunOptions::default() })
+    if manifest.drain_events {
+        check_draining(manifest).map_err(|problem| ManifestError::new("drain_events", problem))?;
+    }
+    Ok(RunOptions {
+        tip_wei,
+        drain_events: manifest.drain_events,
+        spare_call_gas: manifest.spare_call_gas,
+        pause_after_reverts,
+        ..RunOptions::default()
+    })
+}
+
+/// With `drain_events`, runs follow each other at once, so a limit for one run no longer bounds the spending.
+fn check_draining(manifest: &Manifest) -> Result<(), &'static str> {
+    if manifest.triggers.iter().all(|trigger| trigger.event.is_none()) {
+        return Err("it needs an event trigger: leave it out");
+    }
+    let budgets = Vec::from_iter(manifest.policy.allow.iter().filter_map(|allow| allow.budget.as_ref()));
+    let has_daily_limits = !budgets.is_empty() && budgets.iter().all(|budget| budget.per_day.is_some());
+    if !has_daily_limits && manifest.interval.unwrap_or_default() == 0 {
+        return Err("runs then follow each other without a pause, so set `interval`, or `per_day` in every budget");
+    }
+    Ok(())
 }
 
 fn unsupported(manifest: &Manifest, edition: Edition) -> Option<Diagnostic> {
@@ -53,6 +76,7 @@ fn unsupported(manifest: &Manifest, edition: Edition) -> Option<Diagnostic> {
 pub fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<Diagnostic> {
     let warning = unsupported(manifest, edition)?;
     manifest.tip = None;
+    manifest.drain_events = false;
     manifest.spare_call_gas = None;
     manifest.after_reverts = AfterReverts::Suspend;
     Some(warning)

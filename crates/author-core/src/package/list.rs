@@ -12,13 +12,12 @@ use crate::chain::executions::Ended;
 use crate::chain::grant::GrantStatus;
 use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
-use crate::chain::{index, inspect, moved, published};
+use crate::chain::{index, inspect, moved};
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::sentence::{self, Transfer};
 use crate::model::tokens::Units;
-use crate::trial::health;
-use crate::trial::open_run::open_run;
+use crate::trial::assessment::{Memory, Scope, assess};
 use crate::trial::summary::Summary;
 
 /// The number of runs in a workflow's history: a year of monthly payments.
@@ -39,11 +38,12 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     published.retain(|publication| all || !publication.cancelled);
     let mut listed = Vec::new();
     for mut status in inspect::all(network, account, published, HISTORY, &known).await? {
-        let mut summary = match health::check(network, &mut status, &known).await {
-            Some(health) => health.summary,
+        let assessment = assess(&Scope::of(network, &known), &status, &mut Memory::default()).await;
+        assessment.add_all_to(&mut status);
+        let mut summary = match assessment.summary {
+            Some(summary) => summary,
             None => Summary::of(network, &status, &known).await,
         };
-        health::add_overdue(network, &mut status, &summary).await;
         let history = history(network, &status, &mut summary).await;
         let diagnostics = for_dapp(status.diagnostics.clone());
         let is_hindrance =
@@ -64,7 +64,8 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
             "validUntil": found.window().1,
             "description": summary.sentence,
             "payments": payments(if summary.is_certain { &summary.calls } else { &[] }, &summary.known.units),
-            "next": next(network, &status).await,
+            "next": next(network, &status, assessment.renewal),
+            "assessment": assessment.verdict.for_dapp(),
             "history": history,
             "runsLeft": status.runs_left().map(|runs| runs.saturating_to::<u32>()),
             "failing": status.is_failing(),
@@ -76,18 +77,10 @@ pub(super) async fn workflows(network: &Network, Listing { account, all }: Listi
     Ok(listed)
 }
 
-async fn next(network: &Network, status: &WorkflowStatus) -> Option<u64> {
+/// The next scheduled time, or the `renewal` of the grant for which a due run waits.
+fn next(network: &Network, status: &WorkflowStatus, renewal: Option<u64>) -> Option<u64> {
     let scheduled = status.found.due_dates().seconds(status.next(network, 1).first()?.at);
-    Some(awaited_renewal(network, status).await.unwrap_or(scheduled))
-}
-
-/// When the grant renews for a run that is due already.
-async fn awaited_renewal(network: &Network, status: &WorkflowStatus) -> Option<u64> {
-    let now = network.block.timestamp;
-    let renewal = status.grant.as_ref()?.awaited_renewal(now, now)?;
-    let published = published::publication_time(network, &status.found).await?;
-    let due = open_run(network, status, published, None).await?;
-    (renewal < due.saturating_add(status.found.options().late_hours * 3_600)).then_some(renewal)
+    Some(renewal.filter(|renewal| *renewal > network.block.timestamp).unwrap_or(scheduled))
 }
 
 /// The latest runs of all versions, newest first. Adds the units of their tokens and the steps' to the summary.

@@ -43,6 +43,8 @@ pub(crate) struct CheckedCalls {
     pub cost: Option<Cost>,
     /// Approvals that remain, and targets without code.
     pub warnings: Vec<Diagnostic>,
+    /// Whether the endpoint did not return the funds for the run.
+    pub has_unknown_funds: bool,
 }
 
 impl CheckedCalls {
@@ -57,13 +59,16 @@ impl CheckedCalls {
             changes: Vec::new(),
             cost: None,
             warnings: Vec::new(),
+            has_unknown_funds: false,
         }
     }
 }
 
+/// `measured` is the calls' gas, if the evaluator has accepted them.
 pub(crate) async fn of(
     manifest: &Manifest,
     calls: &[Call],
+    measured: Option<u64>,
     policy: &Policy,
     known: &mut Decoder,
     context: &RunContext<'_>,
@@ -78,6 +83,7 @@ pub(crate) async fn of(
         changes: Vec::new(),
         cost: None,
         warnings: Vec::new(),
+        has_unknown_funds: false,
     };
     if let Some(account) = manifest.account {
         let at = operation::TrialContext {
@@ -88,6 +94,7 @@ pub(crate) async fn of(
             latest: latest(manifest, context.seconds),
             contracts: manifest.contracts(),
             account,
+            measured,
         };
         let operation::Tried { mut trial, code, logs, changes } = operation::trial(&at, calls, known).await;
         checked.refusal = code;
@@ -107,6 +114,7 @@ pub(crate) async fn of(
         checked.events = report::events(&logs, known);
         checked.changes = changes;
         checked.cost = costs(manifest, context, account, paid, calls).await;
+        checked.has_unknown_funds = checked.cost.is_none();
         let approvals = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
     }

@@ -16,6 +16,8 @@ pub struct DryRun {
     /// The run's next operation, if the evaluator has built one.
     pub operation: Option<Box<Built>>,
     pub gas: Option<RunGas>,
+    /// Whether the machine or an endpoint has left a part of the result unknown.
+    pub is_incomplete: bool,
 }
 
 impl DryRun {

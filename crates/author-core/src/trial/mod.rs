@@ -1,5 +1,6 @@
 //! Dry runs of workflows, and the checks that rest on them.
 
+pub mod assessment;
 pub(crate) mod call_check;
 pub mod compile;
 pub mod dry_run;
@@ -8,13 +9,10 @@ pub mod expected;
 pub(crate) mod explain;
 pub(crate) mod failure;
 pub mod hazards;
-pub mod health;
 mod in_progress;
 pub(crate) mod location;
-pub mod next_run;
 pub(crate) mod no_address;
 pub mod notes;
-pub mod open_run;
 pub(crate) mod operation;
 pub mod overdue;
 pub(crate) mod policy_check;
@@ -26,5 +24,4 @@ pub(crate) mod sample;
 pub mod simulation;
 pub mod summary;
 pub(crate) mod typecheck;
-pub mod unknown_history;
 pub(crate) mod unread;

@@ -43,6 +43,8 @@ pub(crate) struct TrialContext<'a> {
     pub contracts: Option<ContractsConfig>,
     /// The account that executes the calls.
     pub account: Address,
+    /// The gas of the calls, if the evaluator has accepted them.
+    pub measured: Option<u64>,
 }
 
 /// Result of the dry run.
@@ -85,6 +87,9 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
 
 async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
+    if let Some(gas) = context.measured {
+        return together(context, calls, known, Some(working(gas))).await;
+    }
     let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
     let is_account = code.as_ref().is_ok_and(|code| !code.is_empty());
     let metered = match context.contracts.filter(|_| is_account) {
@@ -102,6 +107,11 @@ async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) ->
         return tried;
     }
     together(context, calls, known, metered).await
+}
+
+fn working(gas: u64) -> Trial {
+    let explanation = format!("the account makes the calls, with {} gas", grouped(gas));
+    Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
 }
 
 fn reverts(reason: &str) -> String {
@@ -135,7 +145,7 @@ fn metered_gas(storage: StoragePrice, bytes: usize) -> u64 {
     storage.most_call_gas(GAS).min(room / 16 * 15)
 }
 
-/// Tries the calls as operators do: a meter takes the EntryPoint's place, and has the account execute them.
+/// Explains calls that the evaluator has not accepted: has the account execute them without the policy's limit on gas.
 async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[Call], known: &Decoder) -> Trial {
     let TrialContext { rpc, block, account, storage, .. } = *context;
     let call_data = account::execute(calls);
@@ -150,15 +160,12 @@ async fn meter(context: &TrialContext<'_>, contracts: ContractsConfig, calls: &[
         let tried = CallMeter::meterCall::abi_decode_returns(&answer).ok().and_then(|mut tried| tried.pop());
         tried.ok_or_else(|| RpcError::shape(rpc.chain(), "the meter gave no result"))
     });
-    let (works, gas, explanation) = match metered {
-        Ok(tried) if tried.ok => {
-            let gas = tried.gasUsed.saturating_to();
-            (Some(true), Some(gas), format!("the account makes the calls, with {} gas", grouped(gas)))
-        }
-        Ok(tried) => (Some(false), None, reverts(&known.revert(&tried.reason))),
-        Err(error) => (None, None, format!("the endpoint does not support calls with state overrides: {error}")),
+    let (works, explanation) = match metered {
+        Ok(tried) if tried.ok => return working(tried.gasUsed.saturating_to()),
+        Ok(tried) => (Some(false), reverts(&known.revert(&tried.reason))),
+        Err(error) => (None, format!("the endpoint does not support calls with state overrides: {error}")),
     };
-    Trial { works, gas, explanation, failure: Vec::new() }
+    Trial { works, gas: None, explanation, failure: Vec::new() }
 }
 
 /// Tries the calls in order, each on the state that the previous one left.
@@ -179,6 +186,9 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
                  a deadline? Leave it some minutes",
                 latest - context.time
             )
+        } else if let Some(gas) = context.measured {
+            // Separate transactions can fail where one operation works.
+            return Tried { trial: working(gas), code: Code::Reverts, logs: Vec::new(), changes: Vec::new() };
         } else {
             let hint = approval_hint(context, calls).await.unwrap_or_default();
             format!("call {index} reverts from {}: {reason}{hint}", context.account)

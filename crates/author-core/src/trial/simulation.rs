@@ -37,7 +37,7 @@ use crate::model::{limits, publication};
 use crate::system::compile_module_of;
 use crate::trial::call_check::RunContext;
 use crate::trial::dry_run::DryRun;
-use crate::trial::evaluation::{self, Subject};
+use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::explain::{Facts, explain};
 use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
@@ -148,6 +148,7 @@ pub async fn simulate_with<R: Runner>(
             keys: Vec::new(),
             operation: None,
             gas: None,
+            is_incomplete: false,
         });
     }
     let mut chains = nodes::connect(manifest).await?;
@@ -180,12 +181,23 @@ pub async fn simulate_with<R: Runner>(
     let context = RunContext { rpc, block, seconds: pinned.seconds };
     let evaluated = match &subject {
         Some(subject) if made.report.outcome != Outcome::NothingToDo => {
-            let run = (&script, made.report.outcome.clone());
-            let network = (manifest.contracts(), manifest.network);
-            evaluation::evaluate(network, subject, &policy, &context, run, project.declared.is_some()).await
+            let case = Case {
+                contracts: manifest.contracts(),
+                schedule: manifest.network,
+                subject,
+                policy: &policy,
+                context: &context,
+            };
+            match &project.declared {
+                Some(declared) => case.of_steps(&declared.calls).await,
+                None => case.of_script(&script, made.report.outcome.clone()).await,
+            }
         }
         _ => None,
     };
+    let needs_no_operation =
+        matches!(made.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
+    let mut is_incomplete = evaluated.is_none() && !needs_no_operation;
     let returned = show_plain_calls(&mut made.report.outcome, evaluated.as_ref());
     let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
@@ -218,6 +230,7 @@ pub async fn simulate_with<R: Runner>(
         }
         warnings.extend(checked.warnings);
         refusal = checked.refusal;
+        is_incomplete |= checked.has_unknown_funds;
         described.policy = Some(checked.policy);
         described.trial = Some(checked.trial);
         described.cost = checked.cost;
@@ -229,7 +242,7 @@ pub async fn simulate_with<R: Runner>(
     let run_wei = described.cost.as_ref().map(|cost| cost.run_wei);
     let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
-    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation, gas })
+    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation, gas, is_incomplete })
 }
 
 fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {
@@ -383,6 +396,10 @@ impl<R: Runner> Script for Sandboxed<'_, R> {
     async fn run(&self, events: &[Event], more: bool) -> Ran {
         let made = self.record((events.to_vec(), more)).await;
         Ran { outcome: made.map_or(Outcome::Crashed, |made| made.report.outcome), reads: B256::ZERO }
+    }
+
+    async fn run_after(&self, events: &[Event], more: bool, progress: &Progress) -> Ran {
+        Self { handled: progress.handled_keys(), ..*self }.run(events, more).await
     }
 }
 

@@ -25,7 +25,6 @@ use crate::model::sentence::{self, Payments};
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::tokens::{self, Units};
-use crate::trial::next_run;
 
 /// A script that paid the same this many times in a row is expected to pay it again.
 pub const REPEATED: usize = 2;
@@ -48,6 +47,8 @@ pub struct Summary {
     pub is_disarmed: bool,
     /// The account lacks the funds for the next scheduled payment.
     pub shortfall: Option<String>,
+    /// Whether the endpoint did not return those funds.
+    pub has_unknown_funds: bool,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
     /// Whether its code is a curator's.
@@ -61,25 +62,26 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Leaves out what the endpoint does not return.
+    /// Describes a workflow that has ended. It leaves out what the endpoint does not return.
     pub async fn of(network: &Network, status: &WorkflowStatus, known: &Decoder) -> Self {
-        Self::with_steps(network, status, known, next_run::is_expected(network, status).await).await.0
+        let code = published::code(network, &status.found).await.unwrap_or_default();
+        Self::with_code(network, status, known, &code, false).await
     }
 
-    /// Also returns the declared calls, and a decoder that knows the workflow's functions and tokens.
-    pub(super) async fn with_steps(
+    /// If a run `is_expected`, this also checks the funds for its payments.
+    pub(super) async fn with_code(
         network: &Network,
         status: &WorkflowStatus,
         known: &Decoder,
+        code: &[u8],
         is_expected: bool,
-    ) -> (Self, Vec<Call>, Decoder) {
+    ) -> Self {
         let Network { rpc, block, contracts, .. } = network;
         let found = &status.found;
         let workflow = found.for_operators();
         let session = (found.workflow.account, found.workflow.sessionKey);
-        let code = published::code(network, found).await;
-        let is_curated = code.as_ref().is_ok_and(|code| keccak256(code) != found.workflow.codeHash);
-        let (script, declared) = code.and_then(|code| text_or_calls(&code)).unwrap_or_default();
+        let is_curated = !code.is_empty() && keccak256(code) != found.workflow.codeHash;
+        let (script, declared) = text_or_calls(code).unwrap_or_default();
         let steps = declared.as_ref().map(|declared| &declared.calls[..]);
         let mut runs = Vec::new();
         let successes = status.executions.iter().filter(|execution| execution.ended == Ended::Succeeded);
@@ -112,20 +114,19 @@ impl Summary {
                 changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
-        let shortfall = match expected.filter(|_| is_expected && (steps.is_some() || next_run::is_scheduled(status))) {
+        let shortfall = match expected.filter(|_| is_expected && (steps.is_some() || status.follows_clock())) {
             Some(payments) => {
                 let for_gas =
                     if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
                 let grant = status.grant.as_ref();
-                // Without an answer, the dry run of the calls shows missing funds.
-                shortfall((rpc, block.hash), (session.0, for_gas), grant, &payments, &known.units).await.ok().flatten()
+                shortfall((rpc, block.hash), (session.0, for_gas), grant, &payments, &known.units).await
             }
-            None => None,
+            None => Ok(None),
         };
         let subject = if steps.is_some() { "its next payment needs" } else { "each of its last payments needed" };
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
         let prices = price_names(network, &workflow).await;
-        let summary = Self {
+        Self {
             sentence: sentence::plain(&workflow, steps, slot_seconds, &known, &prices),
             calls: steps.or(runs.first().map(|last| &last.calls[..])).unwrap_or_default().to_vec(),
             known: known.clone(),
@@ -133,15 +134,15 @@ impl Summary {
             last,
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
-            shortfall: shortfall.map(|lack| format!("{subject} {lack}")),
+            has_unknown_funds: shortfall.is_err(),
+            shortfall: shortfall.unwrap_or_default().map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),
             is_curated,
             resumes: match found.opening(block.timestamp) {
                 Some(Opening::Paused(end)) if status.state == State::Paused => end,
                 _ => None,
             },
-        };
-        (summary, declared.map(|declared| declared.calls).unwrap_or_default(), known)
+        }
     }
 }
 

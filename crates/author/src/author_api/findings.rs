@@ -16,6 +16,7 @@ use crate::trial::summary::Summary;
 pub(crate) fn needs_attention(found: &Diagnostic, state: State) -> bool {
     match (found.code, found.severity) {
         (Code::GivenUp | Code::ItemsSkipped, _) => !is_uncertain(found),
+        (Code::EndpointIncomplete, _) => !state.is_over(),
         (_, Severity::Note) => false,
         // The owner has paused or ended any other workflow on purpose.
         (_, Severity::Error) => matches!(state, State::Active | State::Resting),
@@ -83,7 +84,7 @@ pub(crate) fn sentence(found: &Diagnostic) -> String {
                 _ => format!("It missed {}, from {from} on.", count("scheduled run")),
             }
         }
-        Code::ScriptNotRun if found.values.contains_key("due") => {
+        Code::ScriptNotRun if number("due") > 0 => {
             "Nothing has run since its last due time. This page cannot tell whether the script had anything to do."
                 .to_owned()
         }
@@ -98,7 +99,7 @@ fn general(code: Code) -> &'static str {
         Code::Congestion => "The chain is busy, so runs may be late.",
         Code::Curator => "Its curator has announced or withdrawn a version. Revoke it in time if you disagree.",
         Code::Done => "It has made all of its runs.",
-        Code::EndpointIncomplete | Code::NotTried => "Some of its history could not be checked.",
+        Code::EndpointIncomplete | Code::NotTried => "It could not be checked completely, so it may have a problem.",
         Code::Expired => "Its end date has passed.",
         Code::FeeCap => "Network fees are above its limit, so it waits until they fall.",
         Code::FeedConflict => "Its data sources disagree, so it waits.",
@@ -120,6 +121,7 @@ fn general(code: Code) -> &'static str {
         Code::TransactionFeeCap => "A run is too large for high network fees, and waits until they fall.",
         Code::Reverts => "A contract would refuse its next run.",
         Code::ScriptNotRun => "This page cannot tell what the script will do next.",
+        Code::StaleChain => "The chain's newest block is far from the present time, so this page may be outdated.",
         Code::Suspended => "Several runs in a row have failed, so it is stopped until you set it up again.",
         Code::Validation | Code::AccountUnusable | Code::WalletDetached => "The account does not accept its runs.",
         _ => "It may not run as intended.",

@@ -10,6 +10,7 @@ use crate::author_api::html::Text;
 use crate::chain::published::times;
 use crate::model::state::State;
 use crate::model::units::date;
+use crate::trial::assessment::Verdict;
 use crate::trial::summary::Summary;
 
 /// After this many runs in a row that reached no block, the delay is a problem.
@@ -99,15 +100,16 @@ pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Markup {
     html! { @if let Some(name) = name { (Text(name)) " " small { "#" (id) } } @else { "Workflow " (id) } }
 }
 
-pub(crate) fn badge(state: State, failing: bool) -> Markup {
+pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict) -> Markup {
     let class = match state {
         _ if failing => "bad",
         State::Resting => "bad",
+        _ if verdict.is_unchecked() => "warn",
         State::Active | State::Waiting => "good",
         State::Paused => "warn",
         _ => "quiet",
     };
-    html! { mark class=(class) { (state.label(failing)) } }
+    html! { mark class=(class) { (verdict.label(state, failing)) } }
 }
 
 /// The buttons for a workflow whose session is open.

@@ -27,6 +27,7 @@ use crate::model::sentence::short;
 use crate::model::state::State;
 use crate::model::tokens::Units;
 use crate::model::units::date;
+use crate::trial::assessment::Verdict;
 use crate::trial::listing::{self, Entry, Line, View};
 use crate::trial::vaults::{Vault, VaultRegistry, owned};
 
@@ -93,7 +94,7 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
         return Ok(None);
     }
     let mut purposes = BTreeMap::new();
-    for Entry { line, session_key, diagnostics, summary, .. } in &mut entries {
+    for Entry { line, verdict, session_key, diagnostics, summary, .. } in &mut entries {
         let session = (address, *session_key);
         if line.state == State::Active {
             // This operator's runs replace a dry run, which visitors must not be able to start.
@@ -102,6 +103,7 @@ async fn account(network: &Network, address: Address, recent: &Recent) -> anyhow
                 report.explain(network, line.workflow, session, &nearby.known).await;
             }
             diagnostics.extend(report.problems().into_iter().chain(layout::stalled(&report.runs)));
+            verdict.include(&*diagnostics);
             line.failing = published::is_failing(line.state, diagnostics);
         }
         if let Some(summary) = summary.as_ref().filter(|summary| !summary.is_certain && !line.state.is_over()) {
@@ -124,7 +126,7 @@ fn render(owner: Address, accounts: &[Account], vaults: &[Vault], warnings: &[Di
     for entry in accounts.iter().flat_map(|account| &account.entries) {
         let Entry { line, diagnostics, .. } = entry;
         all += usize::from(!line.state.is_over());
-        running += usize::from(line.state.goes_on() && !line.failing);
+        running += usize::from(line.state.goes_on() && entry.verdict.is_well());
         let found = Vec::from_iter(diagnostics.iter().filter(|found| needs_attention(found, line.state)));
         if !found.is_empty() && (!line.state.is_over() || entry.has_recent_losses(due::now())) {
             problems.push(html! { (name(line)) ": " (findings::shown(found)) });
@@ -188,7 +190,7 @@ fn card(entry: &Entry, purpose: Option<&str>) -> Markup {
         diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete));
     html! {
         div {
-            h3 { (name(line)) " " (badge(line.state, line.failing)) }
+            h3 { (name(line)) " " (badge(line.state, line.failing, &entry.verdict)) }
             (layout::summary(summary.as_ref(), purpose, line.executed + line.executed_earlier))
             @for note in unchecked { " " small { (findings::sentence(note)) } }
             @for loss in entry.losses() { p.warn { (findings::sentence(loss)) } }
@@ -207,7 +209,7 @@ fn of_vault(vault: &Vault) -> Markup {
             @for workflow in &vault.workflows {
                 article {
                     div {
-                        h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some())) }
+                        h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some(), &Verdict::Waiting)) }
                         @match &workflow.next {
                             Some(next) => {
                                 @match (next.payee, &next.pays) {
@@ -257,6 +259,7 @@ mod tests {
         };
         let summary = Some(Summary { sentence: evil.clone(), last: Some(evil.clone()), ..Summary::default() });
         let entries = vec![Entry {
+            verdict: Verdict::Refused { reason: Code::LacksFunds.error(&evil) },
             line,
             session_key: Address::ZERO,
             diagnostics: vec![Code::LacksFunds.error(&evil)],

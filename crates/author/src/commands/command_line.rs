@@ -19,7 +19,7 @@ use crate::commands::test;
 
 #[derive(Subcommand)]
 enum Added {
-    /// Pay the items and events that a workflow skipped, as the account's owner. Asking twice pays once
+    /// Pay the items that a workflow skipped, gave up or missed, or record them as settled. Asking twice pays once
     Retry(RetryOptions),
     /// Execute what is due on your own anvil, at its own time. Deploys and publishes what it needs, and signs nothing
     Test(TestOptions),

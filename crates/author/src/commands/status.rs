@@ -17,7 +17,7 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::permissions::Permissions;
 use crate::chain::pruning;
-use crate::chain::published::{self, times};
+use crate::chain::published::times;
 use crate::chain::residence::Residence;
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{governance, operator};
@@ -28,11 +28,10 @@ use crate::model::state::State;
 use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::system::{PROGRAM, println};
+use crate::trial::assessment::Verdict;
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses};
-use crate::trial::next_attempt::has_unknown_funds;
 use crate::trial::status::{FullStatus, Status};
-use crate::trial::unknown_history;
 
 /// Columns before the text of an entry.
 const INDENT: usize = 12;
@@ -66,6 +65,7 @@ pub struct StatusOptions {
 struct Report<'a> {
     #[serde(flatten)]
     status: &'a Status,
+    assessment: &'a Verdict,
     #[serde(skip_serializing_if = "Option::is_none")]
     grant: Option<&'a GrantStatus>,
     #[serde(flatten)]
@@ -103,8 +103,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     let (full, runs) = futures::join!(reading, runs);
     let mut full = full?;
     if let Some(path) = &later.csv {
-        let found = published::read(&network, id).await?;
-        let incomplete = items_csv::write(path, &network, &found, &full.losses, &full.known).await?;
+        let incomplete = items_csv::write(path, &network, &full.losses, &full.known).await?;
         full.add_warnings(Code::EndpointIncomplete.warnings(incomplete));
     }
     if let Some(mut report) = runs? {
@@ -116,13 +115,19 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     if options.json {
         let FullStatus { status, grant, losses, diagnostics, .. } = &full;
         let funded_base_fee_wei = full.headroom.map(|headroom| headroom.funded_base_fee().to_string());
-        let report = Report { status, grant: grant.as_ref(), losses, diagnostics, funded_base_fee_wei };
+        let report = Report {
+            status,
+            assessment: &full.verdict,
+            grant: grant.as_ref(),
+            losses,
+            diagnostics,
+            funded_base_fee_wei,
+        };
         println!("{}", serde_json::to_string_pretty(&report)?);
     } else {
         show(&network, &full);
     }
-    // A workflow that has finished is in a good state.
-    Ok(!full.diagnostics.iter().any(Diagnostic::is_error) || full.status.state == State::Done)
+    Ok(full.verdict.is_well())
 }
 
 /// The warnings about the endpoint, the network, the session and rising fees.
@@ -147,7 +152,7 @@ fn show(network: &Network, full: &FullStatus) {
     let FullStatus { status, grant, dates, losses, .. } = full;
     let style = if full.is_failing() {
         BAD
-    } else if status.state == State::Active {
+    } else if status.state == State::Active && full.verdict.is_well() {
         GOOD
     } else {
         WARNING
@@ -156,7 +161,7 @@ fn show(network: &Network, full: &FullStatus) {
     println!(
         "{BOLD}workflow {}{name}{BOLD:#} is {style}{}{style:#}",
         status.workflow,
-        status.state.label(full.is_failing())
+        full.verdict.label(status.state, full.is_failing())
     );
     entry("account", &status.account.to_string());
     entry("code", &status.code_hash.to_string());
@@ -300,11 +305,10 @@ fn show_curator(network: &Network, status: &Status) {
 /// The results of dry runs, and what prevents it from running.
 fn show_findings(network: &Network, full: &FullStatus) {
     let status = &full.status;
-    let unknown = full.diagnostics.iter().find(|found| unknown_history::is_reported_by(found));
     match (&status.attempt, &status.not_tried) {
         _ if full.budget_renews => entry("tried", "today's budget is spent, and renews before its next run"),
         // It must not claim that no run is due.
-        (Some(attempt), _) if unknown.is_some() => {
+        (Some(attempt), _) if full.gap.is_some() => {
             entry("tried", &Attempt { tells: true, ..attempt.clone() }.in_words())
         }
         (Some(attempt), _) => entry("tried", &attempt.in_words()),
@@ -328,45 +332,22 @@ fn show_findings(network: &Network, full: &FullStatus) {
     for warning in tried.into_iter().flat_map(|attempt| &attempt.warnings).chain(&status.warnings) {
         entry("warning", &format!("{WARNING}{warning}{WARNING:#}"));
     }
-    let not_run = full.diagnostics.iter().find(|found| found.code == Code::ScriptNotRun);
-    if let Some(unknown) = unknown {
-        entry("status", &format!("{WARNING}{unknown}{WARNING:#}"));
-    }
-    if let Some(unserved) = not_run.filter(|note| note.values.contains_key("due")) {
-        entry("status", &format!("{WARNING}{unserved}{WARNING:#}"));
-    } else if status.hindrances.is_empty() && (unknown.is_none() || status.missed.is_some()) {
-        let (style, summary) = match tried {
-            _ if status.missed.is_some() => (BAD, "its last due run has not executed: see `missed` above"),
-            _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
-                (WARNING, "it runs only if operators keep old state: see `warning` above")
-            }
-            _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
-                (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
-            }
-            _ if status.feeds.iter().any(|feed| feed.state != "current") => {
-                (WARNING, "it runs only with signed values: see `feed` above")
-            }
-            Some(attempt) if attempt.has_broken_condition => {
-                (WARNING, "it does not run while its condition has no value")
-            }
-            Some(attempt) if !attempt.works && !full.budget_renews => {
-                (WARNING, "if it were due now, it would fail as shown above")
-            }
-            Some(_) if full.diagnostics.iter().any(has_unknown_funds) => {
-                (WARNING, "its first operation works, but its funds could not be checked")
-            }
-            _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
-            Some(_) => (GOOD, "nothing prevents it from running"),
-            None if not_run.is_some() => {
-                (GOOD, "according to the chain, nothing prevents it from running; its script was not run")
-            }
-            None => (GOOD, "according to the chain, nothing prevents it from running"),
-        };
-        entry("status", &format!("{style}{summary}{style:#}"));
-    }
+    let conclusion = match &full.verdict {
+        Verdict::Waiting => while_waiting(full),
+        Verdict::Owed { overdue: true, .. } => {
+            Some(format!("{BAD}its last due run has not executed: see `missed` above{BAD:#}"))
+        }
+        Verdict::Owed { since, .. } => {
+            while_waiting(full).map(|text| format!("a run is due since {}; {text}", date(*since)))
+        }
+        Verdict::Refused { .. } => full.gap.as_ref().map(|gap| format!("{WARNING}{gap}{WARNING:#}")),
+        Verdict::Unknown { reason } => Some(format!("{WARNING}{reason}{WARNING:#}")),
+    };
+    conclusion.iter().for_each(|text| entry("status", text));
     for blocker in &status.hindrances {
-        let style = if status.state == State::Done { DIM } else { BAD };
-        let label = if status.state == State::Done { "status" } else { "error" };
+        let is_refused = matches!(&full.verdict, Verdict::Refused { reason } if reason.is_error());
+        let style = if is_refused { BAD } else { DIM };
+        let label = if is_refused { "error" } else { "status" };
         entry(label, &format!("{style}{blocker}{style:#}"));
     }
     let (id, flags) = (status.workflow, &network.flags);
@@ -378,6 +359,34 @@ fn show_findings(network: &Network, full: &FullStatus) {
         }
         _ => {}
     }
+}
+
+/// Points to the most important warning about a workflow that is well. `None` if a hindrance says what it waits for.
+fn while_waiting(full: &FullStatus) -> Option<String> {
+    let status = &full.status;
+    let (style, text) = match &status.attempt {
+        _ if !status.hindrances.is_empty() => return None,
+        _ if full.diagnostics.iter().any(|found| found.code == Code::OldState) => {
+            (WARNING, "it runs only if operators keep old state: see `warning` above")
+        }
+        _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
+            (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
+        }
+        _ if status.feeds.iter().any(|feed| feed.state != "current") => {
+            (WARNING, "it runs only with signed values: see `feed` above")
+        }
+        Some(attempt) if attempt.has_broken_condition => (WARNING, "it does not run while its condition has no value"),
+        Some(attempt) if !attempt.works && !full.budget_renews => {
+            (WARNING, "if it were due now, it would fail as shown above")
+        }
+        _ if full.losses.is_incomplete => (WARNING, "no problem was found, but a part of its history is unknown"),
+        Some(_) => (GOOD, "nothing prevents it from running"),
+        None if full.diagnostics.iter().any(|found| found.code == Code::ScriptNotRun) => {
+            (GOOD, "according to the chain, nothing prevents it from running; its script was not run")
+        }
+        None => (GOOD, "according to the chain, nothing prevents it from running"),
+    };
+    Some(format!("{style}{text}{style:#}"))
 }
 
 fn entry(name: &str, text: &str) {

@@ -39,15 +39,6 @@ pub struct Message {
     pub text: String,
 }
 
-/// What a check found out about the funds for a workflow's next run.
-pub(crate) enum Funds {
-    Enough,
-    /// With what is missing.
-    Short(String),
-    /// The run could not be tried, for example because the endpoint failed.
-    Unknown,
-}
-
 /// Open problems that were already reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Open(BTreeMap<String, Vec<Kind>>);
@@ -71,19 +62,22 @@ impl Open {
         self.0.get(&workflow.to_string()).is_some_and(|kinds| kinds.contains(&kind))
     }
 
-    /// Records a check's result, and returns what the next run lacks. A failed check is no recovery.
-    pub(crate) fn shortfall(&mut self, workflow: WorkflowId, funds: Funds) -> Option<String> {
-        let key = format!("{workflow} lacks funds");
-        match funds {
-            Funds::Enough => {
-                self.0.remove(&key);
-                None
+    /// Records whether a check of a workflow was complete, and returns whether `most` in a row were not.
+    pub(crate) fn is_blind(&mut self, workflow: WorkflowId, is_complete: bool, most: usize) -> bool {
+        let key = format!("{workflow} unknown");
+        let before = self.0.remove(&key).unwrap_or_default().len();
+        if !is_complete {
+            self.0.insert(key, vec![Kind::Blind; most.min(before + 1)]);
+        }
+        !is_complete && before + 1 >= most
+    }
+
+    /// Adds a workflow's open problems to those of an incomplete check, which cannot show that any is over.
+    pub(crate) fn carry_over(&self, workflow: WorkflowId, now: &mut Vec<(Kind, String)>) {
+        for kind in self.0.get(&workflow.to_string()).into_iter().flatten() {
+            if now.iter().all(|(found, _)| found != kind) {
+                now.push((*kind, String::new()));
             }
-            Funds::Short(shortfall) => {
-                self.0.insert(key, vec![Kind::Low]);
-                Some(shortfall)
-            }
-            Funds::Unknown => self.0.contains_key(&key).then(|| "the last successful check found too little".into()),
         }
     }
 
@@ -170,16 +164,20 @@ mod tests {
     }
 
     #[test]
-    fn a_shortfall_lasts_through_failed_checks_and_a_restart() {
+    fn an_incomplete_check_clears_no_problem_and_counts_across_restarts() {
+        let names = ("workflow 5", "is well again");
         let mut open = Open::default();
-        assert_eq!(open.shortfall(5, Funds::Unknown), None);
-        assert_eq!(open.shortfall(5, Funds::Short("3 USDC".into())).as_deref(), Some("3 USDC"));
-        open.keep(&[5]);
-        let mut open: Open = serde_json::from_value(serde_json::json!(open)).unwrap_or_default();
-        assert!(open.shortfall(5, Funds::Unknown).is_some());
-        assert_eq!(open.shortfall(6, Funds::Unknown), None);
-        assert_eq!(open.shortfall(5, Funds::Enough), None);
-        assert_eq!(open.shortfall(5, Funds::Unknown), None);
+        assert_eq!(open.update(Some(5), names, vec![(Kind::Missed, "is late".into())]).len(), 1);
+        for is_blind in [false, false, true, true] {
+            let mut found = Vec::new();
+            open.carry_over(5, &mut found);
+            assert_eq!(open.update(Some(5), names, found), []);
+            assert_eq!(open.is_blind(5, false, 3), is_blind);
+            open.keep(&[5]);
+            open = serde_json::from_value(serde_json::json!(open)).unwrap_or_default();
+        }
+        assert!(!open.is_blind(5, true, 3) && !open.is_blind(5, false, 3));
+        assert_eq!(open.update(Some(5), names, Vec::new())[0].text, "workflow 5 is well again");
     }
 
     #[test]

@@ -7,25 +7,24 @@ use std::path::PathBuf;
 
 use alloy::primitives::{U256, keccak256};
 use anyhow::bail;
+use ditto_chain::RpcError;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{Limits, limitsOfCall};
-use ditto_evaluator::internal::{Built, Code, Diagnostic, Owed, Severity, rendered};
+use ditto_evaluator::internal::{Built, Code, Owed, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_workflow::curated::Follow;
 use ditto_workflow::registry::options::for_script;
 use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
+use futures::future::BoxFuture;
 use serde_json::json;
 
 use crate::chain::feeds::FeedFlags;
 use crate::chain::following;
-use crate::chain::history::Chains;
-use crate::chain::inspect::WorkflowStatus;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
 use crate::chain::published::Found;
-use crate::chain::run_gas::RunGas;
 use crate::chain::{cost, curators, sdk};
 use crate::model::decoder::Decoder;
 use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
@@ -33,6 +32,7 @@ use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
 use crate::trial::ScriptRunner;
+use crate::trial::assessment::{Attempted, ScriptRun};
 use crate::trial::dry_run::{DryRun, plain};
 use crate::trial::evaluation::Subject;
 use crate::trial::notes::Notes;
@@ -57,20 +57,10 @@ pub async fn attempt(
     Ok(of_owed(network, found, code, nodes, slot, None).await?.attempt)
 }
 
-/// An attempt, with its diagnostics.
-pub(crate) struct Attempted {
-    pub attempt: Attempt,
-    pub problems: Vec<Diagnostic>,
-    pub warnings: Vec<Diagnostic>,
-    /// Whether only today's spending prevents the run.
-    pub renews: bool,
-    /// The keys of the open items, if the script returned a list.
-    pub keys: Vec<String>,
-    /// Whether it continues a run in progress.
-    pub has_begun: bool,
-    /// The run's cost, if it has calls.
-    pub run_wei: Option<U256>,
-    pub gas: Option<RunGas>,
+/// Runs scripts for assessments.
+pub(crate) fn for_assessment(run: ScriptRun<'_>) -> BoxFuture<'_, anyhow::Result<Attempted>> {
+    let ScriptRun { network, nodes, found, code, slot, owed } = run;
+    Box::pin(of_owed(network, found, code, nodes, slot, owed))
 }
 
 /// As [`attempt`], with the events and items of a due run.
@@ -104,7 +94,7 @@ pub(super) async fn of_owed(
     let published = Some(Published { sdk, subject, is_owed, at: At::Hash(network.block.hash) });
     let run = simulate_with::<ScriptRunner>(&project, &options, &Notes::default(), published).await?;
     let mut problems = run.problems();
-    let DryRun { mut report, mut warnings, keys, operation, gas, .. } = run;
+    let DryRun { mut report, mut warnings, keys, operation, gas, is_incomplete, .. } = run;
     let stops = warnings.extract_if(.., |warning| STOPS_RUN.contains(&warning.code));
     problems.extend(stops.map(|stop| stop.with_severity(Severity::Error)));
     if report.outcome == "unsupported_chain" && project.manifest.chains.len() < all {
@@ -128,7 +118,7 @@ pub(super) async fn of_owed(
     let is_refused_list = !keys.is_empty() && operation.is_none() && !problems.is_empty();
     let refused = match is_refused_list {
         true => Refusal::default(),
-        false => of_session(network, found, &project.code, &report, operation.as_deref()).await.unwrap_or_default(),
+        false => of_session(network, found, &project.code, &report, operation.as_deref()).await?,
     };
     let renews = report.good() && refused.today.is_some() && refused.on_any_day.is_none();
     let code = if refused.on_any_day.is_some() { Code::OutOfLimits } else { Code::BudgetSpent };
@@ -147,16 +137,7 @@ pub(super) async fn of_owed(
         has_broken_condition: report.triggers.iter().any(|trigger| trigger.is_broken),
     };
     let run_wei = report.cost.map(|cost| cost.run_wei);
-    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas })
-}
-
-/// What operators would attempt now, if that depends on waiting events or on an unfinished run.
-pub(super) async fn owed(network: &Network, status: &WorkflowStatus, nodes: &[RpcFlag]) -> Option<Owed> {
-    if status.unfinished.is_none() && status.found.for_operators().events().next().is_none() {
-        return None;
-    }
-    let chains = Chains::open(network, &status.found).await.ok()??.with_sources(nodes).await?;
-    chains.owed().await.ok()?.filter(|owed| !owed.rearms)
+    Ok(Attempted { attempt, problems, warnings, renews, keys, has_begun, run_wei, gas, is_incomplete })
 }
 
 /// The published terms of a workflow that follows a curator, as a manifest's table.
@@ -179,19 +160,18 @@ async fn of_session(
     code: &str,
     report: &RunReport,
     operation: Option<&Built>,
-) -> Option<Refusal> {
+) -> Result<Refusal, RpcError> {
     let mut known = Decoder::standard();
     known.learn_code(code);
-    let permissions =
-        Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await.ok()?;
+    let permissions = Permissions::read(network, (found.workflow.account, found.workflow.sessionKey), known).await?;
     if let Some(built) = operation {
         let calls = built.calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
-        return Some(permissions.refusal(calls, Some(cost::lone_prefund(built))));
+        return Ok(permissions.refusal(calls, Some(cost::lone_prefund(built))));
     }
     // This explains a refusal of the evaluator in the limits' own terms.
     let gas = report.trial.as_ref().and_then(|trial| trial.gas);
     let fee = gas.map(|gas| found.prefund(&network.block, gas, &[]));
-    Some(permissions.refusal(report.calls.iter().map(|call| (call.to, call.value, &call.data[..])), fee))
+    Ok(permissions.refusal(report.calls.iter().map(|call| (call.to, call.value, &call.data[..])), fee))
 }
 
 /// The manifest that the author's directory would contain.
@@ -216,6 +196,9 @@ fn project(network: &Network, found: &Found, code: &[u8]) -> anyhow::Result<Proj
         TriggerTable { published: Some(published), ..TriggerTable::default() }
     };
     manifest.triggers = triggers.map(published).collect();
+    let limit = found.limit();
+    manifest.count = Some(limit.count).filter(|count| *count > 0);
+    manifest.interval = Some(limit.interval_seconds).filter(|seconds| *seconds > 0);
     manifest.feeds = found.options().feeds;
     (manifest.state, manifest.session_key) = (options.state, Some(workflow.sessionKey));
     if let Some(table) =

@@ -20,7 +20,9 @@ use crate::model::describe;
 use crate::model::due_dates::DueDates;
 use crate::model::session::ENDS_SOON;
 use crate::model::state::State;
-use crate::trial::health;
+use crate::trial::assessment::{Memory, RunScript, Scope, Verdict, assess};
+use crate::trial::attempt;
+use crate::trial::losses::{self, Losses, Search};
 use crate::trial::summary::Summary;
 
 /// For how many seconds a workflow that ended by itself stays in the list: a day.
@@ -66,6 +68,7 @@ pub struct Line {
 /// A [`Line`], and what only its text form needs.
 pub(crate) struct Entry {
     pub line: Line,
+    pub verdict: Verdict,
     pub session_key: Address,
     /// The line's hindrances, and findings that prevent nothing.
     pub diagnostics: Vec<Diagnostic>,
@@ -74,7 +77,7 @@ pub(crate) struct Entry {
     pub summary: Option<Summary>,
 }
 
-/// What a listing includes besides the health check.
+/// What a listing includes besides the assessment.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum View {
     Plain,
@@ -144,17 +147,21 @@ async fn entry(
     view: View,
     left_open: &BTreeSet<WorkflowId>,
 ) -> Entry {
-    let health = health::check(network, &mut status, &nearby.known).await;
-    match &health {
-        Some(health) if view == View::DryRun && (status.state != State::Active || health.is_refused) => {}
-        Some(_) if view == View::DryRun => crate::trial::next_attempt::add_problems(network, &mut status).await,
-        Some(health) => health::add_overdue(network, &mut status, &health.summary).await,
-        None => {}
-    }
+    let runs_script = view == View::DryRun;
+    let script = runs_script.then_some(attempt::for_assessment as RunScript);
+    let assessment =
+        assess(&Scope { script, ..Scope::of(network, &nearby.known) }, &status, &mut Memory::default()).await;
+    assessment.add_all_to(&mut status);
     let capped = status.headroom(network).and_then(|headroom| headroom.transaction_cap());
     status.diagnostics.extend(capped.filter(is_above_transaction_cap));
-    add_losses(network, &mut status, nearby, view).await;
-    let mut summary = health.map(|health| health.summary);
+    // The version that replaced it reports its losses.
+    if status.state != State::Cancelled {
+        let is_overdue = assessment.overdue.is_some();
+        let search = Search { runs: losses::RUNS, nodes: runs_script.then_some(&[]), names_items: false, is_overdue };
+        let losses = Box::pin(Losses::of(network, &status, &nearby.known, search)).await;
+        status.diagnostics.extend(losses.diagnostics());
+    }
+    let mut summary = assessment.summary;
     let ran_lately = status.latest().is_some_and(|last| network.block.timestamp < last.due + SHOWN_AFTER_END);
     if view == View::Page && ran_lately && matches!(status.state, State::Done | State::Expired) {
         summary = Some(Summary::of(network, &status, &nearby.known).await);
@@ -164,23 +171,7 @@ async fn entry(
     let dates = status.found.due_dates();
     let diagnostics = status.diagnostics.clone();
     let line = Line { session_left_open, ..line(network, status, nearby) };
-    Entry { line, session_key, diagnostics, dates, summary }
-}
-
-async fn add_losses(network: &Network, status: &mut WorkflowStatus, nearby: &Nearby, view: View) {
-    use crate::trial::losses::{self, Losses, Search};
-    use crate::trial::next_attempt;
-
-    // The version that replaced it reports them.
-    if status.state == State::Cancelled {
-        return;
-    }
-    let runs_script = view == View::DryRun;
-    let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue)
-        || (runs_script && status.is_failing() && next_attempt::missed(network, status, &[]).await.is_some());
-    let search = Search { runs: losses::RUNS, nodes: runs_script.then_some(&[]), names_items: false, is_overdue };
-    let losses = Box::pin(Losses::of(network, status, &nearby.known, search)).await;
-    status.diagnostics.extend(losses.diagnostics());
+    Entry { line, verdict: assessment.verdict, session_key, diagnostics, dates, summary }
 }
 
 /// The ended workflows whose sessions stay open although nothing needs them: for each session the latest.

@@ -1,14 +1,12 @@
 //! The layer `trial` of `ditto-author-core`, and its modules that only commands and the page use.
 
 pub(crate) mod attempt;
-pub(crate) mod forecasts;
 pub(crate) mod listing;
 #[cfg(not(target_family = "wasm"))]
 mod log_layer;
 pub(crate) mod log_notes;
 pub(crate) mod losses;
 pub(crate) mod missed;
-pub(crate) mod next_attempt;
 pub(crate) mod open_items;
 #[cfg(not(target_family = "wasm"))]
 mod read_recorder;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, B256, U256};
+use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Session;
 use ditto_chain::internal::BlockSpace;
 use ditto_evaluator::internal::{Code, Diagnostic, Severity, rendered};
@@ -34,11 +35,10 @@ use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
-use crate::trial::attempt::Attempted;
-use crate::trial::health::{self, Health};
+use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, Verdict, assess};
+use crate::trial::attempt;
 use crate::trial::losses::{Losses, Search};
 use crate::trial::summary::{REPEATED, Summary};
-use crate::trial::{attempt, next_attempt};
 
 /// Maximum number of announced versions that are tried, the next one first: each takes a second or two.
 const TRIED: usize = 3;
@@ -150,6 +150,9 @@ pub async fn look(
 /// A [`Status`], with what views need besides its released fields.
 pub(crate) struct FullStatus {
     pub status: Status,
+    pub verdict: Verdict,
+    /// What could not be checked, whatever the verdict.
+    pub gap: Option<Diagnostic>,
     /// All of its findings.
     pub diagnostics: Vec<Diagnostic>,
     /// The names that the workflow's code contains.
@@ -186,8 +189,15 @@ impl FullStatus {
         let saved = saved_state(network, &found).await;
         let mut follows = Following::of_workflow(network, &found).await;
         let mut status = inspect::at(network, found, last.max(REPEATED), &known).await?;
+        let saved = match saved {
+            Err(error) if error.is::<RpcError>() => return Err(error),
+            saved => saved,
+        };
         status.add_hindrances(saved.as_ref().err().map(|error| Code::SavedState.error(error.to_string())));
-        let health = health::check(network, &mut status, &known).await;
+        let script = nodes.map(|_| attempt::for_assessment as RunScript);
+        let scope = Scope { nodes: nodes.map_or(&[], Vec::as_slice), script, ..Scope::of(network, &known) };
+        let mut assessment = assess(&scope, &status, &mut Memory::default()).await;
+        assessment.add_to(&mut status);
         // A workflow that has ended may have given up items too.
         let nodes_for_losses = nodes.map(Vec::as_slice);
         let nodes = nodes.filter(|_| !status.state.is_over());
@@ -198,16 +208,13 @@ impl FullStatus {
                 Err(error) => next.not_tried = Some(format!("{error:#}")),
             }
         }
-        let tried = match (nodes, &code) {
-            (Some(nodes), Ok(code)) => Some(next_attempt::current_attempt(network, &status, code, nodes).await),
-            (Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
-            (None, _) => None,
+        let tried = match (assessment.attempted.take(), nodes, &code) {
+            (Some(attempted), ..) => Some(Ok(attempted)),
+            (None, Some(nodes), Ok(code)) => Some(example(network, &status, code, nodes, &assessment).await),
+            (None, Some(_), Err(error)) => Some(Err(anyhow::anyhow!("{error:#}"))),
+            (None, None, _) => None,
         };
-        let missed = match (nodes, &health) {
-            (Some(nodes), _) => next_attempt::missed(network, &status, nodes).await,
-            (None, Some(health)) => health::overdue_without_script(network, &mut status, &health.summary).await,
-            (None, None) => None,
-        };
+        let Assessment { mut verdict, overdue: missed, gap, summary, budgets_renew, .. } = assessment;
         let search = |runs| Search { runs, nodes: nodes_for_losses, names_items: true, is_overdue: missed.is_some() };
         let mut losses = match searched_runs {
             Some(runs) => Losses::of(network, &status, &known, search(runs)).await,
@@ -222,13 +229,14 @@ impl FullStatus {
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
         status.diagnostics.extend(warnings.iter().cloned());
         warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
-        let Health { summary, is_refused } = health.unwrap_or_default();
-        warnings.extend(Code::LacksFunds.warnings(summary.shortfall.clone().filter(|_| !summary.is_certain)));
+        verdict.include(&status.diagnostics);
+        let of_script = summary.as_ref().filter(|summary| !summary.is_certain);
+        warnings.extend(Code::LacksFunds.warnings(of_script.and_then(|summary| summary.shortfall.clone())));
         let space = BlockSpace::read(&network.rpc, (network.block.number, network.block.hash).into()).await;
         let congestion = space.ok().and_then(|space| space.congestion());
         let is_spent_today = matches!(&tried, Some(Ok(tried)) if tried.renews && !tried.attempt.tells);
-        let budget_renews = is_spent_today && status.waits_for_another_day(network);
-        let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, is_refused, budget_renews)));
+        let budget_renews = is_spent_today && budgets_renew;
+        let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, budget_renews)));
         let headroom = status.headroom(network);
         // Health needs the latest executions, also if none is shown.
         status.executions.truncate(last);
@@ -244,7 +252,6 @@ impl FullStatus {
         let continued = std::mem::take(&mut status.continued);
         let grant = status.grant.take();
         let dates = status.found.due_dates();
-        let summary = (!status.state.is_over()).then_some(summary);
         let status = Status {
             saved_state: saved.unwrap_or_default(),
             feeds,
@@ -254,11 +261,25 @@ impl FullStatus {
             warnings: rendered(&warnings),
             ..assemble(network, status, &known, nearby, attempt)
         };
-        Ok(Self { status, diagnostics, known, grant, dates, losses, continued, budget_renews, summary, headroom })
+        Ok(Self {
+            status,
+            verdict,
+            gap,
+            diagnostics,
+            known,
+            grant,
+            dates,
+            losses,
+            continued,
+            budget_renews,
+            summary,
+            headroom,
+        })
     }
 
     pub(crate) fn add_hindrances(&mut self, problems: impl IntoIterator<Item = Diagnostic>) {
         for problem in problems.into_iter().filter(|_| self.status.state == State::Active) {
+            self.verdict.include([&problem]);
             self.status.hindrances.push(problem.to_string());
             self.diagnostics.push(problem);
         }
@@ -280,8 +301,27 @@ impl FullStatus {
     }
 }
 
-/// Adds a dry run's findings. Its problems are hindrances if they predict the next run, unless that is known to fail.
-fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool, renews: bool) -> Attempt {
+/// A dry run that the assessment did not need: of steps, or of a script that is not due. It only illustrates the workflow.
+async fn example(
+    network: &Network,
+    status: &WorkflowStatus,
+    code: &[u8],
+    nodes: &[RpcFlag],
+    assessment: &Assessment,
+) -> anyhow::Result<Attempted> {
+    let mut tried = attempt::of_owed(network, &status.found, code, nodes, None, None).await?;
+    let works = tried.attempt.works;
+    let has_events = status.found.for_operators().events().next().is_some();
+    let is_replay =
+        has_events && !assessment.is_expected && assessment.gap.is_none() && status.last_success().is_some();
+    // Its failures and a list's funds would be those of events that are handled.
+    anyhow::ensure!(!is_replay || (works && tried.keys.is_empty()), "no new event is due since its last execution");
+    tried.attempt.tells = assessment.is_expected && (works || matches!(assessment.verdict, Verdict::Refused { .. }));
+    Ok(tried)
+}
+
+/// Adds the findings of a dry run that the assessment does not count as problems.
+fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, renews: bool) -> Attempt {
     let Attempted { attempt, problems, warnings, run_wei, gas, .. } = tried;
     status.run_gas = gas.or(status.run_gas);
     // Without an execution, the cost would be that of the smallest call.
@@ -292,8 +332,6 @@ fn add_attempt(status: &mut WorkflowStatus, tried: Attempted, is_refused: bool, 
     if !attempt.tells {
         let severity = if renews { Severity::Note } else { Severity::Warning };
         status.diagnostics.extend(problems.into_iter().map(as_severity(severity)));
-    } else if !is_refused {
-        status.add_hindrances(problems);
     }
     // A mistake that would prevent a publication does not stop a published workflow.
     status.diagnostics.extend(warnings.into_iter().map(as_severity(Severity::Warning)));

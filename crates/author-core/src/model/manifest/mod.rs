@@ -112,6 +112,9 @@ pub struct Manifest {
     /// What follows five reverts in a row. `pause` needs `policy.max_fees_per_day`. Default: `suspend`.
     #[serde(default, skip_serializing_if = "AfterReverts::is_default")]
     pub after_reverts: AfterReverts,
+    /// Lets events that a run leaves at `per_run` or `max_value` begin the next run. Needs `interval`, or `per_day` in every budget.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub drain_events: bool,
     /// Successes in an earlier deployment of the contracts, which count for `count` and `interval`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier: Option<EarlierTable>,

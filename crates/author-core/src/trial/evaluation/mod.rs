@@ -84,7 +84,7 @@ impl Subject {
 }
 
 /// The script of a workflow whose code declares its calls.
-pub(crate) struct Declared<'a>(pub &'a [Call]);
+struct Declared<'a>(&'a [Call]);
 
 impl Script for Declared<'_> {
     async fn run(&self, _: &[Event], _: bool) -> Ran {
@@ -125,15 +125,29 @@ fn run_name(has_begun: bool) -> &'static str {
     if has_begun { "the run" } else { "the next run" }
 }
 
-/// Builds the operation for a script's outcome. `None` without the network's contracts, or if the endpoint cannot try it.
-pub(crate) async fn evaluate(
-    (contracts, schedule): (Option<ContractsConfig>, Option<SlotSchedule>),
-    subject: &Subject,
-    policy: &Policy,
-    context: &RunContext<'_>,
-    (script, outcome): (&impl Script, Outcome),
-    is_declared: bool,
-) -> Option<Evaluated> {
+/// A run that the evaluator judges, with its network.
+pub(crate) struct Case<'a> {
+    pub contracts: Option<ContractsConfig>,
+    pub schedule: Option<SlotSchedule>,
+    pub subject: &'a Subject,
+    pub policy: &'a Policy,
+    pub context: &'a RunContext<'a>,
+}
+
+impl Case<'_> {
+    /// Builds the operation for declared calls. `None` without the network's contracts, or if the endpoint cannot try it.
+    pub(crate) async fn of_steps(&self, steps: &[Call]) -> Option<Evaluated> {
+        evaluate(self, &Declared(steps), Outcome::Calls(steps.to_vec()), true).await
+    }
+
+    /// The same for a script's outcome.
+    pub(crate) async fn of_script(&self, script: &impl Script, outcome: Outcome) -> Option<Evaluated> {
+        evaluate(self, script, outcome, false).await
+    }
+}
+
+async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_declared: bool) -> Option<Evaluated> {
+    let Case { contracts, schedule, subject, policy, context } = *case;
     let RunContext { rpc, block, .. } = *context;
     let Subject { workflow, limits, owed } = subject;
     let contracts = contracts?;
@@ -159,6 +173,7 @@ pub(crate) async fn evaluate(
     let is_divisible = List::is_list(&calls) || (owed.progress.is_some() && !owed.logs.is_empty() && !is_declared);
     let evaluation = Box::pin(evaluator.evaluate(Ran { outcome, reads: B256::ZERO })).await.ok()?;
     let fitting = match &evaluation {
+        Evaluation::Trouble(_) => return None,
         Evaluation::Refused(refusal) if !is_divisible && calls.len() > 1 && refusal.may_be_of_size() => {
             Some(Box::pin(evaluator.fitting(&calls)).await.ok()?).filter(|fitting| *fitting > 0)
         }
@@ -191,7 +206,7 @@ pub(crate) async fn evaluate(
             |(index, call): (usize, &Call)| Item { key: Key::new(&format!("call {index}")), calls: vec![call.clone()] };
         let items =
             List::read(&calls).map_or_else(|| calls.iter().enumerate().map(of_call).collect(), |list| list.items);
-        later = later_items::failing(&chain, workflow.account, &items).await.unwrap_or_default();
+        later = later_items::failing(&chain, workflow.account, &items).await.ok()?;
         // A plain call has no key, so one that the first operation skips would be reported twice.
         let is_reported = |failing: &Failing| {
             part.skipped.iter().any(|skipped| !List::is_list(&calls) || skipped.key.to_string() == failing.key)

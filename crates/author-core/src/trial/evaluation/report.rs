@@ -43,9 +43,11 @@ pub(crate) async fn check_calls(
             item.map_or(&[][..], |item| &item.calls)
         }
     };
+    let accepted = evaluated.and_then(Evaluated::operation).filter(|built| built.calls == tried);
+    let measured = accepted.map(|built| built.call_gas_used);
     let mut checked = match tried {
         [] => CheckedCalls::without_calls(),
-        tried => call_check::of(manifest, tried, policy, known, context).await,
+        tried => call_check::of(manifest, tried, measured, policy, known, context).await,
     };
     if let Some(list) = &list {
         let tries_all = tried.len() == list.items.iter().map(|item| item.calls.len()).sum::<usize>();
@@ -125,6 +127,7 @@ async fn add_whole_list(
         Err(error) => {
             let message = format!("it is unknown whether the account's funds cover the whole list: {error}");
             checked.warnings.push(Code::NotTried.warning(message).with("funds", true));
+            checked.has_unknown_funds = true;
         }
     }
 }

@@ -22,6 +22,7 @@ use crate::commands::addresses::address;
 use crate::model::outcome::WithDiagnostics;
 use crate::model::units::{counted, date};
 use crate::system::{PROGRAM, eprintln, println};
+use crate::trial::assessment::Verdict;
 use crate::trial::listing::{Entry, Line, View, entries, executed};
 use crate::trial::sources::Sources;
 
@@ -153,8 +154,11 @@ impl Listed {
 
     #[must_use]
     pub fn as_json(&self) -> Value {
-        let with_diagnostics =
-            |Entry { line, diagnostics, .. }: &Entry| json!(WithDiagnostics { report: line, diagnostics });
+        let with_diagnostics = |Entry { line, diagnostics, verdict, .. }: &Entry| {
+            let mut entry = json!(WithDiagnostics { report: line, diagnostics });
+            entry["assessment"] = json!(verdict);
+            entry
+        };
         let workflows: Vec<Value> = self.entries.iter().map(with_diagnostics).collect();
         json!({
             "account": self.account, "workflows": workflows, "hidden": self.hidden, "sessions_left_open": self.left_open,
@@ -190,21 +194,21 @@ impl Listed {
 }
 
 /// `5      top-up active`. Not every workflow has a name.
-fn heading(line: &Line) -> String {
+fn heading(line: &Line, verdict: &Verdict) -> String {
     let style = if line.failing {
         BAD
-    } else if line.state.goes_on() {
+    } else if line.state.goes_on() && verdict.is_well() {
         GOOD
     } else {
         WARNING
     };
     let name = line.name.as_deref().filter(|name| !name.is_empty()).map_or_else(String::new, |name| format!(" {name}"));
-    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, line.state.label(line.failing))
+    format!("{BOLD}{:<6}{name}{BOLD:#} {style}{}{style:#}", line.workflow, verdict.label(line.state, line.failing))
 }
 
 fn show(entry: &Entry) {
     let Entry { line, dates, diagnostics, .. } = entry;
-    println!("\n  {}", heading(line));
+    println!("\n  {}", heading(line, &entry.verdict));
     println!("         {}", hanging(&line.triggers.join(", and "), 9));
     if let Some(next) = line.next {
         println!("         next {}", dates.in_words(next));
@@ -229,7 +233,10 @@ fn show(entry: &Entry) {
     for capped in diagnostics.iter().filter(|found| found.code == Code::TransactionFeeCap) {
         println!("         {}", hanging(&format!("{WARNING}{capped}{WARNING:#}"), 9));
     }
-    for note in diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete)) {
+    for note in diagnostics
+        .iter()
+        .filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete | Code::StaleChain))
+    {
         println!("         {DIM}{note}{DIM:#}");
     }
 }
@@ -286,7 +293,7 @@ mod tests {
     fn a_workflow_without_a_name_has_no_gap_for_it() {
         let plain = |name: Option<&str>| {
             let line = Line { name: name.map(str::to_owned), ..line(State::Active, None) };
-            anstream::adapter::strip_str(&heading(&line)).to_string()
+            anstream::adapter::strip_str(&heading(&line, &Verdict::Waiting)).to_string()
         };
         assert_eq!(plain(Some("top-up")), "1      top-up active");
         assert_eq!([None, Some("")].map(plain), ["1      active", "1      active"]);

@@ -2,27 +2,26 @@
 
 mod delivery;
 mod fees;
+mod troubles;
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 use std::path::PathBuf;
 use std::pin::pin;
 use std::time::Duration;
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::Address;
 use anyhow::{Context, bail};
 use clap::Args;
 use ditto_core::terminal::{DIM, WARNING, with_causes};
-use ditto_evaluator::internal::{Code, Diagnostic};
+use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use futures::future::{Either, pending, select};
 
 use self::delivery::{Notification, deliver, notifications, read, with_codes, write};
 use crate::chain::cache::Cache;
 use crate::chain::chosen::Chosen;
-use crate::chain::executions::Ended;
 use crate::chain::following::Following;
-use crate::chain::grant::GrantState;
+use crate::chain::governance;
 use crate::chain::index::{Publication, published};
 use crate::chain::inspect::{self, WorkflowStatus};
 use crate::chain::locate::NetworkFlags;
@@ -31,22 +30,18 @@ use crate::chain::network::Network;
 use crate::chain::nodes::RpcFlag;
 use crate::chain::pruning;
 use crate::chain::webhook::Webhook;
-use crate::chain::{governance, operator};
 use crate::commands::addresses::address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::model::trouble::{Funds, Kind, Open};
+use crate::model::trouble::{Kind, Open};
 use crate::model::units::{counted, date};
 use crate::system::{self, PROGRAM, eprintln, println};
-use crate::trial::forecasts::{Forecasts, Predicted};
+use crate::trial::assessment::{Memory, Scope, assess};
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, Search};
-use crate::trial::missed::Memory;
-use crate::trial::overdue::{OverdueCheck, patience};
+use crate::trial::overdue::patience;
 use crate::trial::sources::Sources;
-use crate::trial::unknown_history;
-use crate::trial::vaults::troubles;
-use crate::trial::{health, next_run, summary};
+use crate::trial::{attempt, summary, vaults};
 
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.
@@ -62,7 +57,7 @@ const WATCHER: (&str, &str) = ("the watcher", "can read the chain again");
 /// Options of `workflow watch`.
 #[derive(Args)]
 pub struct WatchOptions {
-    /// The workflows' numbers or names. Default: all of the account, including later ones
+    /// The workflows' numbers or names, each with its later versions. Default: all of the account, including later ones
     pub ids: Vec<Chosen>,
     /// Smart account. Default: that of the workflow in the current directory
     #[arg(long)]
@@ -167,10 +162,9 @@ fn pause(status: &WorkflowStatus, name: &str, open: &mut Open) -> Vec<Notificati
 struct Watcher<'a> {
     options: &'a WatchOptions,
     nearby: Nearby,
-    memory: Memory,
-    forecasts: Forecasts,
-    /// The times of publication, by workflow id.
-    published: BTreeMap<WorkflowId, u64>,
+    memory: BTreeMap<WorkflowId, Memory>,
+    /// The codes of what was printed about each workflow's last check.
+    printed: BTreeMap<WorkflowId, Vec<Code>>,
     /// The last operation and the period of each workflow's last search for losses.
     searched: BTreeMap<WorkflowId, (Option<u64>, u64)>,
     looked: bool,
@@ -187,9 +181,8 @@ impl<'a> Watcher<'a> {
         Self {
             options,
             nearby,
-            memory: Memory::default(),
-            forecasts: Forecasts::default(),
-            published: BTreeMap::new(),
+            memory: BTreeMap::new(),
+            printed: BTreeMap::new(),
             searched: BTreeMap::new(),
             looked: false,
             well: true,
@@ -279,7 +272,7 @@ impl<'a> Watcher<'a> {
         let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), registry.block.timestamp);
         let mut messages = Vec::new();
         for (vault, workflow) in all() {
-            let troubles = troubles(workflow, now, self.options.low, patience);
+            let troubles = vaults::troubles(workflow, now, self.options.low, patience);
             self.well &= troubles.is_empty();
             messages
                 .extend(notifications(open.update_vault(vault, workflow.workflow, troubles), &workflow.diagnostics));
@@ -305,16 +298,14 @@ impl<'a> Watcher<'a> {
         if let Some(chosen) = wanted.iter().find(|chosen| !found.iter().any(|publication| is(chosen, publication))) {
             bail!("account {account} has published no workflow {chosen}");
         }
-        found.retain(|publication| wanted.is_empty() || wanted.iter().any(|chosen| is(chosen, publication)));
+        // An edit gets a new number, and keeps its session.
+        let named = found.iter().filter(|publication| wanted.iter().any(|chosen| is(chosen, publication)));
+        let named = Vec::from_iter(named.map(|publication| (publication.id, publication.workflow.sessionKey)));
+        let is_version =
+            |of: &Publication| named.iter().any(|(id, key)| *id <= of.id && *key == of.workflow.sessionKey);
+        found.retain(|publication| wanted.is_empty() || is_version(publication));
         let mut status = inspect::all(network, account, found, summary::REPEATED, &self.nearby.known).await?;
         let is_over = |status: &WorkflowStatus| matches!(status.state, State::Cancelled | State::Done);
-        for WorkflowStatus { found, .. } in status.iter().filter(|status| !is_over(status)) {
-            if let Entry::Vacant(vacant) = self.published.entry(found.id) {
-                // Without that time, only the runs that become due from now on can be overdue.
-                vacant
-                    .insert(crate::chain::published::publication_time(network, found).await.unwrap_or(block.timestamp));
-            }
-        }
         if !self.looked {
             let going = status.iter().filter(|status| !is_over(status)).count();
             println!("watching {} of account {account}", counted(going, "workflow"));
@@ -322,7 +313,7 @@ impl<'a> Watcher<'a> {
         watched.extend(status.iter().map(|status| status.found.id));
         let mut messages = Vec::new();
         for status in &mut status {
-            let now = if is_over(status) { Vec::new() } else { self.troubles(network, status, open).await };
+            let now = self.troubles(network, status, open).await;
             self.well &= now.is_empty();
             let id = status.found.id;
             let name = self.nearby.name(&status.found).map_or_else(String::new, |name| format!(" ({name})"));
@@ -339,9 +330,6 @@ impl<'a> Watcher<'a> {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
                 _ if has_given_up => "is no longer overdue, but work was given up",
-                _ if status.diagnostics.iter().any(unknown_history::is_reported_by) => {
-                    "shows no problem any more, but the endpoint does not serve enough history to be sure"
-                }
                 _ => "is well again",
             };
             let changes = open.update(Some(id), (&subject, well), now);
@@ -374,9 +362,8 @@ impl<'a> Watcher<'a> {
         open: &mut Open,
     ) -> Vec<Notification> {
         let id = status.found.id;
-        let last = status.latest().map(|last| last.slot).max(status.uncounted.last);
         let period = if status.state.is_over() { 0 } else { network.block.timestamp / LOSSES_SECONDS };
-        let seen = (last.max(status.unfinished.map(|unfinished| unfinished.last)), period);
+        let seen = (status.last_operation(), period);
         if status.state == State::Cancelled || self.searched.get(&id) == Some(&seen) {
             return Vec::new();
         }
@@ -413,115 +400,47 @@ impl<'a> Watcher<'a> {
         messages
     }
 
-    /// Without its values, no dry run can show whether a workflow with feeds has missed a run.
-    async fn feed_trouble(&self, status: &WorkflowStatus) -> Option<(Kind, String)> {
-        if status.found.options().feeds.is_empty() {
-            return None;
-        }
-        let Some(url) = &self.options.operator else {
-            return Some((Kind::Blind, "uses feeds, so only `--operator URL` can show its missed runs".into()));
-        };
-        match operator::report(url, status.found.id).await {
-            Ok(report) => {
-                let runs = operator::Report { failing_checks: Vec::new(), ..report };
-                runs.problems().pop().map(|problem| (Kind::Missed, format!("does not run: {problem}")))
-            }
-            Err(error) => Some((Kind::Blind, format!("cannot be checked: {}", with_causes(&error)))),
-        }
-    }
-
+    /// Assesses a workflow. If that is incomplete, its open problems stay.
     async fn troubles(
         &mut self,
         network: &Network,
         status: &mut WorkflowStatus,
         open: &mut Open,
     ) -> Vec<(Kind, String)> {
-        let mut found = Vec::new();
-        if let Some(last) = status.executions.first().filter(|last| last.ended == Ended::Reverted) {
-            let reason = last.reason.as_deref().unwrap_or("without saying why");
-            let suffix = last.transaction.map_or_else(String::new, |hash| format!(" ({hash})"));
-            found.push((
-                Kind::Failed,
-                format!("failed: the run that was due at {} reverted: {reason}{suffix}", date(last.due)),
-            ));
+        let id = status.found.id;
+        let patience = self.options.patience.unwrap_or_else(|| patience(network));
+        let scope = Scope {
+            network,
+            known: &self.nearby.known,
+            nodes: &self.options.rpc,
+            patience,
+            script: Some(attempt::for_assessment),
+        };
+        let assessment = assess(&scope, status, self.memory.entry(id).or_default()).await;
+        assessment.add_to(status);
+        let mut found = match status.state {
+            State::Cancelled | State::Done => Vec::new(),
+            _ => troubles::of(self.options, network, status, &assessment).await,
+        };
+        let gap = assessment.gap.as_ref().filter(|_| !status.state.is_over());
+        if open.is_blind(id, gap.is_none(), BLIND as usize) {
+            found.extend(gap.map(|gap| (Kind::Blind, format!("cannot be checked: {gap}"))));
         }
-        // A paused or ended workflow is not expected to run.
-        if matches!(status.state, State::Active | State::Resting) {
-            let check = OverdueCheck {
-                network,
-                nodes: &self.options.rpc,
-                patience: self.options.patience.unwrap_or_else(|| patience(network)),
-                published: self.published.get(&status.found.id).copied().unwrap_or_default(),
-            };
-            let is_certain = |found: &&Diagnostic| matches!(found.code, Code::WalletDetached | Code::GrantUnusable);
-            let missed = match status.diagnostics.iter().find(is_certain) {
-                Some(problem) => Some(format!("cannot run: {problem}")),
-                None => {
-                    let overdue = self.memory.overdue(&check, status).await;
-                    status.diagnostics.extend(overdue.clone());
-                    overdue.map(|overdue| overdue.to_string())
-                }
-            };
-            let exhausted = status.grant.as_ref().filter(|grant| grant.state == GrantState::Exhausted);
-            let cause = exhausted.map(|grant| format!(". Its grant: {}", grant.in_words)).unwrap_or_default();
-            found.extend(missed.map(|text| (Kind::Missed, text + &cause)));
-            found.extend(self.feed_trouble(status).await);
+        let lacks_report = self.options.operator.is_some() && found.iter().any(|(kind, _)| *kind == Kind::Blind);
+        if assessment.gap.is_some() || lacks_report {
+            open.carry_over(id, &mut found);
         }
-        let is_enough = |left: &U256| next_run::ends_within(network, status, left.saturating_to());
-        let left = status.runs_left().filter(|left| *left < U256::from(self.options.low) && !is_enough(left));
-        if let Some(left) = left.filter(|_| !status.state.is_over()) {
-            let payer = match status.found.paymaster {
-                Some(paymaster) => format!("paymaster {}", paymaster.address),
-                None => "its account".to_owned(),
-            };
-            let message = format!("runs out of gas money: {payer} can pay for about {left} more runs");
-            status.diagnostics.push(Code::NoGasFunds.warning(&message));
-            found.push((Kind::Low, message));
+        self.well &= gap.is_none();
+
+        let remarks = assessment.predicted.iter().filter(|problem| !troubles::is_about_funds(problem)).chain(gap);
+        let printed = self.printed.insert(id, remarks.clone().map(|remark| remark.code).collect()).unwrap_or_default();
+        for remark in remarks.filter(|remark| !printed.contains(&remark.code)) {
+            let lead = if remark.is_error() { " would fail if it ran now" } else { "" };
+            eprintln!("{WARNING}warning{WARNING:#}: workflow {id}{lead}: {remark}");
         }
-        if status.state == State::Active {
-            let funds = self.check_next_run(network, status).await;
-            let shortfall = open.shortfall(status.found.id, funds);
-            if found.iter().all(|(kind, _)| *kind != Kind::Low) {
-                found.extend(shortfall.map(|shortfall| (Kind::Low, format!("lacks funds: {shortfall}"))));
-            }
-            status.run_gas = status.run_gas.or(self.forecasts.gas(status.found.id));
-            if let Some(headroom) = status.headroom(network) {
-                if !self.looked {
-                    eprintln!("{DIM}workflow {}: {}{DIM:#}", status.found.id, headroom.in_words());
-                }
-                // `--low 0` asks for no advance warning.
-                if self.options.low > 0 {
-                    fees::check_funds(&headroom, status, &mut found);
-                }
-                fees::explain_missed(&headroom, status, &mut found);
-            }
-        }
-        if found.is_empty() && status.is_failing() {
-            found.push((Kind::Missed, format!("cannot run: {}", status.hindrances.join("; "))));
+        if let Some(headroom) = status.headroom(network).filter(|_| !self.looked && status.state == State::Active) {
+            eprintln!("{DIM}workflow {id}: {}{DIM:#}", headroom.in_words());
         }
         found
-    }
-
-    /// Checks the funds for the next run. A script's other problems are only printed until a run is overdue,
-    /// because many scripts fail between their due times.
-    async fn check_next_run(&mut self, network: &Network, status: &mut WorkflowStatus) -> Funds {
-        let summary = health::check(network, status, &self.nearby.known).await.unwrap_or_default().summary;
-        if summary.is_certain {
-            return summary.shortfall.map_or(Funds::Enough, Funds::Short);
-        }
-        let id = status.found.id;
-        let mut shortfall = summary.shortfall;
-        let (predicted, is_conclusive) = self.forecasts.of(network, status, &self.options.rpc).await;
-        for Predicted { diagnostic, is_new } in predicted {
-            if matches!(diagnostic.code, Code::LacksFunds | Code::NoGasFunds) {
-                shortfall.get_or_insert_with(|| diagnostic.to_string());
-                status.diagnostics.push(diagnostic);
-            } else if is_new && diagnostic.is_error() {
-                eprintln!("{WARNING}warning{WARNING:#}: workflow {id} would fail if it ran now: {diagnostic}");
-            } else if is_new {
-                eprintln!("{DIM}workflow {id}: {diagnostic}{DIM:#}");
-            }
-        }
-        shortfall.map_or(if is_conclusive { Funds::Enough } else { Funds::Unknown }, Funds::Short)
     }
 }

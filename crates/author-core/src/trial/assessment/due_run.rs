@@ -1,0 +1,97 @@
+//! Asks the evaluator which run is due now, and whether one was due long enough ago to be overdue.
+
+use ditto_evaluator::internal::{Decided, Owed, Unknown};
+use ditto_protocol::clock::Slot;
+
+use super::Scope;
+use super::gap::Gap;
+use crate::chain::history::Chains;
+use crate::chain::inspect::WorkflowStatus;
+use crate::chain::published::{self, Found};
+
+const HOUR: u64 = 3_600;
+
+/// A run whose triggers have fired. Its script may still have nothing to do.
+#[derive(Clone, Debug)]
+pub(crate) struct DueRun {
+    /// Its due time, or that of its last operation if it has begun.
+    pub slot: Slot,
+    /// The same in Unix seconds.
+    pub since: u64,
+    pub has_begun: bool,
+    /// Whether operators still attempt it, or a later run.
+    pub is_open: bool,
+    pub is_late: Result<bool, Gap>,
+    /// Its events and items, if it has any.
+    pub work: Option<Owed>,
+    /// The renewal of its grant, if it waits for that.
+    pub renewal: Option<u64>,
+}
+
+impl DueRun {
+    pub(crate) async fn of(scope: &Scope<'_>, status: &WorkflowStatus) -> Result<Option<Self>, Gap> {
+        let network = scope.network;
+        // Past values of feeds are not kept.
+        let follows_feed = !status.found.options().feed_triggers.is_empty() && status.unfinished.is_none();
+        if follows_feed || network.schedule.is_none() || !status.found.for_operators().has_triggers() {
+            return Ok(None);
+        }
+        let published_at = published::publication_time(network, &status.found).await.ok_or(Gap::Publication)?;
+        let found = Found { published_at, ..status.found.clone() };
+        let chains = Chains::of_any(network, &found).await.or(Err(Gap::Result))?.ok_or(Gap::Triggers)?;
+        let chains = chains.with_sources(scope.nodes).await.ok_or(Gap::OtherChain)?;
+        let latest = network.block.timestamp.saturating_sub(scope.patience);
+        let due = Self::decided(&chains, &found, latest).await?;
+        if chains.lacks_events() && due.as_ref().is_none_or(|due| due.is_late != Ok(true)) {
+            return Err(Gap::Events);
+        }
+        let Some(mut due) = due else { return Ok(None) };
+        let expires = due.since.saturating_add(found.options().late_hours * HOUR);
+        let renewal = status.grant.as_ref().and_then(|grant| grant.awaited_renewal(due.since, network.block.timestamp));
+        due.renewal = renewal.filter(|renewal| latest < *renewal && *renewal < expires);
+        if due.renewal.is_some() {
+            due.is_late = Ok(false);
+        }
+        Ok(Some(due))
+    }
+
+    /// A run is late if it was due by the Unix time `latest`.
+    async fn decided(chains: &Chains<'_>, found: &Found, latest: u64) -> Result<Option<Self>, Gap> {
+        let workflow = &chains.workflow;
+        let schedule = chains.rules.schedule();
+        let latest = schedule.slot_at_ms(latest.saturating_mul(1_000)).unwrap_or_default();
+        let past = chains.past().await.or(Err(Gap::Result))?;
+        let gap = if workflow.events().next().is_some() { Gap::Events } else { Gap::Triggers };
+        let acting = |decided: Option<Decided>| decided.filter(|decided| !decided.owed.rearms);
+        let present = acting(chains.due_now(&past).await.or(Err(gap))?);
+        let reads_chain = workflow.chains().next().is_some();
+        let owed = present.as_ref().map(|present| &present.owed);
+        let has_begun = owed.and_then(|owed| owed.progress.as_ref()).is_some_and(|progress| progress.first.is_some());
+        let run = |slot: Slot, is_late: Result<bool, Gap>| {
+            let start = schedule.start_seconds(slot);
+            let since = if has_begun { start } else { found.due_dates().seconds(start.cast_signed()) };
+            let work = owed.filter(|owed| has_begun || !owed.logs.is_empty()).cloned();
+            Self { slot, since, has_begun, is_open: present.is_some(), is_late, work, renewal: None }
+        };
+        if has_begun {
+            return Ok(past.handled.map(|(last, _)| run(last.slot, Ok(chains.ready_from(&past) <= latest))));
+        }
+        if present.is_none() && reads_chain {
+            return Ok(None);
+        }
+        let mut is_late = match chains.due_by(&past, latest).await.map(acting) {
+            Ok(Some(earlier)) => return Ok(Some(run(earlier.due_slot, Ok(true)))),
+            Ok(None) => Ok(false),
+            Err(Unknown) if present.is_none() => return Err(Gap::Triggers),
+            Err(Unknown) => Err(Gap::Lateness),
+        };
+        if workflow.is_scheduled() && reads_chain && is_late.is_ok() {
+            match chains.due_by(&past, chains.slot).await.map(acting) {
+                Ok(Some(_)) => {}
+                Ok(None) => return Ok(None),
+                Err(Unknown) => is_late = Err(Gap::Lateness),
+            }
+        }
+        Ok(present.as_ref().map(|present| run(present.due_slot, is_late)))
+    }
+}

@@ -1,0 +1,84 @@
+//! What an assessment could not find out.
+
+use ditto_evaluator::internal::{Code, Diagnostic, Join};
+
+use crate::chain::network::Network;
+use crate::chain::nodes::{self, At};
+use crate::model::due;
+use crate::model::units::date;
+
+/// A newest block may be this far from the clock. Public chains miss a few blocks at most.
+const CLOCK_TOLERANCE_SECONDS: u64 = 120;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Gap {
+    Publication,
+    Result,
+    Progress,
+    Events,
+    Triggers,
+    /// A trigger reads a chain whose endpoint is unknown, or fails.
+    OtherChain,
+    /// The endpoint lacks the state at which a condition began to hold.
+    Lateness,
+    /// A dry run was not possible, for this reason.
+    Run(String),
+    /// The newest block has this timestamp.
+    Clock(u64),
+}
+
+impl Gap {
+    pub(super) async fn of_clock(network: &Network) -> Option<Self> {
+        let is_far = |timestamp: u64| timestamp.abs_diff(due::now()) > CLOCK_TOLERANCE_SECONDS;
+        if !is_far(network.block.timestamp) {
+            return None;
+        }
+        // A slow command's own block is old too.
+        let newest = nodes::block(&network.rpc, At::Latest).await.unwrap_or(network.block);
+        is_far(newest.timestamp).then_some(Self::Clock(newest.timestamp))
+    }
+
+    pub(super) fn of_run(cause: impl std::fmt::Display) -> Self {
+        Self::Run(format!("{cause:#}"))
+    }
+
+    pub(super) fn failed_request() -> Self {
+        Self::of_run("a request to the endpoint failed")
+    }
+
+    pub(super) fn diagnostic(&self) -> Diagnostic {
+        let unknown = |name: &str, what: &str| {
+            Code::EndpointIncomplete.note(format!("it is unknown {what}")).with("unknown", name)
+        };
+        let of_history = |name: &str, what: &str| {
+            let what = format!("{what}, because the endpoint fails, or does not serve enough history");
+            unknown(name, &what)
+                .remedy(Join::Sentence, "Try again, or use one that keeps more, and searches more blocks at once")
+        };
+        match self {
+            Self::Publication => of_history("publication", "whether it has missed a run"),
+            Self::Result => of_history("result", "whether its last execution succeeded"),
+            Self::Progress => of_history("progress", "whether its last run has finished"),
+            Self::Events => of_history("events", "which events wait for it"),
+            Self::Triggers => of_history("triggers", "whether it is due"),
+            Self::Lateness => of_history("lateness", "since when its triggers have fired"),
+            Self::OtherChain => {
+                unknown("chain", "whether it is due, because a trigger's chain has no endpoint that answers")
+                    .command(Join::Colon, "name one with `--rpc CHAIN=URL`")
+            }
+            Self::Run(cause) => unknown("run", &format!("whether its next run works: {cause}")),
+            Self::Clock(timestamp) => {
+                let cause = match *timestamp < due::now() {
+                    true => "The endpoint is behind, or the chain has stalled",
+                    false => "Operators do not follow a chain that is ahead of the clock",
+                };
+                let message = format!(
+                    "the newest block is from {}, but it is {} now. {cause}",
+                    date(*timestamp),
+                    date(due::now())
+                );
+                Code::StaleChain.warning(message).with("timestamp", *timestamp)
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! Has the evaluator judge a workflow's declared calls, and adds what its assumed session leaves out: today's spending, and
+//! the funds for gas.
+
+use alloy::primitives::U256;
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Refusal};
+use ditto_protocol::proposal::Pin;
+use ditto_sandbox_api::Call;
+use ditto_workflow::internal::with_margin;
+use ditto_workflow::policy::{Breach, Policy};
+
+use super::gap::Gap;
+use crate::chain::cost;
+use crate::chain::network::Network;
+use crate::chain::permissions::Permissions;
+use crate::chain::published::Found;
+use crate::chain::run_gas::RunGas;
+use crate::model::decoder::Decoder;
+use crate::trial::call_check::RunContext;
+use crate::trial::evaluation::{self, Case, Subject};
+use crate::trial::operation::{self, TrialContext, Tried};
+use crate::trial::policy_check;
+
+/// A script has no calls here, so only the fee of its smallest operation is checked.
+pub(super) struct Steps<'a> {
+    pub network: &'a Network,
+    pub found: &'a Found,
+    pub policy: &'a Policy,
+    pub calls: &'a [Call],
+    pub known: &'a Decoder,
+}
+
+#[derive(Default)]
+pub(super) struct Judged {
+    /// The most important one first.
+    pub problems: Vec<Diagnostic>,
+    pub gas: Option<RunGas>,
+}
+
+impl Steps<'_> {
+    /// Without `is_tried`, this finds only what prevents a run in any state of the chain.
+    pub(super) async fn judge(&self, is_tried: bool) -> Result<Judged, Gap> {
+        let Self { network, found, policy, calls, known } = *self;
+        let Network { rpc, block, .. } = network;
+        let only = |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), gas: None });
+        if let Err(breach) = policy.check(calls, &[]) {
+            return only(Some(self.breach(Code::Policy, &breach)));
+        }
+        let session = (found.workflow.account, found.workflow.sessionKey);
+        let permissions = Permissions::read(network, session, known.clone()).await.map_err(Gap::of_run)?;
+        let made = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
+        let least = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
+        let lasting = permissions.refusal(made.clone(), Some(least)).on_any_day;
+        if lasting.is_some() || !is_tried || calls.is_empty() {
+            return only(lasting.map(|message| Code::OutOfLimits.error(message)));
+        }
+
+        let pin = Pin { chain_id: rpc.chain(), number: block.number, hash: block.hash };
+        let workflow = found.for_dry_run(block).into();
+        let subject = Subject { workflow, limits: permissions.limits.clone(), owed: Default::default() };
+        let subject = subject.with_events(Default::default(), &[pin], block);
+        let context = RunContext { rpc, block, seconds: block.timestamp };
+        let case = Case {
+            contracts: Some(network.contracts),
+            schedule: network.schedule,
+            subject: &subject,
+            policy,
+            context: &context,
+        };
+        let evaluated = Box::pin(case.of_steps(calls)).await.ok_or_else(Gap::failed_request)?;
+        let built = evaluated.operation();
+        let prefund = built.map_or(least, cost::lone_prefund);
+        let exceeded = permissions.refusal(made, Some(prefund));
+        let mut problems = Vec::from_iter(exceeded.on_any_day.map(|message| Code::OutOfLimits.error(message)));
+        problems.extend(exceeded.today.map(|message| Code::BudgetSpent.error(message)));
+        let Tried { trial, code, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
+        let excess = trial.gas.map(with_margin).filter(|gas| u128::from(*gas) > policy.maxCallGas);
+        problems.extend(match (evaluated.refusal(), excess) {
+            _ if trial.works == Some(false) => Some(code.error(trial.explanation)),
+            (Some(_), Some(gas)) => Some(self.breach(Code::CallGas, &Breach::Gas { gas, cap: policy.maxCallGas })),
+            (Some(refusal @ Refusal::Policy(breach)), None) => Some(self.breach(refusal.code(), breach)),
+            (Some(refusal), None) => Some(refusal.code().error(evaluation::in_words(refusal, &permissions.known))),
+            (None, _) => found.lacks_prefund(network, prefund),
+        });
+        Ok(Judged { problems, gas: evaluated.run_gas(block, None) })
+    }
+
+    /// Explains a refusal. For calls that operators accept, it finds a returned `false` or a deadline that is too short.
+    async fn rehearse(&self, measured: Option<u64>) -> Tried {
+        let Network { rpc, block, contracts, .. } = self.network;
+        let context = TrialContext {
+            rpc,
+            block: block.hash,
+            time: block.timestamp,
+            storage: block.rules.storage,
+            latest: block.timestamp.saturating_add(self.network.under_way_seconds().unwrap_or_default()),
+            contracts: Some(*contracts),
+            account: self.found.workflow.account,
+            measured,
+        };
+        Box::pin(operation::trial(&context, self.calls, self.known)).await
+    }
+
+    fn breach(&self, code: Code, breach: &Breach) -> Diagnostic {
+        let message = format!("the policy refuses its calls: {}", policy_check::in_words(breach, self.known));
+        code.error(message).remedy(Join::Sentence, "Correct the policy, and publish again")
+    }
+}

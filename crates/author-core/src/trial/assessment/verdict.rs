@@ -1,0 +1,72 @@
+//! The four results of an assessment.
+
+use ditto_evaluator::internal::{Code, Diagnostic};
+use serde::Serialize;
+
+use crate::model::state::State;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+pub enum Verdict {
+    /// No run is owed, and nothing is known to prevent the next one.
+    #[default]
+    Waiting,
+    /// A run is due since this Unix time, and the chain shows nothing that prevents it.
+    Owed {
+        since: u64,
+        overdue: bool,
+    },
+    /// Operators do not execute it, or would not execute its next run.
+    Refused {
+        reason: Diagnostic,
+    },
+    Unknown {
+        reason: Diagnostic,
+    },
+}
+
+impl Verdict {
+    /// Whether its owner has nothing to look into. That includes a workflow that is done, and a script that the view does
+    /// not run.
+    #[must_use]
+    pub fn is_well(&self) -> bool {
+        match self {
+            Self::Waiting => true,
+            Self::Owed { overdue, .. } => !overdue,
+            Self::Refused { reason } => reason.code == Code::Done,
+            Self::Unknown { reason } => reason.code == Code::ScriptNotRun,
+        }
+    }
+
+    /// Whether a check that the view attempted has failed.
+    #[must_use]
+    pub fn is_unchecked(&self) -> bool {
+        matches!(self, Self::Unknown { .. }) && !self.is_well()
+    }
+
+    /// A workflow's state in a heading.
+    #[must_use]
+    pub fn label(&self, state: State, is_failing: bool) -> &'static str {
+        if self.is_unchecked() && state == State::Active && !is_failing {
+            "active, health unknown"
+        } else {
+            state.label(is_failing)
+        }
+    }
+
+    /// The same for a view without commands.
+    pub(crate) fn for_dapp(mut self) -> Self {
+        if let Self::Refused { reason } | Self::Unknown { reason } = &mut self {
+            *reason = reason.clone().for_dapp();
+        }
+        self
+    }
+
+    /// Takes account of further findings. The first reason for a refusal stays.
+    pub fn include<'a>(&mut self, findings: impl IntoIterator<Item = &'a Diagnostic>) {
+        let refusal = findings.into_iter().find(|found| found.is_error() && found.code != Code::Overdue);
+        if let Some(reason) = refusal.filter(|_| !matches!(self, Self::Refused { .. })) {
+            *self = Self::Refused { reason: reason.clone() };
+        }
+    }
+}
