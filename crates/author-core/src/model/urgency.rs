@@ -128,6 +128,22 @@ mod tests {
     }
 
     #[test]
+    fn draining_needs_events_and_a_limit_on_the_pace() {
+        let event =
+            format!("event = {{ signature = 'Paid()', contractAddress = '0x{}', chainId = 1 }}", "1".repeat(40));
+        let drains = |top: &str, trigger: &str, budget: Option<&str>| {
+            let mut manifest = with(top);
+            manifest.drain_events = true;
+            manifest.triggers = vec![toml::from_str(trigger).unwrap()];
+            manifest.policy.allow[0].budget = budget.map(|budget| toml::from_str(budget).unwrap());
+            options(&manifest).is_ok_and(|options| options.drain_events)
+        };
+        assert!(drains("interval = 60", &event, None) && drains("", &event, Some("per_day = '9'")));
+        assert!(!drains("", &event, None) && !drains("", &event, Some("per_run = '2'")));
+        assert!(!drains("interval = 60", "every = 5", None));
+    }
+
+    #[test]
     fn an_earlier_edition_gets_the_publication_without_them() {
         let mut manifest = with(ALL);
         assert_eq!(remove_unsupported(&mut manifest, Edition::Six), None);
