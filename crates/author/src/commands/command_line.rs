@@ -12,6 +12,7 @@ use crate::commands::account::FundsCommand;
 use crate::commands::dapp;
 use crate::commands::import::importers::Importer;
 use crate::commands::items_csv::CsvFlag;
+use crate::commands::list::{self, ListOptions};
 use crate::commands::network_file::{self, SaveFlag};
 use crate::commands::retry::{self, RetryOptions};
 use crate::commands::status::{self, StatusOptions};
@@ -34,6 +35,13 @@ impl Added {
     }
 }
 
+#[derive(Args)]
+struct CheckFlag {
+    /// Exit with 1 exactly if an active published workflow does not work, or cannot be assessed. `ditto-workflow` always does
+    #[arg(long)]
+    check: bool,
+}
+
 /// A parsed command.
 pub struct AuthorCommand(Parsed);
 
@@ -41,7 +49,8 @@ enum Parsed {
     Released(Box<WorkflowCommand>),
     Funds(Box<FundsCommand>),
     Import(Box<Importer>),
-    Status(Box<StatusOptions>, CsvFlag),
+    Status(Box<StatusOptions>, CsvFlag, CheckFlag),
+    List(Box<ListOptions>, CheckFlag),
     Network(NetworkFlags, SaveFlag),
     Added(Box<Added>),
 }
@@ -61,7 +70,10 @@ impl AuthorCommand {
             Parsed::Released(command) => command.run().await,
             Parsed::Funds(command) => Box::pin(command.run()).await.map(|()| true),
             Parsed::Import(importer) => Box::pin(importer.run()).await,
-            Parsed::Status(options, later) => Box::pin(status::run_with(&options, &later)).await,
+            Parsed::Status(options, csv, CheckFlag { check }) => {
+                Box::pin(status::run_with(&options, &csv, check)).await
+            }
+            Parsed::List(options, CheckFlag { check }) => Ok(Box::pin(list::run_and_check(&options)).await? || !check),
             Parsed::Network(flags, SaveFlag { save }) => match save {
                 Some(file) => Box::pin(network_file::save(&flags, &file)).await.map(|()| true),
                 None => Box::pin(dapp::describe(&flags)).await.map(|()| true),
@@ -77,7 +89,8 @@ impl Subcommand for AuthorCommand {
         let command = command.mut_subcommands(|released| match released.get_name() {
             "account" => FundsCommand::augment_subcommands(released),
             "import" => Importer::attach(released),
-            "status" => CsvFlag::augment_args(released),
+            "status" => CheckFlag::augment_args(CsvFlag::augment_args(released)),
+            "list" => CheckFlag::augment_args(released),
             "network" => SaveFlag::augment_args(released),
             _ => released,
         });
@@ -115,8 +128,13 @@ impl FromArgMatches for AuthorCommand {
             Some(("import", import)) if import.subcommand().is_some() => {
                 Parsed::Import(Box::new(Importer::from_arg_matches(import)?))
             }
-            Some(("status", status)) => {
-                Parsed::Status(Box::new(StatusOptions::from_arg_matches(status)?), CsvFlag::from_arg_matches(status)?)
+            Some(("status", status)) => Parsed::Status(
+                Box::new(StatusOptions::from_arg_matches(status)?),
+                CsvFlag::from_arg_matches(status)?,
+                CheckFlag::from_arg_matches(status)?,
+            ),
+            Some(("list", list)) => {
+                Parsed::List(Box::new(ListOptions::from_arg_matches(list)?), CheckFlag::from_arg_matches(list)?)
             }
             Some(("network", network)) => {
                 Parsed::Network(NetworkFlags::from_arg_matches(network)?, SaveFlag::from_arg_matches(network)?)

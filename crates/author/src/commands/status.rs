@@ -81,10 +81,10 @@ struct Report<'a> {
 /// # Errors
 /// When there is no such workflow, or the endpoint does not respond.
 pub async fn run(options: &StatusOptions) -> anyhow::Result<bool> {
-    run_with(options, &CsvFlag::default()).await
+    run_with(options, &CsvFlag::default(), false).await
 }
 
-pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow::Result<bool> {
+pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag, only_active: bool) -> anyhow::Result<bool> {
     // The run's own report contains its details.
     log_notes::collect();
     let network = Network { operator: options.operator.clone(), ..options.network.open().await? };
@@ -127,7 +127,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag) -> anyhow
     } else {
         show(&network, &full);
     }
-    Ok(full.verdict.is_well())
+    Ok(full.verdict.is_well() || (only_active && full.status.state != State::Active))
 }
 
 /// The warnings about the endpoint, the network, the session and rising fees.

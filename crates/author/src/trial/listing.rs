@@ -88,6 +88,11 @@ pub(crate) enum View {
 }
 
 impl Entry {
+    /// Whether it is active, and does not work or cannot be assessed.
+    pub(crate) fn fails_check(&self) -> bool {
+        self.line.state == State::Active && !self.verdict.is_well()
+    }
+
     /// What it has skipped or given up.
     pub(crate) fn losses(&self) -> impl Iterator<Item = &Diagnostic> {
         self.diagnostics.iter().filter(|found| matches!(found.code, Code::ItemsSkipped | Code::GivenUp))

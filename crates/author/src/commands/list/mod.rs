@@ -57,6 +57,11 @@ pub struct ListOptions {
 /// # Errors
 /// When the account is unknown, or the endpoint does not respond.
 pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
+    run_and_check(options).await.map(drop)
+}
+
+/// Also returns whether the account passes `--check`.
+pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool> {
     let mut sources = Sources::find(&options.network, options.entry_point).await?;
     let _cache = sources.network.as_ref().map(Cache::open);
     if let Some(network) = &sources.network
@@ -75,6 +80,7 @@ pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
         Some(network) => Some(Listed::with_options(network, account, &Nearby::of(&options.network), options).await?),
         None => None,
     };
+    let passes = listed.iter().all(Listed::passes_check);
     let is_vault = sources.has_vault(account).await;
     let vaults = sources.vaults(&[account], options.json).await?;
     // An account is a vault only if it has workflows there.
@@ -85,7 +91,7 @@ pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
             output["vaults"] = json!(vaults.vaults);
         }
         println!("{}", serde_json::to_string_pretty(&output)?);
-        return Ok(());
+        return Ok(passes);
     }
     let has_published = listed.as_ref().is_some_and(|listed| !listed.is_empty());
     // "0 workflows" would be wrong for a vault.
@@ -100,7 +106,7 @@ pub async fn run(options: &ListOptions) -> anyhow::Result<()> {
         ),
         None => {}
     }
-    Ok(())
+    Ok(passes)
 }
 
 /// An account's workflows, as the list shows them.
@@ -131,6 +137,10 @@ impl Listed {
     ) -> anyhow::Result<Self> {
         let view = if options.no_run { View::Plain } else { View::DryRun };
         Ok(Self::of(network, account, entries(network, account, nearby, view).await?, options.all))
+    }
+
+    fn passes_check(&self) -> bool {
+        !self.entries.iter().any(Entry::fails_check)
     }
 
     fn of(network: &Network, account: Address, found: Vec<Entry>, all: bool) -> Self {
@@ -245,7 +255,7 @@ fn show(entry: &Entry) {
 ///
 /// # Errors
 /// When an endpoint does not respond.
-pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<()> {
+pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOptions) -> anyhow::Result<bool> {
     let (of_registry, of_vaults) = sources.of(owner).await?;
     let mut accounts = Vec::new();
     if let Some(network) = &sources.network {
@@ -254,6 +264,7 @@ pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOption
             accounts.push(Listed::with_options(network, account, &nearby, options).await?);
         }
     }
+    let passes = accounts.iter().all(Listed::passes_check);
     let vaults = sources.vaults(&of_vaults, options.json).await?;
     if options.json {
         // `null` means unknown; an empty list means none.
@@ -263,7 +274,7 @@ pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOption
             (output["vaults"], output["runs_since_block"]) = (json!(vaults.vaults), json!(vaults.runs_since_block));
         }
         println!("{}", serde_json::to_string_pretty(&output)?);
-        return Ok(());
+        return Ok(passes);
     }
     let of_registry =
         sources.network.as_ref().map(|_| counted(accounts.len(), "account") + " with published workflows");
@@ -280,7 +291,7 @@ pub(crate) async fn list(sources: &Sources, owner: Address, options: &ListOption
             "\n{DIM}Vaults are not in this list: name the DittoEntryPoint where they have their workflows with `--entry-point ADDRESS`{DIM:#}"
         ),
     }
-    Ok(())
+    Ok(passes)
 }
 
 #[cfg(test)]

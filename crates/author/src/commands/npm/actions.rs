@@ -130,7 +130,7 @@ impl<'a> Action<'a> {
                 workflow["failing"] = json!(entry.line.failing);
                 workflow["hindrances"] = json!(entry.line.hindrances);
                 workflow["diagnostics"] = json!(entry.diagnostics);
-                is_good &= !entry.line.failing;
+                is_good &= !entry.fails_check();
             }
         }
         println!("{:#}", json!({ "workflows": workflows }));
