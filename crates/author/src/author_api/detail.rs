@@ -120,7 +120,7 @@ fn top(full: &FullStatus, summary: &Summary, purpose: Option<&str>) -> Markup {
     let all = full.diagnostics.iter().chain(&changes).filter(|found| !is_repeated(found.code));
     let (problems, notes): (Vec<_>, Vec<_>) = all.partition(|found| needs_attention(found, state));
     html! {
-        h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, full.is_failing(), &full.verdict)) }
+        h1 { (layout::title(id, status.name.as_deref())) " " (layout::badge(state, full.is_failing(), &full.verdict, &full.diagnostics)) }
         p.quiet { "of " (layout::link(account)) }
         p { (layout::summary(Some(summary), purpose, status.executed + status.executed_earlier)) }
         (layout::problems(Vec::from_iter((!problems.is_empty()).then(|| findings::shown(problems)))))

@@ -100,11 +100,12 @@ pub(crate) fn title(id: WorkflowId, name: Option<&str>) -> Markup {
     html! { @if let Some(name) = name { (Text(name)) " " small { "#" (id) } } @else { "Workflow " (id) } }
 }
 
-pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict) -> Markup {
+pub(crate) fn badge(state: State, failing: bool, verdict: &Verdict, diagnostics: &[Diagnostic]) -> Markup {
+    let lacks_funds = diagnostics.iter().any(|found| matches!(found.code, Code::LacksFunds | Code::NoGasFunds));
     let class = match state {
         _ if failing => "bad",
         State::Resting => "bad",
-        _ if verdict.is_unchecked() => "warn",
+        _ if verdict.is_unchecked() || (lacks_funds && state.goes_on()) => "warn",
         State::Active | State::Waiting => "good",
         State::Paused => "warn",
         _ => "quiet",

@@ -190,7 +190,7 @@ fn card(entry: &Entry, purpose: Option<&str>) -> Markup {
         diagnostics.iter().filter(|found| matches!(found.code, Code::ScriptNotRun | Code::EndpointIncomplete));
     html! {
         div {
-            h3 { (name(line)) " " (badge(line.state, line.failing, &entry.verdict)) }
+            h3 { (name(line)) " " (badge(line.state, line.failing, &entry.verdict, diagnostics)) }
             (layout::summary(summary.as_ref(), purpose, line.executed + line.executed_earlier))
             @for note in unchecked { " " small { (findings::sentence(note)) } }
             @for loss in entry.losses() { p.warn { (findings::sentence(loss)) } }
@@ -209,7 +209,7 @@ fn of_vault(vault: &Vault) -> Markup {
             @for workflow in &vault.workflows {
                 article {
                     div {
-                        h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some(), &Verdict::Waiting)) }
+                        h3 { "Workflow " (workflow.workflow) " " (badge(State::Active, workflow.hindrance.is_some(), &Verdict::Waiting, &workflow.diagnostics)) }
                         @match &workflow.next {
                             Some(next) => {
                                 @match (next.payee, &next.pays) {

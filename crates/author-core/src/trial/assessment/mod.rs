@@ -4,6 +4,7 @@
 //! that fails ends as a `Gap`, which makes the verdict unknown unless a refusal is certain.
 
 mod due_run;
+mod funds;
 mod gap;
 mod memory;
 mod outlook;
@@ -172,6 +173,7 @@ impl Assessor<'_> {
         if !is_declared && status.state == State::Active {
             self.check_script(&code, due, outlook).await?;
         }
+        self.check_funds(&summary).await?;
         if summary.has_unknown_funds { Err(Gap::failed_request()) } else { Ok(()) }
     }
 
@@ -204,6 +206,21 @@ impl Assessor<'_> {
         // A script may pay less than before, or wait for funds.
         let lack = if summary.is_certain { Code::error } else { Code::warning };
         self.result.findings.extend(summary.shortfall.clone().map(|shortfall| lack(Code::LacksFunds, shortfall)));
+        Ok(())
+    }
+
+    /// Errors raise no alarm before a workflow has begun, so it gets these warnings even if it is refused.
+    async fn check_funds(&mut self, summary: &Summary) -> Result<(), Gap> {
+        let Self { scope, status, .. } = *self;
+        let begins_later = status.state == State::Waiting && summary.next.is_some();
+        if !begins_later && (!self.result.is_expected || self.is_refused()) {
+            return Ok(());
+        }
+        if self.result.gas.is_none() && self.result.predicted.is_empty() {
+            self.result.findings.extend(funds::of_gas(scope.network, status, summary));
+        }
+        let lack = funds::of_payment(scope.network, status, summary).await.map_err(|_| Gap::failed_request())?;
+        self.result.findings.extend(lack);
         Ok(())
     }
 

@@ -12,19 +12,8 @@ use crate::model::sentence::{self, Payments};
 use crate::model::state::State;
 use crate::trial::summary::{self, Summary};
 
-/// The shortfalls that the status does not report yet. The errors of a workflow that has not begun raise no alarm, so
-/// they do not count as reports.
-pub(crate) async fn warnings(network: &Network, status: &WorkflowStatus, summary: &Summary) -> Vec<Diagnostic> {
-    if !status.state.goes_on() || status.is_failing() || summary.next.is_none() {
-        return Vec::new();
-    }
-    let payment = of_payment(network, status, summary).await.unwrap_or_else(|error| {
-        Some(Code::EndpointIncomplete.warning(format!("it is unknown whether its next payment is covered ({error})")))
-    });
-    payment.into_iter().chain(of_gas(network, status, summary)).collect()
-}
-
-async fn of_payment(
+/// What the wallet or the account lacks for the payment itself.
+pub(super) async fn of_payment(
     network: &Network,
     status: &WorkflowStatus,
     summary: &Summary,
@@ -53,10 +42,7 @@ async fn of_payment(
 }
 
 /// An estimate for a run that cannot be tried, such as one whose grant has yet to renew.
-fn of_gas(network: &Network, status: &WorkflowStatus, summary: &Summary) -> Option<Diagnostic> {
-    if status.run_gas.is_some() {
-        return None;
-    }
+pub(super) fn of_gas(network: &Network, status: &WorkflowStatus, summary: &Summary) -> Option<Diagnostic> {
     let call_gas = match status.grant {
         Some(_) => cost::granted_transfer_gas(&network.block, status.counted() == 0),
         None => cost::LEAST_CALL_GAS,
