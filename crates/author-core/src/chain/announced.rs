@@ -5,7 +5,7 @@ use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::attestation_center::AttestationCenter;
 use ditto_chain::{ChainConfig, Rpc};
 use ditto_core::config;
-use ditto_core::onchain_config::Announcement;
+use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::NetworkConfig;
 use serde_json::{Value, json};
@@ -23,11 +23,17 @@ impl Rules {
     }
 
     /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.
-    pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> Self {
+    ///
+    /// # Errors
+    /// When the endpoint fails. The rules would otherwise seem to be the first edition's.
+    pub async fn of(rpc: &Rpc, chain: &ChainConfig, table: &Value, block: &Block) -> anyhow::Result<Self> {
         let Some(contracts) = chain.contracts else {
-            return Self::usual(rpc.chain()).with_prices(rpc, block.hash).await;
+            return Ok(Self::usual(rpc.chain()).with_prices(rpc, block.hash).await);
         };
         let announcement = Announcement::at(rpc, contracts.attestation_center, block.hash).await;
+        if let Err(AnnouncementError::Node(cause)) = &announcement {
+            anyhow::bail!("cannot read the network's rules at block {}: {cause}", block.number);
+        }
         let slots = if table.is_null() { slots(rpc, contracts.attestation_center, block.hash).await } else { None };
         let table = slots.as_ref().unwrap_or(table);
         let rules = Self::from_announcement(
@@ -38,7 +44,7 @@ impl Rules {
             block.timestamp,
             |network| announcement.iter().for_each(|announcement| announcement.adopt(network)),
         );
-        rules.with_prices(rpc, block.hash).await
+        Ok(rules.with_prices(rpc, block.hash).await)
     }
 
     /// `adopt` adds the announced changes of rules.

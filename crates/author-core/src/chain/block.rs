@@ -43,6 +43,9 @@ pub struct Rules {
     pub pin_lag: u64,
     /// The gas of a new storage slot at the block.
     pub storage: StoragePrice,
+    /// Whether the endpoint did not return that price, or a rollup's data fee. Costs may then be too low.
+    #[doc(hidden)]
+    pub lacks_prices: bool,
     /// The target chain's id.
     pub(crate) chain: u64,
     /// The most gas of a batch.
@@ -69,6 +72,7 @@ impl Rules {
             batch_gas: USUAL_BATCH_GAS,
             chain,
             storage: StoragePrice::CHEAP,
+            lacks_prices: false,
         }
     }
 
@@ -94,6 +98,7 @@ impl Rules {
             attempt_every: network.attempt_every_in(slot.unwrap_or(Slot::MAX / 2)),
             pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
             storage: StoragePrice::CHEAP,
+            lacks_prices: false,
         }
     }
 
@@ -136,7 +141,7 @@ impl Rules {
     #[doc(hidden)]
     pub async fn with_prices(self, rpc: &Rpc, block: B256) -> Self {
         let (storage, rules) = futures::join!(rpc.storage_price(block), self.with_data_fee(rpc, block));
-        Self { storage: storage.unwrap_or(StoragePrice::CHEAP), ..rules }
+        storage.map_or(Self { lacks_prices: true, ..rules }, |storage| Self { storage, ..rules })
     }
 
     /// The edition that was in force at an earlier time, in Unix seconds.
@@ -151,6 +156,7 @@ impl Rules {
         if let Some(price) = Chain::for_terms(rpc.chain(), self.edition).data_price {
             let (to, data) = price.question();
             let answer: Result<Bytes, RpcError> = rpc.ask_for(Request::call(to, &data, block)).await;
+            self.lacks_prices |= !matches!(answer, Ok(_) | Err(RpcError::Reverted(_)));
             self.terms.data_wei =
                 answer.ok().and_then(|answer| price.read_in(self.edition, &answer)).unwrap_or_default();
         }

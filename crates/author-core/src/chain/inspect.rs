@@ -88,6 +88,8 @@ pub struct WorkflowStatus {
     pub unfinished: Option<Unfinished>,
     /// Whether a run may be in progress, and the endpoint does not serve the logs that would tell.
     pub(crate) may_be_unfinished: bool,
+    /// Whether an execution counts as a success only because its result is unknown.
+    pub(crate) has_unknown_results: bool,
     /// The further operations of its latest runs, by the slot of their first.
     #[doc(hidden)]
     pub continued: BTreeMap<Slot, Vec<Execution>>,
@@ -246,9 +248,7 @@ pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
         return !found.state(Past::default(), network.block.timestamp).is_over();
     }
     let Ok(status) = Box::pin(at(network, found.clone(), COUNTED, &Decoder::default())).await else { return true };
-    // An execution with an unknown result may have reverted.
-    let is_unsure = status.executions.iter().chain(&status.earlier).any(|one| one.ended == Ended::Unknown);
-    !status.state.is_over() || (status.state == State::Done && is_unsure)
+    !status.state.is_over() || (status.state == State::Done && status.has_unknown_results)
 }
 
 /// Reads an account's publications, in order.
@@ -456,6 +456,7 @@ fn evaluate(
         Some(run)
     };
     let looked_into: Vec<Execution> = acted.last(network, &found, shown).iter().rev().filter_map(of_run).collect();
+    let has_unknown_results = looked_into.iter().any(|one| one.ended == Ended::Unknown);
     let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
     let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
     let run_wei = paid.unwrap_or_else(|| cost::of_run(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
@@ -492,6 +493,7 @@ fn evaluate(
         uncounted: acted.uncounted,
         unfinished: acted.unfinished,
         may_be_unfinished: acted.may_be_unfinished,
+        has_unknown_results,
         continued,
         grant: None,
         run_wei,

@@ -105,7 +105,7 @@ impl NetworkFlags {
             bail!("the endpoint is on chain {found}, the network's workflows execute on chain {chain}");
         }
         let mut block = nodes::blocks(&[(chain, rpc.clone())].into(), chain, At::Latest, &[]).await?[&chain];
-        block.rules = Rules::of(&rpc, &table, &json!(settings.network), &block).await;
+        block.rules = Rules::of(&rpc, &table, &json!(settings.network), &block).await?;
         let schedule = settings
             .network
             .map(|slots| SlotSchedule { genesis_seconds: slots.genesis_seconds, slot_seconds: slots.slot_seconds });

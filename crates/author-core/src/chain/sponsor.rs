@@ -11,6 +11,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::chain::block::Block;
+use crate::chain::owners::optional;
 use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::units::{date, digits};
@@ -88,9 +89,9 @@ pub(crate) async fn refusal(
     if let Some(reason) = invalidity(answer.validationData, header.timestamp) {
         return Some(reason);
     }
-    // The same call has just worked, so a node's error now means that it ran out of gas.
+    // The same call has just worked, so a failed execution now means that it ran out of gas.
     let limited = validate(transaction_gas(&data, paymaster.verification_gas)).await;
-    matches!(limited, Err(RpcError::Reverted(_) | RpcError::Node { .. })).then(|| {
+    matches!(optional(limited), Ok(None)).then(|| {
         format!("its validation needs more than the {} gas of `paymaster.verification_gas`", paymaster.verification_gas)
     })
 }

@@ -43,8 +43,8 @@ pub(crate) struct CheckedCalls {
     pub cost: Option<Cost>,
     /// Approvals that remain, and targets without code.
     pub warnings: Vec<Diagnostic>,
-    /// Whether the endpoint did not return the funds for the run.
-    pub has_unknown_funds: bool,
+    /// Whether a failed request may hide a problem, or its cause.
+    pub is_incomplete: bool,
 }
 
 impl CheckedCalls {
@@ -59,7 +59,7 @@ impl CheckedCalls {
             changes: Vec::new(),
             cost: None,
             warnings: Vec::new(),
-            has_unknown_funds: false,
+            is_incomplete: false,
         }
     }
 }
@@ -83,7 +83,7 @@ pub(crate) async fn of(
         changes: Vec::new(),
         cost: None,
         warnings: Vec::new(),
-        has_unknown_funds: false,
+        is_incomplete: false,
     };
     if let Some(account) = manifest.account {
         let at = operation::TrialContext {
@@ -96,11 +96,15 @@ pub(crate) async fn of(
             account,
             measured,
         };
-        let operation::Tried { mut trial, code, logs, changes } = operation::trial(&at, calls, known).await;
+        let operation::Tried { mut trial, code, logs, changes, is_incomplete } =
+            operation::trial(&at, calls, known).await;
         checked.refusal = code;
         let paid = trial.gas.unwrap_or(cost::LEAST_CALL_GAS);
         if trial.works != Some(true) {
-            checked.refusal = explain_funds(&mut trial, context, account, calls).await.unwrap_or(code);
+            match explain_funds(&mut trial, context, account, calls).await {
+                Ok(cause) => checked.refusal = cause.unwrap_or(code),
+                Err(_) => checked.is_incomplete = true,
+            }
         }
         if trial.works != Some(false)
             && let Some(explanation) = unpaid(manifest, context, account, paid, calls, known).await
@@ -114,7 +118,7 @@ pub(crate) async fn of(
         checked.events = report::events(&logs, known);
         checked.changes = changes;
         checked.cost = costs(manifest, context, account, paid, calls).await;
-        checked.has_unknown_funds = checked.cost.is_none();
+        checked.is_incomplete |= is_incomplete || checked.cost.is_none();
         let approvals = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
     }
@@ -159,14 +163,16 @@ fn latest(manifest: &Manifest, start: u64) -> u64 {
 
 /// Asks the wallet's grant and the balances about calls that fail, or that the endpoint cannot try together. Returns
 /// the cause, if they show it.
-async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Address, calls: &[Call]) -> Option<Code> {
+async fn explain_funds(
+    trial: &mut Trial,
+    context: &RunContext<'_>,
+    account: Address,
+    calls: &[Call],
+) -> anyhow::Result<Option<Code>> {
     let rpc = context.rpc;
     let block = context.block.hash;
     let grant = match calls.iter().find_map(Grant::redeemed_by) {
-        Some(redeemed) => match GrantStatus::read(rpc, block, redeemed).await {
-            Ok(grant) => Some(grant),
-            Err(_) => return None,
-        },
+        Some(redeemed) => Some(GrantStatus::read(rpc, block, redeemed).await?),
         None => None,
     };
     if let Some(GrantStatus { state, in_words, .. }) = grant.as_ref().filter(|grant| grant.state != GrantState::Active)
@@ -175,13 +181,13 @@ async fn explain_funds(trial: &mut Trial, context: &RunContext<'_>, account: Add
         trial.works = (*state != GrantState::Waiting).then_some(false);
         trial.explanation =
             state.problem().map_or_else(|| format!("its grant allows {in_words}"), |problem| problem.to_string());
-        return Some(Code::GrantUnusable);
+        return Ok(Some(Code::GrantUnusable));
     }
-    let lack = lack(context, account, calls, grant.as_ref()).await.ok()??;
+    let Some(lack) = lack(context, account, calls, grant.as_ref()).await? else { return Ok(None) };
     let revert = if trial.works.is_some() { format!("; {}", trial.explanation) } else { String::new() };
     trial.works = Some(false);
     trial.explanation = format!("its next payment needs {lack}{revert}");
-    Some(Code::LacksFunds)
+    Ok(Some(Code::LacksFunds))
 }
 
 /// What the account lacks for these calls, if they are plain payments from its own funds.

@@ -57,12 +57,17 @@ pub(crate) struct Tried {
     pub logs: Vec<Log>,
     /// The account's balance changes.
     pub changes: Vec<Change>,
+    /// Whether a failed request may hide a problem, or its cause.
+    pub is_incomplete: bool,
 }
 
 impl Tried {
+    fn of(trial: Trial) -> Self {
+        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new(), is_incomplete: false }
+    }
+
     fn without_effects(works: Option<bool>, gas: Option<u64>, explanation: impl Into<String>) -> Self {
-        let trial = Trial { works, gas, explanation: explanation.into(), failure: Vec::new() };
-        Self { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new() }
+        Self::of(Trial { works, gas, explanation: explanation.into(), failure: Vec::new() })
     }
 }
 
@@ -81,7 +86,8 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
             let explanation = format!("the account has {}, and the calls send {}", Amount(has), Amount(sum));
             Tried { code: Code::LacksFunds, ..Tried::without_effects(Some(false), None, explanation) }
         }
-        _ => tried,
+        Ok(_) => tried,
+        Err(_) => Tried { is_incomplete: true, ..tried },
     }
 }
 
@@ -174,11 +180,15 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
     let latest = context.latest.max(context.time + 1);
     let late = match rehearsal::simulate(context.rpc, context.block, latest, &made).await {
         Ok(results) => results,
-        Err(error) => return without_simulation(context, calls, known, metered, &error).await,
+        Err(error) => {
+            let is_incomplete = is_outage(context, &error).await;
+            return Tried { is_incomplete, ..without_simulation(context, calls, known, metered, &error).await };
+        }
     };
     if let Some((index, failed)) = late.iter().enumerate().find(|(_, result)| !result.works()) {
         let reason = known.revert(&failed.reason());
         let early = rehearsal::simulate(context.rpc, context.block, context.time + 1, &made).await;
+        let is_incomplete = early.is_err();
         let works_early = early.is_ok_and(|results| results.iter().all(rehearsal::Simulated::works));
         let explanation = if works_early {
             format!(
@@ -188,7 +198,7 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
             )
         } else if let Some(gas) = context.measured {
             // Separate transactions can fail where one operation works.
-            return Tried { trial: working(gas), code: Code::Reverts, logs: Vec::new(), changes: Vec::new() };
+            return Tried { is_incomplete, ..Tried::of(working(gas)) };
         } else {
             let hint = approval_hint(context, calls).await.unwrap_or_default();
             format!("call {index} reverts from {}: {reason}{hint}", context.account)
@@ -207,7 +217,16 @@ async fn together(context: &TrialContext<'_>, calls: &[Call], known: &Decoder, m
             format!("the calls work one after the other, sent from the account, with {} gas", grouped(gas));
         Trial { works: Some(true), gas: Some(gas), explanation, failure: Vec::new() }
     });
-    Tried { trial, code: Code::Reverts, logs, changes }
+    Tried { logs, changes, ..Tried::of(trial) }
+}
+
+/// Whether a simulation has failed at an endpoint that offers them. Providers word a refusal in many ways, so an empty
+/// simulation decides.
+async fn is_outage(context: &TrialContext<'_>, error: &RpcError) -> bool {
+    /// A simulation that exceeds a node's limits gets another code.
+    const INTERNAL_ERROR: i64 = -32_603;
+    matches!(error, RpcError::Node { code: INTERNAL_ERROR, .. } | RpcError::Transport { .. } | RpcError::Late { .. })
+        && rehearsal::simulate(context.rpc, context.block, context.time + 1, &[]).await.is_ok()
 }
 
 /// Whether a token reports a failure by returning `false`, which ERC-20 allows in place of a revert.
@@ -238,7 +257,7 @@ async fn without_simulation(
         return returned_false(0, first);
     }
     if let Some(trial) = metered.filter(|trial| trial.works.is_some()) {
-        return Tried { trial, code: Code::Reverts, logs: Vec::new(), changes: Vec::new() };
+        return Tried::of(trial);
     }
     for (index, call) in calls.iter().enumerate() {
         match call_alone(context, call).await {

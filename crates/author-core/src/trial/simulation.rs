@@ -157,7 +157,7 @@ pub async fn simulate_with<R: Runner>(
     if let Some(block) = blocks.get_mut(&manifest.target_chain) {
         let rpc = &chains[&manifest.target_chain];
         let chain = &manifest.chains[&manifest.target_chain];
-        block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await;
+        block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await?;
     }
     let mut warnings = later::advance(&mut chains, &mut blocks, target).await?;
     let pins: Vec<Pin> =
@@ -197,7 +197,7 @@ pub async fn simulate_with<R: Runner>(
     };
     let needs_no_operation =
         matches!(made.report.outcome, Outcome::NothingToDo | Outcome::TimedOut | Outcome::OutOfMemory);
-    let mut is_incomplete = evaluated.is_none() && !needs_no_operation;
+    let mut is_incomplete = (evaluated.is_none() || block.rules.lacks_prices) && !needs_no_operation;
     let returned = show_plain_calls(&mut made.report.outcome, evaluated.as_ref());
     let state = state.map(|before| StateChange::of(manifest, &before, &mut made.report.outcome));
     // The sandbox reports `return "discard"` as a run without calls.
@@ -230,7 +230,7 @@ pub async fn simulate_with<R: Runner>(
         }
         warnings.extend(checked.warnings);
         refusal = checked.refusal;
-        is_incomplete |= checked.has_unknown_funds;
+        is_incomplete |= checked.is_incomplete;
         described.policy = Some(checked.policy);
         described.trial = Some(checked.trial);
         described.cost = checked.cost;

@@ -49,6 +49,8 @@ pub struct Summary {
     pub shortfall: Option<String>,
     /// Whether the endpoint did not return those funds.
     pub has_unknown_funds: bool,
+    /// Whether it did not return the earlier payments that predict a script's next one.
+    pub lacks_payments: bool,
     /// Whether its calls are known in advance. A script may pay less, or wait for funds.
     pub is_certain: bool,
     /// Whether its code is a curator's.
@@ -95,6 +97,11 @@ impl Summary {
             (None, [last, before]) => paid(&last.calls).filter(|last| Some(last) == paid(&before.calls).as_ref()),
             (None, _) => None,
         };
+        let is_checked = is_expected && (steps.is_some() || status.follows_clock());
+        let unreverted = status.executions.iter().filter(|execution| execution.ended != Ended::Reverted).count();
+        // The dry run checks the funds of a list with several operations.
+        let may_repeat = steps.is_none() && unreverted >= REPEATED && status.continued.is_empty();
+        let lacks_payments = may_repeat && runs.len() < REPEATED && runs.iter().all(|run| paid(&run.calls).is_some());
 
         let mut known = known.clone();
         known.learn_code(&script);
@@ -114,7 +121,7 @@ impl Summary {
                 changes.reduce(|one, other| format!("{one}, {other}")).map(|changes| format!("moved {changes}"))
             }
         });
-        let shortfall = match expected.filter(|_| is_expected && (steps.is_some() || status.follows_clock())) {
+        let shortfall = match expected.filter(|_| is_checked) {
             Some(payments) => {
                 let for_gas =
                     if found.paymaster.is_some() { U256::ZERO } else { status.prefund.saturating_sub(found.deposit) };
@@ -135,6 +142,7 @@ impl Summary {
             next: status.next(network, 1).first().map(|next| found.due_dates().in_words(next.at)),
             is_disarmed: status.is_armed() == Some(false),
             has_unknown_funds: shortfall.is_err(),
+            lacks_payments: is_checked && lacks_payments,
             shortfall: shortfall.unwrap_or_default().map(|lack| format!("{subject} {lack}")),
             is_certain: steps.is_some(),
             is_curated,

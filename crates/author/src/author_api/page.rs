@@ -15,7 +15,7 @@ use alloy::transports::http::reqwest;
 use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Json, Redirect, Response};
-use ditto_chain::{ChainConfig, ContractsConfig, Rpc, StoragePrice};
+use ditto_chain::{ChainConfig, ContractsConfig, Rpc, RpcError, StoragePrice};
 use ditto_core::terminal::with_causes;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
@@ -112,7 +112,10 @@ impl Pages {
         let schedule = self.network.schedule();
         let slot = schedule.slot_at_ms(block.timestamp.saturating_mul(1_000)).unwrap_or_default();
         block.rules = Rules::at(&self.network, Some(slot), self.pin_lag).with_data_fee(&rpc, block.hash).await;
-        block.rules.storage = self.storage_price(block.hash).await;
+        match self.storage_price(block.hash).await {
+            Ok(price) => block.rules.storage = price,
+            Err(_) => block.rules.lacks_prices = true,
+        }
         let (known, head) = (self.first_block.load(Relaxed), (block.number, block.hash).into());
         let first_block = ditto_chain::first_block(&rpc, &self.contracts, known, head).await.unwrap_or(known);
         self.first_block.store(first_block, Relaxed);
@@ -167,14 +170,14 @@ impl Pages {
         answer(StatusCode::OK, page)
     }
 
-    async fn storage_price(&self, block: B256) -> StoragePrice {
+    async fn storage_price(&self, block: B256) -> Result<StoragePrice, RpcError> {
         let cached = *self.storage.lock();
         if let Some((price, _)) = cached.filter(|(_, read)| read.elapsed() < STORAGE_TTL) {
-            return price;
+            return Ok(price);
         }
-        let Ok(price) = self.rpc.storage_price(block).await else { return StoragePrice::CHEAP };
+        let price = self.rpc.storage_price(block).await?;
         *self.storage.lock() = Some((price, Instant::now()));
-        price
+        Ok(price)
     }
 }
 

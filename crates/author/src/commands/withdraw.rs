@@ -74,7 +74,7 @@ pub async fn withdraw(options: &WithdrawOptions) -> anyhow::Result<()> {
 async fn without_deposit(flags: &OwnerFlags, rpc: &Rpc, block: &Block, account: Address) -> anyhow::Result<()> {
     let request = Request::new("eth_getBalance", &json!([account, at(block.hash)]));
     let balance: U256 = rpc.ask_for(request).await.context("cannot fetch the account's balance")?;
-    let is_vault = entry_point_of(rpc, account, block.hash).await.is_some();
+    let is_vault = entry_point_of(rpc, account, block.hash).await?.is_some();
     let next = of_its_own(account, balance, is_vault);
     if flags.json {
         let text =

@@ -2,6 +2,7 @@
 //! long it lasts, and once more when it is over.
 
 use std::collections::BTreeMap;
+use std::fmt::Display;
 
 use alloy::primitives::{Address, U256};
 use ditto_protocol::task::WorkflowId;
@@ -39,6 +40,13 @@ pub struct Message {
     pub text: String,
 }
 
+/// The key of the watcher's own problems. A workflow's key is its id.
+pub(crate) const WATCHER_KEY: &str = "";
+
+pub(crate) fn vault_key(vault: Address, id: U256) -> String {
+    format!("{vault}/{id}")
+}
+
 /// Open problems that were already reported.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Open(BTreeMap<String, Vec<Kind>>);
@@ -62,9 +70,9 @@ impl Open {
         self.0.get(&workflow.to_string()).is_some_and(|kinds| kinds.contains(&kind))
     }
 
-    /// Records whether a check of a workflow was complete, and returns whether `most` in a row were not.
-    pub(crate) fn is_blind(&mut self, workflow: WorkflowId, is_complete: bool, most: usize) -> bool {
-        let key = format!("{workflow} unknown");
+    /// Records whether a check under this key was complete, and returns whether `most` in a row were not.
+    pub(crate) fn is_blind(&mut self, key: impl Display, is_complete: bool, most: usize) -> bool {
+        let key = format!("{key} unknown");
         let before = self.0.remove(&key).unwrap_or_default().len();
         if !is_complete {
             self.0.insert(key, vec![Kind::Blind; most.min(before + 1)]);
@@ -73,18 +81,27 @@ impl Open {
     }
 
     /// Adds a workflow's open problems to those of an incomplete check, which cannot show that any is over.
-    pub(crate) fn carry_over(&self, workflow: WorkflowId, now: &mut Vec<(Kind, String)>) {
-        for kind in self.0.get(&workflow.to_string()).into_iter().flatten() {
+    pub(crate) fn carry_over(&self, key: impl Display, now: &mut Vec<(Kind, String)>) {
+        for kind in self.0.get(&key.to_string()).into_iter().flatten() {
             if now.iter().all(|(found, _)| found != kind) {
                 now.push((*kind, String::new()));
             }
         }
     }
 
+    /// Whether an earlier check found the schedule of a vault's workflow, and this one did not. An account's is found by
+    /// tracing a call, where a failed request looks like a chain without tracing.
+    pub(crate) fn has_lost_schedule(&mut self, key: &str, has_schedule: bool) -> bool {
+        let key = format!("{key} scheduled");
+        let is_lost = !has_schedule && self.0.contains_key(&key);
+        self.0.extend(has_schedule.then(|| (key, Vec::new())));
+        is_lost
+    }
+
     /// As [`Self::update`], for a workflow of a vault.
     pub fn update_vault(&mut self, vault: Address, id: U256, now: Vec<(Kind, String)>) -> Vec<Message> {
         let name = format!("workflow {id} of vault {vault}");
-        let messages = self.changes(format!("{vault}/{id}"), (&name, "is well again"), now).into_iter();
+        let messages = self.changes(vault_key(vault, id), (&name, "is well again"), now).into_iter();
         messages.map(|(trouble, text)| Message { workflow: None, vault: Some(vault), trouble, text }).collect()
     }
 
@@ -135,7 +152,7 @@ impl Open {
     pub fn keep(&mut self, watched: &[WorkflowId]) {
         let of = |key: &str| key.split(' ').next().map(str::to_owned);
         let is_watched = |key: &str| watched.iter().any(|id| of(key) == Some(id.to_string()));
-        self.0.retain(|key, _| key.is_empty() || key.starts_with("0x") || is_watched(key));
+        self.0.retain(|key, _| of(key).as_deref() == Some(WATCHER_KEY) || key.starts_with("0x") || is_watched(key));
     }
 }
 

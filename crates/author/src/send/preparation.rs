@@ -88,7 +88,7 @@ impl Prepared {
         let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
         let mut block = nodes::blocks(&[(target, rpc.clone())].into(), target, At::Latest, &[]).await?[&target];
         let (chain, slots) = (&project.manifest.chains[&target], json!(project.manifest.network));
-        block.rules = crate::chain::block::Rules::of(&rpc, chain, &slots, &block).await;
+        block.rules = crate::chain::block::Rules::of(&rpc, chain, &slots, &block).await?;
         publication::check_edition(&project.manifest, block.rules.edition)?;
         let unsupported = urgency::remove_unsupported(&mut project.manifest, block.rules.edition);
         let followed = following::fill(&mut project, &rpc, &contracts, &block).await?;

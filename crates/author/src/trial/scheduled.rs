@@ -3,10 +3,11 @@
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::sol;
-use ditto_chain::Rpc;
+use ditto_chain::{Rpc, RpcError};
 
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
+use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
 use crate::system::PROGRAM;
 use crate::trial::vaults::{VaultRegistry, VaultWorkflow};
@@ -18,16 +19,16 @@ sol! {
 
 /// The `DittoEntryPoint` that a vault names as its own; `None` if it is no vault. Accounts name none, although they may
 /// have workflows at one.
-pub(crate) async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Option<Address> {
-    let answer = rpc.call(vault, &dittoEntryPointCall {}, block).await.ok();
+pub(crate) async fn entry_point_of(rpc: &Rpc, vault: Address, block: B256) -> Result<Option<Address>, RpcError> {
+    let answer = optional(rpc.call(vault, &dittoEntryPointCall {}, block).await)?;
     // Some accounts return zero for every call.
-    answer.filter(|address| !address.is_zero())
+    Ok(answer.filter(|address| !address.is_zero()))
 }
 
 /// The active ones. `None` if neither the vault nor the network's file names the `DittoEntryPoint`, or it cannot be
 /// read.
 pub(crate) async fn active(network: &Network, flags: &NetworkFlags, account: Address) -> Option<Vec<VaultWorkflow>> {
-    let answer = entry_point_of(&network.rpc, account, network.block.hash).await;
+    let Ok(answer) = entry_point_of(&network.rpc, account, network.block.hash).await else { return None };
     let entry_point = answer.or_else(|| flags.entry_point())?;
     let registry = VaultRegistry::open(network.chains.get(&network.rpc.chain())?, entry_point).await.ok()?;
     let vaults = registry.look(&[account], &mut Decoder::standard()).await.ok()?;

@@ -3,10 +3,12 @@
 
 use alloy::primitives::Address;
 use ditto_chain::{ChainConfig, RpcUrl};
+use ditto_executor::contracts::DittoEntryPoint::protocolFeesCall;
 use ditto_executor::internal::entry_point_at;
 
 use crate::chain::locate::NetworkFlags;
 use crate::chain::network::Network;
+use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
 use crate::model::tokens::Units;
 use crate::trial::scheduled::entry_point_of;
@@ -38,21 +40,22 @@ impl Sources {
 
     /// Whether this address is a vault in these sources. If the flags name no `DittoEntryPoint`, the vault's own is
     /// used.
-    pub(crate) async fn has_vault(&mut self, address: Address) -> bool {
+    pub(crate) async fn has_vault(&mut self, address: Address) -> anyhow::Result<bool> {
         let (rpc, block) = match (&self.entry_point, &self.network) {
             (Some(registry), _) => (&registry.rpc, registry.block.hash),
             (None, Some(network)) => (&network.rpc, network.block.hash),
-            (None, None) => return false,
+            (None, None) => return Ok(false),
         };
-        let Some(named) = entry_point_of(rpc, address, block).await else { return false };
+        let Some(named) = entry_point_of(rpc, address, block).await? else { return Ok(false) };
         if self.entry_point.is_none()
             && let Some(network) = &self.network
             && let Some(endpoints) = network.chains.get(&network.rpc.chain())
+            // Any contract may name an address. Only a real entry point has fees.
+            && optional(network.rpc.call(named, &protocolFeesCall {}, block).await)?.is_some()
         {
-            // Any contract may answer something. Only a real entry point opens.
-            self.entry_point = VaultRegistry::open(endpoints, named).await.ok();
+            self.entry_point = Some(VaultRegistry::open(endpoints, named).await?);
         }
-        self.entry_point.as_ref().is_some_and(|registry| registry.entry_point == named)
+        Ok(self.entry_point.as_ref().is_some_and(|registry| registry.entry_point == named))
     }
 
     /// The accounts with published workflows that belong to this address, and the vaults.

@@ -1,8 +1,9 @@
 //! What an assessment could not find out.
 
+use ditto_chain::Rpc;
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 
-use crate::chain::network::Network;
+use crate::chain::block::Block;
 use crate::chain::nodes::{self, At};
 use crate::model::due;
 use crate::model::units::date;
@@ -27,14 +28,19 @@ pub(crate) enum Gap {
     Clock(u64),
 }
 
+/// Warns if the newest block is far behind the clock. Vaults' executors do follow a chain that is ahead of it.
+pub async fn stalled_chain(rpc: &Rpc, block: Block) -> Option<Diagnostic> {
+    Gap::of_clock(rpc, block).await.filter(|_| block.timestamp < due::now()).map(|gap| gap.diagnostic())
+}
+
 impl Gap {
-    pub(super) async fn of_clock(network: &Network) -> Option<Self> {
+    pub(super) async fn of_clock(rpc: &Rpc, block: Block) -> Option<Self> {
         let is_far = |timestamp: u64| timestamp.abs_diff(due::now()) > CLOCK_TOLERANCE_SECONDS;
-        if !is_far(network.block.timestamp) {
+        if !is_far(block.timestamp) {
             return None;
         }
         // A slow command's own block is old too.
-        let newest = nodes::block(&network.rpc, At::Latest).await.unwrap_or(network.block);
+        let newest = nodes::block(rpc, At::Latest).await.unwrap_or(block);
         is_far(newest.timestamp).then_some(Self::Clock(newest.timestamp))
     }
 

@@ -18,6 +18,7 @@ use ditto_workflow::internal::RunOptions;
 
 use self::due_run::DueRun;
 use self::gap::Gap;
+pub use self::gap::stalled_chain;
 pub use self::memory::Memory;
 use self::memory::Tried;
 use self::outlook::Outlook;
@@ -91,7 +92,7 @@ pub async fn assess(scope: &Scope<'_>, status: &WorkflowStatus, memory: &mut Mem
         Assessor { scope, status, memory, result: Assessment::default(), gap: unknown_past(status), owed: None };
     if !status.state.is_over() {
         let checked = Box::pin(assessor.check()).await;
-        assessor.gap = Gap::of_clock(scope.network).await.or(assessor.gap).or(checked.err());
+        assessor.gap = Gap::of_clock(&scope.network.rpc, scope.network.block).await.or(assessor.gap).or(checked.err());
     }
     assessor.conclude()
 }
@@ -174,7 +175,7 @@ impl Assessor<'_> {
             self.check_script(&code, due, outlook).await?;
         }
         self.check_funds(&summary).await?;
-        if summary.has_unknown_funds { Err(Gap::failed_request()) } else { Ok(()) }
+        if summary.has_unknown_funds || network.block.rules.lacks_prices { Err(Gap::failed_request()) } else { Ok(()) }
     }
 
     async fn due_run(&mut self) -> Option<DueRun> {
@@ -203,6 +204,9 @@ impl Assessor<'_> {
         let problem = problem.map(|problem| self.explained(problem));
         self.result.findings.extend(problem);
         self.result.gas = judged.gas;
+        if judged.is_incomplete {
+            self.gap.get_or_insert_with(Gap::failed_request);
+        }
         // A script may pay less than before, or wait for funds.
         let lack = if summary.is_certain { Code::error } else { Code::warning };
         self.result.findings.extend(summary.shortfall.clone().map(|shortfall| lack(Code::LacksFunds, shortfall)));
@@ -252,7 +256,7 @@ impl Assessor<'_> {
                 let input = ScriptRun { network, nodes, found: &status.found, code, slot: None, owed };
                 let attempted = run(input.clone()).await.map_err(Gap::of_run)?;
                 let present = self.result.attempted.insert(attempted.clone()).conclusive()?;
-                let acts = match due.as_ref().filter(|_| options.feeds.is_empty()) {
+                let acts = match due.as_ref().filter(|due| due.has_begun || options.feeds.is_empty()) {
                     Some(due) => input.acts(run, due, present).await?,
                     None => false,
                 };
@@ -329,7 +333,8 @@ fn unknown_past(status: &WorkflowStatus) -> Option<Gap> {
     if status.state.is_over() && status.state != State::Done {
         return None;
     }
-    let lacks_result = status.latest().is_some_and(|last| last.ended == Ended::Unknown);
+    let lacks_result = status.latest().is_some_and(|last| last.ended == Ended::Unknown)
+        || (status.state == State::Done && status.has_unknown_results);
     status.may_be_unfinished.then_some(Gap::Progress).or(lacks_result.then_some(Gap::Result))
 }
 

@@ -34,6 +34,8 @@ pub(super) struct Judged {
     /// The most important one first.
     pub problems: Vec<Diagnostic>,
     pub gas: Option<RunGas>,
+    /// Whether a failed request may hide further problems.
+    pub is_incomplete: bool,
 }
 
 impl Steps<'_> {
@@ -41,7 +43,7 @@ impl Steps<'_> {
     pub(super) async fn judge(&self, is_tried: bool) -> Result<Judged, Gap> {
         let Self { network, found, policy, calls, known } = *self;
         let Network { rpc, block, .. } = network;
-        let only = |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), gas: None });
+        let only = |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), ..Judged::default() });
         if let Err(breach) = policy.check(calls, &[]) {
             return only(Some(self.breach(Code::Policy, &breach)));
         }
@@ -66,13 +68,18 @@ impl Steps<'_> {
             policy,
             context: &context,
         };
-        let evaluated = Box::pin(case.of_steps(calls)).await.ok_or_else(Gap::failed_request)?;
+        let Some(evaluated) = Box::pin(case.of_steps(calls)).await.filter(|_| !block.rules.lacks_prices) else {
+            // Even an endpoint without state overrides shows a call that reverts.
+            let Tried { trial, code, .. } = self.rehearse(None).await;
+            let revert = (trial.works == Some(false)).then(|| code.error(trial.explanation));
+            return Ok(Judged { problems: Vec::from_iter(revert), gas: None, is_incomplete: true });
+        };
         let built = evaluated.operation();
         let prefund = built.map_or(least, cost::lone_prefund);
         let exceeded = permissions.refusal(made, Some(prefund));
         let mut problems = Vec::from_iter(exceeded.on_any_day.map(|message| Code::OutOfLimits.error(message)));
         problems.extend(exceeded.today.map(|message| Code::BudgetSpent.error(message)));
-        let Tried { trial, code, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
+        let Tried { trial, code, is_incomplete, .. } = self.rehearse(built.map(|built| built.call_gas_used)).await;
         let excess = trial.gas.map(with_margin).filter(|gas| u128::from(*gas) > policy.maxCallGas);
         problems.extend(match (evaluated.refusal(), excess) {
             _ if trial.works == Some(false) => Some(code.error(trial.explanation)),
@@ -81,7 +88,7 @@ impl Steps<'_> {
             (Some(refusal), None) => Some(refusal.code().error(evaluation::in_words(refusal, &permissions.known))),
             (None, _) => found.lacks_prefund(network, prefund),
         });
-        Ok(Judged { problems, gas: evaluated.run_gas(block, None) })
+        Ok(Judged { problems, gas: evaluated.run_gas(block, None), is_incomplete })
     }
 
     /// Explains a refusal. For calls that operators accept, it finds a returned `false` or a deadline that is too short.

@@ -127,7 +127,7 @@ async fn add_whole_list(
         Err(error) => {
             let message = format!("it is unknown whether the account's funds cover the whole list: {error}");
             checked.warnings.push(Code::NotTried.warning(message).with("funds", true));
-            checked.has_unknown_funds = true;
+            checked.is_incomplete = true;
         }
     }
 }

@@ -81,7 +81,7 @@ pub(super) async fn run_and_check(options: &ListOptions) -> anyhow::Result<bool>
         None => None,
     };
     let passes = listed.iter().all(Listed::passes_check);
-    let is_vault = sources.has_vault(account).await;
+    let is_vault = sources.has_vault(account).await?;
     let vaults = sources.vaults(&[account], options.json).await?;
     // An account is a vault only if it has workflows there.
     let vaults = vaults.filter(|vaults| is_vault || vaults.vaults.iter().any(|vault| !vault.workflows.is_empty()));

@@ -33,7 +33,7 @@ use crate::chain::webhook::Webhook;
 use crate::commands::addresses::address;
 use crate::model::decoder::Decoder;
 use crate::model::state::State;
-use crate::model::trouble::{Kind, Open};
+use crate::model::trouble::{Kind, Open, WATCHER_KEY, vault_key};
 use crate::model::units::{counted, date};
 use crate::system::{self, PROGRAM, eprintln, println};
 use crate::trial::assessment::{Memory, Scope, assess};
@@ -45,7 +45,7 @@ use crate::trial::{attempt, summary, vaults};
 
 /// The number of consecutive failed checks after which the watcher reports that it cannot read the chain. Silence would
 /// look healthy.
-const BLIND: u32 = 3;
+const BLIND: usize = 3;
 /// Seconds after which a due run of a vault counts as missed: several turns of executors on every chain.
 const VAULT_GRACE_SECONDS: u64 = 600;
 /// Without a new operation, the search for expired events and due times is repeated after this many seconds.
@@ -108,35 +108,34 @@ pub async fn run(options: WatchOptions) -> anyhow::Result<bool> {
     let webhook = options.webhook.as_deref().map(Webhook::new).transpose()?;
     let mut kept = options.state.as_deref().map(read).transpose()?.unwrap_or_default();
     let mut watcher = Watcher::new(&options);
-    let mut failed = 0_u32;
     // One listener for the whole loop, so that no signal is lost between two waits.
     let mut interrupted = pin!(async { if options.once { pending().await } else { system::interrupted().await } });
     loop {
-        let checked = match select(pin!(watcher.look(&mut kept.open, &mut kept.governance)), &mut interrupted).await {
-            Either::Left((checked, _)) => checked,
-            Either::Right(_) => return Ok(true),
-        };
-        match checked {
-            Ok(messages) => {
-                failed = 0;
-                kept.waiting.extend(messages);
-                kept.waiting.extend(with_codes(kept.open.update(None, WATCHER, Vec::new()), &[]));
+        let checked =
+            match select(pin!(watcher.look(&mut kept.open, &mut kept.governance, &mut kept.waiting)), &mut interrupted)
+                .await
+            {
+                Either::Left((checked, _)) => checked,
+                Either::Right(_) => return Ok(true),
+            };
+        let is_blind = kept.open.is_blind(WATCHER_KEY, checked.is_ok(), BLIND);
+        match &checked {
+            Ok(()) => kept.waiting.extend(with_codes(kept.open.update(None, WATCHER, Vec::new()), &[])),
+            Err(error) if is_blind => {
+                let text = format!("cannot read the chain, so it would miss problems: {}", with_causes(error));
+                let blind = kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]);
+                kept.waiting.extend(with_codes(blind, &[Code::NotTried]));
             }
-            // After a successful check, errors of the endpoint or the network are temporary.
-            Err(error) if watcher.looked && !options.once => {
-                failed = failed.saturating_add(1);
-                eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error));
-                if failed >= BLIND {
-                    let text = format!("cannot read the chain, so it would miss problems: {}", with_causes(&error));
-                    let blind = kept.open.update(None, WATCHER, vec![(Kind::Blind, text)]);
-                    kept.waiting.extend(with_codes(blind, &[Code::NotTried]));
-                }
-            }
-            Err(error) => return Err(error),
+            Err(_) => {}
         }
         deliver(webhook.as_ref(), &mut kept.waiting).await;
         if let Some(path) = &options.state {
             write(path, &kept)?;
+        }
+        match checked {
+            // After a successful check, errors of the endpoint or the network are temporary.
+            Err(error) if watcher.looked => eprintln!("{DIM}the check failed: {}{DIM:#}", with_causes(&error)),
+            checked => checked?,
         }
         if options.once {
             // With `--state`, nothing else shows an update that was reported before.
@@ -191,11 +190,13 @@ impl<'a> Watcher<'a> {
         }
     }
 
+    /// A check that fails halfway keeps its `messages`, because `open` already has their problems.
     async fn look(
         &mut self,
         open: &mut Open,
         reported: &mut governance::Reported,
-    ) -> anyhow::Result<Vec<Notification>> {
+        messages: &mut impl Extend<Notification>,
+    ) -> anyhow::Result<()> {
         let mut sources = Sources::find(&self.options.network, self.options.entry_point).await?;
         let whose = match self.whose.take() {
             Some(whose) => whose,
@@ -203,11 +204,11 @@ impl<'a> Watcher<'a> {
         };
         let (accounts, vaults) = self.whose.insert(whose).clone();
         if let (Some(account), true) = (self.options.account, self.options.ids.is_empty()) {
-            sources.has_vault(account).await;
+            sources.has_vault(account).await?;
         }
         self.well = true;
         self.updates.clear();
-        let (mut messages, mut watched) = (Vec::new(), Vec::new());
+        let mut watched = Vec::new();
         let mut pending = None;
         if let Some(network) = &sources.network {
             pending = Some(governance::read(network).await.context("cannot read governance's pending changes")?);
@@ -226,7 +227,7 @@ impl<'a> Watcher<'a> {
         messages.extend(with_codes(changes, &[Code::GovernanceChange]));
         self.updates.extend(reported.pending.iter().cloned());
         self.looked = true;
-        Ok(messages)
+        Ok(())
     }
 
     /// The accounts and the vaults to watch.
@@ -272,8 +273,17 @@ impl<'a> Watcher<'a> {
         let (patience, now) = (self.options.patience.unwrap_or(VAULT_GRACE_SECONDS), registry.block.timestamp);
         let mut messages = Vec::new();
         for (vault, workflow) in all() {
-            let troubles = vaults::troubles(workflow, now, self.options.low, patience);
-            self.well &= troubles.is_empty();
+            let mut troubles = vaults::troubles(workflow, now, self.options.low, patience);
+            let key = vault_key(vault, workflow.workflow);
+            let is_lost = open.has_lost_schedule(&key, workflow.next.is_some());
+            let gap = workflow.gap().map(ToString::to_string).or(is_lost.then(|| "its schedule cannot be read".into()));
+            let is_blind = open.is_blind(&key, gap.is_none(), BLIND);
+            self.well &= troubles.is_empty() && gap.is_none();
+            if let Some(gap) = gap {
+                eprintln!("{WARNING}warning{WARNING:#}: workflow {} of vault {vault}: {gap}", workflow.workflow);
+                troubles.extend(is_blind.then(|| (Kind::Blind, format!("cannot be checked: {gap}"))));
+                open.carry_over(&key, &mut troubles);
+            }
             messages
                 .extend(notifications(open.update_vault(vault, workflow.workflow, troubles), &workflow.diagnostics));
             let fee_change = workflow.diagnostics.iter().find(|found| found.code == Code::GovernanceChange);
@@ -330,6 +340,9 @@ impl<'a> Watcher<'a> {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
                 _ if has_given_up => "is no longer overdue, but work was given up",
+                _ if was_missed && !self.searched.contains_key(&id) => {
+                    "is no longer overdue, but it is unknown whether work was given up"
+                }
                 _ => "is well again",
             };
             let changes = open.update(Some(id), (&subject, well), now);
@@ -423,11 +436,12 @@ impl<'a> Watcher<'a> {
             _ => troubles::of(self.options, network, status, &assessment).await,
         };
         let gap = assessment.gap.as_ref().filter(|_| !status.state.is_over());
-        if open.is_blind(id, gap.is_none(), BLIND as usize) {
+        if open.is_blind(id, gap.is_none(), BLIND) {
             found.extend(gap.map(|gap| (Kind::Blind, format!("cannot be checked: {gap}"))));
         }
         let lacks_report = self.options.operator.is_some() && found.iter().any(|(kind, _)| *kind == Kind::Blind);
-        if assessment.gap.is_some() || lacks_report {
+        let may_be_low = open.has(id, Kind::Low) && assessment.summary.as_ref().is_some_and(|of| of.lacks_payments);
+        if assessment.gap.is_some() || lacks_report || may_be_low {
             open.carry_over(id, &mut found);
         }
         self.well &= gap.is_none();

@@ -119,9 +119,13 @@ impl Executors {
             refused.as_ref().is_none_or(|refused| matches!(refused.code, Code::Reverts | Code::Unprofitable));
         let simulation = Simulation { node: &node, then: &then, fees: self.fees, workflow: &one };
         let needed = match workflow.next.as_ref().filter(|_| may_lack_gas) {
-            Some(next) => simulation.missing_limit(next).await.map(|needed| (next.gas_limit, needed)),
-            None => None,
+            Some(next) => simulation.missing_limit(next).await.map(|needed| Some(next.gas_limit).zip(needed)),
+            None => Ok(None),
         };
+        let needed = needed.unwrap_or_else(|_| {
+            workflow.add(Code::NotTried.warning("the endpoint cannot try whether its gas limit covers its last run"));
+            None
+        });
         let refused = match (refused, needed) {
             (Some(refused), Some(limits)) => Some(low_limit(&format!("{refused}. Its"), limits)),
             (None, Some(limits)) => {

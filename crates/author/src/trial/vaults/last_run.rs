@@ -5,7 +5,7 @@
 
 use alloy::primitives::{Address, B256, U256, keccak256};
 use alloy::sol_types::SolValue;
-use ditto_chain::{Request, at};
+use ditto_chain::{Request, RpcError, at};
 use ditto_executor::contracts::Workflow;
 use ditto_executor::internal::{Decision, decide};
 use ditto_executor::node::Node;
@@ -48,10 +48,10 @@ struct Storage {
 
 impl Simulation<'_> {
     /// A limit with which executors make the last run, if its own is too low. `None` also if no limit helps.
-    pub(super) async fn missing_limit(&self, next: &Next) -> Option<u64> {
-        let storage = self.storage(next).await?;
+    pub(super) async fn missing_limit(&self, next: &Next) -> Result<Option<u64>, RpcError> {
+        let Some(storage) = self.storage(next).await? else { return Ok(None) };
         if self.runs(&storage, next, next.gas_limit).await? || !self.runs(&storage, next, MOST_GAS).await? {
-            return None;
+            return Ok(None);
         }
         let mut fails = next.gas_limit / STEP;
         let mut works = MOST_GAS / STEP;
@@ -60,11 +60,11 @@ impl Simulation<'_> {
             let steps = fails.midpoint(works).min(2 * fails + 8);
             if self.runs(&storage, next, steps * STEP).await? { works = steps } else { fails = steps }
         }
-        Some((works * STEP + MOVED_ENTRY_GAS).min(MOST_GAS))
+        Ok(Some((works * STEP + MOVED_ENTRY_GAS).min(MOST_GAS)))
     }
 
     /// `None` unless the contract has the expected values there.
-    async fn storage(&self, next: &Next) -> Option<Storage> {
+    async fn storage(&self, next: &Next) -> Result<Option<Storage>, RpcError> {
         let Workflow { vaultAddress: vault, workflowId: id } = *self.workflow;
         let entry = |key: B256, mapping: U256| U256::from_be_bytes(keccak256((key, mapping).abi_encode()).0);
         let (limits_slot, schedule_slot) = match next.module {
@@ -80,13 +80,13 @@ impl Simulation<'_> {
                 Request::new("eth_getStorageAt", &json!([contract, B256::from(slot), at(self.then.head.hash)]));
             self.node.chain.rpc().ask_for::<U256>(request)
         };
-        let (limits, stored) = futures::try_join!(read(limits_slot), read(schedule_slot)).ok()?;
+        let (limits, stored) = futures::try_join!(read(limits_slot), read(schedule_slot))?;
         let is_known = limits.wrapping_to::<u64>() == next.gas_limit && stored == schedule(next, next.left);
-        is_known.then_some(Storage { contract, limits_slot, limits, schedule_slot })
+        Ok(is_known.then_some(Storage { contract, limits_slot, limits, schedule_slot }))
     }
 
     /// Whether executors make the last run with this limit, if the vault has enough ether.
-    async fn runs(&self, storage: &Storage, next: &Next, limit: u64) -> Option<bool> {
+    async fn runs(&self, storage: &Storage, next: &Next, limit: u64) -> Result<bool, RpcError> {
         let limits = (storage.limits >> 64 << 64) | U256::from(limit);
         let changed = json!({
             B256::from(storage.limits_slot).to_string(): B256::from(limits),
@@ -98,8 +98,8 @@ impl Simulation<'_> {
             // An earlier payment will have created the payee's account, which costs gas only once.
             overrides[next.target.to_string()]["nonce"] = json!("0x1");
         }
-        let decision = decide(self.node, self.then, self.fees, self.workflow.clone(), overrides).await.ok()?;
-        Some(matches!(decision, Decision::Runs { .. }))
+        let decision = decide(self.node, self.then, self.fees, self.workflow.clone(), overrides).await?;
+        Ok(matches!(decision, Decision::Runs { .. }))
     }
 }
 

@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 use alloy::primitives::{Address, Bytes, U64, U256};
 use anyhow::Context;
-use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, at};
+use ditto_chain::{Anchor, CallsAt, ChainConfig, Request, Rpc, RpcError, at};
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
 use ditto_executor::config::ExecutorConfig;
 use ditto_executor::contracts::DittoEntryPoint::{creditOfCall, protocolFeesCall};
@@ -32,10 +32,12 @@ pub(crate) use self::problems::troubles;
 use self::runs::{History, Paid, Runs};
 use crate::chain::block::Block;
 use crate::chain::nodes::{self, At};
+use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
 use crate::model::erc20::balanceOfCall;
 use crate::model::units::{digits, maybe_digits};
 use crate::system::{self, TracedCall};
+use crate::trial::assessment::stalled_chain;
 
 /// The number of workflows that are read concurrently.
 const CONCURRENCY: usize = 8;
@@ -139,6 +141,11 @@ impl VaultWorkflow {
         self.diagnostics.push(found);
     }
 
+    /// What could not be checked.
+    pub(crate) fn gap(&self) -> Option<&Diagnostic> {
+        self.diagnostics.iter().find(|found| matches!(found.code, Code::NotTried | Code::StaleChain))
+    }
+
     /// Reports the tokens that are missing for the next run. The dry run only returns the token contract's error.
     fn name_missing_tokens(&mut self, tokens: &[Tokens]) {
         let Some(pays) = self.next.as_ref().and_then(|next| next.pays.as_ref()) else { return };
@@ -205,6 +212,7 @@ impl VaultRegistry {
         let active = owned::active(self).await?;
         let executors = Executors::at(self).await?;
         let mut found = Vec::with_capacity(vaults.len());
+        let stalled = &stalled_chain(&self.rpc, self.block).await;
         let words = &*known;
         for vault in vaults {
             // Each active workflow has its place in the entry point's list.
@@ -235,13 +243,14 @@ impl VaultRegistry {
                         diagnostics: Vec::new(),
                     };
                     if is_active {
-                        workflow.next = next::read(self, *vault, id).await;
+                        workflow.next = next::read(self, *vault, id).await?;
                         let doubts = workflow.next.as_ref().map(Next::doubts).unwrap_or_default();
                         for found in
                             Code::ManifestMistake.warnings(doubts).into_iter().chain(place.and_then(not_followed))
                         {
                             workflow.add(found);
                         }
+                        stalled.iter().for_each(|warning| workflow.add(warning.clone()));
                         executors.forecast(self, (*vault, balance_wei), &mut workflow, words).await?;
                     } else if let Some(registration) = history.registration(*vault, id) {
                         workflow.scheduled = next::scheduled(self, registration).await;
@@ -251,7 +260,7 @@ impl VaultRegistry {
             };
             let mut workflows: Vec<VaultWorkflow> =
                 stream::iter(ids).map(look).buffered(CONCURRENCY).try_collect().await?;
-            let funds = Funds { ether: balance_wei, tokens: self.tokens(*vault, &workflows).await };
+            let funds = Funds { ether: balance_wei, tokens: self.tokens(*vault, &workflows).await? };
             let tokens = funds.tokens.iter().map(|(token, amount)| Tokens::new(*token, *amount)).collect();
             payments::count_tokens(&mut workflows, &funds.tokens);
             let foreseen = payments::project_payments(funds, &mut workflows, self.block.timestamp);
@@ -269,15 +278,15 @@ impl VaultRegistry {
         Ok(futures::try_join!(self.rpc.ask_for::<U256>(balance), credit)?)
     }
 
-    /// The vault's balances of the tokens that these workflows pay, where they can be read.
-    async fn tokens(&self, vault: Address, workflows: &[VaultWorkflow]) -> BTreeMap<Address, U256> {
+    /// The vault's balances of the tokens that these workflows pay, if those have a `balanceOf`.
+    async fn tokens(&self, vault: Address, workflows: &[VaultWorkflow]) -> Result<BTreeMap<Address, U256>, RpcError> {
         let pays = workflows.iter().filter_map(|workflow| workflow.next.as_ref()?.pays.as_ref());
         let tokens: BTreeSet<Address> = pays.map(|pays| pays.token).collect();
         let balance = |token: Address| async move {
             let request = balanceOfCall { account: vault };
-            Some((token, self.rpc.call(token, &request, self.block.hash).await.ok()?))
+            optional(self.rpc.call(token, &request, self.block.hash).await).map(|balance| Some(token).zip(balance))
         };
-        futures::future::join_all(tokens.into_iter().map(balance)).await.into_iter().flatten().collect()
+        Ok(futures::future::try_join_all(tokens.into_iter().map(balance)).await?.into_iter().flatten().collect())
     }
 
     /// Describes the calls, with token amounts in their units if `known` has units enabled.

@@ -4,11 +4,12 @@
 use alloy::primitives::{Address, B256, Bytes, U256};
 use alloy::sol;
 use alloy::sol_types::SolCall;
-use ditto_chain::Request;
+use ditto_chain::{Request, RpcError};
 use ditto_sandbox_api::Call;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use crate::chain::owners::optional;
 use crate::model::decoder::Decoder;
 use crate::model::erc20;
 use crate::model::units::{digits, grouped};
@@ -132,24 +133,24 @@ fn text(name: B256) -> String {
 }
 
 /// The next call, if the vault exposes it.
-pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> Option<Next> {
+pub(crate) async fn read(registry: &VaultRegistry, vault: Address, id: U256) -> Result<Option<Next>, RpcError> {
     let (rpc, block) = (&registry.rpc, registry.block.hash);
     let request = RecurringVault::callsCall { workflowId: id };
-    if let Ok(text) = rpc.call(vault, &request, block).await {
+    if let Some(text) = optional(rpc.call(vault, &request, block).await)? {
         let RecurringVault::callsReturn { target, value, next, every, left, data } = text;
         let request = RecurringVault::workflowLimitsCall { workflowId: id };
-        let limits = rpc.call(vault, &request, block).await;
+        let limits = optional(rpc.call(vault, &request, block).await)?;
         let gas_limit = limits.map_or(0, |limits| limits.maxGasLimit.saturating_to::<u64>());
-        return Some(Next { gas_limit, ..Next::from(RecurringCall { target, value, next, every, left, data }) });
+        return Ok(Some(Next { gas_limit, ..Next::from(RecurringCall { target, value, next, every, left, data }) }));
     }
-    let module = module(registry, vault, id).await?;
+    let Some(module) = module(registry, vault, id).await else { return Ok(None) };
     let request = AccountWorkflows::workflowOfCall { account: vault, workflowId: id };
-    let item = rpc.call(module, &request, block).await.ok()?;
-    (item.maxGasLimit != 0).then(|| Next {
+    let item = optional(rpc.call(module, &request, block).await)?;
+    Ok(item.filter(|item| item.maxGasLimit != 0).map(|item| Next {
         gas_limit: item.maxGasLimit,
         module: Some(module),
         ..Next::from(item.call_)
-    })
+    }))
 }
 
 /// The call as scheduled, decoded from the scheduling transaction, because vaults delete ended workflows. `None` if the

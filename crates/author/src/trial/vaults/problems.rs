@@ -13,16 +13,19 @@ use crate::trial::vaults::{State, VaultWorkflow};
 pub(crate) fn troubles(workflow: &VaultWorkflow, now: u64, low: u64, patience: u64) -> Vec<(Kind, String)> {
     let mut found = Vec::new();
     let is_broke = workflow.runs_left.is_some_and(|left| left.is_zero());
+    let first_error = workflow.diagnostics.iter().find(|found| found.is_error());
+    let is_refused = workflow.hindrance.is_some() && first_error.is_none_or(|error| error.code != Code::NotTried);
     match &workflow.hindrance {
         Some(why) if is_broke => found.push((Kind::Low, format!("has run out of money: {why}"))),
         Some(why) if workflow.state == State::Resting => found.push((Kind::Failed, format!("failed: {why}"))),
+        Some(_) if !is_refused => {}
         Some(why) => found.push((Kind::Missed, format!("will not run when it is due: {why}"))),
         None => found.extend(shortage(workflow, low).map(|text| (Kind::Low, text))),
     }
     let last_run = workflow.diagnostics.iter().find(|found| found.code == Code::CallGas && !found.is_error());
     found.extend(last_run.map(|why| (Kind::Failed, format!("will not make its last run: {why}"))));
     let due = workflow.next.as_ref().map(|next| next.next).filter(|due| due.saturating_add(patience) < now);
-    if let Some(due) = due.filter(|_| workflow.hindrance.is_none()) {
+    if let Some(due) = due.filter(|_| !is_refused) {
         found.push((Kind::Missed, format!("was missed: it is due since {}, and no executor has run it", date(due))));
     }
     found
