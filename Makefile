@@ -221,8 +221,10 @@ jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs.restarts
 	$(PYTHON) -m scenarios.jobs --rollup
 	$(PYTHON) -m scenarios.jobs.round_trips
+	$(PYTHON) -m scenarios.jobs.obstacles
 	$(PYTHON) -m scenarios.jobs.vaults
 	$(PYTHON) -m scenarios.jobs.edits
+	$(PYTHON) -m scenarios.jobs.owners_year
 	$(PYTHON) -m scenarios.jobs.successor
 	@$(MAKE) --no-print-directory crash
 	@$(MAKE) --no-print-directory geth-jobs

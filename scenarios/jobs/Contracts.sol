@@ -58,6 +58,14 @@ contract Token {
         isRefused[recipient] = true;
     }
 
+    function accept(address recipient) external {
+        isRefused[recipient] = false;
+    }
+
+    function setBalance(address holder, uint256 amount) external {
+        balanceOf[holder] = amount;
+    }
+
     function failQuietly(address[] calldata holders) external {
         for (uint256 i; i < holders.length; i++) {
             failsQuietly[holders[i]] = true;
@@ -279,5 +287,32 @@ contract Resolver {
     function checker() external view returns (bool canExec, bytes memory execPayload) {
         if (rewards.earned() <= rewards.paid()) return (false, bytes("nothing is owed"));
         return (true, abi.encodeCall(Rewards.increase, (rewards.earned() - rewards.paid())));
+    }
+}
+
+/// Charges its members in a way that hides the cause of a failure.
+contract Club is Subscriptions {
+    Token private token;
+    mapping(address => address) private refusedSender;
+
+    function setToken(Token token_) external {
+        token = token_;
+    }
+
+    /// Stands for a member who withdraws the allowance just ahead of each batch of this submitter.
+    function failOnChain(address member, address submitter) external {
+        refusedSender[member] = submitter;
+    }
+
+    /// A missing balance burns all gas, as in USDT.
+    function renew(address member, uint256 fee) external {
+        require(tx.origin == address(0) || tx.origin != refusedSender[member], "the allowance is too low");
+        uint256 balance = token.balanceOf(member);
+        if (balance < fee) {
+            assembly {
+                invalid()
+            }
+        }
+        token.setBalance(member, balance - fee);
     }
 }
