@@ -1,20 +1,23 @@
 // Recurring payments from a MetaMask wallet: docs/example-dapp.md.
 import * as ditto from "@ditto/workflow/actions";
-import { type Address, erc20Abi, parseEther } from "viem";
-import { type Listed, accountCard, hasEnded, paymentCard } from "./cards";
+import { type Address, erc20Abi, getAddress, parseEther } from "viem";
+import { type Listed, abandonedCard, accountCard, hasEnded, paymentCard } from "./cards";
+import { abandoned, alsoEnding, describeGrant, requestGrant } from "./grants";
 import { Refusal, parseAmount, parseRecipient, parseStart, today } from "./input";
 import { PERIODS, type Payment, type Period, manifestOf, newName } from "./payment";
 import { ask, button, element, find, folded, isBusy, notices, paragraphs, perform, say } from "./screen";
-import { CURRENCY, DEPOSIT, network, tokens } from "./settings";
+import { CURRENCY, DEPOSIT, SETUP_GAS, network, tokens } from "./settings";
 import { type Connection, connect, isConnected, provider } from "./wallet";
-import { NO_FUNDS, leftovers, mainProblem, number, refund, summary } from "./wording";
+import { DUPLICATE, NO_FUNDS, type Preview, alsoEnds, ether, leftovers, limit, mainProblem, number, refund, summary } from "./wording";
 
 /** About one of Ethereum's blocks. */
 const REFRESH_MS = 12_000;
 const CURRENCY_DECIMALS = 18;
+const CONFIRM = "Confirm in your wallet, then wait for the network.";
 
 const form = find<HTMLFormElement>("#new form");
 const field = (name: string) => form.elements.namedItem(name) as HTMLInputElement;
+const details = ({ permits, warnings }: ditto.Plan) => folded("Details", paragraphs([...permits, ...warnings]));
 let shown: Connection | undefined;
 let lastListing = 0;
 
@@ -28,38 +31,63 @@ async function setUp() {
   const to = parseRecipient(field("to").value, Object.values(tokens), [owner, account]);
   const period = field("period").value as Period;
   const payment = { name: newName(period), token, to, amount, period, start: parseStart(field("day").value) };
+  const text = `${number(amount, decimals)} ${field("token").value}`;
 
-  // The wallet is not asked for a permission if the payment has a mistake.
   const parameters = { network, after: creation, deposit: parseEther(DEPOSIT), endGrants: true };
-  await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account) });
-  const grant = await requestGrant(connection, payment);
-  const plan = await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
-  const sentences = summary(payment, `${number(amount, decimals)} ${field("token").value}`, plan);
-  // A plan cannot try the payment before the permission has begun.
-  const balance = await client.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args: [owner] });
-  const warnings = balance < amount ? [NO_FUNDS] : mainProblem(plan.diagnostics);
-  const details = folded("Details", paragraphs([...plan.permits, ...plan.warnings]));
-  if (!(await ask("Check your payment", [...paragraphs(sentences), ...notices(warnings), details], "Start paying", "Back"))) return;
+  const preview = await ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account), pendingGrant: true });
+  const { sentences, warnings } = await review(connection, payment, text, preview);
+  if (!(await ask("Check your payment", [...paragraphs(sentences), ...notices(warnings), details(preview)], "Start paying", "Back"))) return;
 
   await send(connection, async () => {
-    // This plans again, because a monthly payment's first time may have passed while the dialog was open.
-    await ditto.publishWorkflow(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
+    say("Allow the spending limit in your wallet.");
+    const grant = await requestGrant(connection, payment, limit(text, PERIODS[period]));
+    say("One moment…");
+    const prepare = () => ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
+    let plan = await prepare();
+    // The token's transfer can be tried only with the grant.
+    const news = mainProblem(plan.diagnostics).filter((problem) => !warnings.includes(problem));
+    if (news.length > 0) {
+      if (!(await ask("Start this payment anyway?", [...notices(news), details(plan)], "Start anyway", "Back"))) return;
+      // A monthly payment's first time may have passed while the dialog was open.
+      plan = await prepare();
+    }
+    const unused = await abandoned(connection, grant.context);
+    say(CONFIRM);
+    await ditto.sendPlan(client, { network, plan: alsoEnding(plan, unused) });
     form.reset();
     scrollTo(0, 0);
   });
 }
 
-async function requestGrant({ client, account }: Connection, { token, amount, period }: Payment) {
-  say("Allow the spending limit in your wallet.");
-  try {
-    return await ditto.requestGrant(client, { network, account, token, amount, periodSeconds: PERIODS[period], exact: true });
-  } catch (error) {
-    if (!(error instanceof ditto.FieldError)) throw error;
-    if (error.field === "client") throw new Refusal("This wallet cannot set spending limits. Use a current version of MetaMask.");
-    throw new Refusal("Your wallet did not set the limit that this payment needs. Revoke it there, and try again without changing it.");
-  } finally {
-    say("One moment…");
-  }
+/** What the user reads before the wallet asks for anything. */
+async function review(connection: Connection, payment: Payment, amount: string, plan: Preview) {
+  const { client, owner, account } = connection;
+  const [balance, funds, gasPrice, unused, workflows, earlier] = await Promise.all([
+    client.readContract({ address: payment.token, abi: erc20Abi, functionName: "balanceOf", args: [owner] }),
+    client.getBalance({ address: owner }),
+    client.getGasPrice(),
+    abandoned(connection),
+    ditto.listWorkflows(client, { network, account }),
+    Promise.all((plan.grants ?? []).map((grant) => describeGrant(connection, grant))),
+  ]);
+  const deposit = plan.transactions.reduce((sum, { value }) => sum + value, 0n);
+  const setupFee = SETUP_GAS * gasPrice;
+  const lacksEther = `Setting this up needs about ${ether(deposit + setupFee)}, and your wallet has ${ether(funds)}.`;
+  if (funds <= deposit) throw new Refusal(lacksEther);
+  const warnings = mainProblem(plan.diagnostics);
+  const running = workflows.filter((workflow) => !hasEnded(workflow)).flatMap(({ payments }) => payments);
+  const isRepeated = running.some(({ token, to }) => token === getAddress(payment.token) && to === payment.to);
+  if (isRepeated && !warnings.includes(DUPLICATE)) warnings.push(DUPLICATE);
+  if (balance < payment.amount) warnings.push(NO_FUNDS);
+  // The fee is only an estimate, so the user may still try.
+  if (funds < deposit + setupFee) warnings.push(lacksEther);
+  return { sentences: [...summary({ payment, amount, plan, earlier, deposit, setupFee }), ...alsoEnds(unused.limits)], warnings };
+}
+
+async function endAbandoned(connection: Connection) {
+  const { client, account } = connection;
+  const plan = alsoEnding(await ditto.prepareEndGrants(client, { network, account }), await abandoned(connection));
+  await send(connection, () => ditto.sendPlan(client, { network, plan }));
 }
 
 async function cancel(connection: Connection, id: bigint) {
@@ -78,8 +106,9 @@ async function topUp(connection: Connection) {
 
 async function close(connection: Connection) {
   const parameters = { network, account: connection.account, tokens: Object.values(tokens) };
-  const plan = await ditto.prepareClose(connection.client, parameters);
-  const content = [...paragraphs(["All of your payments stop for good.", refund(plan)]), ...notices(leftovers(plan))];
+  const unused = await abandoned(connection);
+  const plan = alsoEnding(await ditto.prepareClose(connection.client, parameters), unused);
+  const content = [...paragraphs(["All of your payments stop for good.", refund(plan), ...alsoEnds(unused.limits)]), ...notices(leftovers(plan))];
   if (!(await ask("Close your account?", content, "Close and refund", "Keep"))) return;
   const result = await send(connection, () => ditto.closeAccount(connection.client, { ...parameters, plan }));
   await ask("Your account is closed", [element("p", "A new payment opens it again."), ...notices(leftovers(result))], "Done");
@@ -87,12 +116,12 @@ async function close(connection: Connection) {
 
 /** Also lists the payments after a failure, because the transaction may have been mined. */
 async function send<T>(connection: Connection, action: () => Promise<T>): Promise<T> {
-  say("Confirm in your wallet, then wait for the network.");
+  say(CONFIRM);
   try {
     return await action();
   } finally {
     // The next refresh tries again.
-    await list(connection).catch(console.warn);
+    await list(connection).catch(markStale);
   }
 }
 
@@ -112,14 +141,22 @@ async function list(connection: Connection) {
   const listing = ++lastListing;
   const workflows = (await ditto.listWorkflows(client, { network, account, all: true })).reverse();
   const deposit = await client.readContract({ address: network.entryPoint as Address, abi: erc20Abi, functionName: "balanceOf", args: [account] });
+  const { limits } = await abandoned(connection);
   if (listing !== lastListing) return;
 
+  find("#stale").hidden = true;
+  update("#abandoned", limits.length > 0 ? [abandonedCard(limits, button("End unused limits", () => endAbandoned(connection)))] : []);
   const running = workflows.filter((workflow) => !hasEnded(workflow));
   const cards = (of: Listed[]) => of.map((workflow) => card(connection, workflow));
   const current = running.length > 0 ? cards(running) : [element("p.empty", "You have no payments.")];
   update("#payments", [...current, folded("Ended payments", cards(workflows.filter(hasEnded)))]);
   const buttons = [button("Top up", () => topUp(connection)), button("Close account", () => close(connection))];
   update("#account", workflows.length > 0 || deposit > 0n ? [element("h2", "Your account"), accountCard(deposit, running, buttons)] : []);
+}
+
+function markStale(error: unknown) {
+  console.warn(error);
+  find("#stale").hidden = false;
 }
 
 /** Leaves unchanged content alone, so that it keeps its focus and open details. */
@@ -129,7 +166,7 @@ function update(selector: string, children: (Node | string)[]) {
 }
 
 async function refresh() {
-  if (shown && !isBusy() && !document.hidden) await list(shown).catch(console.warn);
+  if (shown && !isBusy() && !document.hidden) await list(shown).catch(markStale);
   setTimeout(refresh, REFRESH_MS);
 }
 

@@ -11,7 +11,9 @@ export const tokens: Record<string, Address> = tokensByChain[network.chainId] ??
 
 /** The currency of the chain's fees. */
 export const CURRENCY = "ETH";
-/** A new payment raises the account's deposit to this. It pays for about 16 runs at 1 gwei. */
+/** A new payment raises the account's deposit to this. */
 export const DEPOSIT = "0.01";
+/** About the gas of a new user's transaction, which a wallet can estimate only after the grant. */
+export const SETUP_GAS = 1_800_000n;
 /** Payments wait while the chain's fee is higher. */
 export const MAX_FEE_PER_GAS = "20 gwei";

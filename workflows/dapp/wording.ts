@@ -1,17 +1,18 @@
 // The sentences that users read. The package's own messages are for developers, so they appear only under "Details".
-import type { ClosingPlan, Diagnostic, OpenGrant, Plan } from "@ditto/workflow/actions";
+import type { ClosingPlan, Diagnostic, preparePublish } from "@ditto/workflow/actions";
 import { formatEther, formatUnits } from "viem";
 import { Refusal } from "./input";
-import type { Payment } from "./payment";
+import { PERIODS, type Payment } from "./payment";
 import { CURRENCY } from "./settings";
 
 /** EIP-1193's code for a request that the user declined. */
 const DECLINED = 4001;
+export const DUPLICATE = "You already have a payment like this one, and both will be paid.";
 export const NO_FUNDS = "Your wallet has too little for this payment.";
 
 /** By importance. */
 const PROBLEMS: Record<string, string> = {
-  duplicate: "You already have a payment like this one, and both will be paid.",
+  duplicate: DUPLICATE,
   suspended: "It has failed several times, so cancel it and set it up again.",
   grant_unusable: "Your wallet does not permit this payment, so it must be set up again.",
   lacks_funds: NO_FUNDS,
@@ -31,8 +32,13 @@ const SUMMARISED = ["grant_open", "grant_wait"];
 const list = (items: string[]) => new Intl.ListFormat("en").format(items);
 export const short = (address: string) => `${address.slice(0, 6)}…${address.slice(-4)}`;
 export const number = (amount: bigint, decimals: number) => formatUnits(amount, decimals).replace(/^\d+/, (whole) => BigInt(whole).toLocaleString("en"));
-export const ether = (wei: bigint) => `${Number(formatEther(wei)).toLocaleString("en", { maximumSignificantDigits: 4 })} ${CURRENCY}`;
-const limit = ({ text }: OpenGrant) => text.replace(/ from wallet \S+/, "");
+export const ether = (wei: bigint, digits = 4) => `${Number(formatEther(wei)).toLocaleString("en", { maximumSignificantDigits: digits })} ${CURRENCY}`;
+const roughly = (wei: bigint) => `about ${ether(wei, 2)}`;
+
+export function limit(amount: string, periodSeconds: number): string {
+  const days = periodSeconds / PERIODS.day;
+  return `up to ${amount} every ${days === 1 ? "day" : `${days} days`}`;
+}
 
 /** With the time if that is later today. */
 export function date(seconds: number): string {
@@ -54,19 +60,38 @@ export function mainProblem(diagnostics: Diagnostic[] = []): string[] {
   return [...ranked, ...relevant].slice(0, 1).map(problem);
 }
 
-/** What the user agrees to, in three sentences. */
-export function summary({ to, period }: Payment, amount: string, plan: Plan & { firstRun?: number }): string[] {
-  const [own, ...others] = (plan.grants ?? []).map(limit);
-  const start = plan.firstRun === undefined ? "" : ` from ${date(plan.firstRun)}`;
-  const delay = plan.diagnostics?.some(({ code }) => code === "grant_wait") ? " (at times up to three days late)" : "";
-  const earlier = others.length > 0 ? `, besides ${list(others)} that you allowed before` : "";
-  const deposit = plan.transactions.reduce((sum, { value }) => sum + value, 0n);
+export type Preview = Awaited<ReturnType<typeof preparePublish>>;
+
+interface Terms {
+  payment: Payment;
+  /** With the token's name. */
+  amount: string;
+  plan: Preview;
+  /** The limits of other payments. */
+  earlier: string[];
+  deposit: bigint;
+  setupFee: bigint;
+}
+
+/** What the user agrees to, in four paragraphs. */
+export function summary({ payment: { to, period }, amount, plan, earlier, deposit, setupFee }: Terms): string[] {
+  const { firstRun, fees } = plan;
+  if (!fees) throw new Error("the plan was made without `pendingGrant`");
+  const start = firstRun === undefined ? "" : ` from ${date(firstRun)}`;
+  // February is shorter than the wallet's period.
+  const delay = period === "month" ? " (at times up to three days late)" : "";
+  const besides = earlier.length > 0 ? `, besides ${list(earlier)} that you allowed before` : "";
+  const added = deposit > 0n ? `You deposit ${ether(deposit)} for fees, and get the rest back when you close your account. ` : "";
+  const runs = `${fees.runsLeft.toLocaleString("en", { maximumSignificantDigits: 2 })} ${fees.runsLeft === 1 ? "payment" : "payments"}`;
   return [
     `You pay ${amount} to ${to} every ${period}${delay},${start} until you cancel.`,
-    `Ditto can take ${own} from your wallet${earlier}.`,
-    deposit > 0n ? `You deposit ${ether(deposit)} for network fees, and get the rest back when you close your account.` : "Your deposit pays the network fees.",
+    `Ditto can take ${limit(amount, PERIODS[period])} from your wallet${besides}.`,
+    `At today's prices, the network fee is ${roughly(fees.perRun)} for each payment, and ${roughly(setupFee)} to set it up.`,
+    `${added}Your deposit covers about ${runs} in total. After that, payments stop until you top it up.`,
   ];
 }
+
+export const alsoEnds = (limits: string[]) => limits.map((text) => `This also ends your unused limit of ${text}.`);
 
 export function refund({ deposit, returned }: ClosingPlan): string {
   const funds = returned.map(({ token, amount, text }) => (token ? text : ether(amount)));

@@ -1,7 +1,7 @@
 // The example dapp in Chromium, with MetaMask's contracts and a network of real processes. `SCREENSHOTS=DIRECTORY` saves what it shows.
 import { readFileSync } from "node:fs";
 import * as actions from "@ditto/workflow/actions";
-import { type Address, getAddress, isAddress, keccak256, parseEther, slice, toHex, zeroAddress } from "viem";
+import { type Address, type Hex, getAddress, isAddress, keccak256, parseEther, slice, toHex, zeroAddress } from "viem";
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { Refusal, parseAmount, parseRecipient } from "../dapp/input";
 import { DESKTOP, PHONE, launch, newTab, serveDapp } from "./support/screens";
@@ -48,7 +48,7 @@ async function newUser(name: string, device: typeof DESKTOP) {
     await tab.press("Continue");
   }
   const { account } = await actions.prepareAccount(key, { network, owner });
-  return { ...tab, owner, account, to, wallet, mint, enter, listed: () => actions.listWorkflows(bank, { network, account }) };
+  return { ...tab, key, owner, account, to, wallet, mint, enter, listed: () => actions.listWorkflows(bank, { network, account }) };
 }
 
 test("amounts and recipients are read as people type them", () => {
@@ -66,8 +66,9 @@ test.concurrent("on a phone, a user starts two payments to one recipient, tops u
   await look("start");
   await enter("1200", "DAI", "Monthly");
   await shows("dialog", "three days late");
-  expect(await page.locator("dialog p:visible").count()).toBe(3);
+  expect(await page.locator("dialog p:visible").count()).toBe(4);
   await look("review");
+  expect(wallet.confirmations).toEqual([]);
   await press("Start paying");
   await shows("article", "1,200 DAI every month");
   expect(wallet.confirmations).toEqual(["wallet_requestExecutionPermissions", "wallet_sendCalls"]);
@@ -75,11 +76,15 @@ test.concurrent("on a phone, a user starts two payments to one recipient, tops u
 
   await enter("9,99", "USDC", "Weekly");
   await shows("dialog", "besides up to 1,200 DAI every 30 days");
-  expect(await look("second")).toContain(`You pay 9.99 USDC to ${to} every week`);
-  expect(await page.locator("dialog p:visible").count()).toBe(3);
+  const summary = await look("second");
+  expect(summary).toContain(`You pay 9.99 USDC to ${to} every week`);
+  expect(await page.locator("dialog p:visible").count()).toBe(4);
   await press("Start paying");
   await shows("article", "Paid 9.99 USDC");
   expect([await balanceOf(tokens.USDC, to), await balanceOf(tokens.USDC, owner)]).toEqual([parseEther("9.99"), parseEther("1990.01")]);
+  const quoted = Number(summary.match(/about (\S+) ETH for each payment/)?.[1]);
+  const charged = 0.01 - Number(await balanceOf(network.entryPoint, account)) / 1e18;
+  expect(Math.abs(quoted / charged - 1), `quoted ${quoted}, charged ${charged}`).toBeLessThan(0.3);
   const [rent, weekly] = await listed();
   const payments = [{ token: tokens.USDC, to, amount: parseEther("9.99"), text: "9.99 USDC" }];
   expect([rent, weekly]).toMatchObject([{ failing: false, history: [] }, { payments, history: [{ outcome: "succeeded", payments }] }]);
@@ -110,13 +115,15 @@ test.concurrent("on a desktop, mistakes get plain answers, and the owner's page 
   const { request } = wallet;
   wallet.request = (call) => (call.method === "wallet_requestExecutionPermissions" ? Promise.reject({ code: -32601, details: "no such method" }) : request(call));
   await enter("9.99", "USDC", "Daily");
+  await press("Start paying");
   await shows("[role=alert]", "This wallet cannot set spending limits");
   await look("refused");
   wallet.request = request;
   await enter("2500", "USDC", "Weekly");
   await shows("dialog .notice", "Your wallet has too little");
-  expect(await page.locator("dialog p:visible").count()).toBe(4);
+  expect(await page.locator("dialog p:visible").count()).toBe(5);
   await press("Back");
+  expect(wallet.confirmations).toEqual([]);
   for (const amount of ["40", "9.99"]) {
     await enter(amount, "USDC", "Weekly");
     await shows("dialog", `You pay ${amount} USDC`);
@@ -146,5 +153,82 @@ test.concurrent("on a desktop, mistakes get plain answers, and the owner's page 
   await press("Yes, close");
   await shows("#notice", "The account is closed");
   expect([await balanceOf(tokens.USDC, owner), await balanceOf(network.entryPoint, account), await openGrants()]).toEqual([parseEther("2043.01"), 0n, []]);
+  await page.close();
+});
+
+test.concurrent("a grant whose payment is not set up is ended, also after a reload", async ({ expect }) => {
+  const { page, press, shows, look, enter, key, account, wallet } = await newUser("hesitant", PHONE);
+  const { request } = wallet;
+  const contexts: Hex[] = [];
+  let declines = false;
+  wallet.request = async (call) => {
+    if (declines && call.method === "wallet_sendCalls") throw { code: 4001, details: "declined" };
+    const answer = await request(call);
+    if (call.method === "wallet_requestExecutionPermissions") contexts.push(answer[0].context);
+    return answer;
+  };
+  // Another wallet's plan lists the grants that are still open.
+  const open = async () => (await actions.prepareEndGrants(bank, { network, account, contexts })).grants?.map(({ allowance }) => allowance);
+  async function abandon(amount: string) {
+    declines = true;
+    await enter(amount, "USDC", "Daily");
+    await press("Start paying");
+    await shows("[role=alert]", "You declined");
+    declines = false;
+    await shows("#abandoned", `up to ${amount} USDC every day`);
+    expect(await open()).toContain(parseEther(amount));
+  }
+
+  await abandon("999");
+  await look("abandoned");
+  await press("End unused limits");
+  await page.locator("#abandoned:empty").waitFor({ state: "attached" });
+  expect(await open()).toEqual([]);
+
+  await abandon("998");
+  await page.reload();
+  await enter("9,99", "USDC", "Monthly");
+  await shows("dialog", "also ends your unused limit of up to 998 USDC");
+  await press("Start paying");
+  await shows("article", "9.99 USDC every month");
+  expect(await open()).toEqual([parseEther("9.99")]);
+
+  await abandon("997");
+  await press("Close account");
+  await press("Close and refund");
+  await press("Done");
+  expect(await open()).toEqual([]);
+
+  await key.setBalance({ address: key.account.address, value: parseEther("0.005") });
+  await enter("5", "USDC", "Daily");
+  await shows("[role=alert]", "your wallet has 0.005 ETH");
+  expect(contexts).toHaveLength(4);
+  await page.close();
+});
+
+test.concurrent("both overviews warn before a first payment that the wallet or the deposit does not cover", async ({ expect }) => {
+  const { page, press, shows, look, enter, mint, key, owner, account, wallet } = await newUser("short", DESKTOP);
+  await page.getByLabel("Starting").fill(new Date(Date.now() + 5 * 86_400_000).toISOString().slice(0, 10));
+  await enter("2500", "USDC", "Monthly");
+  await press("Start paying");
+  await shows("article", /Needs funds.*Your wallet has too little/);
+  const plan = await actions.prepareWithdraw(key, { network, account, to: owner, amount: "0.0094 ether" });
+  await actions.sendPlan(key, { network, plan });
+  await shows("article", "Your deposit does not cover");
+  await look("short");
+
+  const owners = await newTab(browser, DESKTOP, wallet);
+  await owners.page.goto(`${inject("devnet").operator}/account/${account}`);
+  expect(await owners.look("owner-short")).toMatch(/too little ether.*the wallet has only 2,000 USDC.*The wallet holds 2,000 USDC/s);
+  expect(await owners.page.locator("article mark.good").count()).toBe(0);
+  await owners.page.close();
+
+  await mint(tokens.USDC, owner, "500");
+  await actions.topUp(key, { network, account, amount: "0.01 ether" });
+  await shows("article .badge", "Active");
+  // The newest block is now an hour old.
+  await page.clock.setSystemTime(Date.now() + 3_600_000);
+  await shows("article", /Status unknown.*cannot be checked/);
+  await look("unknown");
   await page.close();
 });
