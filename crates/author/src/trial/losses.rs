@@ -344,6 +344,11 @@ impl Losses {
         progress.open += progress.open_events;
     }
 
+    /// Whether open items are given up by this Unix time, unless an operation succeeds.
+    pub(crate) fn has_deadline_by(&self, time: u64) -> bool {
+        self.ledger.runs.iter().any(|run| matches!(run.stage, Stage::Open { until } if until <= time))
+    }
+
     pub(crate) fn diagnostics(&self) -> Vec<Diagnostic> {
         let skipped = self.skipped.chunk_by(|one, other| one.due == other.due).map(|of_run| {
             let due = of_run[0].due;

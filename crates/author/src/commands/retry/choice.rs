@@ -136,9 +136,11 @@ struct Permits {
     privileged: [Address; 4],
 }
 
-/// The version that ended an item's run, and the one that skipped it.
+/// The version that ended an item's run, and the one that skipped it or else began the run. An edit in between may have
+/// lowered the limits below what the run had spent.
 fn versions(run: &Run, item: &Item) -> [WorkflowId; 2] {
-    [run.version, item.operation.map_or(run.version, |skip| skip.occurrence.workflow)]
+    let operation = item.operation.as_ref().or(run.operations.first());
+    [run.version, operation.map_or(run.version, |operation| operation.occurrence.workflow)]
 }
 
 impl Permits {

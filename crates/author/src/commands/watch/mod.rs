@@ -39,6 +39,7 @@ use crate::system::{self, PROGRAM, eprintln, println};
 use crate::trial::assessment::{Memory, Scope, assess};
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses, Search};
+use crate::trial::open_items;
 use crate::trial::overdue::patience;
 use crate::trial::sources::Sources;
 use crate::trial::{attempt, summary, vaults};
@@ -164,8 +165,8 @@ struct Watcher<'a> {
     memory: BTreeMap<WorkflowId, Memory>,
     /// The codes of what was printed about each workflow's last check.
     printed: BTreeMap<WorkflowId, Vec<Code>>,
-    /// The last operation and the period of each workflow's last search for losses.
-    searched: BTreeMap<WorkflowId, (Option<u64>, u64)>,
+    /// The last operation, the period and the state at each workflow's last search for losses.
+    searched: BTreeMap<WorkflowId, (Option<u64>, u64, State)>,
     looked: bool,
     well: bool,
     /// Updates of curators and of governance that do not apply yet.
@@ -339,6 +340,7 @@ impl<'a> Watcher<'a> {
             let well = match status.state {
                 State::Cancelled => "is cancelled",
                 State::Done => "is complete: it has executed `count` times",
+                State::Paused => "is paused",
                 _ if has_given_up => "is no longer overdue, but work was given up",
                 _ if was_missed && !self.searched.contains_key(&id) => {
                     "is no longer overdue, but it is unknown whether work was given up"
@@ -376,17 +378,25 @@ impl<'a> Watcher<'a> {
     ) -> Vec<Notification> {
         let id = status.found.id;
         let period = if status.state.is_over() { 0 } else { network.block.timestamp / LOSSES_SECONDS };
-        let seen = (status.last_operation(), period);
+        let seen = (status.last_operation(), period, status.state);
         if status.state == State::Cancelled || self.searched.get(&id) == Some(&seen) {
             return Vec::new();
         }
         let is_overdue = status.diagnostics.iter().any(|found| found.code == Code::Overdue);
         let search = Search { runs: losses::RUNS, nodes: Some(&self.options.rpc), names_items: false, is_overdue };
         let losses = Losses::of(network, status, &self.nearby.known, search).await;
-        if !losses.is_incomplete {
+        // A workflow that has ended is not searched again in the next period.
+        let next_search = if status.state.is_over() { u64::MAX } else { network.block.timestamp + LOSSES_SECONDS };
+        if !losses.is_incomplete && !losses.has_deadline_by(next_search) {
             self.searched.insert(id, seen);
         }
         let mut messages = Vec::new();
+        for run in losses.ledger.runs.iter().filter(|_| status.state == State::Paused) {
+            let Some(waiting) = open_items::in_words(run) else { continue };
+            let text = format!("{name} is paused, and {waiting}");
+            let message = open.once(id, &format!("paused {}", run.due), Kind::Missed, text);
+            messages.extend(with_codes(message, &[Code::Paused]));
+        }
         for of_run in losses.skipped.chunk_by(|one, other| one.due == other.due) {
             let first = &of_run[0];
             // Another run may be the latest by the time that somebody reads this.
