@@ -48,6 +48,7 @@ impl Gap {
         Self::Run(format!("{cause:#}"))
     }
 
+    /// Omits the error, which may name an operator's private endpoint on its public page.
     pub(super) fn failed_request() -> Self {
         Self::of_run("a request to the endpoint failed")
     }

@@ -165,7 +165,7 @@ impl Assessor<'_> {
         self.result.is_expected = outlook.is_expected;
         self.result.budgets_renew = outlook.renews;
         self.result.renewal = due.as_ref().and_then(|due| due.renewal);
-        let code = published::code(network, &status.found).await.map_err(Gap::of_run)?;
+        let code = published::code(network, &status.found).await.map_err(|_| Gap::of_run("its code cannot be read"))?;
         let summary = Summary::with_code(network, status, scope.known, &code, outlook.is_expected).await;
         let is_declared = summary.is_certain;
         self.result.summary = Some(summary.clone());

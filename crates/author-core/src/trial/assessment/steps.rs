@@ -48,7 +48,8 @@ impl Steps<'_> {
             return only(Some(self.breach(Code::Policy, &breach)));
         }
         let session = (found.workflow.account, found.workflow.sessionKey);
-        let permissions = Permissions::read(network, session, known.clone()).await.map_err(Gap::of_run)?;
+        let permissions =
+            Permissions::read(network, session, known.clone()).await.map_err(|_| Gap::failed_request())?;
         let made = calls.iter().map(|call| (call.to.into(), U256::from_be_bytes(call.value), &call.data[..]));
         let least = found.prefund(block, cost::LEAST_CALL_GAS, &[]);
         let lasting = permissions.refusal(made.clone(), Some(least)).on_any_day;
