@@ -124,6 +124,7 @@ pub(super) async fn account(anvil: &Anvil, network: &Network, account: Address) 
     let wallet = Wallet::of(&network.rpc, account, network.block.hash).await?;
     wallet.check(ENTRY_POINT, network.block.rules.edition)?;
     let installation = if wallet.maker == Maker::Safe {
+        ensure!(anvil.has_code(safe::ADAPTER).await?, "`account`: a Safe needs Safe7579, so fork a chain that has it");
         let (steps, _) = safe::plan(network, account, safe::ADAPTER, false).await?;
         steps.into_iter().map(|step| Transaction::call(account, step.to, step.data)).collect()
     } else {

@@ -53,15 +53,15 @@ struct Capacity {
 impl Anvil {
     pub(super) async fn connect(chain: u64, config: &ChainConfig) -> anyhow::Result<Self> {
         let anvil = Self { rpc: Arc::new(Rpc::new(chain, config)?) };
-        let client: String = anvil.ask("web3_clientVersion", json!([])).await.context("--rpc: no anvil answers")?;
+        let id: U64 = anvil.ask("eth_chainId", json!([])).await.context("--rpc: no anvil answers")?;
+        ensure!(
+            id == U64::from(chain),
+            "--rpc: this is chain {id}, and `target_chain` is {chain}: start anvil with `--chain-id {chain}`"
+        );
+        let client: String = anvil.ask("web3_clientVersion", json!([])).await?;
         ensure!(
             client.starts_with("anvil/"),
             "--rpc: this endpoint is not anvil, so nothing was sent. To test on its state, start `anvil --fork-url URL`"
-        );
-        let id: U64 = anvil.ask("eth_chainId", json!([])).await?;
-        ensure!(
-            id == U64::from(chain),
-            "anvil has chain id {id}, and the workflow's `target_chain` is {chain}: start it with `--chain-id {chain}`"
         );
         Ok(anvil)
     }

@@ -5,6 +5,7 @@ use anyhow::{Context, bail, ensure};
 use ditto_chain::ChainConfig;
 use ditto_evaluator::internal::{Code, Diagnostic};
 use ditto_protocol::task::WorkflowId;
+use ditto_workflow::registry::Workflow;
 
 use super::deployment::{self, DEPLOYER};
 use super::node::{Anvil, Transaction};
@@ -100,7 +101,9 @@ impl Installed {
         let found = versions::current(&network, *account, plan.wanted.session_key).await?;
         let found = found.context("the registry does not have the workflow after its publication")?;
         let pace = network.pace().context("the slots are unknown")?;
-        anvil.advance_to(pace.schedule.start_seconds(found.for_operators().first_turn(&pace))).await?;
+        // The jump to `valid_after` is left to the developer.
+        let first_turn = Workflow { valid_after: 0, ..found.for_operators() }.first_turn(&pace);
+        anvil.advance_to(pace.schedule.start_seconds(first_turn)).await?;
         Ok(Publication { id: found.id, is_new: true, warnings })
     }
 

@@ -3,16 +3,18 @@
 
 use std::sync::Arc;
 
-use alloy::primitives::B256;
+use alloy::primitives::{B256, U256};
 use anyhow::{Context, bail};
+use ditto_chain::RpcError;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::limitsOfCall;
 use ditto_evaluator::internal::{
     Code, Diagnostic, Evaluation, Evaluator, Join, Owed, Pricing, Ran, Refusal, Run, Skipped, without_script,
 };
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::Occurrence;
-use ditto_sandbox_api::ReadAnswer;
 use ditto_sandbox_api::limits::Limits;
+use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Call, ReadAnswer};
 use serde_json::json;
 
 use super::{Pinned, RunOptions, Sandboxed};
@@ -23,8 +25,10 @@ use crate::chain::nodes::{self, At};
 use crate::chain::published::Found;
 use crate::chain::simulator::Assumed;
 use crate::chain::{cost, items};
+use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
 use crate::model::project::Project;
+use crate::trial::call_check::{RunContext, shortfall};
 use crate::trial::evaluation::in_words;
 use crate::trial::explain::{Explanation, Facts, explain};
 use crate::trial::notes::Notes;
@@ -48,6 +52,8 @@ pub struct Evaluated {
     pub run: RecordedRun,
     /// Why that run failed.
     failure: Option<Explanation>,
+    /// The missing funds, if its calls revert.
+    lack: Option<String>,
 }
 
 impl DueRun<'_> {
@@ -116,7 +122,21 @@ impl DueRun<'_> {
         if let Evaluation::Trouble(kind) = evaluation {
             bail!("the script did not finish: {}", failure.as_ref().map_or(kind, |failure| &failure.headline));
         }
-        Ok(Evaluated { evaluation, run, failure })
+        let lack = match (&evaluation, &run.report.outcome) {
+            (Evaluation::Refused(Refusal::Reverts { .. }), Outcome::Calls(calls)) => self.lack(calls).await?,
+            _ => None,
+        };
+        Ok(Evaluated { evaluation, run, failure, lack })
+    }
+
+    /// A new account has no funds, and a transfer's revert often does not say so.
+    async fn lack(&self, calls: &[Call]) -> Result<Option<String>, RpcError> {
+        let Network { rpc, block, .. } = self.network;
+        let sent = calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
+        if sent > self.found.balance {
+            return Ok(Some(format!("{}, and the account has {}", Amount(sent), Amount(self.found.balance))));
+        }
+        shortfall(&RunContext { rpc, block, seconds: block.timestamp }, self.found.workflow.account, calls).await
     }
 }
 
@@ -125,7 +145,10 @@ impl Evaluated {
     pub fn problems(&self, refusal: &Refusal, project: &Project, known: &Decoder) -> Vec<Diagnostic> {
         let Some(failure) = self.failure.as_ref().filter(|_| refusal.code() == Code::ScriptFails) else {
             let problem = refusal.code().error(in_words(refusal.cause(), known));
-            let Refusal::At { key, .. } = refusal else { return vec![problem] };
+            let Refusal::At { key, .. } = refusal else {
+                let lack = self.lack.iter().map(|lack| format!("the calls need {lack}"));
+                return [vec![problem], Code::LacksFunds.warnings(lack)].concat();
+            };
             let key = key.to_string();
             return vec![problem.prefixed(&format!("the run waits at {key:?}: ")).with("key", key)];
         };
