@@ -3,6 +3,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
+import { gunzipSync } from "node:zlib";
 import { runOnAnvil, testAccount } from "@ditto/workflow/testing";
 import { stringify } from "smol-toml";
 import { type Address, createTestClient, getAddress, http, numberToHex, parseEther, publicActions, toEventSelector, walletActions } from "viem";
@@ -253,4 +254,14 @@ test("`run --slot` reads at a future time, or says that it cannot", async () => 
   expect(await after(31, rpc)).toMatchObject({ outcome: "calls", trial: { works: true } });
   const ignoring = await proxy(rpc, ({ params }) => params.splice(3));
   expect((await after(31, ignoring)).warnings.join()).toContain("cannot override a call's time");
+});
+
+test("dapps do not download the contracts that a test deploys", () => {
+  const built = "node_modules/@ditto/workflow/engine/built";
+  const whole = readFileSync(`${built}/module.wasm`);
+  const actions = gunzipSync(Buffer.from(readFileSync(`${built}/module.js`, "utf8").split('"')[1], "base64"));
+  for (const name of ["AttestationCenter", "DittoAccount", "DittoHook", "DittoValidatorModule", "WorkflowRegistry"]) {
+    const sample = JSON.parse(readFileSync(`${root}/abi/${name}.json`, "utf8")).bytecode.slice(6_000, 6_064);
+    expect([whole, actions].map((module) => module.includes(sample) || module.includes(sample, "hex")), name).toEqual([true, false]);
+  }
 });
