@@ -16,6 +16,13 @@ export function exec(cwd: string, program: string, ...args: string[]): Promise<s
 export const workflow = (cwd: string, ...args: string[]) => exec(cwd, "ditto-operator", "workflow", ...args);
 export const workflowJson = async (cwd: string, ...args: string[]) => JSON.parse(await workflow(cwd, ...args, "--json"));
 
+/** The exit code and standard output of a `workflow` command that may fail. */
+export function outcome(...args: string[]): Promise<{ code: number | null; stdout: string }> {
+  return new Promise((done) => {
+    const child = execFile("ditto-operator", ["workflow", ...args], (_, stdout) => done({ code: child.exitCode, stdout }));
+  });
+}
+
 /** A new directory in the project, with these files. */
 export function directory(files: Record<string, string> = {}) {
   mkdirSync("scratch", { recursive: true });

@@ -15,8 +15,8 @@ export type User = Awaited<ReturnType<Devnet["user"]>>;
 export const keyOf = (name: string) => keccak256(stringToHex(name));
 
 /** A copy of the network's chain without operators, which mines a block for each transaction. */
-export async function copyChain() {
-  const [{ tables, network }, settings] = [await connect(), readFileSync(inject("devnet").file, "utf8")];
+export async function copyChain(file: string = inject("devnet").file) {
+  const [{ tables, network }, settings] = [await connect(file), readFileSync(file, "utf8")];
   const { host } = new URL(tables.chains[network.chainId].rpc[0]);
   const { found, stop } = await serve(anvil, ["--port=0", "--accounts=0", "--hardfork=prague", "--no-request-size-limit"], /Listening on (\S+)\n/);
   const [original, copy] = [host, found].map((at) => createTestClient({ mode: "anvil", transport: http(`http://${at}`, { timeout: 60_000 }) }));
