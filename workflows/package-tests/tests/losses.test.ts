@@ -3,9 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { stringify } from "smol-toml";
 import { type Address, keccak256, parseEther, slice, toHex, zeroAddress } from "viem";
-import { afterAll, beforeAll, expect, inject, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, onTestFinished, test } from "vitest";
 import { directory, root, workflow, workflowJson } from "./support/commands";
 import { connect, copyChain } from "./support/devnet";
+import { failingEndpoint } from "./support/failures";
 
 const live = await connect();
 const bank = await live.wallet("losses");
@@ -26,6 +27,10 @@ let token: Address;
 let salaries: Job;
 let orders: Job;
 let daily: Job;
+let wages: Job;
+let paydays: Job;
+let invoices: Job;
+let clock: typeof bank;
 let later: Awaited<ReturnType<typeof copyChain>>;
 
 const balanceOf = (holder: Address) => bank.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] });
@@ -38,7 +43,7 @@ async function publish(name: string, funds: bigint, fields: object, files = {}) 
   const policy = { max_fee_per_gas: "100 gwei", max_call_gas: 5_000_000, allow: [{ target: token, call: TRANSFER }] };
   const dir = directory({ "workflow.toml": stringify({ name, account, late_hours: 1, policy, ...fields, ...live.tables }), ...files });
   const published = await workflowJson(dir, "publish", "--key", key, "--yes");
-  return { id: `${published.workflow}`, account, dir, cancel: () => workflow(dir, "cancel", name, "--key", key, "--yes") };
+  return { id: `${published.workflow}`, account, dir, key, cancel: () => workflow(dir, "cancel", name, "--key", key, "--yes") };
 }
 
 /** Checks that every command reports a loss, and `watch` only once. Returns the output of `status`, and its file's keys by outcome. */
@@ -54,6 +59,19 @@ async function reported({ id, account, dir }: Job, loss: string) {
   return { status, keys: (outcome: string) => rows.filter((row) => row[2] === outcome).map((row) => row[1]) };
 }
 
+const retry = ({ id, key }: Job, ...flags: string[]) => output(later.file, "retry", id, "--key", key, "--yes", ...flags);
+const laterBalances = (holders: Address[]) => Promise.all(holders.map((holder) => clock.readContract({ address: token, abi: demo.abi, functionName: "balanceOf", args: [holder] })));
+/** anvil finalizes a block after two epochs. */
+const finalize = () => clock.mine({ blocks: 65 });
+
+/** The export's rows; none if it fails. */
+async function exported({ id, dir }: Job, network = later.file, ...flags: string[]) {
+  writeFileSync(`${dir}/items.csv`, "");
+  await output(network, "status", id, "--csv", `${dir}/items.csv`, ...flags);
+  return readFileSync(`${dir}/items.csv`, "utf8").split("\n").slice(1, -1).map((row) => row.split(","));
+}
+const outcomes = async (...args: Parameters<typeof exported>) => (await exported(...args)).map((row) => row[2]);
+
 beforeAll(async () => {
   const hash = await bank.deployContract({ abi: demo.abi, bytecode: demo.bytecode.object ?? demo.bytecode, args: ["Dollar", "USD"] });
   token = (await bank.waitForTransactionReceipt({ hash })).contractAddress as Address;
@@ -63,19 +81,26 @@ beforeAll(async () => {
     export default { run: (ctx: any) => ({ items: ctx.events.map((_: unknown, n: number) => ({ key: "order-" + n, calls: pay(n === 1 ? "${zeroAddress}" : "${shop}") })) }) };`;
   const event = { signature: "Order()", contractAddress: shop, chainId: live.network.chainId };
   const cron = `0 ${(new Date().getUTCHours() + 12) % 24} * * *`;
-  [salaries, orders, daily] = await Promise.all([
-    publish("salaries", parseEther("3000.03"), { triggers: [{ every: 1 }], count: 1, payments: { file: "staff.csv", token, decimals: 18 } }, { "staff.csv": payroll(staff) }),
+  const once = { triggers: [{ every: 1 }], count: 1 };
+  const payments = { file: "staff.csv", token, decimals: 18 };
+  [salaries, orders, daily, wages, paydays, invoices] = await Promise.all([
+    publish("salaries", parseEther("3000.03"), { ...once, payments }, { "staff.csv": payroll(staff) }),
     publish("orders", 4n, { triggers: [{ event }], on_failure: "skip" }, { "workflow.ts": script }),
     publish("daily", 9n, { triggers: [{ cron }], steps: [{ target: token, abi: TRANSFER, args: [shop, 1] }] }),
+    publish("wages", parseEther("1000"), { ...once, payments }, { "staff.csv": payroll(staff.slice(10, 14)) }),
+    publish("paydays", parseEther("9000"), { triggers: [{ cron }], payments }, { "staff.csv": payroll(staff.slice(20, 22)) }),
+    publish("invoices", 1n, once, { "workflow.ts": script.replace("ctx.events", "[1, 2, 3]") }),
   ]);
   await bank.sendTransaction({ to: shop });
-  while ((await balanceOf(salaries.account)) !== 0n || (await balanceOf(orders.account)) !== 0n) await setTimeout(500);
+  for (const { account } of [salaries, orders, wages, invoices]) {
+    while ((await balanceOf(account)) !== 0n) await setTimeout(500);
+  }
   later = await copyChain();
-  const clock = await (await connect(later.file)).wallet("losses");
+  clock = await (await connect(later.file)).wallet("losses");
   await clock.increaseTime({ seconds: 48 * HOUR });
   await clock.mine({ blocks: 1 });
   // Operators would keep trying its long list.
-  await salaries.cancel();
+  await Promise.all([salaries, wages, invoices].map((job) => job.cancel()));
 });
 afterAll(async () => {
   await later?.stop();
@@ -106,6 +131,48 @@ test("expired events are named apart from the items that were paid", async () =>
 
 test("missed due times are reported", async () => {
   expect((await reported(daily, "2 due times passed without a run")).keys("missed")).toHaveLength(2);
+});
+
+test("given-up rows are paid or settled once, and only when their deadline is finalized", async () => {
+  await clock.writeContract({ address: token, abi: demo.abi, functionName: "mint", args: [wages.account, parseEther("9000")] });
+  expect(await retry(wages)).toContain("not finalized");
+  expect(await retry(wages, "--settled")).toContain("not finalized");
+  await finalize();
+  await retry(wages, "--item", staff[11], "--settled");
+  await retry(wages, "--item", staff[11], "--item", staff[12]);
+  await retry(wages, "--item", staff[12]);
+  expect(await laterBalances(staff.slice(10, 14))).toEqual([parseEther("1000"), 0n, parseEther("1000.02"), 0n]);
+  expect(await outcomes(wages)).toEqual(["executed", "settled", "paid_later", "given_up"]);
+});
+
+test("repeating `retry` does not move on to an earlier payday", async () => {
+  await finalize();
+  await retry(paydays);
+  expect(await retry(paydays)).toContain("nothing to do");
+  expect(await laterBalances(staff.slice(20, 22))).toEqual([parseEther("1000"), parseEther("1000.01")]);
+  expect(await outcomes(paydays)).toEqual(["missed", "missed", "paid_later", "paid_later"]);
+});
+
+test("a script's given-up item can be settled, and is then never called unpaid", async () => {
+  await finalize();
+  expect(await retry(invoices)).toContain("calls are not recorded");
+  await retry(invoices, "--item", "order-1", "--settled");
+  expect(await outcomes(invoices)).toEqual(["executed", "settled", "given_up"]);
+  expect(await outcomes(invoices, later.file, "--no-run")).toEqual(["executed", "unknown"]);
+});
+
+test("if any request fails, the export stays the same, fails, or says what is unknown", async () => {
+  const [rpc] = (await connect(later.file)).tables.chains[live.network.chainId].rpc;
+  const endpoint = await failingEndpoint(rpc);
+  onTestFinished(endpoint.stop);
+  const file = `${directory({ "network.toml": readFileSync(later.file, "utf8").replaceAll(new URL(rpc).host, new URL(endpoint.url).host) })}/network.toml`;
+  for (const job of [wages, paydays]) {
+    const usual = await exported(job);
+    const isTrue = (row: string[]) => row[2] === "unknown" || usual.some((known) => `${known.slice(0, 3)}` === `${row.slice(0, 3)}`);
+    const accepts = (rows: string[][]) => ["", `${usual}`].includes(`${rows}`) || (rows.every(isTrue) && rows.some((row) => row[2] === "unknown"));
+    const swept = await endpoint.sweep(() => exported(job, file, "--no-run"), accepts);
+    expect(swept).toMatchObject({ usual, wrong: [] });
+  }
 });
 
 test("`check` and `import` refuse a payroll that cannot be published", async () => {
