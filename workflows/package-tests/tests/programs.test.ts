@@ -9,7 +9,7 @@ import { text } from "node:stream/consumers";
 import { parse, stringify } from "smol-toml";
 import { type Address, type Hex, erc20Abi, keccak256, parseEther, parseGwei, slice, toBytes } from "viem";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { directory, exec, root, stop, withOnlyNode, workflow } from "./support/commands";
+import { directory, exec, root, stop, withOnlyNode, workflowJson } from "./support/commands";
 import { type Client, connect, copyChain, keyOf } from "./support/devnet";
 
 const live = await connect();
@@ -78,7 +78,7 @@ describe.each([
     expect(await command(home, "new", "job", "--network", "network.toml", "--account", account, "--recipient", payee)).toContain(`${name} check`);
     const dir = `${home}/job`;
     writeFileSync(`${dir}/workflow.toml`, stringify({ ...parse(readFileSync(`${dir}/workflow.toml`, "utf8")), triggers: [{ every: 1 }] }));
-    expect(await command(dir, "build")).toBe(await workflow(dir, "build"));
+    expect(await json(dir, "build")).toEqual(await workflowJson(dir, "build"));
     await json(dir, "curate", ...key);
     expect((await json(dir, "curated", `${client.account.address}/job`)).versions).toHaveLength(1);
 

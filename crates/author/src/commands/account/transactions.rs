@@ -12,7 +12,7 @@ use crate::chain::network::Network;
 use crate::commands::sending::{OwnerFlags, confirmed};
 use crate::model::decoder::Decoder;
 use crate::send::owner;
-use crate::send::steps::would_fail;
+use crate::send::steps::transaction_gas;
 use crate::system::println;
 
 #[derive(Args)]
@@ -85,8 +85,7 @@ impl<'a> Transactions<'a> {
         ensure!(self.is_confirmed || confirmed()?, "nothing was sent");
         self.is_confirmed = true;
         for intent in intents {
-            let gas =
-                sender.estimate(intent).await.map_err(|error| would_fail(&intent.what, error, &Decoder::standard()))?;
+            let gas = transaction_gas(&self.network.rpc, intent, sender.payer(), &Decoder::standard()).await?;
             let hash = sender.send(intent, gas).await?.transaction_hash;
             self.hashes.push(hash);
             if !flags.json {
