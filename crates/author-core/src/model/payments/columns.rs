@@ -133,6 +133,8 @@ impl<'a> Layout<'a> {
         let cells = Vec::from_iter(self.rows.iter().map(|row| row.cell(column)).filter(|cell| !cell.is_empty()));
         // "Dai" and "Ron" are people.
         let is_code = |cell: &str| !(cell.contains(char::is_lowercase) && cell.contains(char::is_uppercase));
+        let is_symbol =
+            |cell: &str| (2..=6).contains(&cell.len()) && cell.bytes().all(|byte| byte.is_ascii_uppercase());
         let currencies = cells.iter().filter(|cell| is_code(cell) && currency::is_known(cell)).count();
         Some(match words(name).concat().as_str() {
             "tokenaddress" => Role::TokenAddress,
@@ -143,6 +145,8 @@ impl<'a> Layout<'a> {
             "unit" | "paidin" => Role::Currency,
             _ if has_word(name, &["chain", "network", "blockchain"]) => Role::Chain,
             _ if has_word(name, &CURRENCY_WORDS) || 2 * currencies >= cells.len() => Role::Currency,
+            "" if column == self.amount + 1 && cells.iter().all(|cell| is_symbol(cell)) => Role::Currency,
+            "contract" | "erc20" if cells.iter().any(|cell| resembles_address(cell)) => Role::Currency,
             _ if cells.iter().any(|cell| matches!(*cell, "erc20" | "native" | "nft")) => Role::TokenType,
             _ => return None,
         })

@@ -143,6 +143,7 @@ fn a_doubtful_file_is_refused() {
         ("native,,@A,1.5,", "1: its token has the type"),
         ("token_address,receiver,amount\n@T,@A,1\n,@B,1", "3: it has no token's address"),
         ("token,receiver,amount\n@B,@A,1", "2: it names the token"),
+        ("contract,receiver,amount\n@B,@A,1", "2: it names the token"),
         ("receiver,amount,decimals\n@A,1,18", "2: it names \"18\" decimals"),
         ("to,amount,network\n@A,1,Base\n@B,1,Polygon", "3: its chain"),
         ("@A 4,200\n@B 7.5", "1: Disperse would read"),
@@ -182,7 +183,8 @@ fn a_sheet_is_paid_only_in_its_currency_and_on_its_chain() {
         ("to,amountUsdt\n@A,4", "USD₮0", "USDC"),
         ("All amounts in CHF\nto,amount\n@A,4", "ZCHF", "USDC"),
         ("to,amount,payout token\n@A,4,acme", "ACME", "USDC"),
-        ("@A,4,WETH", "WETH", "USDC"),
+        ("weth,@A,4", "WETH", "USDC"),
+        ("@A,4,ACME", "ACME", "USDC"),
     ] {
         assert!(check(text, Some(right), 1).unwrap().is_empty(), "{text}");
         assert!(check(text, Some(wrong), 1).unwrap_err().to_string().contains("names the currency"), "{text}");
