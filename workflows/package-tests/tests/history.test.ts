@@ -1,7 +1,7 @@
 // Old workflows, and endpoints that serve only a part of their history.
 import * as actions from "@ditto/workflow/actions";
 import { concat, createWalletClient, custom, keccak256, stringToHex, toHex } from "viem";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { connect, copyChain } from "./support/devnet";
 
 const DAY = 86_400;
@@ -57,7 +57,13 @@ async function published(name: string, triggers: object[]) {
     return ((await client.getBlock()).timestamp - BigInt(network.genesisSeconds)) / BigInt(network.slotSeconds);
   }
 
-  const list = async (through) => (await actions.listWorkflows(through, { network, account }))[0];
+  /** At the chain's time, because nothing is assessed on a chain that is far from the clock. */
+  async function list(through) {
+    vi.setSystemTime(Number((await client.getBlock()).timestamp) * 1000);
+    const [listed] = await actions.listWorkflows(through, { network, account }).finally(() => vi.useRealTimers());
+    return listed;
+  }
+
   const edit = (through, changes: object) => actions.preparePublish(through, { network, manifest: { ...manifest, ...changes } });
   return { id, account, client, endpoint, spend, wait, list, edit };
 }
@@ -116,7 +122,7 @@ test("events that cannot be searched are unknown, and those that were found coun
   expect(await list(recent)).toMatchObject({ failing: false, hindrances: [unknown] });
   await client.waitForTransactionReceipt({ hash: await client.sendTransaction({ to: address }) });
   await wait(3_600);
-  expect(await list(recent)).toMatchObject({ failing: true, hindrances: [unknown, expect.stringContaining("did not run")] });
+  expect(await list(recent)).toMatchObject({ failing: true, hindrances: [expect.stringContaining("did not run")] });
 });
 
 test("an edit cannot restart a list whose progress is unknown", async () => {

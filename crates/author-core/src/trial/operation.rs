@@ -93,12 +93,15 @@ pub(crate) async fn trial(context: &TrialContext<'_>, calls: &[Call], known: &De
 
 async fn execute(context: &TrialContext<'_>, calls: &[Call], known: &Decoder) -> Tried {
     let TrialContext { rpc, block, account, .. } = context;
+    let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
+    // An account that does not exist yet accepts any call, so the evaluator's result says nothing about these.
+    if code.as_ref().is_ok_and(|code| code.is_empty()) {
+        return together(&TrialContext { measured: None, ..*context }, calls, known, None).await;
+    }
     if let Some(gas) = context.measured {
         return together(context, calls, known, Some(working(gas))).await;
     }
-    let code: Result<Bytes, RpcError> = rpc.ask_for(Request::new("eth_getCode", &json!([account, at(*block)]))).await;
-    let is_account = code.as_ref().is_ok_and(|code| !code.is_empty());
-    let metered = match context.contracts.filter(|_| is_account) {
+    let metered = match context.contracts.filter(|_| code.is_ok()) {
         Some(contracts) => Some(meter(context, contracts, calls, known).await),
         None => None,
     };
