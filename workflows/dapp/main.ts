@@ -44,8 +44,9 @@ async function setUp() {
     say("One moment…");
     const prepare = () => ditto.preparePublish(client, { ...parameters, manifest: manifestOf(payment, account, grant) });
     let plan = await prepare();
-    // The token's transfer can be tried only with the grant.
-    const news = mainProblem(plan.diagnostics).filter((problem) => !warnings.includes(problem));
+    // The token's transfer can be tried only with the grant, which is unusable while the wallet has too little.
+    const found = plan.diagnostics?.filter(({ code }) => code !== "grant_unusable" || !warnings.includes(NO_FUNDS));
+    const news = mainProblem(found).filter((problem) => !warnings.includes(problem));
     if (news.length > 0) {
       if (!(await ask("Start this payment anyway?", [...notices(news), details(plan)], "Start anyway", "Back"))) return;
       // A monthly payment's first time may have passed while the dialog was open.
