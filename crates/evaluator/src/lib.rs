@@ -32,6 +32,7 @@ mod trailer;
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::build::failures::lacks_funds;
     pub use crate::build::fee_cap::lone_gas;
     pub use crate::build::simulator::{Script, Simulator, item_meter_call, may_return_false};
     pub use crate::build::{Built, Evaluation, Evaluator, Pricing, Ran, Run, without_script};

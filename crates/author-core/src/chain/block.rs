@@ -127,7 +127,9 @@ impl Rules {
     }
 
     /// The start of the sixth edition, if it is in force. Earlier publications keep their prices.
-    pub(crate) fn sixth_edition_since(&self) -> Option<u64> {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn sixth_edition_since(&self) -> Option<u64> {
         let (_, start) = self.starts.into_iter().flatten().find(|(edition, _)| *edition == Edition::Six)?;
         (self.edition >= Edition::Six).then_some(start)
     }

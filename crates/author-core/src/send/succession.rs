@@ -108,25 +108,29 @@ pub(crate) async fn takeover(
         }
         open => open.unwrap_or_default(),
     };
-    let warning = open.map(|due| {
-        let owed = match old.events().next() {
-            Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
-            None => format!("the open run of workflow {id} (due at {})", date(due)),
-        };
-        let reason = match rules.takeovers {
-            true => "its triggers differ, or it has `overlap`",
-            false => "the network is not in its third edition",
-        };
-        match takeover {
-            Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
-            None => drops(id, format!("this edit drops {owed}, because {reason}")).command(
-                Join::Sentence,
-                "Make up for it with `workflow account send`, or with a workflow that has `count = 1`",
-            ),
-        }
-    });
+    let warning = open.map(|due| of_open_run(network, &old, due, takeover));
     let takes_events = takeover.is_some_and(|takeover| takeover.events_since.is_some());
     Ok((takeover, warning.or_else(|| dropped("the new version cannot take them over").filter(|_| !takes_events))))
+}
+
+/// Says what becomes of the run that was due at this Unix time.
+fn of_open_run(network: &Network, old: &Workflow, due: u64, takeover: Option<Takeover>) -> Diagnostic {
+    let id = old.id;
+    let owed = match old.events().next() {
+        Some(_) => format!("the events that wait for workflow {id} (the last at {})", date(due)),
+        None => format!("the open run of workflow {id} (due at {})", date(due)),
+    };
+    let reason = match network.block.rules.edition.rules().takeovers {
+        true => "its triggers differ, or it has `overlap`",
+        false => "the network is not in its third edition",
+    };
+    match takeover {
+        Some(_) => takes_over(id, format!("the new version takes over {owed}, and acts within a few slots")),
+        None => drops(id, format!("this edit drops {owed}, because {reason}")).command(
+            Join::Sentence,
+            "Make up for it with `workflow account send`, or with a workflow that has `count = 1`",
+        ),
+    }
 }
 
 /// Refuses an edit that could repeat a payment.

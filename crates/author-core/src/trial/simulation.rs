@@ -134,22 +134,8 @@ pub async fn simulate_with<R: Runner>(
     let policy = publication::policy_so_far(manifest)?;
     let limits = Limits::default();
 
-    // Code that does not compile is reported without an endpoint.
-    if project.declared.is_none()
-        && project.code.len() <= limits.code_bytes as usize
-        && let Err(outcome) = compile_module_of(EDITION, &project.code, limits.code_nesting)
-    {
-        let report =
-            described::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), &known, notes, &limits);
-        return Ok(DryRun {
-            report,
-            warnings: Vec::new(),
-            refusal: Code::ScriptFails,
-            keys: Vec::new(),
-            operation: None,
-            gas: None,
-            is_incomplete: false,
-        });
+    if let Some(failed) = uncompiled::<R>(project, &known, notes, &limits) {
+        return Ok(failed);
     }
     let mut chains = nodes::connect(manifest).await?;
     let target = target(manifest, options.slot, published.as_ref())?;
@@ -243,6 +229,23 @@ pub async fn simulate_with<R: Runner>(
     let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
     Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation, gas, is_incomplete })
+}
+
+/// Code that does not compile is reported without an endpoint.
+fn uncompiled<R: Runner>(project: &Project, known: &Decoder, notes: &Notes, limits: &Limits) -> Option<DryRun> {
+    if project.declared.is_some() || project.code.len() > limits.code_bytes as usize {
+        return None;
+    }
+    let outcome = compile_module_of(EDITION, &project.code, limits.code_nesting).err()?;
+    Some(DryRun {
+        report: described::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), known, notes, limits),
+        warnings: Vec::new(),
+        refusal: Code::ScriptFails,
+        keys: Vec::new(),
+        operation: None,
+        gas: None,
+        is_incomplete: false,
+    })
 }
 
 fn keys(returned: Option<&[ditto_sandbox_api::Call]>) -> Vec<String> {

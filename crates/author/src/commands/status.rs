@@ -127,7 +127,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag, only_acti
     } else {
         show(&network, &full);
     }
-    Ok(full.verdict.is_well() || (only_active && full.status.state != State::Active))
+    Ok(full.verdict.passes() || (only_active && full.status.state != State::Active))
 }
 
 /// The warnings about the endpoint, the network, the session and rising fees.

@@ -90,7 +90,7 @@ pub(crate) enum View {
 impl Entry {
     /// Whether it is active, and does not work or cannot be assessed.
     pub(crate) fn fails_check(&self) -> bool {
-        self.line.state == State::Active && !self.verdict.is_well()
+        self.line.state == State::Active && !self.verdict.passes()
     }
 
     /// What it has skipped or given up.

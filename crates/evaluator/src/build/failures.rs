@@ -30,6 +30,12 @@ const RECORDED_DATA: usize = 4 + 3 * 32;
 /// Most call data that is recorded for a skipped item. The account pays 40 gas for a byte.
 const RECORDED_CALL_BYTES: usize = 2_048;
 
+/// Whether an item failed for lack of funds. Its run then waits, and skips nothing.
+#[must_use]
+pub fn lacks_funds(outcome: &ItemMeter::Outcome) -> bool {
+    outcome.cause == FUNDS
+}
+
 /// Why calls cannot execute.
 #[derive(Clone, Debug)]
 pub(super) struct Fault {

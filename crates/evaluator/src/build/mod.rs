@@ -14,7 +14,7 @@
 //! `witness` searches for the proof that a failure may be skipped, and `narrowing` isolates one that dry runs do not show.
 
 mod events;
-mod failures;
+pub(crate) mod failures;
 pub(crate) mod fee_cap;
 mod items;
 mod narrowing;

@@ -47,7 +47,7 @@ pub enum Code {
     FeedConflict,
     /// Closing cannot return some funds. Close the account again when the cause is gone.
     FundsRemain,
-    /// Events, items or due times were given up without a run. The message says which; pay them by hand if they are still owed.
+    /// Events, items or due times were given up without a run. The message says which, and whether `retry` can pay them.
     GivenUp,
     /// Governance has announced a change of operators, contracts or fees. Owners can leave before it applies.
     GovernanceChange,

@@ -5,7 +5,7 @@ use std::fmt;
 
 use serde::Serialize;
 
-use crate::model::payments::amounts::is_number;
+use crate::model::payments::amounts::{is_digits, is_number};
 use crate::model::payments::currency;
 use crate::model::payments::error::{Cause, Cells, Column, Mistake};
 use crate::model::payments::records::{Record, resembles_address};
@@ -21,7 +21,22 @@ const QUALIFIERS: [&str; 9] = ["net", "gross", "monthly", "weekly", "due", "to",
 /// Among several columns of numbers, only one with such a name is paid. Net pay is right for a salary, but not for an invoice.
 const PLAIN_AMOUNT_WORDS: [&str; 3] = ["amount", "betrag", "montant"];
 /// Beside such a column, the amount may be that before deductions or additions. Examples are "take-home" and "to pay".
-const RESULT_WORDS: [&str; 10] = ["net", "netto", "home", "to", "total", "sum", "payable", "payout", "due", "final"];
+const RESULT_WORDS: [&str; 14] = [
+    "net",
+    "netto",
+    "neto",
+    "after",
+    "auszahlung",
+    "zahlbetrag",
+    "home",
+    "to",
+    "total",
+    "sum",
+    "payable",
+    "payout",
+    "due",
+    "final",
+];
 /// Columns whose numbers are no money.
 const LABEL_WORDS: [&str; 10] = ["id", "no", "nr", "number", "index", "row", "phone", "zip", "date", "decimals"];
 const CURRENCY_WORDS: [&str; 12] = [
@@ -112,6 +127,12 @@ impl<'a> Layout<'a> {
         };
         let address = find(Column::Address, resembles_address)?;
         let amount = find(Column::Amount, is_number)?;
+        // Whole numbers before the address may number the people, beside amounts that cannot be read.
+        let may_be_ids = amount < address && rows.iter().all(|row| is_digits(row.cell(amount)));
+        let may_be_amount = |cell: &String| cell.is_empty() || cell.starts_with('#') || cell.contains(char::is_numeric);
+        if may_be_ids && rows.iter().all(|row| row.cells.iter().skip(address + 1).any(may_be_amount)) {
+            return Err(Cause::NoHeader(Column::Amount).at(first.line));
+        }
         Ok(Self { titles: &[], header: None, rows, address, amount, id: None, checked: BTreeMap::new() }.with_roles())
     }
 
@@ -228,7 +249,7 @@ fn amount_column(header: &Record, rows: &[Record], id: Option<usize>) -> Result<
     let column = only(header, Column::Amount, &named, &numeric)?;
     match is_amount(header.cell(column)) {
         true => Ok(column),
-        false => Err(Cause::MissingColumn(Column::Amount, header.filled().collect())),
+        false => Err(Cause::OtherUnit(header.cell(column).into())),
     }
 }
 
@@ -264,7 +285,7 @@ fn columns_with(rows: &[Record], fits: fn(&str) -> bool) -> BTreeSet<usize> {
     found
 }
 
-fn has_word(name: &str, known: &[&str]) -> bool {
+pub(super) fn has_word(name: &str, known: &[&str]) -> bool {
     words(name).iter().any(|word| known.contains(&word.as_str()))
 }
 

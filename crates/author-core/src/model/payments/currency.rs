@@ -10,6 +10,17 @@ const TOKENS: [&str; 14] =
     ["USDC", "USDT", "USDS", "USDE", "PYUSD", "EURC", "EURE", "ETH", "WETH", "BTC", "WBTC", "BNB", "MATIC", "ARB"];
 /// Tokens that are worth a dollar, although their symbols do not say so.
 const DOLLARS: [&str; 4] = ["DAI", "WXDAI", "GHO", "FRAX"];
+/// Names that several currencies share, so that no token pays them.
+const AMBIGUOUS: [&str; 7] = ["PESO", "PESOS", "FRANCS", "KRONER", "KRONOR", "DIRHAMS", "SHILLINGS"];
+/// The names of other countries' dollars.
+const OTHER_DOLLARS: [(&str, &str); 6] = [
+    ("canadian dollar", "CAD"),
+    ("australian dollar", "AUD"),
+    ("zealand dollar", "NZD"),
+    ("singapore dollar", "SGD"),
+    ("kong dollar", "HKD"),
+    ("taiwan dollar", "TWD"),
+];
 
 /// A name in capitals, without a bridge's suffix as in `USDC.e`.
 fn code(name: &str) -> String {
@@ -17,7 +28,18 @@ fn code(name: &str) -> String {
     let code = match name.as_str() {
         "$" | "US$" | "DOLLAR" | "DOLLARS" | "US DOLLAR" => "USD",
         "€" | "EURO" | "EUROS" => "EUR",
-        "£" => "GBP",
+        "£" | "POUNDS" => "GBP",
+        "R$" | "REAIS" => "BRL",
+        "C$" | "CA$" => "CAD",
+        "A$" | "AU$" => "AUD",
+        "HK$" => "HKD",
+        "MX$" => "MXN",
+        "NZ$" => "NZD",
+        "S$" => "SGD",
+        "ZŁ" | "ZLOTY" => "PLN",
+        "KČ" => "CZK",
+        "¥" | "YEN" => "JPY",
+        "₦" | "NAIRA" => "NGN",
         "₹" | "RUPEES" => "INR",
         "ETHER" => "ETH",
         "USDT0" => "USDT",
@@ -29,13 +51,24 @@ fn code(name: &str) -> String {
 /// Whether a word is a currency even where no header says so.
 pub(super) fn is_known(word: &str) -> bool {
     let code = code(word);
-    FIAT.iter().chain(&TOKENS).chain(&DOLLARS).any(|known| *known == code)
+    FIAT.iter().chain(&TOKENS).chain(&DOLLARS).chain(&AMBIGUOUS).any(|known| *known == code)
 }
 
 /// The currencies in a title or in a column's name, as words or signs.
 pub(super) fn named_in(text: &str) -> impl Iterator<Item = &str> {
-    let signs = text.matches(|c| matches!(c, '$' | '¢'..='¥' | '฿' | '\u{20a0}'..='\u{20cf}'));
-    text.split(|c: char| !c.is_alphanumeric()).filter(|word| is_known(word)).chain(signs)
+    let lower = text.to_lowercase();
+    let dollar = OTHER_DOLLARS.iter().find(|(name, _)| lower.contains(name)).map(|(_, code)| *code);
+    let words = text.split(|c: char| !c.is_alphanumeric()).filter(|word| is_known(word));
+    let words = words.map(move |word| dollar.filter(|_| code(word) == "USD").unwrap_or(word));
+    let signs = text.matches(|c| matches!(c, '¢'..='¥' | '฿' | '\u{20a0}'..='\u{20cf}'));
+    words.chain(signs).chain(text.split_inclusive('$').filter_map(dollar_sign))
+}
+
+/// The dollar sign that ends a text, with the one or two letters of its country, as in `HK$`.
+fn dollar_sign(text: &str) -> Option<&str> {
+    let before = text.strip_suffix('$')?.trim_end_matches(|c: char| c.is_ascii_uppercase());
+    let sign = &text[before.len()..];
+    Some(if sign.len() <= 3 { sign } else { "$" })
 }
 
 /// Whether an amount in this currency is the same amount of the token with this symbol, as dollars are of USDC.

@@ -66,6 +66,11 @@ pub(super) enum Cause {
     )]
     SeveralAmounts(Cells),
     #[error(
+        "{0} may mean another unit or currency. Nothing is converted: write the payments in whole tokens, in a column \
+         called \"amount\""
+    )]
+    OtherUnit(Cell),
+    #[error(
         "there is no header, and not exactly one column could be the {0}: add a first line that names the columns, such \
          as name,address,amount. Columns are separated by commas, semicolons or tabs"
     )]

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use alloy::primitives::Address;
 
-use crate::model::payments::columns::{Layout, Role, spaced};
+use crate::model::payments::columns::{Layout, Role, has_word, spaced};
 use crate::model::payments::currency::{self, is_paid_by};
 use crate::model::payments::error::{Cause, Cell, ListError, Mistake};
 use crate::model::payments::records::{Record, resembles_address};
@@ -25,6 +25,8 @@ const CHAINS: [(&str, u64); 13] = [
     ("celo", 42_220),
     ("avalanche", 43_114),
 ];
+/// A title with one of these words says that the amounts are not whole tokens.
+const SCALES: [&str; 5] = ["cents", "pence", "thousands", "millions", "gwei"];
 
 #[derive(Clone, Debug, Default)]
 pub struct Stated {
@@ -45,8 +47,11 @@ impl Stated {
     pub(super) fn above(layout: &Layout<'_>) -> Result<Self, Mistake> {
         let mut stated = Self::default();
         for title in layout.titles {
+            if let Some(scaled) = title.filled().find(|cell| has_word(cell, &SCALES)) {
+                return Err(Cause::OtherUnit(scaled.into()).at(title.line));
+            }
             // "Ron" and "try" are no currencies.
-            let is_meant = |name: &&str| name.len() > 3 || !name.contains(char::is_lowercase);
+            let is_meant = |name: &&str| name.len() > 3 || !name.is_ascii() || !name.contains(char::is_lowercase);
             for name in title.filled().flat_map(currency::named_in).filter(is_meant) {
                 stated.add_currency(name, title.line)?;
             }

@@ -146,7 +146,8 @@ fn drops_most(id: WorkflowId, recipients: &BTreeSet<Address>, removed: &BTreeSet
         counted(recipients.len(), "recipient")
     );
     let warning = Code::EditDropsRecipients.warning(message).with("workflow", id).with("count", removed.len());
-    let remedy = "If this is a second list, give it another `name`";
+    let remedy =
+        "If this is a second list, give it another `name`. If the same people have new addresses, keep the name";
     (2 * removed.len() > recipients.len()).then(|| warning.remedy(Join::Sentence, remedy))
 }
 

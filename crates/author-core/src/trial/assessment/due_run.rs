@@ -7,6 +7,7 @@ use super::Scope;
 use super::gap::Gap;
 use crate::chain::history::Chains;
 use crate::chain::inspect::WorkflowStatus;
+use crate::chain::nodes;
 use crate::chain::published::{self, Found};
 
 const HOUR: u64 = 3_600;
@@ -39,7 +40,12 @@ impl DueRun {
         let published_at = published::publication_time(network, &status.found).await.ok_or(Gap::Publication)?;
         let found = Found { published_at, ..status.found.clone() };
         let chains = Chains::of_any(network, &found).await.or(Err(Gap::Result))?.ok_or(Gap::Triggers)?;
-        let chains = chains.with_sources(scope.nodes).await.ok_or(Gap::OtherChain)?;
+        let is_named =
+            |chain| chain == network.rpc.chain() || nodes::of_chain(&network.chains, scope.nodes, chain).is_some();
+        if !chains.workflow.chains().all(is_named) {
+            return Err(Gap::OtherChain);
+        }
+        let chains = chains.with_sources(scope.nodes).await.ok_or(Gap::Triggers)?;
         let latest = network.block.timestamp.saturating_sub(scope.patience);
         let due = Self::decided(&chains, &found, latest).await?;
         if chains.lacks_events() && due.as_ref().is_none_or(|due| due.is_late != Ok(true)) {

@@ -18,7 +18,7 @@ pub(crate) enum Gap {
     Progress,
     Events,
     Triggers,
-    /// A trigger reads a chain whose endpoint is unknown, or fails.
+    /// A trigger reads a chain for which the view has no endpoint.
     OtherChain,
     /// The endpoint lacks the state at which a condition began to hold.
     Lateness,
@@ -70,7 +70,7 @@ impl Gap {
             Self::Triggers => of_history("triggers", "whether it is due"),
             Self::Lateness => of_history("lateness", "since when its triggers have fired"),
             Self::OtherChain => {
-                unknown("chain", "whether it is due, because a trigger's chain has no endpoint that answers")
+                unknown("chain", "whether it is due, because there is no endpoint for a trigger's chain")
                     .command(Join::Colon, "name one with `--rpc CHAIN=URL`")
             }
             Self::Run(cause) => unknown("run", &format!("whether its next run works: {cause}")),

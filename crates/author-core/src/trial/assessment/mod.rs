@@ -186,6 +186,12 @@ impl Assessor<'_> {
                 self.memory.observe(status, due.as_mut(), scope.network.block.timestamp.saturating_sub(scope.patience));
                 due
             }
+            // No request has failed, so the other checks keep their results.
+            Err(gap @ Gap::OtherChain) => {
+                self.result.verdict = Verdict::Unknown { reason: gap.diagnostic() };
+                self.result.findings.push(gap.diagnostic());
+                None
+            }
             Err(gap) => {
                 self.gap.get_or_insert(gap);
                 None

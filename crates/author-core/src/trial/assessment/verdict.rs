@@ -38,7 +38,20 @@ impl Verdict {
         }
     }
 
-    /// Whether a check that the view attempted has failed.
+    /// The reason, if it is unknown only because the view has no endpoint for another chain.
+    #[must_use]
+    pub fn missing_endpoint(&self) -> Option<&Diagnostic> {
+        let Self::Unknown { reason } = self else { return None };
+        (reason.values.get("unknown")? == "chain").then_some(reason)
+    }
+
+    /// Whether a command exits with 0. Endpoints of other chains are optional.
+    #[must_use]
+    pub fn passes(&self) -> bool {
+        self.is_well() || self.missing_endpoint().is_some()
+    }
+
+    /// Whether a check that the view needs has failed, or was not possible.
     #[must_use]
     pub fn is_unchecked(&self) -> bool {
         matches!(self, Self::Unknown { .. }) && !self.is_well()
@@ -67,6 +80,22 @@ impl Verdict {
         let refusal = findings.into_iter().find(|found| found.is_error() && found.code != Code::Overdue);
         if let Some(reason) = refusal.filter(|_| !matches!(self, Self::Refused { .. })) {
             *self = Self::Refused { reason: reason.clone() };
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::trial::assessment::gap::Gap;
+
+    #[test]
+    fn only_a_missing_endpoint_is_unknown_without_failing_a_command() {
+        let unknown = |gap: Gap| Verdict::Unknown { reason: gap.diagnostic() };
+        assert!(unknown(Gap::OtherChain).passes());
+        assert!(!unknown(Gap::OtherChain).is_well());
+        for gap in [Gap::Triggers, Gap::Events, Gap::failed_request(), Gap::Clock(0)] {
+            assert!(!unknown(gap).passes());
         }
     }
 }

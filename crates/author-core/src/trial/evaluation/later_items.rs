@@ -2,7 +2,7 @@
 
 use alloy::primitives::Address;
 use ditto_chain::RpcError;
-use ditto_evaluator::internal::{Item, Simulator, item_meter_call};
+use ditto_evaluator::internal::{Item, Simulator, item_meter_call, lacks_funds};
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::Trial;
 use ditto_workflow::policy::account;
@@ -48,7 +48,9 @@ pub(crate) async fn failing(
             outcomes.pop();
         }
         let Some(outcomes) = outcomes.get(1..).filter(|outcomes| !outcomes.is_empty()) else { break };
-        for (item, outcome) in open.iter().zip(outcomes).filter(|(_, outcome)| !outcome.ok).take(MAX_FAILURES) {
+        // Missing funds have their own warning.
+        let failed = open.iter().zip(outcomes).filter(|(_, outcome)| !outcome.ok && !lacks_funds(outcome));
+        for (item, outcome) in failed.take(MAX_FAILURES) {
             let revert = (!outcome.returnedFalse).then(|| outcome.reason.clone());
             // `ItemMeter` lacks the account's own code, and the items before this one may have used up the funds.
             let alone = account::execute(&[opening, &item.calls].concat());

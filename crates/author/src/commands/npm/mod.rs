@@ -7,6 +7,9 @@ use clap::{Arg, ArgAction, ArgMatches, Command, FromArgMatches, Subcommand};
 use ditto_core::exposed;
 use ditto_core::terminal::with_causes;
 
+use crate::chain::chosen::Chosen;
+use crate::chain::locate::NetworkFlags;
+use crate::chain::published;
 use crate::commands::command_line::AuthorCommand;
 use crate::commands::publish;
 use crate::send::options::PublishOptions;
@@ -46,7 +49,21 @@ async fn run(matches: &ArgMatches) -> anyhow::Result<bool> {
         }
         return Box::pin(publish::run(options)).await.map(|()| true);
     }
+    if leaf.get_name() == "status" {
+        Box::pin(check_account(flags)).await?;
+    }
     AuthorCommand::from_arg_matches(matches)?.run().await
+}
+
+/// `status ID --account ADDRESS` refuses another account's workflow.
+async fn check_account(flags: &ArgMatches) -> anyhow::Result<()> {
+    let Some(account) = flags.get_one::<Address>("account") else { return Ok(()) };
+    let Some(chosen) = flags.get_one::<Chosen>("id") else { return Ok(()) };
+    let network = NetworkFlags::from_arg_matches(flags)?.open().await?;
+    let id = chosen.id(&network).await?;
+    let found = published::find(&network, id).await?;
+    anyhow::ensure!(found.workflow.account == *account, "account {account} has no workflow {id}");
+    Ok(())
 }
 
 fn command() -> Command {

@@ -46,6 +46,18 @@ pub(crate) struct RetryOptions {
     flags: OwnerFlags,
 }
 
+impl RetryOptions {
+    fn is_explicit(&self) -> bool {
+        self.settled || self.due.is_some() || !self.items.is_empty()
+    }
+}
+
+/// Whether an owner may have paid this item by hand, without a record. Releases without the sixth edition advised that
+/// for all but skipped items, so only an explicit selection pays it.
+fn may_be_paid_by_hand(run: &Run, outcome: Outcome, sixth_edition_since: Option<u64>) -> bool {
+    outcome != Outcome::Skipped && sixth_edition_since.is_none_or(|since| run.due < since)
+}
+
 pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let flags = &options.flags;
     let network = flags.network.open().await?;
@@ -60,7 +72,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let has_events = found.for_operators().events().next().is_some();
     // A later run of a list may have paid what an earlier one left, so only its owner can choose an earlier run.
     let latest = ledger.latest(found.id).filter(|_| !has_events).map(|run| run.due);
-    let due = options.due.map(|due| due.timestamp().unsigned_abs()).or(latest);
+    let due = options.due.map(|due| slot_start(&network, due.timestamp().unsigned_abs())).or(latest);
     let is_chosen = |run: &Run| due.map_or(has_events, |due| run.due == due) && !run.is_bare();
     for run in ledger.runs.iter_mut().filter(|run| is_chosen(run) && matches!(run.stage, Stage::Closed { .. })) {
         open_items::name(&network, &found, ledger.nonces, run, &[]).await?;
@@ -68,7 +80,18 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let (runs, others): (Vec<&Run>, Vec<&Run>) = ledger.runs.iter().partition(|run| is_chosen(run));
     let unknown = "nothing was sent: the endpoint does not show all of the workflow's history";
     ensure!(!runs.is_empty() || !ledger.is_incomplete, unknown);
-    let mut choice = Choice::of_final(&network, account, selected(options, &runs)?).await?;
+    let since = network.block.rules.sixth_edition_since();
+    let is_withheld = |run: &Run, outcome| !options.is_explicit() && may_be_paid_by_hand(run, outcome, since);
+    let mut items = selected(options, &runs)?;
+    if let Some((run, _)) = items.iter().find(|(run, item)| is_withheld(run, item.outcome)) {
+        let due = timestamp(run.due);
+        warn(&format!(
+            "this run has given up items. If you have not paid them by hand, select them with `--due {due}`"
+        ));
+    }
+    items.retain(|(run, item)| !is_withheld(run, item.outcome));
+    let selects_all = options.items.is_empty() && !runs.iter().any(|run| is_withheld(run, Outcome::GivenUp));
+    let mut choice = Choice::of_final(&network, account, items).await?;
     match options.settled {
         true => choice.keep_fitting(&network, account).await,
         false => Box::pin(choice.keep_payable(&network, &found, &ledger, &known)).await?,
@@ -83,7 +106,7 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     let unpaid = runs.iter().map(|run| run.unpaid()).sum::<usize>() - choice.chosen.len();
     let (verb, done) = if options.settled { ("settle", "settled") } else { ("pay", "paid") };
     if choice.chosen.is_empty() {
-        let left = choice.left.len().max(if options.items.is_empty() { unpaid } else { 0 });
+        let left = choice.left.len().max(if selects_all { unpaid } else { 0 });
         ensure!(runs.iter().all(|run| run.rest() != Outcome::Unknown), unknown);
         ensure!(left == 0, "nothing was sent: {} cannot be {done} now", counted(left, "item"));
         ensure!(!ledger.is_incomplete || options.due.is_some(), unknown);
@@ -106,6 +129,12 @@ pub(crate) async fn run(options: &RetryOptions) -> anyhow::Result<()> {
     send_and_report(&network, flags, account, &what, calls, &next, Extras { fields: &fields, once: false }).await
 }
 
+/// A run's due time is the start of the slot that contains its schedule's time.
+fn slot_start(network: &Network, time: u64) -> u64 {
+    let Some(schedule) = network.schedule else { return time };
+    schedule.slot_at_ms(time.saturating_mul(1_000)).map_or(time, |slot| schedule.start_seconds(slot))
+}
+
 /// The owed items that the flags select. Open ones count only if they are asked for, and are then refused.
 fn selected<'a>(options: &RetryOptions, runs: &[&'a Run]) -> anyhow::Result<Vec<(&'a Run, &'a Item)>> {
     ensure!(
@@ -122,8 +151,7 @@ fn selected<'a>(options: &RetryOptions, runs: &[&'a Run]) -> anyhow::Result<Vec<
             key.to_string()
         );
     }
-    let is_asked = options.settled || options.due.is_some() || !keys.is_empty();
-    items.retain(|(_, item)| item.outcome.is_unpaid() || (is_asked && item.outcome == Outcome::Open));
+    items.retain(|(_, item)| item.outcome.is_unpaid() || (options.is_explicit() && item.outcome == Outcome::Open));
     Ok(items)
 }
 
@@ -173,7 +201,7 @@ async fn warn_of_changed_items(network: &Network, found: &Found, ledger: &Ledger
             ));
         } else if let Some((then, now)) = item.amount(account).zip(present).filter(|(then, now)| then.to != now.to) {
             warn(&format!(
-                "this pays {key:?} at {}, but the sheet now has {}. To use that address, pay by hand and add `--settled`",
+                "this pays {key:?} at {}, but the sheet now has {}. To use that address, add `--settled`, and then pay by hand",
                 then.to, now.to
             ));
         }
@@ -193,5 +221,19 @@ fn show(choice: &Choice<'_>, settles: bool, known: &Decoder) {
     }
     for (item, reason) in &choice.left {
         println!("  {WARNING}left{WARNING:#}   {:?}: {}", item.key.to_string(), reason.replace(char::is_control, " "));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn before_the_sixth_edition_only_skipped_items_are_paid_by_default() {
+        let run = Run { due: 100, ..Run::default() };
+        let withheld = |outcome| [None, Some(101), Some(100)].map(|since| may_be_paid_by_hand(&run, outcome, since));
+        assert_eq!(withheld(Outcome::GivenUp), [true, true, false]);
+        assert_eq!(withheld(Outcome::Missed), [true, true, false]);
+        assert_eq!(withheld(Outcome::Skipped), [false; 3]);
     }
 }

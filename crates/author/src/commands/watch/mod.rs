@@ -451,12 +451,18 @@ impl<'a> Watcher<'a> {
         }
         let lacks_report = self.options.operator.is_some() && found.iter().any(|(kind, _)| *kind == Kind::Blind);
         let may_be_low = open.has(id, Kind::Low) && assessment.summary.as_ref().is_some_and(|of| of.lacks_payments);
-        if assessment.gap.is_some() || lacks_report || may_be_low {
+        let missing_endpoint = assessment.verdict.missing_endpoint();
+        let may_be_overdue = missing_endpoint.is_some() && open.has(id, Kind::Missed);
+        if assessment.gap.is_some() || lacks_report || may_be_low || may_be_overdue {
             open.carry_over(id, &mut found);
         }
         self.well &= gap.is_none();
 
-        let remarks = assessment.predicted.iter().filter(|problem| !troubles::is_about_funds(problem)).chain(gap);
+        let remarks = assessment
+            .predicted
+            .iter()
+            .filter(|problem| !troubles::is_about_funds(problem))
+            .chain(gap.or(missing_endpoint));
         let printed = self.printed.insert(id, remarks.clone().map(|remark| remark.code).collect()).unwrap_or_default();
         for remark in remarks.filter(|remark| !printed.contains(&remark.code)) {
             let lead = if remark.is_error() { " would fail if it ran now" } else { "" };
