@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use alloy::primitives::{Address, U256};
-use ditto_evaluator::internal::{Diagnostic, Past as Settled, last_chance, rendered, suspending_reverts};
+use ditto_evaluator::internal::{Code, Diagnostic, Past as Settled, last_chance, rendered, suspending_reverts};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, Share, WorkflowId};
 use ditto_workflow::registry::due_slots::Done;
@@ -141,11 +141,12 @@ impl WorkflowStatus {
         Some(Headroom::of(&found.for_operators(), policy, self.run_gas, funds, &found.priced_at(&network.block)))
     }
 
-    /// Whether its crossing can fire; `None` without one.
+    /// Whether its crossing can fire; `None` without one, or if its last result is unknown.
     #[doc(hidden)]
     pub fn is_armed(&self) -> Option<bool> {
         let workflow = self.found.for_operators();
-        workflow.has_crossing().then(|| workflow.is_armed(self.done.last, self.uncounted.last))
+        let is_known = self.latest().is_none_or(|last| last.ended != Ended::Unknown);
+        (is_known && workflow.has_crossing()).then(|| workflow.is_armed(self.done.last, self.uncounted.last))
     }
 
     /// The next scheduled due times, at most `count`. Call this just before displaying them, because some may pass in
@@ -477,6 +478,8 @@ fn evaluate(
     };
     let state = found.state(limited, network.block.timestamp);
     let mut diagnostics = found.diagnostics(network, limited);
+    let lacks_result = executions.first().or(earlier.first()).is_some_and(|last| last.ended == Ended::Unknown);
+    diagnostics.retain(|found| !(lacks_result && found.code == Code::IntervalWait));
     diagnostics.extend(reverts.pause(network.block.timestamp).filter(|_| state == State::Active));
     let done = Done { successes: past.counted, last: past.last };
     let prefund = found.prefund(&network.block, cost::LEAST_CALL_GAS, &[]);

@@ -29,7 +29,7 @@ impl Reverts {
     pub fn pause(&self, now: u64) -> Option<Diagnostic> {
         let end = self.pause_end.filter(|end| *end > now)?;
         let message = format!(
-            "its last {} operations reverted, so it pauses until {}, and then tries again",
+            "its last {} operations reverted, so it pauses until {}, and then tries again once its budgets allow",
             self.in_a_row,
             date(end)
         );

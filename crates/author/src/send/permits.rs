@@ -173,7 +173,7 @@ impl Permits {
         lines.push((
             "paid by",
             match self.paymaster {
-                None => format!("the account, from {has}: enough for {runs} runs"),
+                None => format!("the account, from {has}: enough for {runs} runs before any new deposit"),
                 Some((address, Some(deposit))) => {
                     let deposit = ether(Amount(deposit).rounded());
                     format!("paymaster {address}, from its deposit of {deposit}: enough for {runs} runs")

@@ -32,7 +32,7 @@ const RECORDED_CALL_BYTES: usize = 2_048;
 
 /// Whether an item failed for lack of funds. Its run then waits, and skips nothing.
 #[must_use]
-pub fn lacks_funds(outcome: &ItemMeter::Outcome) -> bool {
+pub fn lacks_funds(outcome: &Outcome) -> bool {
     outcome.cause == FUNDS
 }
 
