@@ -61,7 +61,7 @@ fn no_stage_imports_another() {
 
 /// The layers of `ditto-author-core` and `ditto-author`, lowest first.
 const LAYERS: [&[&str]; 7] =
-    [&["system"], &["model"], &["chain"], &["trial"], &["send"], &["package"], &["commands", "author_api"]];
+    [&["system"], &["model"], &["chain"], &["trial"], &["send"], &["package", "anvil"], &["commands", "author_api"]];
 
 /// The sources of a crate in `crates/`.
 fn sources_of(name: &str) -> Vec<Source> {

@@ -541,7 +541,7 @@ mod tests {
             ("cron = \"0 * * * *\"", "every = 0", "triggers[0]", "`count = 1`"),
             ("cron = \"0 * * * *\"", "every = 3\nphase = 3", "triggers[0]", "everySlots > phase"),
             ("cron = \"0 * * * *\"", "cron = \"0 * * * *\"\nevery = 3", "triggers[0]", "one of"),
-            ("[[triggers]]\n        cron = \"0 * * * *\"", "", "triggers", "[[triggers]]"),
+            ("[[triggers]]\n        cron = \"0 * * * *\"", "", "triggers", "a `triggers` entry"),
             ("transfer(address to,", "transfer(adress to,", "policy.allow[1].call", "transfer(address to"),
             ("\"transfer(address to, uint256 amount)\"", "\"0xa9059c\"", "policy.allow[1].call", "eight"),
             ("\"transfer(address to, uint256 amount)\"", "\"0x00000000\"", "policy.allow[1].call", "plain transfer"),

@@ -220,8 +220,8 @@ fn of_exception(message: &str, text: &str, facts: &Facts<'_>) -> String {
                 no result, like USDT's `transfer` and `approve`: use an ABI without `returns`."
             .into();
     }
-    // No line of the author's threw, so `run` did not start or did not end.
-    if text.is_empty() {
+    // No line of `run` threw, so it did not start or did not end.
+    if text.is_empty() || (text.contains("defineWorkflow(") && !text.contains("defineWorkflow({")) {
         return "The file must end with `export default defineWorkflow({ async run(ctx) { … } })`, and `run` must return. \
                 Await only promises that settle, such as reads; there are no timers and no network."
             .into();
