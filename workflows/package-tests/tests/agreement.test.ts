@@ -259,15 +259,16 @@ test("a condition that has held for minutes without a run is overdue in every vi
   const triggers = [{ onchain: { ...onchain, target: flag } }];
   const manifest = { ...manifestOf({ account, triggers, interval: 3600, ...calls(sixDecimals, "harvest()", []) }), ...copy.tables } as actions.Manifest;
   await actions.publishWorkflow(client, { network: copy.network, manifest, deposit: "1 ether" });
-  async function afterFiveMinutes() {
+  async function after(seconds: number) {
     await client.mine({ blocks: 2 });
-    await client.increaseTime({ seconds: 300 });
+    await client.increaseTime({ seconds });
     await client.mine({ blocks: 2 });
   }
-  await afterFiveMinutes();
+  // Longer than the views' patience, but near enough to the clock for a verdict.
+  await after(100);
   await client.setStorageAt({ address: flag, index: 0, value: `0x${"1".padStart(64, "0")}` });
   await client.mine({ blocks: 1 });
   expect(await agreed(copy, client, account), "it has only just begun to hold").toBe("");
-  await afterFiveMinutes();
+  await after(300);
   expect(await agreed(copy, client, account)).toMatch(/did not run/);
 });
