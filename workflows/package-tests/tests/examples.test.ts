@@ -101,7 +101,7 @@ test("the examples trade on Uniswap, repay on Aave, pay salaries and post Pyth's
   expect([await read(usdc, "balanceOf", placeholder(3)), await read(usdc, "balanceOf", placeholder(4))]).toEqual([dollars("4200.50"), dollars("3800")]);
   for (const { account } of all) for (const token of [usdc, weth]) for (const spender of [router, pool]) expect(await read(token, "allowance", account, spender.address)).toBe(0n);
   const page = await (await fetch(`${inject("devnet").operator}/account/${stopLoss.account}`)).text();
-  expect(page).toMatch(/2 WETH.*as soon as the price at \S+ is below 2,500\. It can swap WETH for USDC\./s);
+  expect(page).toMatch(/2 WETH.*as soon as the price at \S+ is below 2,500, at most every day\. It can swap WETH for USDC\./s);
   const statuses = await Promise.all(all.map(({ status }) => status()));
   expect(statuses.map(({ state, successes }) => `${state} ${successes}`)).toEqual(["done 1", "done 1", "active 1", "done 1", "active 1", "active 2"]);
 });

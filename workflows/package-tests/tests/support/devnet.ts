@@ -19,7 +19,7 @@ export async function copyChain(file: string = inject("devnet").file) {
   const [{ tables, network }, settings] = [await connect(file), readFileSync(file, "utf8")];
   const { host } = new URL(tables.chains[network.chainId].rpc[0]);
   const { found, stop } = await serve(anvil, ["--port=0", "--accounts=0", "--hardfork=prague", "--no-request-size-limit"], /Listening on (\S+)\n/);
-  const [original, copy] = [host, found].map((at) => createTestClient({ mode: "anvil", transport: http(`http://${at}`, { timeout: 60_000 }) }));
+  const [original, copy] = [host, found].map((at) => createTestClient({ mode: "anvil", transport: http(`http://${at}`, { timeout: 60_000, maxResponseBodySize: false }) }));
   await copy.loadState({ state: await original.dumpState() });
   return { stop, file: `${directory({ "network.toml": settings.replaceAll(host, found) })}/network.toml` };
 }
