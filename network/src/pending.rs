@@ -8,6 +8,7 @@ use alloy::sol_types::SolCall;
 use ditto_core::internal::{Deployer, noticed};
 use ditto_core::onchain_config::Announcement;
 use ditto_protocol::clock::SlotSchedule;
+use ditto_stake::internal::{FORFEITS_DEFINITION, FORFEITS_RATE};
 use serde::Serialize;
 use tokio::runtime::Handle;
 
@@ -369,11 +370,19 @@ impl Scan<'_> {
         let id = self.deployment.announced.as_ref().map_or(1, |announced| announced.network.task_definition);
         let running = self.read(Rewards::currentEpochCall {})?;
         for epoch in [running, running + 1] {
-            let before = self.read(Rewards::ratesOfCall { taskDefinitionId: id, epoch })?;
-            let after = self.read(Rewards::ratesOfCall { taskDefinitionId: id, epoch: epoch + 1 })?.rates;
-            if before.rates != after {
+            for id in [id, FORFEITS_DEFINITION] {
+                let before = self.read(Rewards::ratesOfCall { taskDefinitionId: id, epoch })?;
+                let after = self.read(Rewards::ratesOfCall { taskDefinitionId: id, epoch: epoch + 1 })?.rates;
+                if before.rates == after {
+                    continue;
+                }
                 let from = self.read(Rewards::epochEndCall { epoch })?;
-                let change = self.change(&format!("rates.{}", epoch + 1), format!("{after:?}"), from);
+                let change = if id == FORFEITS_DEFINITION {
+                    let detail = format!("`idle_executors_forfeit` becomes {}", after.performer == FORFEITS_RATE);
+                    self.change(&format!("forfeits.{}", epoch + 1), detail, from)
+                } else {
+                    self.change(&format!("rates.{}", epoch + 1), format!("{after:?}"), from)
+                };
                 let keep =
                     Rewards::setRatesCall { taskDefinitionId: id, rates: before.rates, attention: before.attention };
                 // The next epoch's rates are final.

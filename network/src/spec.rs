@@ -36,6 +36,10 @@ tables! {
         /// The default is 4,000 in a network that begins with the fifth edition. Other networks keep their fee.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub service_fee_gas: Option<u16>,
+        /// With `[rewards]`: an executor loses its earnings of an epoch in which it is certified idle. This needs the
+        /// sixth edition, and a change applies from the epoch after next.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        pub idle_executors_forfeit: bool,
         pub network: NetworkConfig,
         pub chains: BTreeMap<u64, Chain>,
         #[serde(default)]

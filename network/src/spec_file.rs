@@ -257,6 +257,11 @@ pub(crate) fn validate(spec: &Spec) -> Result<()> {
     );
     let has_rewards = spec.all_targets().any(|target| target.rewards.is_some());
     require!(spec.stakers.is_none() || has_rewards, "stakers", "add a [rewards] table, or remove this one");
+    require!(
+        !spec.idle_executors_forfeit || spec.rewards.as_ref().is_some_and(|rewards| rewards.ceilings.performer_wei > 0),
+        "idle_executors_forfeit",
+        "add a [rewards] table whose `ceilings.performer_wei` is above 0, or remove this key"
+    );
     let fee = spec.service_fee_gas.unwrap_or_default();
     require!(fee == 0 || spec.rewards.is_some(), "service_fee_gas", "add a [rewards] table, which receives the fee");
     require!(

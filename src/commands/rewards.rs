@@ -50,6 +50,8 @@ struct Account {
     earned: Earned,
     standing: Standing,
     epochs: Epochs,
+    /// The last epoch whose earnings are certified in full.
+    complete: u64,
     /// Paid, or given up by not claiming it for years.
     settled: U256,
 }
@@ -103,9 +105,10 @@ impl Account {
         };
         let books = books(config, &contracts, rpc.clone(), rewards);
         let (standing, epochs) = (books.standing().await?, books.epochs().await?);
+        let complete = books.complete_epoch(&standing, epochs).await?;
         let view = ContractView::of(rpc, rewards, "Rewards").await?;
         let settled = view.ask(&settledOfCall { account: address }).await?;
-        Ok(Self { view, earned: standing.sums.of(address), standing, epochs, settled })
+        Ok(Self { view, earned: standing.sums.of(address), standing, epochs, complete, settled })
     }
 
     fn claimable(&self) -> U256 {
@@ -117,7 +120,9 @@ impl Account {
         json!({
             "account": account,
             "epoch": self.standing.epoch,
-            "until": self.epochs.last_second(self.standing.epoch),
+            "until": self.epochs.last_second(self.complete),
+            "complete_epoch": self.complete,
+            "last_block": self.standing.last_block,
             "as_performer_wei": as_performer.to_string(),
             "as_attester_wei": as_attester.to_string(),
             "as_aggregator_wei": as_aggregator.to_string(),
@@ -146,6 +151,12 @@ impl Account {
         println!("  {BOLD}{:<14} {:>28} ether{BOLD:#}\n", "claimable", format_ether(self.claimable()));
         if self.standing.epoch == 0 {
             println!("{DIM}the operators have not certified any epoch yet; the first ends {}{DIM:#}", self.end_of(1));
+        } else if self.complete < self.standing.epoch {
+            let block = self.standing.last_block;
+            let epoch = self.complete + 1;
+            println!(
+                "certified up to block {block}, in epoch {epoch}; later work is owed until the Rewards contract has the ether"
+            );
         } else {
             let (epoch, end) = (self.standing.epoch, self.end_of(self.standing.epoch));
             println!("{DIM}certified up to epoch {epoch}, which ended {end}; later work is not in it yet{DIM:#}");

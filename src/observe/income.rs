@@ -40,12 +40,12 @@ pub(crate) fn describe() {
     describe_gauge!(
         UNCERTIFIED,
         Unit::Count,
-        "Epochs that are over, and whose earnings the operators have not certified."
+        "Epochs that are over, and whose earnings the operators have not certified in full."
     );
     describe_gauge!(
         FUNDED,
         Unit::Count,
-        "Epochs of average earnings that the contract `Rewards` can still pay. With less than one, the next is not certified."
+        "Epochs of average earnings that the contract `Rewards` can still pay. With less than one, the next is not certified in full."
     );
 }
 
@@ -71,6 +71,8 @@ struct Certified {
     rewards: Address,
     epochs: Option<Epochs>,
     standing: Standing,
+    /// The last epoch that `standing` contains in full.
+    complete: u64,
     unpaid: u64,
 }
 
@@ -116,7 +118,9 @@ impl Reader {
         };
         let last = rpc.call(rewards, &lastCertifiedCall {}, head.hash).await?.epoch;
         if last > certified.standing.epoch {
-            certified.follow(books.standing().await?, account);
+            let standing = books.standing().await?;
+            certified.complete = books.complete_epoch(&standing, epochs).await?;
+            certified.follow(standing, account);
         }
         let settled = rpc.call(rewards, &settledOfCall { account }, head.hash).await?;
         let free = rpc.call(rewards, &freeCall {}, head.hash).await?;
@@ -146,9 +150,9 @@ impl Certified {
         let Standing { epoch, sums, .. } = &self.standing;
         let earned = U256::from(sums.of(account).total());
         let claimable = earned.saturating_sub(settled);
-        let average = all(&self.standing) / u128::from((*epoch).max(1));
+        let average = all(&self.standing) / u128::from(self.complete.max(1));
         let funded = (average > 0).then(|| f64::from(free) / average as f64);
-        let uncertified = over.saturating_sub(*epoch);
+        let uncertified = over.saturating_sub(self.complete);
         gauge!(EARNED).set(f64::from(earned));
         gauge!(CLAIMABLE).set(f64::from(claimable));
         gauge!(UNPAID).set(self.unpaid as f64);
@@ -203,6 +207,7 @@ mod tests {
             certified.follow(next, OWN);
             assert_eq!(certified.unpaid, unpaid, "epoch {}", certified.standing.epoch);
         }
+        certified.complete = 10;
         let status = certified.status(OWN, U256::from(61), U256::from(250), 13);
         assert_eq!((status.earned_wei.as_str(), status.claimable_wei.as_str()), ("101", "40"));
         // 1,000 wei in ten epochs: 100 in each.

@@ -84,6 +84,7 @@ use std::time::Duration;
 
 use ditto_chain::SetReader;
 use ditto_protocol::clock::SlotClock;
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::{Pipeline, PoolError};
 use tokio::sync::mpsc;
 
@@ -171,7 +172,8 @@ fn certify_sets(pipeline: &mut Pipeline, parts: &Wiring, stake: stake::Deps) -> 
     let (id, obls, schedule) = (parts.network.target_chain, parts.contracts.obls, parts.clock.schedule());
     let (target, heads) = (parts.target.rpc().clone(), parts.heads[&id].clone());
     let pin_lag = parts.config.chains[&id].pin_lag_seconds;
-    let earnings = stake::Earnings::new(parts.target.clone(), obls, parts.domain, schedule);
+    let earnings = stake::Earnings::new(parts.target.clone(), obls, parts.domain, schedule)
+        .under(NetworkConfig::clone(&parts.network));
     let performances = parts.stats.performances.clone();
     let suspensions = stake::Suspensions { performances, slot_seconds: schedule.slot_seconds };
     let (key, signer, transport) = (parts.consensus.clone(), parts.signer.clone(), parts.transport.clone());

@@ -123,6 +123,10 @@ pub struct Rules {
     pub isolated_failures: bool,
     /// A workflow can let its waiting events begin the next run.
     pub draining: bool,
+    /// Operators certify the earnings that the funds of `Rewards` cover, and the rest stays owed.
+    pub partial_rewards: bool,
+    /// Governance can choose that an executor loses its earnings of an epoch in which it is certified idle.
+    pub idle_forfeits: bool,
 }
 
 impl Edition {
@@ -186,6 +190,8 @@ impl Edition {
             retries_unproposed: sixth,
             isolated_failures: sixth,
             draining: sixth,
+            partial_rewards: sixth,
+            idle_forfeits: sixth,
         }
     }
 }

@@ -47,6 +47,8 @@ pub use vote::{Vote, VoteError};
 #[doc(hidden)]
 pub mod internal {
     pub use crate::l1::{add_barred, read_registered};
+    pub use crate::rewards::forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};
+    pub use crate::rewards::roots::Roots;
     pub use crate::target::jailable_keys;
 }
 

@@ -1,7 +1,8 @@
 //! Computes the operators' earnings, as one more message of a round.
 //!
 //! Adding up an epoch's certificates may take longer than a round, so it runs in the background. The result is the same
-//! whenever it is computed: operators that are ready later sign it in a later round.
+//! whenever it is computed: operators that are ready later sign it in a later round. Only the choice of how much the funds
+//! cover depends on the round's block.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,10 +11,13 @@ use alloy::primitives::{Address, B256};
 use ditto_chain::{Batcher, RpcError, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
+use ditto_stake::bindings::treasury::Rewards::{freeCall, lastCertifiedCall};
+use ditto_stake::internal::Roots;
 use ditto_stake::proofs::ProofReader;
-use ditto_stake::rewards::{Books, Certifiable};
-use ditto_stake::{Message, ReadError};
+use ditto_stake::rewards::Books;
+use ditto_stake::{L1Block, Message, ReadError};
 use tokio::sync::Mutex;
 use tokio::task::JoinHandle;
 
@@ -27,19 +31,29 @@ pub struct Earnings {
     /// The AttestationCenter whose certificates are paid.
     domain: SigningDomain,
     schedule: SlotSchedule,
+    /// Without it, the rules before the sixth edition apply.
+    network: Option<NetworkConfig>,
     computed: Mutex<Option<Computed>>,
 }
 
-/// The earnings up to an epoch's end, or the computation.
+/// The candidates for the next root, or their computation.
 struct Computed {
-    rewards: Address,
-    epoch: u64,
+    inputs: Inputs,
     state: State,
 }
 
+/// A change of any of these needs a new computation.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Inputs {
+    rewards: Address,
+    certified: u64,
+    due: u64,
+    edition: Edition,
+}
+
 enum State {
-    Running(JoinHandle<Result<Option<Certifiable>, ReadError>>),
-    Done(Certifiable),
+    Running(JoinHandle<Result<Roots, ReadError>>),
+    Done(Roots),
 }
 
 impl Earnings {
@@ -47,7 +61,12 @@ impl Earnings {
     #[must_use]
     pub fn new(chain: Batcher, obls: Address, domain: SigningDomain, schedule: SlotSchedule) -> Self {
         let sets = Arc::new(SetReader::new(chain.rpc().clone(), obls, 0));
-        Self { chain, sets, domain, schedule, computed: Mutex::default() }
+        Self { chain, sets, domain, schedule, network: None, computed: Mutex::default() }
+    }
+
+    /// Applies this network's editions.
+    pub(crate) fn under(self, network: NetworkConfig) -> Self {
+        Self { network: Some(network), ..self }
     }
 
     /// A reader of proofs for the same chain and signing domain.
@@ -75,31 +94,59 @@ impl Earnings {
     /// # Errors
     /// When there is no answer, or the chain has not finalized so much.
     pub async fn message(&self, books: Books, over_by: u64, valid_until: u64) -> Result<Option<Message>, ReadError> {
+        let latest = L1Block::latest(self.chain.rpc()).await?.hash;
+        self.message_at(books, latest, over_by, valid_until).await
+    }
+
+    /// As [`Self::message`], with the funds at the round's block, on which all operators agree.
+    pub(super) async fn message_at(
+        &self,
+        books: Books,
+        block: B256,
+        over_by: u64,
+        valid_until: u64,
+    ) -> Result<Option<Message>, ReadError> {
+        let rpc = self.chain.rpc();
         let rewards = books.rewards;
         let mut computed = self.computed.lock().await;
-        let Some(epoch) = books.due(over_by).await? else {
+        let Some(due) = books.due(over_by).await? else {
             *computed = None;
             return Ok(None);
         };
-        if computed.as_ref().is_none_or(|known| (known.rewards, known.epoch) != (rewards, epoch)) {
-            let running = tokio::spawn(async move { books.next(over_by, 0).await });
-            *computed = Some(Computed { rewards, epoch, state: State::Running(running) });
+        let certified = rpc.call(rewards, &lastCertifiedCall {}, block).await?.epoch;
+        let edition = edition_at(self.network.as_ref(), over_by);
+        let inputs = Inputs { rewards, certified, due, edition };
+        if computed.as_ref().is_none_or(|known| known.inputs != inputs) {
+            let network = self.network.clone();
+            let running = async move { books.roots(over_by, |time| edition_at(network.as_ref(), time)).await };
+            *computed = Some(Computed { inputs, state: State::Running(tokio::spawn(running)) });
         }
         let Some(known) = computed.as_mut() else { return Ok(None) };
         if let State::Running(running) = &mut known.state {
             let Ok(ended) = tokio::time::timeout(TIMEOUT, running).await else { return Ok(None) };
-            match ended.unwrap_or(Ok(None)) {
-                Ok(Some(found)) => known.state = State::Done(found),
+            match ended {
+                Ok(Ok(roots)) => known.state = State::Done(roots),
                 // The next round tries again.
-                other => {
+                failed => {
                     *computed = None;
-                    return other.map(|_| None);
+                    return failed.map_or(Ok(None), |result| result.map(|_| None));
                 }
             }
         }
-        let State::Done(found) = &known.state else { return Ok(None) };
-        let mut found = found.clone();
-        found.root.validUntil = valid_until;
-        Ok(Some(Message::Rewards(found)))
+        let State::Done(roots) = &known.state else { return Ok(None) };
+        let funds = match edition.rules().partial_rewards {
+            true => rpc.call(rewards, &freeCall {}, block).await?.saturating_to(),
+            false => u128::MAX,
+        };
+        if let Some(lacking_wei @ 1..) = roots.cost().checked_sub(funds) {
+            tracing::warn!(%rewards, lacking_wei, "the Rewards contract cannot pay all earnings; the rest stays owed");
+        }
+        Ok(roots.within(funds, valid_until).map(Message::Rewards))
     }
+}
+
+/// The edition at a Unix time.
+fn edition_at(network: Option<&NetworkConfig>, time: u64) -> Edition {
+    let Some(network) = network else { return Edition::Five };
+    network.edition(network.schedule().slot_at_ms(time.saturating_mul(1_000)).unwrap_or_default())
 }

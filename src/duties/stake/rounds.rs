@@ -159,7 +159,7 @@ impl Reader {
                     Ok(pay) => calls.extend(pay),
                     Err(why) => tracing::debug!(round, %why, "pay for stakers is left to a later round"),
                 }
-                match self.earnings.message(books, over_by, valid_until).await {
+                match self.earnings.message_at(books, pin.hash, over_by, valid_until).await {
                     Ok(earned) => messages.extend(earned),
                     Err(why) => tracing::debug!(round, %why, "earnings are left to a later round"),
                 }

@@ -10,14 +10,14 @@ use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::SigningDomain;
 use serde::Deserialize;
 
-use crate::ReadError;
 use crate::bindings::handler::InternalTaskHandler::RewardsRoot;
 use crate::bindings::treasury::Rewards::{EpochCertified, epochEndCall, epochSecondsCall, lastCertifiedCall};
 use crate::rewards::certified::event;
 use crate::rewards::{Earned, Sums, Tree};
+use crate::{L1Block, ReadError};
 
 /// Most epochs in one root. Later ones come with the next, so a network that was not paid for long catches up in steps.
-const EPOCHS: u64 = 16;
+pub(super) const EPOCHS: u64 = 16;
 
 /// The last certified earnings.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -101,6 +101,19 @@ impl RewardsReader {
             return Err(ReadError::Earnings { epoch: last.epoch });
         }
         Ok(RewardsState { epoch: last.epoch, last_block: last.lastBlock, sums: earned.into_iter().collect() })
+    }
+
+    /// The last epoch whose earnings are certified in full. It is before the root's own epoch while pay is owed.
+    ///
+    /// # Errors
+    /// When there is no answer.
+    #[doc(hidden)]
+    pub async fn complete_epoch(&self, certified: &RewardsState, epochs: Epochs) -> Result<u64, RpcError> {
+        if certified.epoch == 0 {
+            return Ok(0);
+        }
+        let first_open = L1Block::read(self.chain.rpc(), certified.last_block + 1).await?;
+        Ok(certified.epoch.min(epochs.at(first_open.timestamp).saturating_sub(1)))
     }
 
     /// When the contract's epochs begin and end.

@@ -90,6 +90,11 @@ impl Sums {
         self.0.values().copied().collect()
     }
 
+    /// The earnings of all accounts together.
+    pub(super) fn total(&self) -> u128 {
+        self.0.values().map(Earned::total).sum()
+    }
+
     /// An account's earnings; zeros for an unknown account.
     #[must_use]
     pub fn of(&self, account: Address) -> Earned {

@@ -1,6 +1,6 @@
 //! Computes the earnings from one epoch's certificates.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use alloy::primitives::{Address, U256};
 use ditto_protocol::operators::OperatorSet;
@@ -53,9 +53,16 @@ pub struct Epoch {
     sums: Sums,
     /// Kept apart until the end, because an exposure takes them away.
     attested: BTreeMap<Address, u128>,
+    /// These accounts earn nothing. Their shares go to nobody, so a verdict gains its signers nothing.
+    forfeited: BTreeSet<Address>,
 }
 
 impl Epoch {
+    /// An epoch in which these accounts earn nothing.
+    pub(super) fn without(forfeited: BTreeSet<Address>) -> Self {
+        Self { forfeited, ..Self::default() }
+    }
+
     /// Adds a certificate that names this set and a task definition with these rates. Only the set's values that were
     /// fixed at its commit count, so the result does not depend on when it is computed.
     pub fn add(&mut self, certified: &Certified, set: &OperatorSet, rates: &Rates) {
@@ -89,10 +96,22 @@ impl Epoch {
 
     /// Adds the epoch's earnings to those before it.
     pub fn close(self, sums: &mut Sums) {
-        self.sums.list().into_iter().for_each(|earned| sums.add(earned));
-        for (account, as_attester) in self.attested {
-            sums.add(Earned { account, as_attester, ..Earned::default() });
-        }
+        self.earned().for_each(|earned| sums.add(earned));
+    }
+
+    /// The earnings of all accounts together.
+    pub(super) fn total(&self) -> u128 {
+        self.earned().map(|earned| earned.total()).sum()
+    }
+
+    /// An account may have two entries.
+    fn earned(&self) -> impl Iterator<Item = Earned> {
+        let attested = self.attested.iter().map(|(account, wei)| Earned {
+            account: *account,
+            as_attester: *wei,
+            ..Earned::default()
+        });
+        self.sums.list().into_iter().chain(attested).filter(|earned| !self.forfeited.contains(&earned.account))
     }
 }
 

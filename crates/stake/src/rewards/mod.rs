@@ -6,6 +6,7 @@
 //!
 //! - [`Epoch`] is the computation: equal certificates give equal sums, in any order of reading.
 //! - [`RewardsReader`] reads the chain, in ranges of blocks, and returns the next [`Certifiable`] root.
+//! - `roots` chooses how much of them the available funds can pay, and `forfeits` leaves out idle executors.
 //! - [`attention`] makes sure that signing without running does not pay.
 //!
 //! All inputs to an epoch's earnings are fixed when the epoch is over, so it does not matter when an operator
@@ -17,7 +18,9 @@ mod books;
 mod certified;
 mod earned;
 mod epoch;
+pub(crate) mod forfeits;
 mod reading;
+pub(crate) mod roots;
 mod tree;
 
 pub use books::{Certifiable, Epochs, RewardsReader, RewardsState};

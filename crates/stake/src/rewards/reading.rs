@@ -1,24 +1,25 @@
 //! Reads one epoch's certificates, in ranges of blocks, and adds them up while it reads.
 
-use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{B256, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::sol_types::{SolEvent, SolValue};
 use ditto_chain::bindings::attestation_center::AttestationCenter::{BatchCertified, ProposalRelayed};
 use ditto_chain::{LogEntry, Request, RpcError};
 use ditto_protocol::consent::Proposal;
+use ditto_protocol::edition::Edition;
 use ditto_protocol::operators::OperatorSet;
 use futures::{StreamExt, TryStreamExt};
 
-use crate::bindings::handler::InternalTaskHandler::RewardsRoot;
 use crate::bindings::treasury::Rewards::{Exposed, maxGasRewardedCall, ratesOfCall};
 use crate::reads::{Transaction, batched, known};
-use crate::rewards::books::{Certifiable, Epochs, RewardsReader, RewardsState, last_due};
+use crate::rewards::books::{Certifiable, EPOCHS, Epochs, RewardsReader, last_due};
 use crate::rewards::certified::event;
-use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission, Tree};
+use crate::rewards::roots::Roots;
+use crate::rewards::{CertificateLocation, Epoch, Exposure, Rates, Submission};
 use crate::{ReadError, finalized_at};
 
 /// Blocks whose logs are held at once.
@@ -34,6 +35,15 @@ struct Header {
     base_fee_per_gas: U256,
 }
 
+/// A certificate's event, with what its earnings depend on.
+struct Located {
+    location: CertificateLocation,
+    block: u64,
+    transaction: Transaction,
+    /// The most wei that an operation in this block can earn.
+    max_pay: u128,
+}
+
 /// One epoch, up to its last block.
 pub(super) struct Reading<'a> {
     pub books: &'a RewardsReader,
@@ -45,10 +55,11 @@ pub(super) struct Reading<'a> {
 }
 
 impl Reading<'_> {
-    /// The earnings from the certificates from this block on.
-    pub async fn earnings(&self, first: u64) -> Result<Epoch, ReadError> {
+    /// The earnings from the certificates from this block on. Offers those up to each block to `roots`.
+    async fn earnings(&self, first: u64, forfeited: BTreeSet<Address>, roots: &mut Roots) -> Result<Epoch, ReadError> {
         ditto_chain::internal::require_logs(self.books.chain.rpc(), first, self.books.latest().await?.number).await?;
-        let mut earnings = Epoch::default();
+        let mut earnings = Epoch::without(forfeited);
+        let mut previous_block = None;
         let (mut rates, mut sets) = (BTreeMap::new(), BTreeMap::new());
         // By batch, for exposures: they come after the certificate.
         let mut locations: BTreeMap<(B256, u16), Vec<CertificateLocation>> = BTreeMap::new();
@@ -72,7 +83,12 @@ impl Reading<'_> {
                 .filter_map(|log| Some(self.certificate(CertificateLocation::of(log)?, log.block_number, max_gas)))
                 .collect();
             let mut found = futures::stream::iter(found).buffered(TRANSACTIONS);
-            while let Some((location, transaction, max_pay)) = found.try_next().await? {
+            while let Some(Located { location, block, transaction, max_pay }) = found.try_next().await? {
+                let completed = previous_block.replace(block).filter(|previous| *previous < block);
+                // Under the contract without `max_gas`, an exposure can lower earnings until the epoch's end.
+                if let Some(completed) = completed.filter(|_| max_gas.is_some()) {
+                    roots.offer(self.epoch, completed, &earnings);
+                }
                 let proposal = relayed.get(&location.event.proposal).cloned();
                 let submission = Submission::find(location.event.clone(), transaction, &self.books.domain, proposal);
                 let Some(Submission { event, certified, .. }) = submission else { continue };
@@ -128,17 +144,17 @@ impl Reading<'_> {
         Some((self.books.domain.proposal_digest(&proposal), proposal))
     }
 
-    /// Reads a certificate's transaction, and the most wei that an operation in its final block can earn.
     async fn certificate(
         &self,
         location: CertificateLocation,
         block: u64,
         max_gas: Option<u32>,
-    ) -> Result<(CertificateLocation, Transaction, u128), RpcError> {
+    ) -> Result<Located, RpcError> {
         let transaction = Transaction::read(&self.books.chain, location.transaction).await?;
-        let Some(gas) = max_gas else { return Ok((location, transaction, u128::MAX)) };
+        let Some(gas) = max_gas else { return Ok(Located { location, block, transaction, max_pay: u128::MAX }) };
         let header: Header = batched(&self.books.chain, Request::block(block)).await?;
-        Ok((location, transaction, header.base_fee_per_gas.saturating_mul(U256::from(gas)).saturating_to()))
+        let max_pay = header.base_fee_per_gas.saturating_mul(U256::from(gas)).saturating_to();
+        Ok(Located { location, block, transaction, max_pay })
     }
 
     async fn set(&self, id: u32) -> Result<Arc<OperatorSet>, ReadError> {
@@ -153,36 +169,48 @@ impl Reading<'_> {
 
 impl RewardsReader {
     /// Everything that was earned in epochs that were over at a Unix time, whose block the chain must have finalized;
-    /// `None` when it is certified. The message is valid until `valid_until`.
+    /// `None` when it is certified. The message is valid until `valid_until`. This applies the rules before the sixth
+    /// edition: it ignores the funds, and idle executors.
     ///
     /// # Errors
     /// When the chain has not finalized so much, or there is no answer.
     pub async fn next(&self, over_by: u64, valid_until: u64) -> Result<Option<Certifiable>, ReadError> {
+        Ok(self.roots(over_by, |_| Edition::Five).await?.within(u128::MAX, valid_until))
+    }
+
+    /// The candidates for the next root, from the epochs that were over at a Unix time. `edition_at` returns the edition
+    /// at a Unix time.
+    ///
+    /// # Errors
+    /// As [`Self::next`].
+    #[doc(hidden)]
+    pub async fn roots(&self, over_by: u64, edition_at: impl Fn(u64) -> Edition) -> Result<Roots, ReadError> {
         let epochs = self.epochs().await?;
-        let RewardsState { epoch: certified, last_block: before, mut sums } = self.standing().await?;
-        let last = last_due(epochs, over_by, certified);
-        let mut last_block = before;
-        for epoch in certified + 1..=last {
+        let certified = self.standing().await?;
+        let due = last_due(epochs, over_by, certified.epoch);
+        let mut roots = Roots::after(self.rewards, certified.clone());
+        if due <= certified.epoch {
+            return Ok(roots);
+        }
+        let complete = self.complete_epoch(&certified, epochs).await?;
+        let mut last_block = certified.last_block;
+        for epoch in complete + 1..=due.min(complete + EPOCHS) {
             let end = finalized_at(self.chain.rpc(), epochs.last_second(epoch)).await?;
+            let mut earnings = Epoch::default();
             // An epoch without blocks has no earnings.
             if end.number > last_block {
                 let end = BlockNumHash { number: end.number, hash: end.hash };
-                let reading = Reading { books: self, epochs, epoch, end, now: self.latest().await?.hash };
-                reading.earnings(last_block + 1).await?.close(&mut sums);
+                let now = self.latest().await?.hash;
+                let forfeited = match edition_at(epochs.end(epoch - 1)).rules().idle_forfeits {
+                    true => self.forfeits(epochs, epoch, end, now).await?,
+                    false => BTreeSet::new(),
+                };
+                let reading = Reading { books: self, epochs, epoch, end, now };
+                earnings = reading.earnings(last_block + 1, forfeited, &mut roots).await?;
                 last_block = end.number;
             }
+            roots.close(epoch, last_block, earnings);
         }
-        if last_block == before {
-            return Ok(None);
-        }
-        let earned = sums.list();
-        let root = RewardsRoot {
-            rewards: self.rewards,
-            epoch: last,
-            lastBlock: last_block,
-            root: Tree::new(&earned).root(),
-            validUntil: valid_until,
-        };
-        Ok(Some(Certifiable { root, earned }))
+        Ok(roots)
     }
 }

@@ -13,8 +13,10 @@ use ditto_chain::bindings::attestation_center::AttestationCenter::{
 use ditto_chain::{Batcher, SetReader};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::consent::{Proposal as Signed, SigningDomain};
-use ditto_stake::bindings::handler::InternalTaskHandler::setRewardsCall;
+use ditto_protocol::edition::Edition;
+use ditto_stake::bindings::handler::InternalTaskHandler::{IdleExecutor, setRewardsCall};
 use ditto_stake::bindings::treasury::Rewards;
+use ditto_stake::internal::{FORFEITS_DEFINITION, FORFEITS_RATE};
 use ditto_stake::rewards::attention::{RUN_BYTES, is_silent, secret};
 use ditto_stake::rewards::{Certifiable, Earned, RewardsReader, Tree};
 use ditto_stake::{Message, Round, Vote};
@@ -123,9 +125,27 @@ impl Paid {
         }
         assert!(found.windows(2).all(|pair| pair[0] == pair[1]));
         let next = found.pop()??;
+        self.deliver(Message::Rewards(next.clone())).await;
+        Some(next)
+    }
+
+    /// As [`Self::round`], under this edition's rules and with the contract's funds.
+    async fn funded_round(&self, edition: Edition) -> Option<Certifiable> {
+        let target = &self.network.target;
+        let (_, now) = target.latest().await;
+        target.mine(4).await;
+        let funds = target.read(self.rewards, Rewards::freeCall {}).await.to();
+        let next = self.books().roots(now, |_| edition).await.unwrap().within(funds, now + 600)?;
+        self.deliver(Message::Rewards(next.clone())).await;
+        Some(next)
+    }
+
+    /// Three operators sign a message, and the contract accepts it.
+    async fn deliver(&self, message: Message) {
+        let target = &self.network.target;
         let hash = target.latest().await.0;
         let set = SetReader::new(connect(target.chain, &target.url), self.network.obls, 0).set(1, hash).await.unwrap();
-        let message = vec![Message::Rewards(next.clone())];
+        let message = vec![message];
         let mut round = Round::new(set.clone(), message.clone(), &self.network.domain());
         for operator in &self.network.operators[..3] {
             let votes = Round::new(set.clone(), message.clone(), &self.network.domain()).sign(&operator.secret);
@@ -133,7 +153,35 @@ impl Paid {
         }
         let call = round.certified().pop().unwrap().call();
         assert!(target.try_send(OWNER, self.network.handler, call).await, "refused");
-        Some(next)
+    }
+
+    /// Claims for every account, and returns the wei that each has received so far.
+    async fn claim_all(&self, next: &Certifiable) -> Vec<u128> {
+        let target = &self.network.target;
+        let tree = Tree::new(&next.earned);
+        let mut paid = Vec::new();
+        for (index, earned) in next.earned.iter().enumerate() {
+            let claim = Rewards::claimCall { earned: (*earned).into(), proof: tree.proof(index) }.abi_encode();
+            target.try_send(OWNER, self.rewards, claim.into()).await;
+            paid.push(target.read(self.rewards, Rewards::settledOfCall { account: earned.account }).await.to());
+        }
+        paid
+    }
+
+    async fn set_balance(&self, wei: u64) {
+        self.network.target.ask("anvil_setBalance", json!([self.rewards, U256::from(wei)])).await;
+    }
+
+    async fn certify_idle(&self, operator: usize, epoch: u32) {
+        let valid_until = self.network.target.latest().await.1 + 600;
+        let operator = self.controller(operator);
+        self.deliver(Message::Idle(IdleExecutor {
+            entryPoint: Address::ZERO,
+            epoch,
+            operator,
+            validUntil: valid_until,
+        }))
+        .await;
     }
 
     pub fn books(&self) -> RewardsReader {
@@ -215,6 +263,72 @@ async fn an_operation_earns_less_than_it_burns() {
     let next = paid.round().await.unwrap();
     assert_eq!(next.earned.iter().map(Earned::total).sum::<u128>(), 3 * 20_000 * 100);
     assert_eq!(of(&next, AGGREGATOR), [0, 0, 3 * 5_000 * 100]);
+}
+
+/// What one operation pays in all, if everybody signs.
+const OPERATION_WEI: u64 = 4_110;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_underfunded_contract_pays_the_oldest_earnings_and_owes_the_rest() {
+    let paid = Paid::start(Release::Current).await;
+    let target = &paid.network.target;
+    paid.funded_round(Edition::Six).await.unwrap();
+    // These rates would apply if arrears were paid at the rates of their root's epoch.
+    let rates = Rewards::Rates { performer: 0, attesters: 0, aggregator: 0 };
+    target.send(OWNER, paid.rewards, Rewards::setRatesCall { taskDefinitionId: 0, rates, attention: 0 }).await;
+    for slot in 1_000..1_005 {
+        paid.certify(slot, 0b1111, 1, vec![], AGGREGATOR, false).await;
+    }
+    target.pass(EPOCH.into()).await;
+    paid.set_balance(OPERATION_WEI - 1).await;
+    assert_eq!(paid.funded_round(Edition::Six).await, None);
+
+    paid.set_balance(2 * OPERATION_WEI + 7).await;
+    let part = paid.funded_round(Edition::Six).await.unwrap();
+    assert_eq!(paid.claim_all(&part).await.iter().sum::<u128>(), u128::from(2 * OPERATION_WEI));
+    assert_eq!(target.ask("eth_getBalance", json!([paid.rewards, "latest"])).await, "0x7");
+    let books = paid.books();
+    let complete = books.complete_epoch(&books.standing().await.unwrap(), books.epochs().await.unwrap()).await.unwrap();
+    assert_eq!((part.root.epoch, complete), (3, 2));
+
+    paid.certify(1_500, 0b1111, 1, vec![], AGGREGATOR, false).await;
+    target.pass(2 * u64::from(EPOCH)).await;
+    paid.set_balance(4 * OPERATION_WEI).await;
+    let rest = paid.funded_round(Edition::Six).await.unwrap();
+    assert_eq!((rest.root.epoch, of(&rest, paid.controller(0))), (5, [600, 6_000, 0]));
+    assert_eq!(paid.claim_all(&rest).await.iter().sum::<u128>(), u128::from(6 * OPERATION_WEI));
+    assert_eq!(target.ask("eth_getBalance", json!([paid.rewards, "latest"])).await, "0x0");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_idle_executor_forfeits_one_epoch_if_governance_has_chosen_that() {
+    let paid = Paid::start(Release::Current).await;
+    let target = &paid.network.target;
+    let rates = Rewards::Rates { performer: FORFEITS_RATE, attesters: 0, aggregator: 0 };
+    let choice = Rewards::setRatesCall { taskDefinitionId: FORFEITS_DEFINITION, rates, attention: 0 };
+    target.send(OWNER, paid.rewards, choice).await;
+    // The choice applies from epoch 5. In epoch 6, the operator is not idle.
+    for epoch in 3..=6 {
+        for slot in [1_000, 1_001] {
+            paid.certify(slot, 0b1111, 1, vec![], AGGREGATOR, false).await;
+            if slot == 1_000 && (4..=5).contains(&epoch) {
+                paid.certify_idle(0, epoch).await;
+            }
+        }
+        target.pass(EPOCH.into()).await;
+    }
+    let (_, now) = target.latest().await;
+    target.mine(4).await;
+    let earlier = paid.books().next(now, 0).await.unwrap().unwrap();
+    assert_eq!(of(&earlier, paid.controller(0)), [800, 8_000, 0], "earlier editions ignore the choice");
+
+    // The first root ends between the two certificates of epoch 5. The verdict counts for both.
+    paid.set_balance(4 * OPERATION_WEI + (OPERATION_WEI - 1_100)).await;
+    let part = paid.funded_round(Edition::Six).await.unwrap();
+    assert_eq!((of(&part, paid.controller(0)), of(&part, paid.controller(1))), ([400, 4_000, 0], [0, 5_000, 0]));
+    paid.set_balance(GWEI).await;
+    let all = paid.funded_round(Edition::Six).await.unwrap();
+    assert_eq!((of(&all, paid.controller(0)), of(&all, paid.controller(1))), ([600, 6_000, 0], [0, 8_000, 0]));
 }
 
 /// The earnings of two operators and the witness, after an exposure of the first operator.
