@@ -154,7 +154,7 @@ released: setup-scenarios programs
 
 # The third tier.
 
-FULL := sim forks guide small-jobs networks alerts clippy-wasm npm doc-tests
+FULL := sim forks guide small-jobs stake networks alerts clippy-wasm npm doc-tests
 .PHONY: test-full
 test-full: $(FULL)
 
@@ -178,6 +178,12 @@ guide: programs
 .PHONY: small-jobs
 small-jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs --small
+
+# Follows each kind of fault to the stake on L1, and pays operators from too little ether.
+.PHONY: stake
+stake: setup-scenarios programs
+	$(PYTHON) -m scenarios.stake.faults
+	$(PYTHON) -m scenarios.stake.arrears
 
 .PHONY: e2e
 e2e: networks alerts

@@ -300,8 +300,8 @@ def aggregator():
             (per(rate("ditto_aggregator_bisections_total", A), certificates), "bisections"),
         ], "short"),
         row("Disputes, evidence, standby aggregators"),
-        graph("Disputes", "Batches for which the aggregator requested votes in parts, because no combination of verdicts had a quorum.",
-              [(rate("ditto_aggregator_splits_total", A), "votes in parts requested")], "ops", 8),
+        graph("Disputes", "Batches for which the aggregator requested votes in parts, because no combination of verdicts had a quorum, and those on which a quorum contradicted an operator.",
+              [(rate("ditto_aggregator_splits_total", A), "votes in parts requested"), (rate("ditto_aggregator_disputes_total", A), "contradicted by a quorum")], "ops", 8),
         graph("Proven faults", "Operators' proven faults, by the kind of message that they signed twice.", rates("ditto_aggregator_equivocations_total", A, "fault"), "ops", 8),
         graph("Standby", "Connected standby aggregators, submissions left to another aggregator's turn, and tasks that another one finished.", [
             (f'max(ditto_p2p_peers{{{A},role="standby"}})', "standbys connected"),

@@ -53,6 +53,19 @@ class Node:
 
 
 @dataclass(frozen=True)
+class Stake:
+    """What the devnet has set up with `--stake`."""
+
+    l1: Chain
+    # On L1: governance, delegation, allocations, strategy and token.
+    contracts: dict[str, str]
+    challenge_manager: str
+    rewards: str | None
+    # By the names of their nodes.
+    controllers: dict[str, str]
+
+
+@dataclass(frozen=True)
 class Founding:
     """What the devnet has set up."""
 
@@ -66,6 +79,7 @@ class Founding:
     # A funded smart account without workflows.
     account: str
     owner_key: Path
+    stake: Stake | None = None
 
 
 @dataclass
@@ -113,6 +127,7 @@ class Network(Processes):
             token=answer["token"],
             account=answer["account"],
             owner_key=Path(answer["owner"]["key_file"]),
+            stake=Stake(Chain(stake.pop("rpc")), **stake) if (stake := answer.get("stake")) else None,
         )
 
     def start_anvil(self, name: str, options: str) -> Chain:

@@ -25,6 +25,7 @@ use ditto_runtime::owner;
 use ditto_runtime::stage::StageConfig;
 use ditto_runtime::store::WriterConfig;
 use ditto_sandbox::SandboxConfig;
+use ditto_settlement::internal::ChallengesConfig;
 use ditto_tx::web3signer;
 use serde::{Deserialize, Serialize};
 
@@ -93,6 +94,9 @@ pub struct OperatorConfig {
     /// Certifying the powers that follow from stake on L1, where the network has that.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stake: Option<StakeConfig>,
+    /// Sending proofs of other operators' double signing.
+    #[serde(default)]
+    pub challenges: ChallengesConfig,
     /// Running vaults' workflows.
     #[serde(default)]
     pub executor: ExecutorConfig,

@@ -156,8 +156,8 @@ enum Command {
         #[command(flatten)]
         options: rewards::RewardsOptions,
     },
-    /// List the faults of other operators that this node has seen, or prove one: the operator is jailed and slashed. Prints
-    /// the transaction; `--send` submits it with the delegated signer's key
+    /// List or export the faults of other operators that this node has seen, or check and prove one. Prints the
+    /// transaction; `--send` submits it with the key of `keys.signer`, which may be any funded key
     Challenge {
         #[command(flatten)]
         source: Source,

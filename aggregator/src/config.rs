@@ -18,6 +18,7 @@ use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
+use ditto_settlement::internal::ChallengesConfig;
 use ditto_tx::Signer;
 use ditto_tx::web3signer::{self, Web3Signer};
 use serde::{Deserialize, Serialize};
@@ -73,6 +74,9 @@ pub struct AggregatorConfig {
     /// Storage of proven faults.
     #[serde(default)]
     pub evidence: EvidenceConfig,
+    /// Sending proofs of operators' double signing.
+    #[serde(default)]
+    pub challenges: ChallengesConfig,
 }
 
 /// The `[keys]` table.

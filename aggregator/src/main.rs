@@ -1,7 +1,7 @@
 //! `ditto-aggregator`: runs the aggregator, checks its configuration, lists its ledger and the proven faults.
 
 use std::io::{self, BufWriter, ErrorKind, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -23,8 +23,9 @@ use ditto_core::telemetry::catalog::{catalog, table};
 use ditto_core::telemetry::reload::InForce;
 use ditto_core::telemetry::{Metrics, log};
 use ditto_core::top::{self, TopOptions};
+use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_runtime::store::StoreError;
-use ditto_settlement::evidence::{self, Listed};
+use ditto_settlement::internal::{RecordFile, export};
 use ditto_settlement::ledger::{self, LedgerError, TaskRecord, TaskState};
 use ditto_settlement::report;
 use tokio::signal::unix::{SignalKind, signal};
@@ -110,6 +111,9 @@ enum Command {
         /// Print one JSON object per line: the whole record, and whether it is proven
         #[arg(long)]
         json: bool,
+        /// Copy the proofs whose operations have expired into this directory, for publication
+        #[arg(long, value_name = "DIR")]
+        export: Option<PathBuf>,
     },
 }
 
@@ -205,7 +209,8 @@ fn main() -> ExitCode {
         }
         Command::Keys { what } => command::act(&what).map(|()| ExitCode::SUCCESS).map_err(anyhow::Error::from),
         Command::Ledger { source, json } => list(&source, json),
-        Command::Evidence { source, json } => faults(&source, json),
+        Command::Evidence { source, json, export: None } => faults(&source, json),
+        Command::Evidence { source, json, export: Some(directory) } => export_proofs(&source, &directory, json),
     };
     match done {
         Ok(code) => code,
@@ -315,16 +320,24 @@ async fn nearest() -> RpcUrl {
     if found { default } else { packaged }
 }
 
+fn export_proofs(source: &Source, directory: &Path, json: bool) -> anyhow::Result<ExitCode> {
+    let config = source.load()?;
+    let exported =
+        export(RecordFile::list(&config.state_dir)?, directory, &config.network, SystemClock.now_ms() / 1_000)?;
+    println!("{}", if json { serde_json::to_string(&exported)? } else { exported.to_string() });
+    Ok(ExitCode::SUCCESS)
+}
+
 fn faults(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     let state_dir = source.load()?.state_dir;
-    let listed = evidence::list(&state_dir)?;
+    let listed = RecordFile::list(&state_dir)?;
     let mut out = BufWriter::new(io::stdout().lock());
     if !json {
         writeln!(out, "{:>8}  {:<9}  {:<42}  {:>6}  {:<9}  file", "slot", "fault", "operator", "set", "proof")?;
     }
-    for Listed { file, evidence, proven } in &listed {
+    for RecordFile { name: file, record: evidence, proven } in &listed {
         let proof = match (evidence, proven) {
-            (Err(error), _) => error.clone(),
+            (Err(error), _) => error.to_string(),
             (_, Err(error)) => error.to_string(),
             (Ok(_), Ok(())) => "good".to_owned(),
         };

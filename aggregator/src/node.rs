@@ -16,9 +16,10 @@ use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::owner;
 use ditto_settlement::governance::Governance;
+use ditto_settlement::internal::Watcher;
 use ditto_settlement::service::{self, Checks, Service, ServiceError};
 use ditto_settlement::submit::RightOfWay;
-use ditto_tx::Signer;
+use ditto_tx::{Account, Signer};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
@@ -134,10 +135,10 @@ pub async fn run_with_signer(
         clock: clock.clone(),
         tuning: config.tuning(),
         directory: &config.state_dir,
-        rpc,
+        rpc: rpc.clone(),
         heads: heads.clone(),
         governance: governance.clone(),
-        signer,
+        signer: signer.clone(),
         right_of_way,
         peers: network.clone(),
         transport: Arc::new(network.clone()),
@@ -147,6 +148,9 @@ pub async fn run_with_signer(
     })?;
 
     report.tell_funds(account.address(), readiness.check("funds"));
+    if config.challenges.automatic {
+        tokio::spawn(watcher(&config, rpc, contracts, signer, account.clone()).follow(around.clone()));
+    }
     let telemetry_config = config.telemetry.clone();
     let shown = Vitals {
         rules: config.network.clone(),
@@ -187,6 +191,26 @@ pub async fn run_with_signer(
         return Err(StartError::LedgerFailed);
     }
     Ok(drained.is_clean())
+}
+
+/// Convicts on the target chain. The operators then relay the proof to L1.
+fn watcher(
+    config: &AggregatorConfig,
+    chain: Arc<Rpc>,
+    contracts: ContractsConfig,
+    signer: Signer,
+    account: Arc<Account>,
+) -> Watcher {
+    Watcher {
+        chain,
+        contracts,
+        slasher: None,
+        state_dir: config.state_dir.clone(),
+        step: Duration::from_secs(config.network.slot_seconds),
+        signer,
+        account: Some(account),
+        config: config.challenges,
+    }
 }
 
 /// Creates the state directory, and waits while its disk is full.

@@ -144,6 +144,7 @@ impl FirstNodes {
         }
         config["state_dir"] = json!(self.directory.join(name).to_string_lossy());
         config["p2p"]["allow_loopback_colocation"] = json!(true);
+        config["challenges"]["automatic"] = json!(true);
         config["network"] = json!(spec.network);
         config["chains"] = json!(spec.chains);
         config["chains"][&chain]["rpc"] = json!([node_url]);

@@ -45,6 +45,7 @@ pub mod internal {
     pub use crate::add_target::{NewTarget, add_target};
     pub use crate::economics::who_pays_whom;
     pub use crate::founding::FirstNodes;
+    pub use crate::setup::incentives::HONEST_PENALTIES;
     pub use crate::successor::{init_successor, preset_of};
 }
 

@@ -1,4 +1,4 @@
-//! `ditto-operator challenge`: lists other operators' faults that this node has seen, and proves one on chain.
+//! `ditto-operator challenge`: lists and exports proofs of operators' faults, and sends one to the chain.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -7,28 +7,38 @@ use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use anstream::println;
-use anyhow::{Context, bail};
+use anyhow::{Context, anyhow, bail};
 use clap::Args;
-use ditto_chain::{ContractsConfig, Rpc};
-use ditto_settlement::evidence::{self, Evidence, Listed};
+use ditto_chain::{ContractsConfig, Request, Rpc};
+use ditto_protocol::clock::{Clock, SystemClock};
+use ditto_settlement::internal::{
+    Answer, Challenger, Kind, Reason, Record, RecordFile, SlasherClient, export, paths_in, record_paths,
+};
 use ditto_stake::bindings::challenges::ChallengeManager::{bountyCall, convictionOfCall, freeCall, payBountyCall};
 use ditto_stake::convictions::ProofStatus;
 use serde_json::{Value, json};
 
 use crate::config::OperatorConfig;
-use crate::duties::challenges::{Answer, Challenger, SlasherClient, files};
-use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out};
+use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out, refused};
 use ditto_core::terminal::{BOLD, DIM};
+
+const NO_PENALTY: &str = "governance has not enabled a penalty for this fault in its slot";
+const HONEST: &str = "which an honest operator with a faulty endpoint can cause too";
+const PENALTY_STEPS: &str =
+    "unless governance refuses the conviction in time, the operators take its penalty on L1, without a bounty";
 
 /// Which fault, and whether to send.
 #[derive(Args)]
 pub struct ChallengeOptions {
-    /// The record to prove, as the list names it, or any other file with one, such as an aggregator's. Without it, the
-    /// records that this node keeps are listed; with `--send`, the first one that convicts is proved.
+    /// The record to prove, as the list names it, or any other file with one, such as a published proof. A directory's
+    /// records are listed, by default this node's; with `--send`, the first one that convicts of double signing is proved.
     file: Option<PathBuf>,
     /// Prove the record to the Slasher on L1, which takes the stake without a conviction on the target chain.
     #[arg(long, requires = "file")]
     l1: bool,
+    /// Copy this node's proofs whose operations have expired into this directory, for publication.
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["file", "send"])]
+    export: Option<PathBuf>,
     #[command(flatten)]
     sending: SendFlags,
 }
@@ -39,31 +49,80 @@ struct ChallengeClient {
     view: ContractView,
 }
 
-/// Lists the recorded faults, or proves one.
+/// A file in a list.
+struct Row<'a> {
+    path: &'a Path,
+    file: RecordFile,
+    /// According to the operator set, where that is known.
+    operator: Option<Address>,
+    state: &'static str,
+    why: String,
+}
+
+/// Lists or exports the recorded faults, or proves one.
 ///
 /// # Errors
 /// When something is missing, or the chain would refuse the transaction.
 pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Result<()> {
-    let known = files(&config.state_dir);
+    let flags = &options.sending;
+    let given_directory = options.file.as_ref().filter(|path| path.is_dir());
+    let known = match given_directory {
+        Some(directory) => paths_in(directory).with_context(|| directory.display().to_string())?,
+        None => record_paths(&config.state_dir),
+    };
+    if let Some(directory) = &options.export {
+        let files = known.iter().map(|path| RecordFile::read(path));
+        let exported = export(files, directory, &config.network, SystemClock.now_ms() / 1_000)?;
+        println!("{}", if flags.json { serde_json::to_string_pretty(&exported)? } else { exported.to_string() });
+        return Ok(());
+    }
+    // The list names files without their directories.
+    let file = options.file.as_ref().filter(|_| given_directory.is_none());
+    let file = file.map(|file| known.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file));
     block_on(async {
-        // The list names files without their directories.
-        let file = options
-            .file
-            .as_ref()
-            .map(|file| known.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file));
-        if let Some(file) = file.filter(|_| options.l1) {
-            return slash(file, &options.sending, config).await;
+        if options.l1 {
+            return slash(file.context("`--l1` needs a file, not a directory")?, flags, config).await;
         }
-        let court = ChallengeClient::find(config).await?;
+        let client = ChallengeClient::find(config).await?;
         match file {
-            Some(file) => court.prove(file, &options.sending, config).await,
-            None if options.sending.send => match court.first(&known).await? {
-                Some(file) => court.prove(file, &options.sending, config).await,
-                None => already(&options.sending, "no record would convict anybody", &json!([])),
+            Some(file) => client.prove(file, flags, config).await,
+            None if flags.send => match client.first(&known).await {
+                Some(file) => client.prove(file, flags, config).await,
+                None => already(flags, "no record would convict anybody of double signing", &json!([])),
             },
-            None => court.list(&known, options.sending.json, &config.state_dir).await,
+            None => client.list(&known, flags.json, given_directory.unwrap_or(&config.state_dir)).await,
         }
     })
+}
+
+/// The file's record, if its signatures are valid and show a fault.
+fn proven(file: &RecordFile) -> anyhow::Result<&Record> {
+    let record = file.record.as_ref().map_err(|error| anyhow!("{}: {error}", file.name))?;
+    file.proven.with_context(|| format!("{} proves nothing", file.name))?;
+    Ok(record)
+}
+
+/// Shows a proof's transaction, and sends it if requested. Checking a proof needs no key.
+async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig, call: Call<'_>) -> anyhow::Result<()> {
+    let key = match config.keys.open_signer() {
+        Ok(key) => key,
+        Err(error) if flags.send => return Err(error.context("name any funded key with `--set keys.signer.file=FILE`")),
+        Err(error) => {
+            let trial = view.rpc.ask(Request::call(view.obls, &call.data, view.block())).await;
+            trial.map_err(|error| refused(error, call.name))?;
+            let data = alloy::hex::encode_prefixed(&call.data);
+            if flags.json {
+                let report = json!({ "chain": view.rpc.chain(), "call": call.name, "to": view.obls, "value": "0", "data": data });
+                println!("{}", serde_json::to_string_pretty(&report)?);
+            } else {
+                println!("The contract accepts this proof. Sending it would {}.", call.what);
+                println!("To send it, add `--send` and name any funded key with `--set keys.signer.file=FILE`.");
+                println!("{DIM}No key was read: {error:#}{DIM:#}");
+            }
+            return Ok(());
+        }
+    };
+    carry_out(flags, view, &Caller { address: key.address(), key: Some(key), role: "signer" }, call).await
 }
 
 /// Only the contracts of earlier releases pay a bounty on the target chain.
@@ -84,15 +143,18 @@ async fn target_chain(config: &OperatorConfig) -> anyhow::Result<(Arc<Rpc>, Cont
 
 /// Shows or sends a record's proof to L1.
 async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
-    let stake = config.stake.as_ref().context("`--l1` needs `[stake]` in the configuration")?;
-    let record = evidence::read(file);
-    let evidence = record.evidence.as_ref().map_err(|error| anyhow::anyhow!("{}: {error}", record.file))?;
-    record.proven.with_context(|| format!("{} proves nothing", record.file))?;
+    let file = RecordFile::read(file);
+    let record = proven(&file)?;
+    if matches!(record.kind(), Kind::Dissent | Kind::Rejected) {
+        bail!("L1 cannot verify {}: send it without `--l1`, and the operators take the penalty to L1", file.name);
+    }
+    let stake = config.stake.as_ref().context("`--l1` needs an endpoint of L1: add `--set stake.rpc=URL`")?;
     let l1 = Arc::new(Rpc::new(stake.chain, &stake.l1(&config.chains).context("`stake.rpc` is missing")?)?);
     l1.check_chain_ids().await?;
     let (target, contracts) = target_chain(config).await?;
-    let proof = SlasherClient { l1, governance: stake.governance }.simulate(evidence, &target, contracts).await?;
-    let proof = proof.with_context(|| format!("{} does not prove double signing in this network", record.file))?;
+    let proof =
+        SlasherClient { l1: l1.clone(), governance: stake.governance }.simulate(record, &target, contracts).await?;
+    let proof = proof.with_context(|| format!("{} does not prove double signing in this network", file.name))?;
     match proof.status {
         ProofStatus::Unsupported => bail!("this network has no Slasher on L1; run the command without `--l1`"),
         ProofStatus::Spent => {
@@ -100,15 +162,14 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
             already(flags, text, &json!({ "slashes": false }))
         }
         ProofStatus::Slashes | ProofStatus::Blocked => {
-            let key = config.keys.open_signer()?;
-            let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
+            let slasher = ContractView::of(l1, proof.slasher, "Slasher").await?;
             let call = Call {
-                what: &format!("slash {} on L1 for double signing; this cannot be undone", evidence.operator),
+                what: &format!("slash {} on L1 for double signing; this cannot be undone", proof.operator),
                 name: "Slasher.slash",
                 data: proof.call.into(),
                 next: "Next: the operator is barred, and the others jail it on every target chain.",
             };
-            carry_out(flags, &proof.slasher, &signer, call).await
+            submit(flags, &slasher, config, call).await
         }
     }
 }
@@ -123,20 +184,28 @@ impl ChallengeClient {
         Ok(Self { challenger, view })
     }
 
-    async fn ask(&self, record: &Listed) -> anyhow::Result<Answer> {
-        let evidence = record.evidence.as_ref().map_err(|error| anyhow::anyhow!("{}: {error}", record.file))?;
-        record.proven.with_context(|| format!("{} proves nothing", record.file))?;
-        Ok(self.challenger.ask(evidence, self.view.block()).await?)
+    async fn ask(&self, record: &Record) -> anyhow::Result<Answer> {
+        Ok(self.challenger.judge(record, self.view.block()).await?)
     }
 
-    /// The first record that convicts.
-    async fn first<'a>(&self, files: &'a [PathBuf]) -> anyhow::Result<Option<&'a Path>> {
-        for file in files {
-            if let Ok(Answer::Convicts(_)) = self.ask(&evidence::read(file)).await {
-                return Ok(Some(file));
+    /// Why a record convicts nobody.
+    async fn explain(&self, record: &Record, reason: Reason) -> anyhow::Result<String> {
+        let is_unpunished = reason == Reason::Refused
+            && self.challenger.lacks_penalty(record.kind(), record.slot, self.view.block()).await?;
+        Ok(if is_unpunished { NO_PENALTY.to_owned() } else { reason.to_string() })
+    }
+
+    /// The first record that convicts of double signing. The optional penalties can hit honest operators, so their
+    /// proofs must be named.
+    async fn first<'a>(&self, files: &'a [PathBuf]) -> Option<&'a Path> {
+        for path in files {
+            let file = RecordFile::read(path);
+            let Some(record) = proven(&file).ok().filter(|record| record.kind().is_double_signing()) else { continue };
+            if let Ok(Answer::Convicts(_)) = self.ask(record).await {
+                return Some(path);
             }
         }
-        Ok(None)
+        None
     }
 
     /// The challenger's bounty for the next conviction.
@@ -145,51 +214,70 @@ impl ChallengeClient {
         Ok(free.min(U256::from(bounty)))
     }
 
-    async fn list(&self, files: &[PathBuf], as_json: bool, state_dir: &Path) -> anyhow::Result<()> {
+    /// A file's state in the JSON, and in words.
+    async fn state(&self, file: &RecordFile) -> anyhow::Result<(&'static str, String)> {
+        let record = proven(file)?;
+        Ok(match self.ask(record).await? {
+            Answer::Convicts(_) => ("convicts", "would convict".to_owned()),
+            Answer::Convicted(number) => ("convicted", format!("covered by conviction {number}")),
+            Answer::Never(reason) => ("never", self.explain(record, reason).await?),
+        })
+    }
+
+    async fn row<'a>(&self, path: &'a Path) -> Row<'a> {
+        let file = RecordFile::read(path);
+        let (state, why) = self.state(&file).await.unwrap_or_else(|error| ("unknown", format!("{error:#}")));
+        let operator = match &file.record {
+            Ok(record) => Some(self.accused(record).await.unwrap_or(record.operator)),
+            Err(_) => None,
+        };
+        Row { path, file, operator, state, why }
+    }
+
+    async fn accused(&self, record: &Record) -> anyhow::Result<Address> {
+        Ok(self.challenger.accused(record, self.view.block()).await?.unwrap_or(record.operator))
+    }
+
+    async fn list(&self, files: &[PathBuf], as_json: bool, directory: &Path) -> anyhow::Result<()> {
         let bounty = self.bounty().await?;
-        let mut records = Vec::new();
-        for file in files {
-            let record = evidence::read(file);
-            let state = match self.ask(&record).await {
-                Ok(Answer::Convicts(_)) => ("convicts", "would convict".to_owned()),
-                Ok(Answer::Convicted(number)) => ("convicted", format!("covered by conviction {number}")),
-                Ok(Answer::Never(reason)) => ("never", reason.to_string()),
-                Err(error) => ("unknown", format!("{error:#}")),
-            };
-            records.push((record, file, state));
+        let mut rows = Vec::new();
+        for path in files {
+            rows.push(self.row(path).await);
         }
         if as_json {
-            let one = |(record, path, (state, why)): &(Listed, &PathBuf, (&str, String))| {
-                let known = record.evidence.as_ref().ok();
+            let one = |Row { path, file, operator, state, why }: &Row<'_>| {
+                let known = file.record.as_ref().ok();
                 json!({
-                    "file": record.file, "path": path, "state": state, "why": why,
-                    "operator": known.map(|known| known.operator), "slot": known.map(|known| known.slot),
-                    "fault": known.map(Evidence::label),
+                    "file": file.name, "path": path, "state": state, "why": why,
+                    "operator": operator, "slot": known.map(|known| known.slot), "fault": known.map(Record::label),
                 })
             };
             let report = json!({
                 "challenge_manager": self.challenger.manager, "bounty_wei": bounty.to_string(),
-                "records": records.iter().map(one).collect::<Vec<Value>>(),
+                "records": rows.iter().map(one).collect::<Vec<Value>>(),
             });
             println!("{}", serde_json::to_string_pretty(&report)?);
             return Ok(());
         }
-        if records.is_empty() {
+        if rows.is_empty() {
             println!(
                 "{} has no evidence against an operator. `ditto-operator doctor` shows whether this one was convicted",
-                state_dir.display()
+                directory.display()
             );
             return Ok(());
         }
         println!("{BOLD}{:>10}  {:<9}  {:<42}  file{BOLD:#}", "slot", "fault", "operator");
-        for (record, _, (_, why)) in &records {
-            let (slot, fault, operator) = match &record.evidence {
-                Ok(known) => (known.slot.to_string(), known.label(), known.operator.to_string()),
-                Err(_) => Default::default(),
-            };
-            println!("{slot:>10}  {fault:<9}  {operator:<42}  {}\n{:12}{DIM}{why}{DIM:#}", record.file, "");
+        for Row { file, operator, why, .. } in &rows {
+            let record = file.record.as_ref().ok();
+            let slot = record.map(|record| record.slot.to_string()).unwrap_or_default();
+            let fault = record.map(Record::label).unwrap_or_default();
+            let operator = operator.map(|operator| operator.to_string()).unwrap_or_default();
+            // Another person may have written the file and its name.
+            let name = file.name.replace(char::is_control, " ");
+            let why = why.replace(char::is_control, " ");
+            println!("{slot:>10}  {fault:<9}  {operator:<42}  {name}\n{:12}{DIM}{why}{DIM:#}", "");
         }
-        if records.iter().any(|(_, _, (state, _))| *state == "convicts") {
+        if rows.iter().any(|row| row.state == "convicts") {
             println!(
                 "\nNext: `ditto-operator challenge FILE` shows the transaction, `--send` sends it. It takes no bond."
             );
@@ -199,44 +287,56 @@ impl ChallengeClient {
     }
 
     /// Shows or sends a record's next transaction: the proof, or the bounty's payment.
-    async fn prove(&self, file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
-        let record = evidence::read(file);
-        let answer = self.ask(&record).await?;
-        let key = config.keys.open_signer()?;
-        let signer = Caller { address: key.address(), key: Some(key), role: "delegated signer" };
-        let operator = record.evidence.map_or(Address::ZERO, |evidence| evidence.operator);
-        match answer {
+    async fn prove(&self, path: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
+        let file = RecordFile::read(path);
+        let record = proven(&file)?;
+        let operator = self.accused(record).await?;
+        match self.ask(record).await? {
             Answer::Convicts(data) => {
-                let call = Call {
-                    what: &format!("prove that {operator} contradicted itself"),
-                    name: "ChallengeManager.challenge",
-                    data,
-                    next: &format!("Next: the operator is jailed. {}", reward(self.bounty().await?)),
+                let what = match record.kind() {
+                    Kind::Dissent => format!("prove that {operator} voted against a quorum, {HONEST}"),
+                    Kind::Rejected => format!("prove that a quorum rejected a proposal of {operator}, {HONEST}"),
+                    _ => format!("prove that {operator} contradicted itself"),
                 };
-                carry_out(flags, &self.view, &signer, call).await
-            }
-            Answer::Convicted(conviction) => {
-                let known = self.view.ask(&convictionOfCall { conviction }).await?;
-                let report =
-                    json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });
-                let is_final = known.finalFrom <= self.view.time();
-                if known.bounty.is_zero() || !is_final || known.challenger != signer.address {
-                    return already(
-                        flags,
-                        &format!("{operator} is convicted ({conviction}); `--l1` shows whether L1 would slash it"),
-                        &report,
-                    );
-                }
-                let ether = format_ether(U256::from(known.bounty));
-                let call = Call {
-                    what: &format!("have {ether} ether paid for conviction {conviction}"),
-                    name: "ChallengeManager.payBounty",
-                    data: payBountyCall { conviction }.abi_encode(),
-                    next: "Next: the delegated signer has it.",
+                let next = match record.kind().is_double_signing() {
+                    true => format!("Next: the operator is jailed. {}", reward(self.bounty().await?)),
+                    false => format!("Next: {PENALTY_STEPS}."),
                 };
-                carry_out(flags, &self.view, &signer, call).await
+                let call = Call { what: &what, name: "ChallengeManager.challenge", data, next: &next };
+                submit(flags, &self.view, config, call).await
             }
-            Answer::Never(reason) => bail!("{} convicts nobody: {reason}", record.file),
+            Answer::Convicted(conviction) => self.collect(record, operator, conviction, flags, config).await,
+            Answer::Never(reason) => bail!("{} convicts nobody: {}", file.name, self.explain(record, reason).await?),
         }
+    }
+
+    /// Reports a conviction, or has its bounty paid where an earlier release's contract owes one to this signer.
+    async fn collect(
+        &self,
+        record: &Record,
+        operator: Address,
+        conviction: u64,
+        flags: &SendFlags,
+        config: &OperatorConfig,
+    ) -> anyhow::Result<()> {
+        let known = self.view.ask(&convictionOfCall { conviction }).await?;
+        let is_payable = !known.bounty.is_zero() && known.finalFrom <= self.view.time();
+        if !is_payable || known.challenger != config.keys.open_signer()?.address() {
+            let next = match record.kind() {
+                _ if known.refused => "governance has refused that",
+                Kind::Dissent | Kind::Rejected => PENALTY_STEPS,
+                _ => "`--l1` shows whether L1 would slash it",
+            };
+            let report = json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });
+            return already(flags, &format!("{operator} is convicted ({conviction}); {next}"), &report);
+        }
+        let ether = format_ether(U256::from(known.bounty));
+        let call = Call {
+            what: &format!("have {ether} ether paid for conviction {conviction}"),
+            name: "ChallengeManager.payBounty",
+            data: payBountyCall { conviction }.abi_encode(),
+            next: "Next: the signer has it.",
+        };
+        submit(flags, &self.view, config, call).await
     }
 }

@@ -32,8 +32,7 @@ pub struct StakeConfig {
     /// Delay between consecutive senders. Longer than a transaction takes, because a duplicate wastes gas.
     #[serde(default = "StakeConfig::default_step")]
     pub step_seconds: u64,
-    /// Whether this operator automatically proves other operators' faults on chain. Its delegated signer pays the
-    /// transaction, and gets the bounty.
+    /// Like `challenges.automatic`, but without a default budget.
     #[serde(default)]
     pub challenge: bool,
     /// Whether `governance` comes from the announcement. Then it must have a release's code.
@@ -64,7 +63,7 @@ impl StakeConfig {
         1_200
     }
 
-    fn default_step() -> u64 {
+    pub(crate) fn default_step() -> u64 {
         30
     }
 

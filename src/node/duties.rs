@@ -11,6 +11,7 @@ use ditto_executor::service::Shared;
 use ditto_executor::turn::Turn as ExecutorTurn;
 use ditto_p2p::Network;
 use ditto_protocol::clock::Clock;
+use ditto_settlement::internal::{SlasherClient, Watcher};
 use ditto_settlement::tx::Account;
 use ditto_stake::rewards::Books;
 use ditto_workflow::slot::Chains;
@@ -21,7 +22,6 @@ use super::waiting::Synced;
 use crate::config::{Activation, OperatorConfig, StakeConfig};
 use crate::duties::activation::Presence;
 use crate::duties::attention::{Attention, Reporter};
-use crate::duties::challenges::{SlasherClient, Watcher};
 use crate::duties::stake;
 use crate::duties::standby::{self, Standby};
 use crate::observe::income::{self, Income};
@@ -110,13 +110,14 @@ fn follow_stake(
 ) -> Arc<Attention> {
     let Process { config, keys, clock, status, stop, .. } = process;
     let (contracts, domain) = (process.contracts, process.domain);
-    if let Some(stake) = stake.filter(|stake| stake.config.challenge) {
+    if config.challenges.automatic || stake.is_some_and(|stake| stake.config.challenge) {
         let watcher = Watcher {
             chain: endpoints.rpc(),
             contracts,
             state_dir: config.state_dir.clone(),
-            slasher: SlasherClient { l1: stake.l1.clone(), governance: stake.config.governance },
-            step: Duration::from_secs(stake.config.step_seconds),
+            slasher: stake.map(|stake| SlasherClient { l1: stake.l1.clone(), governance: stake.config.governance }),
+            step: Duration::from_secs(stake.map_or_else(StakeConfig::default_step, |stake| stake.config.step_seconds)),
+            config: config.challenges,
             signer: keys.signer.clone(),
             account: account.clone(),
         };

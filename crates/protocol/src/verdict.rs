@@ -73,6 +73,13 @@ impl Verdict {
         }
     }
 
+    /// Whether one of the two approves and the other rejects.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn opposes(self, other: Self) -> bool {
+        matches!((self, other), (Self::Approve, Self::Reject(_)) | (Self::Reject(_), Self::Approve))
+    }
+
     /// The verdict of a byte; `None` for an unknown reason.
     #[must_use]
     pub fn from_byte(byte: u8) -> Option<Self> {
@@ -128,6 +135,13 @@ impl VerdictVector {
     #[must_use]
     pub fn approves_any(&self) -> bool {
         self.0.contains(&Verdict::Approve)
+    }
+
+    /// Whether one of two vectors on the same batch approves a task that the other rejects.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn opposes(&self, other: &Self) -> bool {
+        self.0.iter().zip(&other.0).any(|(own, its)| own.opposes(*its))
     }
 
     /// Whether all verdicts are abstentions: such a vector is never signed.

@@ -258,9 +258,10 @@ impl Default for LedgerConfig {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct EvidenceConfig {
-    /// Most proven faults stored per operator, in files; further ones are only counted.
+    /// Most proofs stored per operator and kind of fault, in files. A further one replaces a proof that is a day old, or is
+    /// only counted.
     pub per_operator: usize,
-    /// Most bytes of all stored faults together.
+    /// Most bytes of all stored proofs together. A proof then replaces those of less serious faults.
     pub max_bytes: u64,
 }
 

@@ -18,6 +18,7 @@ pub mod bans;
 pub mod batch;
 pub mod block_space;
 mod block_times;
+mod challenge;
 pub mod claims;
 pub mod collect;
 pub mod config;
@@ -52,6 +53,13 @@ pub mod refusals {
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::challenge::budget::ChallengesConfig;
+    pub use crate::challenge::challenger::{Answer, Challenger, Reason};
+    pub use crate::challenge::slasher::{L1Proof, SlasherClient};
+    pub use crate::challenge::watcher::Watcher;
+    pub use crate::evidence::export::{Exported, export};
+    pub use crate::evidence::files::{RecordFile, paths_in, record_paths};
+    pub use crate::evidence::record::{Kind, Record};
     pub use crate::latency_check::examine as examine_latency;
     pub use crate::submit::right_of_way::rank_among_attesters;
 }

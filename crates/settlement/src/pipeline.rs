@@ -20,6 +20,8 @@
 //! The vote pool ([`verify::SharedVotePool`]) is no queue but state that verify, aggregate and confirm share: aggregate
 //! and confirm reopen the tasks of a certificate that failed, and confirm reads how the votes on a task were divided.
 //!
+//! When a batch expires, **disputes** takes its votes from the pool, and stores the proofs for the optional penalties.
+//!
 //! After a restart, unfinished work resumes where it was: open batches accept votes, certificates are submitted,
 //! and transactions are looked up.
 
@@ -42,6 +44,7 @@ use crate::aggregate::Aggregate;
 use crate::ask::Ask;
 use crate::bans::Bans;
 use crate::batch::PartId;
+use crate::challenge::disputes::Disputes;
 use crate::claims::Claims;
 use crate::collect::{self, Collect, Screening};
 use crate::config::Tuning;
@@ -108,6 +111,7 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let submitting = submit_stage(&deps, confirm.clone());
     let confirming = confirm_stage(&deps, &submit, vote_pool.clone(), claims.clone());
     log_slots(&mut pipeline, &deps);
+    prove_disputes(&mut pipeline, &deps, vote_pool.clone());
 
     let Deps { network, tuning, domain, clock, governance, heads, signer, right_of_way, evidence, .. } = deps;
     let Deps { transport, events, account, ledger, unfinished, ledger_check, report, .. } = deps;
@@ -181,6 +185,19 @@ fn log_slots(pipeline: &mut Pipeline, deps: &Deps) {
     // An operator logs every slot itself; as a standby, it only adds lines about what it submitted.
     let idle = !matches!(deps.right_of_way, RightOfWay::Member { .. });
     pipeline.source("slot_log", |stopping| report::log_slots(report, clock, patience, idle, stopping));
+}
+
+fn prove_disputes(pipeline: &mut Pipeline, deps: &Deps, vote_pool: SharedVotePool) {
+    let disputes = Disputes {
+        vote_pool,
+        governance: deps.governance.clone(),
+        rpc: deps.rpc.clone(),
+        contracts: deps.contracts,
+        domain: deps.domain,
+        clock: deps.clock.clone(),
+        evidence: deps.evidence.clone(),
+    };
+    pipeline.source("disputes", |stop| disputes.follow(stop));
 }
 
 fn submit_stage(deps: &Deps, confirm: ditto_runtime::stage::Outbox<Watch>) -> Submit {

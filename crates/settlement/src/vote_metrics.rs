@@ -7,6 +7,7 @@ const SPLITS: &str = "ditto_aggregator_splits_total";
 const GROUP: &str = "ditto_aggregator_group_votes";
 const PAIRINGS: &str = "ditto_aggregator_pairings_total";
 const BISECTIONS: &str = "ditto_aggregator_bisections_total";
+const DISPUTES: &str = "ditto_aggregator_disputes_total";
 /// Outcomes besides those of screening.
 const FATES: [&str; 7] = ["received", "accepted", "malformed", "park_expired", "late", "bad_signature", "counted"];
 
@@ -17,6 +18,11 @@ pub fn count(fate: &'static str) {
 /// Counts a request for votes in parts.
 pub fn count_split() {
     metrics::counter!(SPLITS).increment(1);
+}
+
+/// Counts an expired batch on which a quorum contradicts the performer or an attester.
+pub(crate) fn count_dispute(outcome: &'static str) {
+    metrics::counter!(DISPUTES, "outcome" => outcome).increment(1);
 }
 
 /// Records the size of a group that is checked.
@@ -61,6 +67,15 @@ pub fn describe() {
         metrics::Unit::Count,
         "Failed sums of votes that were bisected to find the invalid votes."
     );
+    metrics::describe_counter!(
+        DISPUTES,
+        metrics::Unit::Count,
+        "Batches on which a quorum contradicted the performer or an attester, by outcome: proven, unproven (invalid signatures), \
+         unpunished (governance has not enabled the penalty), dropped (too many at once)."
+    );
+    for outcome in ["proven", "unproven", "unpunished", "dropped"] {
+        metrics::counter!(DISPUTES, "outcome" => outcome).increment(0);
+    }
     checked(0, 0);
     for fate in FATES.into_iter().chain(VoteRejection::ALL.map(VoteRejection::label)) {
         count_many(fate, 0);

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
 use ditto_core::config::presets::PRESETS;
-use ditto_network::internal::{FirstNodes, NewTarget, add_target, preset_of, who_pays_whom};
+use ditto_network::internal::{FirstNodes, HONEST_PENALTIES, NewTarget, add_target, preset_of, who_pays_whom};
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
 use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
@@ -35,6 +35,7 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
         Command::Found(arguments) => found(&common, arguments).await?,
         Command::Init(arguments) => {
             let path = init(&common, arguments).await?;
+            eprintln!("warning: `dissent_bps` and `rejected_bps` are off, because {HONEST_PENALTIES}");
             common.print(&json!({ "file": path }), &format!("Wrote {path}. Review it, then run `ditto-network plan`."));
         }
         Command::AddTarget { aggregator, bootstrap, preset, read_chain } => {

@@ -1,16 +1,22 @@
 //! Rewards, challenges and pay for stakers.
 
 use alloy::sol_types::SolValue;
+use ditto_stake::internal::{FORFEITS_DEFINITION, FORFEITS_RATE};
 
 use super::deploy::Setup;
 use crate::bindings::{
     AttestationCenter, AvsGovernance, ChallengeManager, DISTANT_SLOT, DittoHook, InternalTaskHandler, OPTIONAL_FAULTS,
     Rewards, StakerPayments,
 };
-use crate::contracts::Kind;
+use crate::contracts::{Contract, Kind};
 use crate::error::{Result, require};
 use crate::pending;
+use crate::planner::Planner;
 use crate::spec::{Rates, Stakers};
+
+/// The risk of the optional penalties.
+pub const HONEST_PENALTIES: &str = "the optional penalties can hit honest operators: a faulty endpoint causes both faults, \
+    and the contract also counts approving another rank's version of an operation as dissent";
 
 pub fn rewards(setup: &mut Setup) -> Result<()> {
     let Some(spec) = &setup.spec.rewards else { return setup.absent("rewards", Kind::Rewards) };
@@ -28,22 +34,38 @@ pub fn rewards(setup: &mut Setup) -> Result<()> {
     let seats = planner.read(center, AttestationCenter::taskDefinitionCall { id })?.maxAttesters;
     let latest = planner.read(rewards, Rewards::ratesOfCall { taskDefinitionId: id, epoch: u64::MAX })?;
     if latest.rates != rates || latest.seats != seats {
-        planner.call(
-            "set `rewards.rates`",
-            rewards,
-            Rewards::setRatesCall { taskDefinitionId: id, rates, attention: 0 },
-        )?;
-        let epoch = planner.read(rewards, Rewards::currentEpochCall {})? + 1;
-        let delay = planner
-            .read(rewards, Rewards::epochEndCall { epoch })?
-            .saturating_sub(planner.head(rewards.chain)?.timestamp);
-        planner.delay_last(delay);
+        set_rates(planner, rewards, "rewards.rates", id, rates)?;
+    }
+    let forfeits = Rewards::Rates { performer: FORFEITS_RATE, attesters: 0, aggregator: 0 };
+    let latest =
+        planner.read(rewards, Rewards::ratesOfCall { taskDefinitionId: FORFEITS_DEFINITION, epoch: u64::MAX })?;
+    let is_wanted = setup.spec.idle_executors_forfeit;
+    if (latest.rates == forfeits) != is_wanted {
+        let rates = if is_wanted { forfeits } else { Rewards::Rates { performer: 0, ..forfeits } };
+        set_rates(planner, rewards, "idle_executors_forfeit", FORFEITS_DEFINITION, rates)?;
+    }
+    if is_wanted && setup.spec.network.edition_6_from.is_none() {
+        planner.note("`idle_executors_forfeit` has no effect before `network.edition_6_from`");
     }
     if planner.read(rewards, Rewards::freeCall {})?.is_zero() {
         planner.note("there is no ether for rewards; run `ditto-network fund rewards AMOUNT`");
     }
     let owner = planner.owner(obls)?;
     planner.set_as(owner, "rewards", handler, InternalTaskHandler::setRewardsCall { rewards_: rewards.address })
+}
+
+/// Rates apply from the epoch after next.
+fn set_rates(planner: &mut Planner, rewards: Contract, key: &str, id: u16, rates: Rewards::Rates) -> Result<()> {
+    planner.call(
+        &format!("set `{key}`"),
+        rewards,
+        Rewards::setRatesCall { taskDefinitionId: id, rates, attention: 0 },
+    )?;
+    let epoch = planner.read(rewards, Rewards::currentEpochCall {})? + 1;
+    let from = planner.read(rewards, Rewards::epochEndCall { epoch })?;
+    let now = planner.head(rewards.chain)?.timestamp;
+    planner.delay_last(from.saturating_sub(now));
+    Ok(())
 }
 
 pub fn service_fee(setup: &mut Setup) -> Result<()> {
@@ -92,6 +114,9 @@ pub fn challenges(setup: &mut Setup) -> Result<()> {
             let from = pending::penalty_start(planner, manager, setup.spec.network.schedule(), fault)?;
             let now = planner.head(manager.chain)?.timestamp;
             planner.delay_last(from.map_or(0, |from| from.saturating_sub(now)));
+            if bps > 0 {
+                planner.note(format!("`{key}`: {HONEST_PENALTIES}"));
+            }
         }
     }
     // An earlier release's manager pays the bounty itself.

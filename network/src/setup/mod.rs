@@ -4,7 +4,7 @@
 pub mod attach;
 mod base;
 mod deploy;
-mod incentives;
+pub(crate) mod incentives;
 mod prerequisites;
 mod replace;
 mod stake;

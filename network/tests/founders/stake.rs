@@ -66,12 +66,16 @@ fn stake_on_another_chain_is_added_and_handed_over() {
     }
     founder.edit("rates = { performer_wei = ", "rates = { performer_wei = 1");
     founder.edit("dissent_bps = 0", "dissent_bps = 10");
+    founder.edit("# idle_executors_forfeit", "idle_executors_forfeit");
+    let applied = founder.send("apply");
     assert_eq!(
-        column(&founder.send("apply")["steps"], "what"),
-        ["set `rewards.rates`", "set `challenges.dissent_bps`"]
+        column(&applied["steps"], "what"),
+        ["set `rewards.rates`", "set `idle_executors_forfeit`", "set `challenges.dissent_bps`"]
     );
+    assert!(applied["notes"].to_string().contains("can hit honest operators"));
+    founder.assert_converged();
     founder.send("call Rewards.announceWithdrawal 5");
-    founder.send("pending --withdraw Rewards.rates.3 Rewards.withdrawal ChallengeManager.penalty.2");
+    founder.send("pending --withdraw Rewards.rates.3 Rewards.forfeits.3 Rewards.withdrawal ChallengeManager.penalty.2");
     assert_eq!(founder.pending(), ["AttestationCenter.stake", "DittoHook.service_fee"]);
 
     let safes = [Safe::deploy(&founder.chain), Safe::deploy(&l1)];

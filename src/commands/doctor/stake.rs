@@ -45,8 +45,16 @@ pub async fn examine(findings: &mut Findings, config: &OperatorConfig, keys: Opt
                     2 => "voting against a quorum",
                     _ => "a proposal that a quorum rejected",
                 };
-                let fix = "Stop it: two processes may have its key, or an old journal was restored. If our software was at fault, \
-                           governance can refuse the conviction: docs/runbook.md#dittoconvicted";
+                let fix = match own.fault {
+                    0 | 1 => {
+                        "Stop it: two processes may have its key, or an old journal was restored. If our software was at fault, \
+                         governance can refuse the conviction: docs/runbook.md#dittoconvicted"
+                    }
+                    _ => {
+                        "Its votes still count. Compare its endpoint with another one, and ask governance to refuse the \
+                         conviction before it is final: docs/slashing.md#the-optional-penalties"
+                    }
+                };
                 let detail = format!("convicted of {what} in slot {}; final from {}", own.slot, clock(own.finalFrom));
                 findings.fail(SECTION, "convictions", detail, fix);
             }

@@ -15,8 +15,9 @@ use super::report::Convicted;
 
 /// Most slashings that are certified in a round. The next ones follow when L1 has finalized these.
 const AT_ONCE: usize = 4;
-/// `Fault.Votes` in the contract.
+/// `Fault.Votes` and `Fault.Proposals` in the contract. Only these faults jail.
 const VOTES: u8 = 0;
+const PROPOSALS: u8 = 1;
 
 /// Follows the convictions of the target chain until L1 has slashed.
 pub struct Convictions {
@@ -143,7 +144,7 @@ impl Convictions {
             Progress::Final => found.waiting += 1,
             Progress::Over => return,
         }
-        found.own |= conviction.keyHash == self.own;
+        found.own |= conviction.keyHash == self.own && matches!(conviction.fault, VOTES | PROPOSALS);
     }
 }
 

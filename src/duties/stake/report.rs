@@ -41,7 +41,7 @@ pub fn describe() {
     );
     describe_gauge!(
         CONVICTED,
-        "1 while this operator is convicted, or barred on L1: its votes do not count. Otherwise 0."
+        "1 while this operator is convicted of double signing, or barred on L1: its votes do not count. Otherwise 0."
     );
     describe_gauge!(
         STAKER_PAYMENTS,

@@ -29,6 +29,8 @@ const CHALLENGEABLE_SECONDS: u64 = 600;
 const REFUSABLE_SECONDS: u64 = 2;
 /// A convicted operator loses a tenth of its stake, and its challenger gets a hundredth of that.
 const LOSS_BPS: u16 = 1_000;
+/// The most that the optional penalties can take. They stay off unless a run enables them.
+const PENALTY_CAP_BPS: u16 = 100;
 const BOUNTY: u64 = ETHER / 1_000;
 /// Interval between polls of L1.
 const POLL: Duration = Duration::from_millis(200);
@@ -44,8 +46,16 @@ pub async fn allow_slashing(provider: &DynProvider, obls: Address, governance: A
 pub(crate) fn table() -> serde_json::Value {
     json!({
         "challengeable_seconds": CHALLENGEABLE_SECONDS, "refusable_seconds": REFUSABLE_SECONDS,
-        "slash_bps": LOSS_BPS, "bounty_wei": BOUNTY,
+        "slash_bps": LOSS_BPS, "bounty_wei": BOUNTY, "penalty_cap_bps": PENALTY_CAP_BPS,
     })
+}
+
+/// Enables the penalties for dissent and for rejected proposals. They apply to slots from 18 days later.
+pub(crate) async fn enable_penalties(network: &Network, bps: u16) -> anyhow::Result<()> {
+    let mut table = table();
+    table["dissent_bps"] = json!(bps);
+    table["rejected_bps"] = json!(bps);
+    network.chain.automining(network.governance.apply(json!({ "challenges": table }))).await
 }
 
 /// The contracts that convict and slash operators.

@@ -16,10 +16,11 @@ use crate::nodes::{self, Launch, Launches};
 use crate::options::Options;
 use crate::process::Children;
 use crate::proxy::parse_endpoint;
-use crate::run::{interrupted, window};
+use crate::restaking::{Pays, Restaking};
+use crate::run::{interrupted, start_stake, window};
 use crate::setup::{self, Network};
 use crate::targets::Targets;
-use crate::{age, directory};
+use crate::{age, convictions, directory};
 
 const GOVERNANCE_KEY: &str = "governance.key";
 
@@ -64,6 +65,13 @@ pub struct NoNodesOptions {
     /// Publish the --workflows, without an end. Otherwise --no-nodes creates one account and no workflow.
     #[arg(long, requires = "no_nodes")]
     publish: bool,
+    /// Start a second chain with the operators' stake, which their voting power follows. Unless the network is aged, it
+    /// also pays them.
+    #[arg(long, requires = "no_nodes", conflicts_with_all = ["standby", "rpc"])]
+    stake: bool,
+    /// Enable the penalties for dissent and for rejected proposals. They begin 18 days after the founding.
+    #[arg(long, value_name = "BPS", requires = "stake", value_parser = clap::value_parser!(u16).range(1..=100))]
+    penalty_bps: Option<u16>,
     /// Leave the chain's clock on the day of the founding.
     #[arg(long, requires_all = ["no_nodes", "age_days"])]
     stay_in_past: bool,
@@ -110,6 +118,15 @@ fn ensure_nothing_is_replaced(dir: &Path) -> anyhow::Result<()> {
 async fn keep(options: &Options, scripted: &NoNodesOptions, dir: &Path, children: &mut Children) -> anyhow::Result<()> {
     let chain = start_chain(options, scripted, dir, children).await?;
     let mut network = setup::prepare(chain, options).await?;
+    let mut restaking = None;
+    if scripted.stake {
+        // Operators would need hours to certify the short epochs of an aged network.
+        let pays = Pays { operators: options.age_days.is_none(), stakers: false };
+        restaking = Some(start_stake(options, dir, children, &mut network, pays).await?);
+    }
+    if let Some(bps) = scripted.penalty_bps {
+        convictions::enable_penalties(&network, bps).await?;
+    }
     if let Some(watchers @ 1..) = options.watchers {
         setup::watchers::publish(&mut network, watchers).await?;
     }
@@ -128,7 +145,11 @@ async fn keep(options: &Options, scripted: &NoNodesOptions, dir: &Path, children
     keys::write(&governance_file, &Seed::new(&options.seed).ecdsa(Role::Governance, 0)?.to_bytes().0)?;
     let launches = nodes::prepare(options, dir, &network, None)?;
     let _scraped = options.targets.as_deref().map(|path| Targets::write(path, &launches.nodes())).transpose()?;
-    println!("{}", describe(&network, &author, &governance_file, &launches)?);
+    let mut description = describe(&network, &author, &governance_file, &launches)?;
+    if let Some(restaking) = &restaking {
+        description["stake"] = describe_stake(&network, restaking)?;
+    }
+    println!("{description}");
     loop {
         tokio::time::sleep(Duration::from_secs(1)).await;
         children.all_run([anvil::NAME])?;
@@ -168,6 +189,18 @@ fn describe(network: &Network, author: &Author, governance_file: &Path, launches
         "owner": { "address": author.owner, "key_file": author.key_file },
         "account": author.account,
         "nodes": aggregators.chain(operators).collect::<Value>(),
+    }))
+}
+
+fn describe_stake(network: &Network, restaking: &Restaking) -> anyhow::Result<Value> {
+    let contracts = restaking.contracts().map(|(name, address)| (name.to_lowercase(), json!(address)));
+    let controllers = network.operators.iter().map(|operator| (operator.name(), json!(operator.controller.address())));
+    Ok(json!({
+        "rpc": restaking.chain().url,
+        "contracts": contracts.into_iter().collect::<Value>(),
+        "challenge_manager": network.governance.address(Kind::Challenges)?,
+        "rewards": restaking.rewards_contract(),
+        "controllers": controllers.collect::<Value>(),
     }))
 }
 

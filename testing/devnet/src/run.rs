@@ -249,20 +249,32 @@ async fn restake(
     network: &mut Network,
 ) -> anyhow::Result<(Option<Restaking>, Option<String>)> {
     let mut delegating = None;
-    let governance = Seed::new(&options.seed).ecdsa(Role::Governance, 0)?;
-    let mut governance = Sender::funded(&network.chain, governance).await?;
     let reports = options.move_stake_at.is_some() || options.byzantine > 0;
     // L1 pays stakers only in a run that covers the operators' whole life cycle, because it loads their nodes.
     let pays = Pays { operators: reports, stakers: options.move_stake_at.is_some() && options.byzantine > 0 };
-    let (program, unbonding) = (options.anvil.as_deref(), options.unbonding_blocks);
-    let started = Restaking::start(children, program, dir, &mut governance, network, pays, unbonding);
-    let started = network.chain.automining(started).await?;
+    let started = start_stake(options, dir, children, network, pays).await?;
     if options.keep {
         let staker = Seed::new(&options.seed).ecdsa(Role::Staker, 0)?;
         delegating = Some(delegator::introduce(&delegator::prepare(&started, network, &staker).await?));
     }
-    network.stake = Some(started.table());
     Ok((reports.then_some(started), delegating))
+}
+
+/// Starts L1, and gives the network's operators their `[stake]` table.
+pub(crate) async fn start_stake(
+    options: &Options,
+    dir: &Path,
+    children: &mut Children,
+    network: &mut Network,
+    pays: Pays,
+) -> anyhow::Result<Restaking> {
+    let governance = Seed::new(&options.seed).ecdsa(Role::Governance, 0)?;
+    let mut governance = Sender::funded(&network.chain, governance).await?;
+    let program = options.anvil.as_deref();
+    let started = Restaking::start(children, program, dir, &mut governance, network, pays, options.unbonding_blocks);
+    let started = network.chain.automining(started).await?;
+    network.stake = Some(started.table());
+    Ok(started)
 }
 
 /// Waits for `watching`, while it builds a full chain's blocks and changes the state that watchers read.

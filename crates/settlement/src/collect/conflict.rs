@@ -15,29 +15,41 @@ use ditto_protocol::verdict::Verdict;
 use crate::batch::Batch;
 use crate::votes::SignedStatement;
 
+/// How two votes contradict each other. The greater one is the more serious.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Conflict {
+    /// One approves an operation that the other rejects. No contract convicts for this.
+    Opposite,
+    /// They approve two operations for one occurrence.
+    DoubleApproval,
+}
+
 /// Whether two votes contradict each other, so that no honest attester signs both.
 #[must_use]
 pub fn contradict(one: &SignedStatement, other: &SignedStatement) -> bool {
+    conflict(one, other).is_some()
+}
+
+/// The most serious conflict between two votes.
+pub(super) fn conflict(one: &SignedStatement, other: &SignedStatement) -> Option<Conflict> {
     if one.batch.slot() != other.batch.slot() || one.batch.set_id() != other.batch.set_id() {
-        return false;
+        return None;
     }
     if one.batch.id == other.batch.id {
-        return one.verdicts.0.iter().zip(&other.verdicts.0).any(|(a, b)| opposite(*a, *b));
+        return one.verdicts.opposes(&other.verdicts).then_some(Conflict::Opposite);
     }
     let mut stated: HashMap<Occurrence, (B256, Verdict)> = HashMap::new();
     for (occurrence, hash, verdict) in words(one) {
         stated.insert(occurrence, (hash, verdict));
     }
-    words(other).any(|(occurrence, hash, verdict)| {
-        stated.get(&occurrence).is_some_and(|(known, before)| match *known == hash {
-            true => opposite(*before, verdict),
-            false => *before == Verdict::Approve && verdict == Verdict::Approve,
-        })
-    })
-}
-
-fn opposite(a: Verdict, b: Verdict) -> bool {
-    matches!((a, b), (Verdict::Approve, Verdict::Reject(_)) | (Verdict::Reject(_), Verdict::Approve))
+    let conflicts = words(other).filter_map(|(occurrence, hash, verdict)| {
+        let (known, before) = stated.get(&occurrence)?;
+        match *known == hash {
+            true => before.opposes(verdict).then_some(Conflict::Opposite),
+            false => (*before == Verdict::Approve && verdict == Verdict::Approve).then_some(Conflict::DoubleApproval),
+        }
+    });
+    conflicts.max()
 }
 
 fn words(stated: &SignedStatement) -> impl Iterator<Item = (Occurrence, B256, Verdict)> + '_ {

@@ -20,7 +20,7 @@ use ditto_protocol::proposal::{BatchId, ProposedBatch};
 use ditto_protocol::verdict::VerdictVector;
 use ditto_protocol::wire::Vote;
 
-use super::conflict::{Twins, contradict};
+use super::conflict::{Conflict, Twins, conflict};
 use crate::bans::Bans;
 use crate::batch::Batch;
 use crate::config::CollectionConfig;
@@ -38,10 +38,10 @@ struct OpenBatch {
 struct ReceivedVotes {
     direct: Vec<(VerdictVector, [u8; 96])>,
     gossiped: Vec<Gossiped>,
-    /// A contradiction in the attester's direct votes was passed on; one is enough.
-    contradicted_itself: bool,
+    /// The most serious conflict in the attester's direct votes that was passed on.
+    contradicted_itself: Option<Conflict>,
     /// The same for gossiped votes in its name.
-    suspected: bool,
+    suspected: Option<Conflict>,
 }
 
 struct Gossiped {
@@ -250,8 +250,8 @@ impl Screening {
     }
 
     /// Whether a vote contradicts the attester's own earlier votes, on this batch or on one with the same
-    /// occurrences. Such a contradiction, or one to a gossiped vote in its name, is passed on once for
-    /// verification.
+    /// occurrences. Such a contradiction, or one to a gossiped vote in its name, is passed on for verification,
+    /// unless one that is as serious was.
     fn contradicts(&mut self, attester: usize, vote: &Vote, direct: bool) -> bool {
         let Some(known) = self.known.get(&vote.batch) else { return false };
         // The common case: the attester's first vote on a batch without twins.
@@ -268,21 +268,24 @@ impl Screening {
             heard().flat_map(|(batch, heard)| heard.gossiped.iter().map(move |g| (batch, &g.verdicts, &g.signature)));
         let against = |(batch, verdicts, signature): (&Arc<Batch>, &VerdictVector, &[u8; 96])| {
             let stated = SignedStatement { batch: batch.clone(), verdicts: verdicts.clone(), signature: *signature };
-            contradict(&stated, &new).then_some(stated)
+            conflict(&stated, &new).map(|conflict| (conflict, stated))
         };
-        let (own, gossiped) = (own.filter_map(against).next(), gossiped.filter_map(against).next());
+        let own = own.filter_map(against).max_by_key(|(conflict, _)| *conflict);
+        let gossiped = gossiped.filter_map(against).max_by_key(|(conflict, _)| *conflict);
         let refused = own.is_some();
+        let is_worse = |gossiped: &(Conflict, _)| own.as_ref().is_none_or(|own| gossiped.0 > own.0);
+        let gossiped = gossiped.filter(is_worse);
         // Two direct votes prove their sender; gossip may be forged, and counts against the budget.
-        let proven = refused && direct;
-        if let Some(first) = own.or(gossiped)
-            && let Some(known) = self.known.get_mut(&vote.batch)
-        {
+        let found = [(own, direct), (gossiped, false)];
+        let Some(known) = self.known.get_mut(&vote.batch) else { return refused };
+        for (found, proven) in found {
+            let Some((conflict, first)) = found else { continue };
             let heard = known.heard.entry(attester).or_default();
-            let flag = if proven { &mut heard.contradicted_itself } else { &mut heard.suspected };
-            if !*flag && (proven || self.contradictions_left > 0) {
-                *flag = true;
+            let passed_on = if proven { &mut heard.contradicted_itself } else { &mut heard.suspected };
+            if *passed_on < Some(conflict) && (proven || self.contradictions_left > 0) {
+                *passed_on = Some(conflict);
                 self.contradictions_left = self.contradictions_left.saturating_sub(usize::from(!proven));
-                self.contradictions.push(Contradiction { attester, first, second: new });
+                self.contradictions.push(Contradiction { attester, first, second: new.clone() });
             }
         }
         refused

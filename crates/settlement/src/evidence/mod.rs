@@ -1,14 +1,21 @@
-//! Proven faults: two signatures by one key that no honest node gives.
+//! Proofs of operators' faults: double signing, a proposal that a quorum rejected, and a vote against a quorum.
 //!
-//! A record contains everything that was signed, in the fields of the signed types, so that anybody can verify it
-//! without a chain, a peer or another file. Each fault is one file in `evidence/` below the state directory, which
-//! can be read while the aggregator runs, copied, or handed to a judge.
+//! A record contains everything that was signed, in the fields of the signed types, so that anybody can verify the
+//! accused's signatures without a chain, a peer or another file. Each record is one file in `evidence/` below the state
+//! directory, which can be read while the node runs.
 
-mod record;
+mod double_signing;
+pub(crate) mod export;
+pub(crate) mod files;
+pub(crate) mod record;
+mod retention;
+pub(crate) mod signed;
 mod store;
 
-pub use record::{Consent, Evidence, Fault, Header, Rejection, SignedProposal, SignedVote, Unproven};
-pub use store::{Listed, Store, StoreError, StoreOutcome, describe, directory, list, read};
+pub use double_signing::{Evidence, Fault};
+pub use files::directory;
+pub use signed::{Consent, Header, Rejection, SignedProposal, SignedVote, Unproven};
+pub use store::{Listed, Store, StoreError, StoreOutcome, describe, list, read};
 
 // Released names.
 #[doc(hidden)]

@@ -1,309 +1,147 @@
-//! A fault and its proof.
+//! A fault of any kind, with its proof.
 
-use alloy::primitives::aliases::U48;
-use alloy::primitives::{Address, B256, Bytes, U256};
-use alloy::sol_types::SolStruct;
-use ditto_protocol::bls::{PublicKey, Purpose, Signature};
+use alloy::primitives::{Address, Bytes};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::consent::{Proposal, SigningDomain, UserOpConsent, UserOpRejection, VerdictBatch};
-use ditto_protocol::operators::{Member, OperatorSet};
-use ditto_protocol::proposal::{ProposedBatch, recover};
-use ditto_protocol::verdict::Verdict;
+use ditto_protocol::consent::SigningDomain;
 use serde::{Deserialize, Serialize};
 
-use crate::batch::Batch;
-use crate::votes::{Contradiction, SignedStatement};
+use super::signed::{SignedProposal, SignedVote, Unproven};
 
-/// A fault, with everything needed to verify it.
+/// The content of a record's file. For double signing, it has the same form as [`super::Evidence`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Evidence {
+pub struct Record {
     /// EIP-155 id of the target chain.
     pub chain_id: u64,
-    /// The AttestationCenter: with the chain id it makes the EIP-712 domain.
     pub attestation_center: Address,
     pub slot: Slot,
-    /// The operator set.
     pub set_id: u32,
-    /// The faulty operator's controller. Not signed: the operator set links it to the proven key or signer.
+    /// The accused's controller. It is not signed: the operator set links it to the proven key or signer.
     pub operator: Address,
-    /// When it was detected, in milliseconds since the Unix epoch.
+    /// When the fault was detected, in milliseconds since the Unix epoch.
     pub seen_ms: u64,
-    /// The fault and its signatures.
     #[serde(flatten)]
-    pub fault: Fault,
+    pub(crate) proof: Proof,
 }
 
-/// The kind of a fault, with its proof.
+/// The signatures that show a fault. A `key` is the accused's consensus key, compressed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "fault", rename_all = "snake_case")]
-pub enum Fault {
-    /// The operator signed two contradictory votes.
-    Votes {
-        /// The consensus key, compressed (96 bytes).
-        key: Bytes,
-        first: SignedVote,
-        second: SignedVote,
-    },
-    /// The operator signed two proposals for one slot.
+pub(crate) enum Proof {
+    /// Two contradictory votes.
+    Votes { key: Bytes, first: SignedVote, second: SignedVote },
+    /// Two proposals for one slot.
     Proposals { first: SignedProposal, second: SignedProposal },
+    /// A vote with the opposite of a quorum's verdict on the same proposal.
+    ///
+    /// The contract also accepts the approval of another proposal's operation for the same occurrence. An honest
+    /// attester gives that when two ranks propose, so no record can express it.
+    Dissent { key: Bytes, vote: SignedVote, quorum: Quorum },
+    /// A proposal with an operation that a quorum rejected.
+    Rejected { proposal: SignedProposal, quorum: Quorum },
 }
 
-/// The content of a vote, with its signature.
+/// A vote that more than two thirds have signed. Only the chain can verify it, because that needs the operator set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SignedVote {
-    /// The proposal that it judges.
-    pub proposal: Header,
-    /// The consents, in the batch's order.
-    pub approved: Vec<Consent>,
-    /// The rejections, in the batch's order.
-    pub rejected: Vec<Rejection>,
-    /// BLS signature over the `VerdictBatch`'s digest, 96 bytes, uncompressed.
-    pub signature: Bytes,
+pub(crate) struct Quorum {
+    /// Its signature is the sum of the signers'.
+    pub vote: SignedVote,
+    /// One bit for each member of the set.
+    pub signers: Bytes,
 }
 
-/// A proposal and its performer's signature.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SignedProposal {
-    pub proposal: Header,
-    /// ECDSA signature, 65 bytes.
-    pub signature: Bytes,
+/// The kinds of records, from the least to the most serious.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// An approval and a rejection of one operation. No contract convicts for this.
+    OppositeVotes,
+    /// A vote against a quorum.
+    Dissent,
+    /// A proposal that a quorum rejected.
+    Rejected,
+    /// Two proposals for one slot, which jail.
+    DoubleProposal,
+    /// Two approved operations for one occurrence, which jail and slash.
+    DoubleApproval,
 }
 
-/// The fields of a `Proposal`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "named and meant as in the signed type")]
-pub struct Header {
-    pub slot: Slot,
-    pub set_id: u32,
-    pub task_definition_id: u16,
-    pub performer: Address,
-    pub aggregator: Address,
-    pub pins: B256,
-    pub tasks: B256,
-    pub target_chain_id: U256,
-}
-
-/// The fields of a `UserOpConsent`, except the chain, which is in the record.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "named and meant as in the signed type")]
-pub struct Consent {
-    pub user_op_hash: B256,
-    pub smart_account: Address,
-    pub session_key: Address,
-    pub session_nonce: U256,
-    pub valid_after: u64,
-    pub valid_until: u64,
-}
-
-/// The fields of a `UserOpRejection`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[allow(missing_docs, reason = "named and meant as in the signed type")]
-pub struct Rejection {
-    pub user_op_hash: B256,
-    pub smart_account: Address,
-    pub reason: u8,
-}
-
-/// Why a record proves nothing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unproven {
-    /// A key or signature is malformed.
-    #[error("a key or a signature is malformed")]
-    Malformed,
-    /// A signature is for other content, or by another key.
-    #[error("a signature is not the operator's")]
-    Signature,
-    /// An honest node may sign both.
-    #[error("the two do not contradict each other")]
-    NoConflict,
-}
-
-impl Evidence {
-    /// Creates the record of two votes by a member.
+impl Kind {
+    /// Whether it convicts without an optional penalty.
     #[must_use]
-    pub fn of_votes(domain: &SigningDomain, member: &Member, contradiction: &Contradiction, seen_ms: u64) -> Self {
-        let header = &contradiction.first.batch.proposed.proposal;
-        let key = Bytes::copy_from_slice(&member.key.to_bytes());
-        let (first, second) = (signed_vote(domain, &contradiction.first), signed_vote(domain, &contradiction.second));
-        let fault = Fault::Votes { key, first, second };
-        Self::new(domain, (header.slot, header.setId), member.controller, seen_ms, fault)
+    pub fn is_double_signing(self) -> bool {
+        self >= Self::DoubleProposal
     }
+}
 
-    /// Creates the record of two proposals by a performer.
+impl Record {
     #[must_use]
-    pub fn of_proposals(
-        domain: &SigningDomain,
-        set: &OperatorSet,
-        first: impl Into<SignedProposal>,
-        second: impl Into<SignedProposal>,
-        seen_ms: u64,
-    ) -> Self {
-        let (first, second) = (first.into(), second.into());
-        let (at, performer) = ((first.proposal.slot, first.proposal.set_id), first.proposal.performer);
-        let member = set.members.iter().find(|member| member.signer == performer);
-        let operator = member.map_or(performer, |member| member.controller);
-        Self::new(domain, at, operator, seen_ms, Fault::Proposals { first, second })
+    pub fn kind(&self) -> Kind {
+        match &self.proof {
+            Proof::Votes { first, second, .. } if first.double_approval(second).is_some() => Kind::DoubleApproval,
+            Proof::Votes { .. } => Kind::OppositeVotes,
+            Proof::Proposals { .. } => Kind::DoubleProposal,
+            Proof::Dissent { .. } => Kind::Dissent,
+            Proof::Rejected { .. } => Kind::Rejected,
+        }
     }
 
-    fn new(domain: &SigningDomain, at: (Slot, u32), operator: Address, seen_ms: u64, fault: Fault) -> Self {
-        let (slot, set_id) = at;
-        let (chain_id, attestation_center) = (domain.chain_id, domain.attestation_center);
-        Self { chain_id, attestation_center, slot, set_id, operator, seen_ms, fault }
+    /// The value of its field `fault`.
+    #[must_use]
+    pub fn label(&self) -> &'static str {
+        match self.proof {
+            Proof::Votes { .. } => "votes",
+            Proof::Proposals { .. } => "proposals",
+            Proof::Dissent { .. } => "dissent",
+            Proof::Rejected { .. } => "rejected",
+        }
     }
 
-    /// Verifies the proof, from the record alone.
+    /// Verifies the accused's signatures, and that the signed contents are a fault.
     ///
     /// # Errors
     /// When the record proves nothing.
     pub fn verify(&self) -> Result<(), Unproven> {
-        let (chain_id, attestation_center) = (self.chain_id, self.attestation_center);
-        let domain = SigningDomain { chain_id, attestation_center, entry_point: Address::ZERO };
-        match &self.fault {
-            Fault::Votes { key, first, second } => {
-                let key = PublicKey::from_bytes(key).map_err(|_cause| Unproven::Malformed)?;
-                for vote in [first, second] {
-                    let signature: &[u8; 96] = vote.signature.as_ref().try_into().map_err(|_| Unproven::Malformed)?;
-                    let signature = Signature::from_bytes(signature).ok_or(Unproven::Malformed)?;
-                    if !signature.verify(&key, &vote.digest(&domain).0, Purpose::Vote) {
-                        return Err(Unproven::Signature);
-                    }
-                }
-                let one_slot = first.proposal.slot == second.proposal.slot && first.proposal.slot == self.slot;
-                if one_slot && contradict(first, second) { Ok(()) } else { Err(Unproven::NoConflict) }
+        let domain = SigningDomain {
+            chain_id: self.chain_id,
+            attestation_center: self.attestation_center,
+            entry_point: Address::ZERO,
+        };
+        let is_fault = match &self.proof {
+            Proof::Votes { key, first, second } => {
+                first.verify(&domain, key)?;
+                second.verify(&domain, key)?;
+                let is_one_slot = first.proposal.slot == self.slot && second.proposal.slot == self.slot;
+                is_one_slot && first.double_approval(second).or_else(|| first.opposite_verdicts(second)).is_some()
             }
-            Fault::Proposals { first, second } => {
-                for signed in [first, second] {
-                    let signature: &[u8; 65] = signed.signature.as_ref().try_into().map_err(|_| Unproven::Malformed)?;
-                    let digest = domain.proposal_digest(&signed.proposal.signed());
-                    if recover(signature, digest) != Some(signed.proposal.performer) {
-                        return Err(Unproven::Signature);
-                    }
-                }
-                let (one, other) = (&first.proposal, &second.proposal);
-                let same = one.slot == other.slot && one.slot == self.slot && one.performer == other.performer;
-                let target = one.target_chain_id == other.target_chain_id;
-                if same && target && one != other { Ok(()) } else { Err(Unproven::NoConflict) }
+            Proof::Proposals { first, second } => {
+                first.verify(&domain)?;
+                second.verify(&domain)?;
+                let one = &first.proposal;
+                let other = &second.proposal;
+                let is_one_turn = one.slot == self.slot && other.slot == self.slot && one.performer == other.performer;
+                is_one_turn && one.target_chain_id == other.target_chain_id && one != other
             }
-        }
-    }
-
-    /// The kind of fault, as a label.
-    #[must_use]
-    pub fn label(&self) -> &'static str {
-        match self.fault {
-            Fault::Votes { .. } => "votes",
-            Fault::Proposals { .. } => "proposals",
-        }
-    }
-}
-
-fn contradict(one: &SignedVote, other: &SignedVote) -> bool {
-    let both_ways = [(one, other), (other, one)];
-    let turned = both_ways
-        .iter()
-        .any(|(a, b)| a.approved.iter().any(|yes| b.rejected.iter().any(|no| no.user_op_hash == yes.user_op_hash)));
-    turned
-        || one.approved.iter().any(|a| {
-            other.approved.iter().any(|b| a.occurrence() == b.occurrence() && a.user_op_hash != b.user_op_hash)
-        })
-}
-
-impl Consent {
-    /// Workflow and slot of the occurrence. Its operations may spend different numbers ([`ditto_protocol::task::Share`]).
-    #[must_use]
-    pub fn occurrence(&self) -> (U256, Slot) {
-        let [low, ..] = *self.session_nonce.as_limbs();
-        (self.session_nonce >> 64, ditto_protocol::task::Share::read(low).0)
-    }
-}
-
-impl SignedVote {
-    fn digest(&self, domain: &SigningDomain) -> B256 {
-        let approved = self.approved.iter().map(|consent| UserOpConsent {
-            userOpHash: consent.user_op_hash,
-            smartAccount: consent.smart_account,
-            sessionKey: consent.session_key,
-            sessionNonce: consent.session_nonce,
-            validAfter: U48::saturating_from(consent.valid_after),
-            validUntil: U48::saturating_from(consent.valid_until),
-            targetChainId: U256::from(domain.chain_id),
-        });
-        let rejected = self.rejected.iter().map(|rejection| UserOpRejection {
-            userOpHash: rejection.user_op_hash,
-            smartAccount: rejection.smart_account,
-            reason: rejection.reason,
-        });
-        let proposal = domain.proposal_digest(&self.proposal.signed());
-        let vote = VerdictBatch { proposal, approved: approved.collect(), rejected: rejected.collect() };
-        vote.eip712_signing_hash(&domain.eip712())
-    }
-}
-
-fn signed_vote(domain: &SigningDomain, stated: &SignedStatement) -> SignedVote {
-    let (mut approved, mut rejected) = (Vec::new(), Vec::new());
-    for ((task, hash), verdict) in stated.batch.proposed.tasks.iter().zip(&stated.batch.hashes).zip(&stated.verdicts.0)
-    {
-        match verdict {
-            Verdict::Approve => {
-                let consent = domain.consent(task);
-                approved.push(Consent {
-                    user_op_hash: consent.userOpHash,
-                    smart_account: consent.smartAccount,
-                    session_key: consent.sessionKey,
-                    session_nonce: consent.sessionNonce,
-                    valid_after: task.terms.valid_after,
-                    valid_until: task.terms.valid_until,
-                });
+            Proof::Dissent { key, vote, quorum } => {
+                vote.verify(&domain, key)?;
+                let is_one_proposal = vote.proposal == quorum.vote.proposal && vote.proposal.slot == self.slot;
+                is_one_proposal && vote.opposite_verdicts(&quorum.vote).is_some()
             }
-            Verdict::Reject(reason) => {
-                rejected.push(Rejection { user_op_hash: *hash, smart_account: task.op.sender, reason: *reason as u8 });
+            Proof::Rejected { proposal, quorum } => {
+                proposal.verify(&domain)?;
+                let is_one_proposal = proposal.proposal == quorum.vote.proposal && proposal.proposal.slot == self.slot;
+                is_one_proposal && !quorum.vote.rejected.is_empty()
             }
-            Verdict::Abstain => {}
-        }
+        };
+        is_fault.then_some(()).ok_or(Unproven::NoConflict)
     }
-    let signature = Bytes::copy_from_slice(&stated.signature);
-    SignedVote { proposal: Header::from(&stated.batch.proposed.proposal), approved, rejected, signature }
-}
 
-impl From<&ProposedBatch> for SignedProposal {
-    fn from(batch: &ProposedBatch) -> Self {
-        let signature = Bytes::copy_from_slice(&batch.signature);
-        Self { proposal: Header::from(&batch.proposal), signature }
-    }
-}
-
-impl From<&Batch> for SignedProposal {
-    fn from(batch: &Batch) -> Self {
-        Self::from(&batch.proposed)
-    }
-}
-
-impl From<&Proposal> for Header {
-    fn from(proposal: &Proposal) -> Self {
-        Self {
-            slot: proposal.slot,
-            set_id: proposal.setId,
-            task_definition_id: proposal.taskDefinitionId,
-            performer: proposal.performer,
-            aggregator: proposal.aggregator,
-            pins: proposal.pins,
-            tasks: proposal.tasks,
-            target_chain_id: proposal.targetChainId,
-        }
-    }
-}
-
-impl Header {
-    fn signed(&self) -> Proposal {
-        Proposal {
-            slot: self.slot,
-            setId: self.set_id,
-            taskDefinitionId: self.task_definition_id,
-            performer: self.performer,
-            aggregator: self.aggregator,
-            pins: self.pins,
-            tasks: self.tasks,
-            targetChainId: self.target_chain_id,
-        }
+    /// The last second at which one of its approved operations is valid; 0 without any.
+    pub(super) fn valid_until(&self) -> u64 {
+        let votes = match &self.proof {
+            Proof::Votes { first, second, .. } => vec![first, second],
+            Proof::Proposals { .. } => vec![],
+            Proof::Dissent { vote, quorum, .. } => vec![vote, &quorum.vote],
+            Proof::Rejected { quorum, .. } => vec![&quorum.vote],
+        };
+        votes.iter().flat_map(|vote| &vote.approved).map(|consent| consent.valid_until).max().unwrap_or_default()
     }
 }

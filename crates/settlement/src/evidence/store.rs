@@ -1,19 +1,20 @@
 //! A bounded directory with one file per fault.
 
-use std::collections::{BTreeSet, HashMap};
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, Write};
+use std::io::{self, ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use alloy::primitives::keccak256;
 use ditto_runtime::owner;
 use parking_lot::Mutex;
 
-use super::record::{Evidence, Unproven};
+use super::double_signing::Evidence;
+use super::files::{RecordFile, directory, file_name, parse, paths_in};
+use super::record::{Kind, Record};
+use super::retention::{Entry, Index};
+use super::signed::Unproven;
 use crate::config::EvidenceConfig;
 
-const DIRECTORY: &str = "evidence";
 const COUNTER: &str = "ditto_aggregator_equivocations_total";
 
 /// Exports every kind of fault as zero.
@@ -60,13 +61,6 @@ struct Inner {
     index: Mutex<Index>,
 }
 
-#[derive(Debug, Default)]
-struct Index {
-    names: BTreeSet<String>,
-    bytes: u64,
-    by_operator: HashMap<String, usize>,
-}
-
 /// A stored record, or why its file cannot be read; and whether its proof is valid.
 #[derive(Debug)]
 pub struct Listed {
@@ -93,7 +87,11 @@ impl Store {
                 // Left half-written by a crash.
                 fs::remove_file(entry.path()).map_err(failed)?;
             } else if name.ends_with(".json") {
-                index.add(name, entry.metadata().map_err(failed)?.len());
+                let bytes = entry.metadata().map_err(failed)?.len();
+                match parse(&entry.path()) {
+                    Ok(record) => index.add(name, Entry::of(&record, bytes)),
+                    Err(_) => index.add_unreadable(bytes),
+                }
             }
         }
         Ok(Self(Arc::new(Inner { directory, config, index: Mutex::new(index) })))
@@ -101,32 +99,36 @@ impl Store {
 
     /// Stores a record durably if it is new and there is room. Counts every new fault, stored or not.
     pub fn keep(&self, evidence: &Evidence) -> StoreOutcome {
-        let kept = self.put(evidence).unwrap_or_else(|error| {
-            tracing::error!(operator = %evidence.operator, %error, "cannot store a proven fault");
-            StoreOutcome::Failed
-        });
+        let kept = self.keep_record(&evidence.clone().into());
         if kept != StoreOutcome::Known {
             metrics::counter!(COUNTER, "fault" => evidence.label()).increment(1);
-        }
-        if kept == StoreOutcome::Full {
-            tracing::warn!(operator = %evidence.operator, slot = evidence.slot, "no room for more evidence (`per_operator` and `max_bytes` in `[evidence]`, or an operator's `[standby.evidence]`)");
         }
         kept
     }
 
-    fn put(&self, evidence: &Evidence) -> io::Result<StoreOutcome> {
+    /// Stores a record of any kind.
+    pub(crate) fn keep_record(&self, record: &Record) -> StoreOutcome {
+        let kept = self.put(record).unwrap_or_else(|error| {
+            tracing::error!(operator = %record.operator, %error, "cannot store a proven fault");
+            StoreOutcome::Failed
+        });
+        // An operator with a faulty endpoint dissents in every slot.
+        if kept == StoreOutcome::Full && !matches!(record.kind(), Kind::Dissent | Kind::Rejected) {
+            tracing::warn!(operator = %record.operator, slot = record.slot, "no room for more evidence (`per_operator` and `max_bytes` in `[evidence]`, or an operator's `[standby.evidence]`)");
+        }
+        kept
+    }
+
+    fn put(&self, record: &Record) -> io::Result<StoreOutcome> {
         let Inner { directory, config, index } = &*self.0;
-        let (name, operator) = (name(evidence), format!("{:x}", evidence.operator));
+        let name = file_name(record);
         let mut index = index.lock();
-        if index.names.contains(&name) {
+        if index.contains(&name) {
             return Ok(StoreOutcome::Known);
         }
-        let bytes = serde_json::to_vec_pretty(evidence)?;
-        let size = bytes.len() as u64;
-        let full = index.by_operator.get(&operator).is_some_and(|count| *count >= config.per_operator);
-        if full || index.bytes.saturating_add(size) > config.max_bytes {
-            return Ok(StoreOutcome::Full);
-        }
+        let bytes = serde_json::to_vec_pretty(record)?;
+        let entry = Entry::of(record, bytes.len() as u64);
+        let Some(replaced) = index.make_room(&entry, config) else { return Ok(StoreOutcome::Full) };
         let draft = directory.join(format!(".{name}"));
         // Left over from a failed write.
         fs::remove_file(&draft).ok();
@@ -135,63 +137,54 @@ impl Store {
         file.sync_all()?;
         fs::rename(&draft, directory.join(&name))?;
         File::open(directory)?.sync_all()?;
-        index.add(name, size);
+        index.add(name, entry);
+        // Only now, so that a crash loses no proof.
+        for name in replaced {
+            match fs::remove_file(directory.join(&name)) {
+                Err(error) if error.kind() != ErrorKind::NotFound => {
+                    tracing::warn!(file = name, %error, "cannot remove a replaced record");
+                }
+                _ => index.remove(&name),
+            }
+        }
         Ok(StoreOutcome::New)
     }
 }
 
-impl Index {
-    fn add(&mut self, name: String, size: u64) {
-        if let Some(operator) = name.split('-').nth(2) {
-            *self.by_operator.entry(operator.to_owned()).or_default() += 1;
-        }
-        self.bytes = self.bytes.saturating_add(size);
-        self.names.insert(name);
-    }
-}
-
-/// The file name: slot, kind, operator, and a hash of the signed content. The same fault always has the same name.
-fn name(evidence: &Evidence) -> String {
-    let signed = serde_json::to_vec(&evidence.fault).unwrap_or_default();
-    let digest = alloy::hex::encode(&keccak256(signed)[..8]);
-    format!("{:012}-{}-{:x}-{digest}.json", evidence.slot, evidence.label(), evidence.operator)
-}
-
-/// Where the records below a state directory are.
-#[must_use]
-pub fn directory(state_dir: &Path) -> PathBuf {
-    state_dir.join(DIRECTORY)
-}
-
-/// Reads a record, and verifies it.
+/// Reads a record of double signing, and verifies it.
 #[must_use]
 pub fn read(path: &Path) -> Listed {
-    let file = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let text = fs::read(path).map_err(|error| error.to_string());
-    let evidence = text.and_then(|text| serde_json::from_slice::<Evidence>(&text).map_err(|error| error.to_string()));
-    let proven = evidence.as_ref().map_or(Err(Unproven::Malformed), Evidence::verify);
-    Listed { file, evidence, proven }
+    listed(RecordFile::read(path))
 }
 
-/// Reads and verifies all records below a state directory, ordered by slot. Safe while an aggregator runs.
+fn listed(file: RecordFile) -> Listed {
+    let record = file.record.map_err(|error| error.to_string());
+    let evidence = record.and_then(|record| record.into_evidence().ok_or("it is not about double signing".to_owned()));
+    let proven = if evidence.is_ok() { file.proven } else { Err(Unproven::Malformed) };
+    Listed { file: file.name, evidence, proven }
+}
+
+/// Reads and verifies the records of double signing below a state directory, ordered by slot. Safe while an aggregator
+/// runs.
 ///
 /// # Errors
 /// When the directory cannot be read. A missing one counts as empty.
 pub fn list(state_dir: &Path) -> Result<Vec<Listed>, StoreError> {
-    let directory = directory(state_dir);
-    if !directory.exists() {
-        return Ok(Vec::new());
+    let is_optional = |record: &Record| matches!(record.kind(), Kind::Dissent | Kind::Rejected);
+    let files = RecordFile::list(state_dir)?.into_iter();
+    Ok(files.filter(|file| !file.record.as_ref().is_ok_and(is_optional)).map(listed).collect())
+}
+
+impl RecordFile {
+    /// As [`list`], for records of every kind.
+    ///
+    /// # Errors
+    /// As [`list`].
+    pub fn list(state_dir: &Path) -> Result<Vec<Self>, StoreError> {
+        let path = directory(state_dir);
+        let paths = paths_in(&path).map_err(|cause| StoreError { path, cause })?;
+        Ok(paths.iter().map(|path| Self::read(path)).collect())
     }
-    let failed = |cause| StoreError { path: directory.clone(), cause };
-    let mut names = Vec::new();
-    for entry in fs::read_dir(&directory).map_err(failed)? {
-        let name = entry.map_err(failed)?.file_name().to_string_lossy().into_owned();
-        if name.ends_with(".json") && !name.starts_with('.') {
-            names.push(name);
-        }
-    }
-    names.sort();
-    Ok(names.into_iter().map(|name| read(&directory.join(name))).collect())
 }
 
 #[cfg(test)]

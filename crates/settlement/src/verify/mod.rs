@@ -38,6 +38,7 @@
 
 mod batch_votes;
 pub mod bisect;
+pub(crate) mod dispute;
 pub mod gossiped_votes;
 mod messages;
 mod shared_pool;

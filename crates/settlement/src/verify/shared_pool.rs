@@ -6,6 +6,7 @@ use ditto_protocol::verdict::VerdictVector;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::Notify;
 
+use super::dispute::Dispute;
 use super::messages::Job;
 use super::split_round::Timeouts;
 use super::tally::Tally;
@@ -24,6 +25,8 @@ struct Shared {
     pool: Mutex<VotePool>,
     /// Wakes the timer after an event.
     happened: Notify,
+    /// Wakes the task that proves disputes.
+    disputed: Notify,
 }
 
 impl SharedVotePool {
@@ -66,11 +69,25 @@ impl SharedVotePool {
         self.lock_without_waking().tally(batch.id, index, electorate.as_deref())
     }
 
+    /// Waits for the next expired batch on which a quorum contradicts the performer or an attester.
+    pub(crate) async fn next_dispute(&self) -> Dispute {
+        loop {
+            let dispute = self.lock_without_waking().disputes.pop_front();
+            match dispute {
+                Some(dispute) => return dispute,
+                None => self.0.disputed.notified().await,
+            }
+        }
+    }
+
     /// Returns the work that is due now, and forgets batches that are over.
     pub fn due(&self, config: &VerificationConfig, governance: &Governance, now_ms: u64) -> Vec<Job> {
         let mut pool = self.lock_without_waking();
         let electorate = |batch: &Batch| Some(governance.electorate(batch.set_id(), batch.slot())?.1);
         pool.forget(now_ms, electorate);
+        if !pool.disputes.is_empty() {
+            self.0.disputed.notify_one();
+        }
         pool.due(&Timeouts::from(config), now_ms, electorate)
     }
 }

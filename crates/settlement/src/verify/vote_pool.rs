@@ -5,7 +5,7 @@
 //! lose power before it is on the chain, other votes can replace theirs.
 
 use std::cmp::Reverse;
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,6 +17,7 @@ use ditto_protocol::verdict::VerdictVector;
 
 use super::batch_votes::BatchVotes;
 use super::bisect::{Candidates, Found, Sorted};
+use super::dispute::Dispute;
 use super::gossiped_votes::Allowance;
 use super::messages::{ContestedBatch, Effect, Job, ReadyGroup, Sender, UnverifiedVotes};
 use super::split_round::Timeouts;
@@ -24,7 +25,11 @@ use super::tally::{Tallies, Tally};
 use super::task_set::TaskSet;
 use super::vote_group::GroupState;
 use crate::batch::Batch;
+use crate::vote_metrics;
 use crate::votes::{ScreenedVote, SplitRequest};
+
+/// Most disputes that wait for their proofs. One proof convicts, so further ones are only counted.
+pub(super) const DISPUTES: usize = 64;
 
 /// The votes on all batches that are not over.
 #[derive(Default)]
@@ -34,6 +39,8 @@ pub struct VotePool {
     tallies: Tallies,
     /// The checks that gossiped votes may cost.
     allowance: Allowance,
+    /// Expired batches on which a quorum contradicts the performer or an attester.
+    pub(super) disputes: VecDeque<Dispute>,
 }
 
 impl VotePool {
@@ -225,12 +232,18 @@ impl VotePool {
         votes.ask(&contested.askable, electorate)
     }
 
-    /// Forgets batches that are over, but keeps for a while how their votes were divided.
+    /// Forgets batches that are over, but keeps for a while how their votes were divided, and any dispute.
     pub fn forget(&mut self, now_ms: u64, electorates: impl Fn(&Batch) -> Option<Arc<Electorate>>) {
         let over = |votes: &mut BatchVotes| votes.batch.valid_until().saturating_mul(1000) <= now_ms;
         for (id, votes) in self.batches.extract_if(|_, votes| over(votes)) {
-            if let Some(electorate) = electorates(&votes.batch).filter(|_| !votes.is_over()) {
+            let Some(electorate) = electorates(&votes.batch) else { continue };
+            if !votes.is_over() {
                 self.tallies.keep(id, votes.tally(&electorate));
+            }
+            match Dispute::find(votes, electorate) {
+                Some(dispute) if self.disputes.len() < DISPUTES => self.disputes.push_back(dispute),
+                Some(_) => vote_metrics::count_dispute("dropped"),
+                None => {}
             }
         }
     }

@@ -6,12 +6,14 @@
 //!
 //! With `--dissent R` it is milder: it rejects the operations of workflows whose id modulo three is R, and is
 //! otherwise honest. With two such operators of four, no batch has a quorum as a whole.
+//!
+//! With `--fault`, it commits one fault that only the aggregator can prove.
 
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use clap::{Args, Parser, Subcommand};
+use clap::{Args, Parser, Subcommand, ValueEnum};
 use ditto_chain::Clients;
 use ditto_core::telemetry::log;
 use ditto_operator::config::OperatorConfig;
@@ -55,6 +57,17 @@ struct Source {
     /// Only reject the operations of every third workflow.
     #[arg(long, value_name = "R")]
     dissent: Option<u64>,
+    /// Commit only this fault.
+    #[arg(long, conflicts_with = "dissent")]
+    fault: Option<Fault>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Fault {
+    /// Propose operations that request more gas than the rules give them.
+    WrongProposal,
+    /// As a performer, send the aggregator approvals of two operations for each occurrence.
+    DoubleApproval,
 }
 
 fn main() -> anyhow::Result<()> {
@@ -64,7 +77,7 @@ fn main() -> anyhow::Result<()> {
     log::install(&config.telemetry.log)?;
     tokio::runtime::Builder::new_multi_thread().enable_all().build()?.block_on(async {
         let mut terminate = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::terminate())?;
-        let corrupt = move |ends: Ends, keys: &Keys, domain| corrupt(ends, keys, domain, source.dissent);
+        let corrupt = move |ends: Ends, keys: &Keys, domain| corrupt(ends, keys, domain, &source);
         let node = Node::start(config, Clients::default(), Arc::new(SystemClock), Some(Box::new(corrupt))).await?;
         terminate.recv().await;
         node.shutdown().await;
@@ -73,13 +86,14 @@ fn main() -> anyhow::Result<()> {
 }
 
 /// Inserts the lying layer between pipeline and network.
-fn corrupt(ends: Ends, keys: &Keys, domain: SigningDomain, dissent: Option<u64>) -> Ends {
+fn corrupt(ends: Ends, keys: &Keys, domain: SigningDomain, source: &Source) -> Ends {
     let liar = Arc::new(Liar {
         honest: ends.transport,
         consensus: keys.consensus.clone(),
         signer: keys.signer.clone(),
         domain,
-        dissent,
+        dissent: source.dissent,
+        fault: source.fault,
         heard: Mutex::default(),
     });
     let (pass, events) = mpsc::channel(EVENTS);
@@ -104,6 +118,7 @@ struct Liar {
     domain: SigningDomain,
     /// Set for an operator that only dissents.
     dissent: Option<u64>,
+    fault: Option<Fault>,
     heard: Mutex<Seen>,
 }
 
@@ -132,6 +147,9 @@ impl Liar {
 
     /// The opposite of the vote, properly signed; the vote itself when its batch is unknown.
     fn lie(&self, bytes: Vec<u8>) -> Vec<u8> {
+        if self.fault.is_some() {
+            return bytes;
+        }
         let lied = || {
             let vote = Vote::decode(&bytes).ok()?;
             let heard = self.heard.lock();
@@ -182,6 +200,9 @@ impl Liar {
             return self.honest.publish(Topic::Proposals, bytes).await;
         }
         let Ok(batch) = wire::decode_batch(&bytes) else { return Ok(()) };
+        if self.fault == Some(Fault::WrongProposal) {
+            return self.honest.publish(Topic::Proposals, self.equivocation(&batch).unwrap_or(bytes)).await;
+        }
         let turn = {
             let mut heard = self.heard.lock();
             heard.performed.insert(batch.proposal.slot);
@@ -213,14 +234,14 @@ impl Transport for Liar {
         Box::pin(async move {
             if let Some(twin) = self.twin_vote(&bytes) {
                 // Gossip reaches the operators, which report the fault.
-                for vote in [&twin, &bytes] {
+                for vote in [&twin, &bytes].into_iter().filter(|_| self.fault.is_none()) {
                     self.honest.publish(Topic::Votes, vote.clone()).await.ok();
                 }
                 self.honest.send_vote(twin).await.ok();
                 return self.honest.send_vote(bytes).await;
             }
             let lied = self.honest.send_vote(self.lie(bytes.clone())).await;
-            if self.dissent.is_none() {
+            if self.dissent.is_none() && self.fault.is_none() {
                 // Two contradictory votes in its name: a provable fault.
                 self.honest.send_vote(bytes).await.ok();
             }

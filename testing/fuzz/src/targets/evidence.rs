@@ -1,7 +1,8 @@
 //! Reads the evidence file of a fault, as a verifier receives it.
-use ditto_settlement::evidence::{Evidence, Unproven};
+use ditto_settlement::evidence::Unproven;
+use ditto_settlement::internal::Record;
 
-/// Both kinds of fault, well-formed but unproven: they hold no valid signature.
+/// All kinds of fault, well-formed but unproven: they hold no valid signature.
 pub(super) fn examples() -> Vec<Vec<u8>> {
     let (word, address) =
         (|byte: &str| format!("0x{}", byte.repeat(32)), |byte: &str| format!("0x{}", byte.repeat(20)));
@@ -27,7 +28,10 @@ pub(super) fn examples() -> Vec<Vec<u8>> {
         record.to_string().into_bytes()
     };
     let key = format!("0x{}", "0c".repeat(96));
+    let quorum = serde_json::json!({ "vote": vote(&[], &[&rejection]), "signers": "0x07" });
     vec![
+        record(serde_json::json!({ "fault": "dissent", "key": key, "vote": vote(&[&consent], &[]), "quorum": quorum })),
+        record(serde_json::json!({ "fault": "rejected", "proposal": proposal, "quorum": quorum })),
         record(serde_json::json!({
             "fault": "votes", "key": key, "first": vote(&[&consent], &[]), "second": vote(&[], &[&rejection]),
         })),
@@ -36,13 +40,13 @@ pub(super) fn examples() -> Vec<Vec<u8>> {
 }
 
 pub(super) fn run(data: &[u8]) {
-    let Ok(evidence) = serde_json::from_slice::<Evidence>(data) else { return };
+    let Ok(evidence) = serde_json::from_slice::<Record>(data) else { return };
     let proven = evidence.verify();
     assert!(
         matches!(proven, Err(Unproven::Malformed | Unproven::Signature)),
         "evidence without a valid signature was accepted"
     );
     let again = serde_json::to_vec(&evidence).expect("plain data");
-    let read: Evidence = serde_json::from_slice(&again).expect("what was written");
+    let read: Record = serde_json::from_slice(&again).expect("what was written");
     assert_eq!((&read, read.verify()), (&evidence, proven));
 }

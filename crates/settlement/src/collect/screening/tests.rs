@@ -263,3 +263,22 @@ fn two_operations_approved_for_one_occurrence_are_noticed_across_batches() {
         "the conflicting votes are forgotten with their batches"
     );
 }
+
+#[test]
+fn a_harmless_contradiction_hides_no_double_approval() {
+    let mut bench = bench();
+    let first = bench.batch.clone();
+    let mut other = task(2);
+    other.op.call_gas += 1;
+    let proposed = propose(1, vec![task(1), other]);
+    let second = Arc::new(Batch::new(&domain(), proposed.check(&domain()).unwrap(), proposed, now_ms()));
+    bench.screening.open(second.clone());
+    assert!(bench.direct(1, vote(&first, 1, &[0, 0])).is_ok());
+    let mut passed_on = |verdicts: &[u8]| {
+        assert_eq!(bench.direct(1, vote(&second, 1, verdicts)).unwrap_err(), VoteRejection::Equivocation);
+        bench.screening.contradictions().iter().map(|found| conflict(&found.first, &found.second)).collect::<Vec<_>>()
+    };
+    assert_eq!(passed_on(&[3, 3]), [Some(Conflict::Opposite)]);
+    assert_eq!(passed_on(&[3, 0]), [Some(Conflict::DoubleApproval)]);
+    assert!(passed_on(&[0, 0]).is_empty());
+}

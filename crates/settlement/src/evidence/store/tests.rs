@@ -6,7 +6,9 @@ use alloy::primitives::U256;
 use super::*;
 use crate::batch::Batch;
 use crate::evidence::Fault;
+use crate::evidence::export::export;
 use crate::testing::*;
+use crate::verify::dispute::tests::records;
 use crate::votes::{Contradiction, SignedStatement};
 use ditto_protocol::verdict::VerdictVector;
 
@@ -24,6 +26,60 @@ fn of_votes(attester: usize, first: SignedStatement, second: SignedStatement) ->
 fn turned(attester: usize) -> Evidence {
     let batch = batch(0, 2);
     of_votes(attester, statement(&batch, attester, &[0, 0]), statement(&batch, attester, &[0, 4]))
+}
+
+/// Two approved operations for one occurrence.
+fn double_approval(attester: usize) -> Evidence {
+    let mut task = task(1);
+    task.op.call_gas += 1;
+    let proposed = propose(1, vec![task]);
+    let other = Arc::new(Batch::new(&domain(), proposed.check(&domain()).unwrap(), proposed, now_ms()));
+    of_votes(attester, statement(&batch(0, 1), attester, &[0]), statement(&other, attester, &[0]))
+}
+
+#[test]
+fn harmless_records_leave_room_for_a_proof() {
+    let proof = double_approval(1);
+    let proof_bytes = serde_json::to_vec_pretty(&proof).unwrap().len() as u64;
+    let kinds = |dir: &Path| -> Vec<Kind> {
+        RecordFile::list(dir).unwrap().into_iter().map(|file| file.record.unwrap().kind()).collect()
+    };
+    for (max_bytes, harmless) in [(1 << 20, 1), (2 * proof_bytes - 1, 0)] {
+        let dir = tempfile::tempdir().unwrap();
+        let open = || Store::open(dir.path(), EvidenceConfig { per_operator: 1, max_bytes }).unwrap();
+        assert_eq!(open().keep(&turned(1)), StoreOutcome::New);
+        assert_eq!(open().keep(&proof), StoreOutcome::New, "also after a restart");
+        assert_eq!(open().keep(&turned(2)) == StoreOutcome::Full, harmless == 0);
+        let kinds = kinds(dir.path());
+        assert!(kinds.contains(&Kind::DoubleApproval));
+        assert_eq!(kinds.len(), 1 + 2 * harmless);
+    }
+}
+
+#[test]
+fn proofs_are_exported_once_their_operations_have_expired() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = Store::open(dir.path(), EvidenceConfig::default()).unwrap();
+    store.keep(&turned(1));
+    store.keep(&double_approval(1));
+    store.keep(&Evidence::of_proposals(&domain(), &operator_set(&[1; 4]), &*batch(0, 2), &*batch(0, 3), 1));
+    store.keep_record(&records(&[&[0], &[0], &[0], &[3]])[0]);
+    std::fs::write(dir.path().join("evidence/broken.json"), b"{").unwrap();
+    assert_eq!(list(dir.path()).unwrap().len(), 4, "the released list has no type for dissent");
+
+    let public = dir.path().join("public");
+    let export_at = |now| export(RecordFile::list(dir.path()).unwrap(), &public, &network(), now).unwrap();
+    let early = export_at(batch(0, 1).valid_until());
+    assert_eq!((early.exported.len(), early.unexpired, early.harmless), (0, 3, 1));
+    assert_eq!(std::fs::read_dir(&public).unwrap().count(), 0);
+    let late = export_at(batch(0, 1).valid_until() + 60);
+    assert_eq!((late.exported.len(), late.unexpired, late.invalid), (3, 0, vec!["broken.json".to_owned()]));
+    for path in late.exported {
+        // As an editor on Windows saves it.
+        let text = std::fs::read_to_string(&path).unwrap();
+        std::fs::write(&path, format!("\u{feff}{}", text.replace('\n', "\r\n"))).unwrap();
+        assert_eq!(RecordFile::read(&path).proven, Ok(()));
+    }
 }
 
 #[test]

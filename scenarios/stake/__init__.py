@@ -1,0 +1,1 @@
+"""Networks whose voting power follows stake on a second chain: docs/slashing.md."""
