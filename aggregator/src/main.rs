@@ -322,6 +322,7 @@ async fn nearest() -> RpcUrl {
 
 fn export_proofs(source: &Source, directory: &Path, json: bool) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
+    anyhow::ensure!(config.state_dir.is_dir(), "`state_dir`: there is no directory {}", config.state_dir.display());
     let exported =
         export(RecordFile::list(&config.state_dir)?, directory, &config.network, SystemClock.now_ms() / 1_000)?;
     println!("{}", if json { serde_json::to_string(&exported)? } else { exported.to_string() });

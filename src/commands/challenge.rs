@@ -7,13 +7,14 @@ use alloy::primitives::utils::format_ether;
 use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolCall;
 use anstream::println;
-use anyhow::{Context, anyhow, bail};
+use anyhow::{Context, anyhow, bail, ensure};
 use clap::Args;
 use ditto_chain::{ContractsConfig, Request, Rpc};
 use ditto_protocol::clock::{Clock, SystemClock};
 use ditto_settlement::internal::{
     Answer, Challenger, Kind, Reason, Record, RecordFile, SlasherClient, export, paths_in, record_paths,
 };
+use ditto_stake::bindings::challenges::ChallengeManager::ChallengeManagerErrors as Refusal;
 use ditto_stake::bindings::challenges::ChallengeManager::{bountyCall, convictionOfCall, freeCall, payBountyCall};
 use ditto_stake::convictions::ProofStatus;
 use serde_json::{Value, json};
@@ -22,7 +23,6 @@ use crate::config::OperatorConfig;
 use crate::transactions::{Call, Caller, ContractView, SendFlags, already, block_on, carry_out, refused};
 use ditto_core::terminal::{BOLD, DIM};
 
-const NO_PENALTY: &str = "governance has not enabled a penalty for this fault in its slot";
 const HONEST: &str = "which an honest operator with a faulty endpoint can cause too";
 const PENALTY_STEPS: &str =
     "unless governance refuses the conviction in time, the operators take its penalty on L1, without a bounty";
@@ -71,6 +71,7 @@ pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Resul
         None => record_paths(&config.state_dir),
     };
     if let Some(directory) = &options.export {
+        ensure!(config.state_dir.is_dir(), "`state_dir`: there is no directory {}", config.state_dir.display());
         let files = known.iter().map(|path| RecordFile::read(path));
         let exported = export(files, directory, &config.network, SystemClock.now_ms() / 1_000)?;
         println!("{}", if flags.json { serde_json::to_string_pretty(&exported)? } else { exported.to_string() });
@@ -79,6 +80,9 @@ pub fn act(options: &ChallengeOptions, config: &OperatorConfig) -> anyhow::Resul
     // The list names files without their directories.
     let file = options.file.as_ref().filter(|_| given_directory.is_none());
     let file = file.map(|file| known.iter().find(|path| path.file_name() == Some(file.as_os_str())).unwrap_or(file));
+    if let Some(file) = file {
+        ensure!(file.exists(), "there is no file {}", file.display());
+    }
     block_on(async {
         if options.l1 {
             return slash(file.context("`--l1` needs a file, not a directory")?, flags, config).await;
@@ -128,7 +132,7 @@ async fn submit(flags: &SendFlags, view: &ContractView, config: &OperatorConfig,
 /// Only the contracts of earlier releases pay a bounty on the target chain.
 fn reward(bounty: U256) -> String {
     if bounty.is_zero() {
-        return "Send contradictory votes with `--l1` first: L1 pays any bounty to the first sender.".to_owned();
+        return "L1 pays any bounty for contradictory votes to the first who sends them with `--l1`.".to_owned();
     }
     format!("When the conviction is final, the same command has its challenger paid {} ether.", format_ether(bounty))
 }
@@ -158,7 +162,12 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
     match proof.status {
         ProofStatus::Unsupported => bail!("this network has no Slasher on L1; run the command without `--l1`"),
         ProofStatus::Spent => {
-            let text = "the fault is slashed already, older than 14 days, or by a key that L1 does not know";
+            let text = match record.kind() {
+                Kind::DoubleProposal => {
+                    "L1 takes no stake for these two proposals; without `--l1`, they jail the operator"
+                }
+                _ => "the fault is slashed already, older than 14 days, or by a key that L1 does not know",
+            };
             already(flags, text, &json!({ "slashes": false }))
         }
         ProofStatus::Slashes | ProofStatus::Blocked => {
@@ -167,7 +176,7 @@ async fn slash(file: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyho
                 what: &format!("slash {} on L1 for double signing; this cannot be undone", proof.operator),
                 name: "Slasher.slash",
                 data: proof.call.into(),
-                next: "Next: the operator is barred, and the others jail it on every target chain.",
+                next: "Next: the operator is barred, and the others jail it on every target chain. The signer has received any bounty.",
             };
             submit(flags, &slasher, config, call).await
         }
@@ -184,15 +193,25 @@ impl ChallengeClient {
         Ok(Self { challenger, view })
     }
 
-    async fn ask(&self, record: &Record) -> anyhow::Result<Answer> {
-        Ok(self.challenger.judge(record, self.view.block()).await?)
-    }
-
-    /// Why a record convicts nobody.
-    async fn explain(&self, record: &Record, reason: Reason) -> anyhow::Result<String> {
-        let is_unpunished = reason == Reason::Refused
-            && self.challenger.lacks_penalty(record.kind(), record.slot, self.view.block()).await?;
-        Ok(if is_unpunished { NO_PENALTY.to_owned() } else { reason.to_string() })
+    /// The contract's answer, and the same in words.
+    async fn ask(&self, record: &Record) -> anyhow::Result<(Answer, String)> {
+        let simulated = self.challenger.simulate(record, self.view.block()).await;
+        let (answer, refusal) =
+            simulated.with_context(|| format!("cannot check it against operator set {}", record.set_id))?;
+        let words = match (&answer, refusal) {
+            (Answer::Convicts(_), _) => "would convict".to_owned(),
+            (Answer::Convicted(number), _) => format!("covered by conviction {number}"),
+            (_, Some(Refusal::NotPunished(_))) => {
+                "governance has not enabled a penalty for this fault in its slot".to_owned()
+            }
+            (_, Some(Refusal::QuorumNotReached(found))) => format!(
+                "its quorum has {} of {} of the power, and needs more than two thirds; a jailed signer counts zero",
+                found.signedPower, found.totalPower
+            ),
+            (Answer::Never(Reason::Refused), Some(refusal)) => format!("the contract refuses the proof: {refusal:?}"),
+            (Answer::Never(reason), _) => reason.to_string(),
+        };
+        Ok((answer, words))
     }
 
     /// The first record that convicts of double signing. The optional penalties can hit honest operators, so their
@@ -201,7 +220,7 @@ impl ChallengeClient {
         for path in files {
             let file = RecordFile::read(path);
             let Some(record) = proven(&file).ok().filter(|record| record.kind().is_double_signing()) else { continue };
-            if let Ok(Answer::Convicts(_)) = self.ask(record).await {
+            if let Ok((Answer::Convicts(_), _)) = self.ask(record).await {
                 return Some(path);
             }
         }
@@ -216,12 +235,13 @@ impl ChallengeClient {
 
     /// A file's state in the JSON, and in words.
     async fn state(&self, file: &RecordFile) -> anyhow::Result<(&'static str, String)> {
-        let record = proven(file)?;
-        Ok(match self.ask(record).await? {
-            Answer::Convicts(_) => ("convicts", "would convict".to_owned()),
-            Answer::Convicted(number) => ("convicted", format!("covered by conviction {number}")),
-            Answer::Never(reason) => ("never", self.explain(record, reason).await?),
-        })
+        let (answer, words) = self.ask(proven(file)?).await?;
+        let state = match answer {
+            Answer::Convicts(_) => "convicts",
+            Answer::Convicted(_) => "convicted",
+            Answer::Never(_) => "never",
+        };
+        Ok((state, words))
     }
 
     async fn row<'a>(&self, path: &'a Path) -> Row<'a> {
@@ -261,7 +281,7 @@ impl ChallengeClient {
         }
         if rows.is_empty() {
             println!(
-                "{} has no evidence against an operator. `ditto-operator doctor` shows whether this one was convicted",
+                "{} has no evidence against an operator: no `.json` file. On a node, `ditto-operator doctor` shows whether it was convicted",
                 directory.display()
             );
             return Ok(());
@@ -290,8 +310,9 @@ impl ChallengeClient {
     async fn prove(&self, path: &Path, flags: &SendFlags, config: &OperatorConfig) -> anyhow::Result<()> {
         let file = RecordFile::read(path);
         let record = proven(&file)?;
+        let (answer, words) = self.ask(record).await?;
         let operator = self.accused(record).await?;
-        match self.ask(record).await? {
+        match answer {
             Answer::Convicts(data) => {
                 let what = match record.kind() {
                     Kind::Dissent => format!("prove that {operator} voted against a quorum, {HONEST}"),
@@ -306,7 +327,7 @@ impl ChallengeClient {
                 submit(flags, &self.view, config, call).await
             }
             Answer::Convicted(conviction) => self.collect(record, operator, conviction, flags, config).await,
-            Answer::Never(reason) => bail!("{} convicts nobody: {}", file.name, self.explain(record, reason).await?),
+            Answer::Never(_) => bail!("{} convicts nobody: {words}", file.name),
         }
     }
 
@@ -325,6 +346,7 @@ impl ChallengeClient {
             let next = match record.kind() {
                 _ if known.refused => "governance has refused that",
                 Kind::Dissent | Kind::Rejected => PENALTY_STEPS,
+                Kind::DoubleProposal => "it is jailed",
                 _ => "`--l1` shows whether L1 would slash it",
             };
             let report = json!({ "conviction": conviction, "final_from": known.finalFrom, "refused": known.refused });

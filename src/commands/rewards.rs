@@ -13,7 +13,7 @@ use ditto_chain::bindings::obls::OBLS::powerSourceCall;
 use ditto_chain::{Batcher, ContractsConfig, Rpc, SetReader};
 use ditto_protocol::consent::SigningDomain;
 use ditto_stake::bindings::handler::InternalTaskHandler::rewardsCall;
-use ditto_stake::bindings::treasury::Rewards::{claimCall, settledOfCall};
+use ditto_stake::bindings::treasury::Rewards::{claimCall, freeCall, settledOfCall};
 use ditto_stake::rewards::{Books, Earned, Epochs, Standing, Tree};
 use serde_json::{Value, json};
 
@@ -52,6 +52,8 @@ struct Account {
     epochs: Epochs,
     /// The last epoch whose earnings are certified in full.
     complete: u64,
+    /// The contract's wei that no certified earnings need.
+    free: U256,
     /// Paid, or given up by not claiming it for years.
     settled: U256,
 }
@@ -108,7 +110,13 @@ impl Account {
         let complete = books.complete_epoch(&standing, epochs).await?;
         let view = ContractView::of(rpc, rewards, "Rewards").await?;
         let settled = view.ask(&settledOfCall { account: address }).await?;
-        Ok(Self { view, earned: standing.sums.of(address), standing, epochs, complete, settled })
+        let free = view.ask(&freeCall {}).await?;
+        Ok(Self { view, earned: standing.sums.of(address), standing, epochs, complete, free, settled })
+    }
+
+    /// The number of epochs that are over, and not certified in full.
+    fn uncertified_epochs(&self) -> u64 {
+        self.epochs.at(self.view.time()).saturating_sub(1).saturating_sub(self.complete)
     }
 
     fn claimable(&self) -> U256 {
@@ -122,6 +130,8 @@ impl Account {
             "epoch": self.standing.epoch,
             "until": self.epochs.last_second(self.complete),
             "complete_epoch": self.complete,
+            "uncertified_epochs": self.uncertified_epochs(),
+            "free_wei": self.free.to_string(),
             "last_block": self.standing.last_block,
             "as_performer_wei": as_performer.to_string(),
             "as_attester_wei": as_attester.to_string(),
@@ -154,12 +164,17 @@ impl Account {
         } else if self.complete < self.standing.epoch {
             let block = self.standing.last_block;
             let epoch = self.complete + 1;
-            println!(
-                "certified up to block {block}, in epoch {epoch}; later work is owed until the Rewards contract has the ether"
-            );
+            println!("{DIM}certified up to block {block}, in epoch {epoch}; later work is not in it yet{DIM:#}");
         } else {
             let (epoch, end) = (self.standing.epoch, self.end_of(self.standing.epoch));
             println!("{DIM}certified up to epoch {epoch}, which ended {end}; later work is not in it yet{DIM:#}");
+        }
+        if self.uncertified_epochs() > 0 {
+            println!(
+                "Epochs that are over and still owed: {}. Rewards has {} ether for them, and the oldest work is paid first.",
+                self.uncertified_epochs(),
+                format_ether(self.free)
+            );
         }
         if !self.claimable().is_zero() {
             println!("Next: `ditto-operator rewards claim` has it paid to this account.");

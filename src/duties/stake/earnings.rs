@@ -139,7 +139,7 @@ impl Earnings {
             false => u128::MAX,
         };
         if let Some(lacking_wei @ 1..) = roots.cost().checked_sub(funds) {
-            tracing::warn!(%rewards, lacking_wei, "the Rewards contract cannot pay all earnings; the rest stays owed");
+            tracing::warn!(%rewards, lacking_wei, "Rewards cannot pay the next epochs, at most 16, in full; the rest stays owed");
         }
         Ok(roots.within(funds, valid_until).map(Message::Rewards))
     }

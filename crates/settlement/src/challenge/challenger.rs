@@ -14,7 +14,8 @@ use ditto_stake::convictions::challenges;
 use super::call;
 pub use super::call::Reason;
 use crate::evidence::Evidence;
-use crate::evidence::record::{Kind, Record};
+use crate::evidence::record::Record;
+use crate::verify::dispute::Penalties;
 
 /// The values of `Fault` in the contract.
 const DISSENT: u8 = 2;
@@ -72,27 +73,35 @@ impl Challenger {
     /// As [`Self::ask`], for a record of any kind.
     #[doc(hidden)]
     pub async fn judge(&self, record: &Record, block: B256) -> Result<Answer, SetError> {
+        Ok(self.simulate(record, block).await?.0)
+    }
+
+    /// As [`Self::judge`], with the contract's own error if it reverted with one.
+    #[doc(hidden)]
+    pub async fn simulate(&self, record: &Record, block: B256) -> Result<(Answer, Option<Refusal>), SetError> {
         if !is_of_network(record, &self.rpc, self.contracts) {
-            return Ok(Answer::Never(Reason::Elsewhere));
+            return Ok((Answer::Never(Reason::Elsewhere), None));
         }
         let set = self.sets.set(record.set_id, block).await?;
         let call = match call::encode(record, &set) {
             Ok(call) => call,
-            Err(reason) => return Ok(Answer::Never(reason)),
+            Err(reason) => return Ok((Answer::Never(reason), None)),
         };
-        match self.rpc.ask(Request::call(self.manager, &call, block)).await {
-            Ok(_) => Ok(Answer::Convicts(call)),
-            Err(RpcError::Reverted(why)) => Ok(match Refusal::abi_decode(&why) {
-                Ok(Refusal::AlreadyConvicted(known)) => match known.conviction {
-                    // L1 has barred it.
-                    0 => Answer::Never(Reason::Jailed),
-                    conviction => Answer::Convicted(conviction),
-                },
-                Ok(Refusal::TooOld(_)) => Answer::Never(Reason::TooOld),
-                _ => Answer::Never(Reason::Refused),
-            }),
-            Err(error) => Err(error.into()),
-        }
+        let refusal = match self.rpc.ask(Request::call(self.manager, &call, block)).await {
+            Ok(_) => return Ok((Answer::Convicts(call), None)),
+            Err(RpcError::Reverted(why)) => Refusal::abi_decode(&why).ok(),
+            Err(error) => return Err(error.into()),
+        };
+        let answer = match &refusal {
+            Some(Refusal::AlreadyConvicted(known)) => match known.conviction {
+                // L1 has barred it.
+                0 => Answer::Never(Reason::Jailed),
+                conviction => Answer::Convicted(conviction),
+            },
+            Some(Refusal::TooOld(_)) => Answer::Never(Reason::TooOld),
+            _ => Answer::Never(Reason::Refused),
+        };
+        Ok((answer, refusal))
     }
 
     /// The controller of the operator that signed a record; `None` if the record's set does not have it.
@@ -105,15 +114,11 @@ impl Challenger {
         Ok(call::accused(record, &set).map(|(_, member)| member.controller))
     }
 
-    /// Whether this kind of fault needs a penalty that governance has not enabled for the slot.
-    #[doc(hidden)]
-    pub async fn lacks_penalty(&self, kind: Kind, slot: Slot, block: B256) -> Result<bool, RpcError> {
-        let fault = match kind {
-            Kind::Dissent => DISSENT,
-            Kind::Rejected => REJECTED,
-            Kind::OppositeVotes | Kind::DoubleProposal | Kind::DoubleApproval => return Ok(false),
-        };
-        Ok(self.rpc.call(self.manager, &penaltyOfCall { fault, slot }, block).await? == 0)
+    /// The optional penalties that apply to a slot.
+    pub(super) async fn penalties(&self, slot: Slot, block: B256) -> Result<Penalties, RpcError> {
+        let dissent = self.rpc.call(self.manager, &penaltyOfCall { fault: DISSENT, slot }, block).await?;
+        let rejected = self.rpc.call(self.manager, &penaltyOfCall { fault: REJECTED, slot }, block).await?;
+        Ok(Penalties { dissent: dissent > 0, rejected: rejected > 0 })
     }
 }
 

@@ -11,7 +11,6 @@ use ditto_stake::L1Block;
 use tokio_util::sync::CancellationToken;
 
 use super::challenger::Challenger;
-use crate::evidence::record::Kind;
 use crate::evidence::{Store, StoreOutcome};
 use crate::governance::Governance;
 use crate::verify::SharedVotePool;
@@ -59,10 +58,7 @@ impl Disputes {
         let Some(challenger) = Challenger::find(self.rpc.clone(), self.contracts, block).await? else {
             return Ok(Penalties::default());
         };
-        Ok(Penalties {
-            dissent: !challenger.lacks_penalty(Kind::Dissent, slot, block).await?,
-            rejected: !challenger.lacks_penalty(Kind::Rejected, slot, block).await?,
-        })
+        challenger.penalties(slot, block).await
     }
 
     /// Returns the outcome's label.
