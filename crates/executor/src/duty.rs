@@ -13,6 +13,7 @@ use crate::choose::Newest;
 use crate::config::ExecutorConfig;
 use crate::contracts::DittoEntryPoint::{DittoEntryPointErrors as Errors, activateExecutorCall};
 use crate::decision::unprofitable_terms;
+use crate::departures::Departures;
 use crate::epochs::{self, Progress};
 use crate::flight::{InFlight, Outlook, Payload, Purpose};
 use crate::node::Node;
@@ -45,6 +46,7 @@ pub struct Duty {
     pub choose: Outbox<Arc<Situation>>,
     pub send: Outbox<Order>,
     pub(crate) newest: Newest,
+    pub(crate) departures: Departures,
 }
 
 impl Actor for Duty {
@@ -57,7 +59,7 @@ impl Actor for Duty {
             return "overtaken";
         }
         let now = match Situation::read(&self.node, head).await {
-            Ok(now) => Arc::new(now),
+            Ok(now) => Arc::new(self.departures.complete(&self.node, now).await),
             Err(error) => {
                 tracing::warn!(block = head.number, %error, "cannot read this executor's role");
                 let why = SkipReason::Silent(error.to_string());

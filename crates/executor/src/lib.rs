@@ -12,7 +12,7 @@
 //!
 //! Modules, in the order of the flow: [`situation`] (the executor's state at a block), [`epochs`] (arranging the next
 //! epoch), [`workflows`] (the active list), [`trial`] (simulation), [`packing`] (filling a transaction), `selection` (keeping
-//! vaults from crowding each other out), `takeover`, [`choose`],
+//! vaults from crowding each other out), `takeover`, `departures` (the turns of executors that have left), [`choose`],
 //! [`send`] and [`receipt`] (results). [`observe`] and [`checks`] record other executors' turns, and [`verdict`] judges
 //! them. [`turn`] detects missed turns, and [`skip_reason`] lists the causes. [`schedule`] tracks the turns that pass
 //! while no block arrives.
@@ -31,6 +31,8 @@ pub mod choose;
 pub mod config;
 pub mod contracts;
 mod decision;
+#[cfg(not(target_family = "wasm"))]
+mod departures;
 mod discovery;
 #[cfg(not(target_family = "wasm"))]
 pub mod duty;

@@ -33,6 +33,7 @@ use crate::budget::SimulationBudget;
 use crate::checks::Checks;
 use crate::choose::{Choose, Newest};
 use crate::config::ExecutorConfig;
+use crate::departures::Departures;
 use crate::duty::Duty;
 use crate::flight::InFlight;
 use crate::node::Node;
@@ -111,6 +112,7 @@ pub fn start(parts: Parts) -> Pipeline {
             choose,
             send: send.clone(),
             newest: newest.clone(),
+            departures: Departures::default(),
         },
     );
     pipeline.actor(

@@ -14,7 +14,9 @@ use serde_json::{Value, json};
 
 use crate::batch::{Batch, Method};
 use crate::budget::SimulationBudget;
-use crate::contracts::DittoEntryPoint::{DittoEntryPoint_NotEnoughGas as NotEnoughGas, runMultipleWorkflowsCall};
+use crate::contracts::DittoEntryPoint::{
+    DittoEntryPoint_NotEnoughGas as NotEnoughGas, runMultipleWorkflowsCall, takeOverCall,
+};
 use crate::contracts::Workflow;
 use crate::contracts::run_meter::RunMeter;
 use crate::node::{Node, decoded};
@@ -203,6 +205,28 @@ pub async fn check(
 /// As [`check`], for a batch.
 pub(crate) async fn check_batch(node: &Node, now: &Situation, fees: Fees, batch: Batch) -> Result<Vec<bool>, RpcError> {
     check_call(node, now, fees, batch.call_data().to_vec(), batch.gas).await
+}
+
+/// The operator, among these, with which this executor can take over the next block's turn.
+pub(crate) async fn accepted_absentee(
+    node: &Node,
+    now: &Situation,
+    operators: &[Address],
+) -> Result<Option<Address>, RpcError> {
+    let request = |absent: &Address| {
+        let data = takeOverCall { absent: *absent, workflows: Vec::new() }.abi_encode();
+        // No vault runs, so the price does not matter.
+        next_block(now, Fees { max: 0, priority: 0 }, (node.signer, node.entry_point), data, MOST_GAS, &json!({}))
+    };
+    let answers = node.chain.rpc().ask_all(operators.iter().map(request).collect()).await;
+    for (operator, answer) in operators.iter().zip(answers) {
+        match answer {
+            Ok(_) => return Ok(Some(*operator)),
+            Err(RpcError::Reverted(_)) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(None)
 }
 
 /// All functions that run a list return the same.

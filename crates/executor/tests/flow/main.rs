@@ -2,6 +2,7 @@
 //! exactly the simulated workflows, simulates with a gas price, and does not repeat runs while a transaction is late.
 #![allow(clippy::unwrap_used, clippy::expect_used)]
 
+mod departures;
 mod revision;
 
 use alloy::primitives::{Address, B256, U256};

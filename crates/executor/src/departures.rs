@@ -1,0 +1,145 @@
+//! Finds the takeovers that `takeoverAt` does not name.
+//!
+//! A deactivated executor keeps its turns until the epoch ends. If the second draw for such a turn falls on it again, the
+//! contract draws a third time, but only for a caller that names the absent operator. The view knows only active ones.
+//! So an executor reads from the logs who has left, and simulates `takeOver` with each of them. The contract accepts at
+//! most one executor for a turn, whichever operator it names.
+
+use std::collections::BTreeMap;
+
+use alloy::eips::BlockNumHash;
+use alloy::primitives::{Address, Bytes, U64};
+use alloy::sol_types::{SolCall, SolEvent};
+use ditto_chain::{LogFilter, Request, RpcError};
+use serde_json::json;
+
+use crate::batch::Method;
+use crate::contracts::DittoEntryPoint::{DittoEntryPointExecuterUnregister as Deactivated, getAssignedOperatorCall};
+use crate::node::{Node, decoded};
+use crate::situation::{Role, Situation, Slot};
+use crate::trial::accepted_absentee;
+
+/// `Epochs.SEED_DELAY`: an epoch's executors are those that were active this many blocks before its seed block.
+const SEED_DELAY: u64 = 4;
+/// Pages of one search. The role is not read meanwhile, so a longer search continues in later turns.
+const PAGES: usize = 8;
+/// Most operators that are tried: twice the executors that an epoch can have.
+const MOST_OPERATORS: usize = 256;
+
+/// The blocks whose logs have been read.
+#[derive(Clone, Copy, Debug)]
+struct Searched {
+    first: u64,
+    last: BlockNumHash,
+}
+
+/// The operators that have deactivated since the present epoch was arranged.
+#[derive(Debug, Default)]
+pub(crate) struct Departures {
+    /// With the block of the last deactivation.
+    operators: BTreeMap<Address, u64>,
+    searched: Option<Searched>,
+    /// The turn and the number of active executors at the last search.
+    searched_for: Option<(Slot, u64)>,
+    /// The operators that the contract has not refused in this turn.
+    candidates: Vec<Address>,
+    /// The one that it accepted at the last simulation.
+    accepted: Option<Address>,
+}
+
+impl Departures {
+    /// Makes the situation a takeover if this executor is drawn for a departed operator's turn.
+    pub(crate) async fn complete(&mut self, node: &Node, mut now: Situation) -> Situation {
+        if now.role != Role::Waiting || !matches!(now.method, Method::Capped) {
+            return now;
+        }
+        let turn = now.next_slot();
+        // Searching at once finds an operator that has deregistered, while the endpoint has the state before that.
+        if self.searched_for.replace((turn, now.executors)) != Some((turn, now.executors)) {
+            if let Err(error) = self.search(node, &now).await {
+                tracing::warn!(%error, "cannot read which executors have left; some of their turns may stay empty");
+            }
+            self.candidates = self.operators.keys().copied().collect();
+            self.accepted = None;
+        }
+        let second_half = turn.first + (turn.last + 1 - turn.first) / 2;
+        if now.head.number + 1 < second_half || self.candidates.is_empty() {
+            return now;
+        }
+        match accepted_absentee(node, &now, &self.candidates).await {
+            Ok(accepted) => {
+                self.accepted = accepted;
+                self.candidates = Vec::from_iter(accepted);
+            }
+            // The last answer stays, or a takeover in flight would be cancelled.
+            Err(error) => tracing::warn!(%error, "cannot simulate the takeover of a departed executor's turn"),
+        }
+        now.method = self.accepted.map_or(now.method, Method::Takeover);
+        now
+    }
+
+    /// Reads the new blocks' logs, and then earlier ones back to the epoch's arrangement.
+    async fn search(&mut self, node: &Node, now: &Situation) -> Result<(), RpcError> {
+        let head = BlockNumHash { number: now.head.number, hash: now.head.hash };
+        let arranged = now.epoch.seedBlock.to::<u64>().saturating_sub(SEED_DELAY);
+        self.operators.retain(|_, block| *block >= arranged);
+        let known = self.searched.filter(|known| {
+            (arranged..=head.number).contains(&known.last.number)
+                && node.chain.rpc().descends(head, known.last) != Some(false)
+        });
+        let from = known.map_or(arranged, |known| known.last.number + 1);
+        let reached = self.read(node, head, from, head.number).await?;
+        let first = known.filter(|_| reached == from).map_or(reached, |known| known.first);
+        self.searched = Some(Searched { first, last: head });
+        if first > arranged {
+            let first = self.read(node, head, arranged, first - 1).await?;
+            self.searched = Some(Searched { first, last: head });
+        }
+        Ok(())
+    }
+
+    /// Records the deactivations in the last blocks of a range. Returns the first block that was searched.
+    async fn read(&mut self, node: &Node, head: BlockNumHash, from: u64, to: u64) -> Result<u64, RpcError> {
+        if from > to {
+            return Ok(from);
+        }
+        let rpc = node.chain.rpc();
+        let filter =
+            LogFilter { address: vec![node.entry_point], topics: vec![vec![Deactivated::SIGNATURE_HASH]], from, to };
+        let (first, logs) = rpc.newest_logs(head, &filter, PAGES).await?;
+        let events = logs.iter().filter_map(|log| {
+            let event = Deactivated::decode_log_data(log.data()).ok()?;
+            Some((event.executor, log.block_number?))
+        });
+        let signers: BTreeMap<Address, u64> = events.collect();
+        let signers: Vec<_> = signers.into_iter().take(MOST_OPERATORS).collect();
+        let ask = |signer| node.call(node.entry_point, &getAssignedOperatorCall { delegatedSigner: signer }, head.hash);
+        let answers = rpc.ask_all(signers.iter().map(|(signer, _)| ask(*signer)).collect()).await;
+        for ((signer, block), answer) in signers.into_iter().zip(answers) {
+            let mut operator = decoded::<getAssignedOperatorCall>(rpc.chain(), Some(answer))?;
+            if operator.is_zero() {
+                operator = former_operator(node, signer, block).await?;
+            }
+            if !operator.is_zero() && self.operators.len() < MOST_OPERATORS {
+                let last = self.operators.entry(operator).or_default();
+                *last = block.max(*last);
+            }
+        }
+        Ok(first)
+    }
+}
+
+/// A signer's operator before a block, for one that has since deregistered or changed its signer. It is zero if the
+/// endpoint no longer has that state.
+async fn former_operator(node: &Node, signer: Address, block: u64) -> Result<Address, RpcError> {
+    let data = Bytes::from(getAssignedOperatorCall { delegatedSigner: signer }.abi_encode());
+    let call = json!([{ "to": node.entry_point, "data": data }, U64::from(block.saturating_sub(1))]);
+    match node.chain.rpc().ask(Request::new("eth_call", &call)).await {
+        Err(error @ (RpcError::Transport { .. } | RpcError::Late { .. })) => Err(error),
+        Err(error) => {
+            tracing::info!(%signer, %error, "cannot find a departed executor's operator; some of its turns may stay empty");
+            Ok(Address::ZERO)
+        }
+        answer => decoded::<getAssignedOperatorCall>(node.chain.rpc().chain(), Some(answer)),
+    }
+}
