@@ -157,7 +157,9 @@ fn key_value(text: &str) -> Result<(String, String), String> {
 
 impl Source {
     fn load(&self) -> anyhow::Result<AggregatorConfig> {
-        let mut config = self.loaded()?.into_value();
+        let mut loaded = self.loaded()?;
+        ditto_core::internal::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
+        let mut config = loaded.into_value();
         config.telemetry.log.filter = with_pipeline(&config.telemetry.log.filter);
         Ok(config)
     }

@@ -9,10 +9,10 @@ use serde_json::json;
 use crate::bindings::{AttestationCenter, OBLS};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
-use crate::expiry;
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::units::date;
+use crate::{editions, expiry};
 
 /// Nodes read these from the AttestationCenter itself.
 const ON_CHAIN_RULES: [&str; 3] = ["target_chain", "genesis_seconds", "slot_seconds"];
@@ -72,6 +72,7 @@ pub fn check_text(planner: &mut Planner, center: Contract, slots: SlotSchedule, 
         return Ok(current);
     };
     let slot = slots.slot_at_ms(planner.head(center.chain)?.timestamp.saturating_mul(1_000)).unwrap_or_default();
+    editions::note_moves(planner, &old, &new, slot);
     // Nodes have not adopted a text that waits for its notice, so returning to the earlier one splits nobody.
     if new.check_replaces(&old, slot).is_err() && settled(planner, center)?.is_some_and(|settled| settled == text) {
         return Ok(current);

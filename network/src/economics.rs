@@ -7,23 +7,23 @@ use ditto_protocol::internal::{BatchSize, CertificateCost, Chain, DEFAULT_SERVIC
 use crate::bindings::MAX_GAS_REWARDED;
 use crate::contracts::Kind;
 use crate::error::Result;
+use crate::income::{Assumptions, Income, Load};
 use crate::planner::Planner;
 use crate::spec::Spec;
 use crate::{announcement, operators};
 
-/// The monthly cost for which the break-even load is shown: 0.01 ether.
-const MONTHLY_WEI: u128 = 10_u128.pow(16);
 /// Assumed until there is an operator set.
 const OPERATORS: usize = 4;
 
-/// Adds a note with one line for each role.
-pub fn who_pays_whom(planner: &mut Planner, spec: &Spec) -> Result<()> {
-    let lines = describe(planner, spec)?;
+/// Adds a note with one line for each role, and one with an operator's income under this load.
+pub fn who_pays_whom(planner: &mut Planner, spec: &Spec, load: Load) -> Result<Income> {
+    let (lines, income) = describe(planner, spec, load)?;
     planner.note(lines.join("\n  "));
-    Ok(())
+    planner.note(income.describe().join("\n  "));
+    Ok(income)
 }
 
-fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
+fn describe(planner: &mut Planner, spec: &Spec, load: Load) -> Result<(Vec<String>, Income)> {
     let spec = &*spec.on(planner.target_chain());
     let (chain, network) = (spec.network.target_chain, announcement::render(spec)?.1.network);
     let (edition, base_fee) = (network.edition(u64::MAX), planner.head(chain)?.base_fee_per_gas);
@@ -47,9 +47,10 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
             price(full)
         ),
     });
+    let assumptions = Assumptions { load, operators: members, base_fee_wei: U256::from(base_fee) };
     let Some(rewards) = &spec.rewards else {
         lines.push("Operators earn nothing for workflows, because the file has no [rewards].".to_owned());
-        return Ok(lines);
+        return Ok((lines, Income::estimate(assumptions, 0)));
     };
     let rates =
         [rewards.rates.performer_wei, rewards.rates.attesters_wei, rewards.rates.aggregator_wei].map(u128::from);
@@ -67,14 +68,10 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
         lines
             .push(format!("Most of the fee stays in Rewards. To pay it out, raise the rates to {} in all.", gwei(fee)));
     }
-    let each = paid.saturating_mul(rates[0] + rates[1]).checked_div(all).unwrap_or_default() / members as u128;
-    lines.push(match each {
+    let for_operators = paid.saturating_mul(rates[0] + rates[1]).checked_div(all).unwrap_or_default();
+    lines.push(match for_operators / members as u128 {
         0 => "Operators earn nothing at these rates.".to_owned(),
-        _ => format!(
-            "An operator earns {} a run, so {} runs a month pay each 0.01 ether of its costs.",
-            gwei(each),
-            MONTHLY_WEI.div_ceil(each)
-        ),
+        each => format!("An operator earns {} a run.", gwei(each)),
     });
     // With discounts, the price leaves room for the default fee, and no more.
     let has_discounts = edition.rules().discounts;
@@ -87,7 +84,7 @@ fn describe(planner: &mut Planner, spec: &Spec) -> Result<Vec<String>> {
             "Submitters bear the service fee{risk}. To pass it on: `schedule pre_verification_gas={needed}`."
         ));
     }
-    Ok(lines)
+    Ok((lines, Income::estimate(assumptions, for_operators)))
 }
 
 fn gwei(wei: u128) -> String {

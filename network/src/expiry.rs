@@ -10,6 +10,7 @@ use ditto_protocol::clock::{Slot, SlotSchedule};
 
 use crate::bindings::{AnnouncementGuard, NetworkDeployer};
 use crate::contracts::Contract;
+use crate::editions;
 use crate::error::Result;
 use crate::fork::Message;
 use crate::planner::Planner;
@@ -24,15 +25,8 @@ const LAST_SLOTS: u64 = NOTICE_SLOTS / 2;
 pub fn first_difference(old: &Announced, new: &Announced) -> Option<Slot> {
     let slots = old.changes.keys().chain(new.changes.keys()).copied();
     let changed = slots.filter(|slot| old.changes.get(slot) != new.changes.get(slot));
-    let (before, after) = (old.network.later(), new.network.later());
-    let editions = [
-        [before.edition_2_from, after.edition_2_from],
-        [before.edition_3_from, after.edition_3_from],
-        [before.edition_4_from, after.edition_4_from],
-        [before.edition_5_from, after.edition_5_from],
-        [before.edition_6_from, after.edition_6_from],
-    ];
-    changed.chain(editions.into_iter().filter(|[before, after]| before != after).flatten().flatten()).min()
+    let starts = editions::changes(old, new).flat_map(|edition| [edition.before, edition.after]).flatten();
+    changed.chain(starts).min()
 }
 
 /// Plans the guard, if the owner is a contract. A key sends at once, and needs none.

@@ -13,6 +13,7 @@ mod contracts;
 mod decode;
 mod deployment;
 mod economics;
+mod editions;
 mod endpoints;
 mod error;
 mod expiry;
@@ -20,6 +21,7 @@ mod fork;
 mod founding;
 mod gas_terms;
 pub mod govern;
+mod income;
 mod layout;
 mod logs;
 pub mod operators;
@@ -45,6 +47,7 @@ pub mod internal {
     pub use crate::add_target::{NewTarget, add_target};
     pub use crate::economics::who_pays_whom;
     pub use crate::founding::FirstNodes;
+    pub use crate::income::{Income, Load};
     pub use crate::successor::{init_successor, preset_of};
 }
 

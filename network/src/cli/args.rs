@@ -6,6 +6,7 @@ use alloy::primitives::aliases::U96;
 use alloy::primitives::{Address, U256};
 use clap::{Args, Parser, Subcommand};
 use ditto_core::config::presets::Preset;
+use ditto_network::internal::Load;
 use ditto_network::units::{parse_address, parse_amount};
 use ditto_protocol::internal::CHAINS;
 
@@ -60,8 +61,8 @@ pub enum Command {
         #[arg(long, value_name = "ID")]
         read_chain: Vec<u64>,
     },
-    /// Show the transactions that would make the chain match the file, and who pays whom
-    Plan(Prerequisites),
+    /// Show the transactions that would make the chain match the file, who pays whom, and an operator's expected income
+    Plan(Preview),
     /// Send these transactions. It is safe to interrupt and repeat this
     Apply(Sending<Prerequisites>),
     /// Verify a deployment's code, wiring and delays, and list who holds each right. With `--file`, a difference from it fails
@@ -205,6 +206,18 @@ pub struct Prerequisites {
         default_value = "node_modules/@account-abstraction/contracts/artifacts/EntryPoint.json"
     )]
     pub entry_point_artifact: PathBuf,
+}
+
+#[derive(Args)]
+pub struct Preview {
+    #[command(flatten)]
+    pub prerequisites: Prerequisites,
+    /// For the operators' income: the runs that the whole network executes in a day
+    #[arg(long, value_name = "RUNS", default_value_t = Load::default().runs_per_day)]
+    pub runs_per_day: u64,
+    /// For their shortfall: what one operator's server and endpoints cost in a month. Default: 0.01
+    #[arg(long, value_name = "ETHER", value_parser = parse_amount)]
+    pub monthly_cost: Option<U256>,
 }
 
 #[derive(Args)]

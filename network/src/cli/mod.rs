@@ -10,7 +10,7 @@ use std::sync::Arc;
 use anyhow::{Context, anyhow, ensure};
 use clap::CommandFactory;
 use ditto_core::config::presets::PRESETS;
-use ditto_network::internal::{FirstNodes, NewTarget, add_target, preset_of, who_pays_whom};
+use ditto_network::internal::{FirstNodes, Load, NewTarget, add_target, preset_of, who_pays_whom};
 use ditto_network::spec_file::{self, Founding};
 use ditto_network::units::{date, parse_address};
 use ditto_network::{Error, Kind, check, govern, operators, pending, setup, sources};
@@ -41,10 +41,14 @@ pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
             let read_chains = read_chain.into_iter().collect();
             append_target(&common, NewTarget { preset, aggregator, bootstrap, read_chains }).await?;
         }
-        Command::Plan(arguments) => {
-            apply(&common, arguments, &Delivery { dry_run: true, ..Delivery::default() }).await?
+        Command::Plan(args::Preview { prerequisites, runs_per_day, monthly_cost }) => {
+            let load =
+                Load { runs_per_day, monthly_cost_wei: monthly_cost.unwrap_or(Load::default().monthly_cost_wei) };
+            apply(&common, prerequisites, &Delivery { dry_run: true, ..Delivery::default() }, load).await?
         }
-        Command::Apply(Sending { arguments, delivery }) => apply(&common, arguments, &delivery).await?,
+        Command::Apply(Sending { arguments, delivery }) => {
+            apply(&common, arguments, &delivery, Load::default()).await?
+        }
         Command::Check => {
             let mut findings = common.inspect(check::run).await?;
             findings.extend(common.drift().await?);
@@ -196,13 +200,14 @@ async fn append_target(common: &Common, target: NewTarget) -> anyhow::Result<()>
     Ok(())
 }
 
-async fn apply(common: &Common, arguments: args::Prerequisites, delivery: &Delivery) -> anyhow::Result<()> {
+/// A dry run also estimates an operator's income under this load.
+async fn apply(common: &Common, arguments: args::Prerequisites, delivery: &Delivery, load: Load) -> anyhow::Result<()> {
     let spec = common.spec()?;
     let center = spec.layout().address(Kind::Center);
     let is_preview = delivery.dry_run;
     let build = move |planner: &mut ditto_network::Planner, _| {
         setup::plan(planner, &spec, &arguments.entry_point_artifact)?;
-        if is_preview { who_pays_whom(planner, &spec) } else { Ok(()) }
+        Ok(if is_preview { json!({ "income": who_pays_whom(planner, &spec, load)? }) } else { json!({}) })
     };
     common.deliver(delivery, build).await?;
     eprintln!("The network's address, for `--contract-addr`: {center}");

@@ -9,6 +9,7 @@ use ditto_chain::RpcUrl;
 use ditto_core::doctor::{Finding, Findings};
 use ditto_core::keystore::{KeyKind, SecretSource};
 use ditto_network::{Deployment, Endpoints, Kind, Planner, Result, Spec, Wallet, safe_files, setup, spec_file};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::args::{Common, Delivery};
@@ -97,21 +98,22 @@ impl Common {
     }
 
     /// Shows a plan, sends the key's steps and writes the others for a Safe. `build` also gets the key's address.
-    pub async fn deliver(
+    /// If it returns an object, the JSON output gains its fields.
+    pub async fn deliver<T: Serialize + Send + 'static>(
         &self,
         delivery: &Delivery,
-        build: impl FnOnce(&mut Planner, Option<Address>) -> Result<()> + Send + 'static,
+        build: impl FnOnce(&mut Planner, Option<Address>) -> Result<T> + Send + 'static,
     ) -> anyhow::Result<()> {
         self.node_url()?;
         self.deliver_with(load_key(delivery)?, delivery, build).await
     }
 
     /// As [`Self::deliver`], with the key already loaded.
-    pub async fn deliver_with(
+    pub async fn deliver_with<T: Serialize + Send + 'static>(
         &self,
         key: Option<PrivateKeySigner>,
         delivery: &Delivery,
-        build: impl FnOnce(&mut Planner, Option<Address>) -> Result<()> + Send + 'static,
+        build: impl FnOnce(&mut Planner, Option<Address>) -> Result<T> + Send + 'static,
     ) -> anyhow::Result<()> {
         let endpoints = self.connect().await?;
         let wallet = match key {
@@ -119,7 +121,7 @@ impl Common {
             None => None,
         };
         let address = wallet.as_ref().map(Wallet::address);
-        let ((), plan) = Planner::run(&endpoints, move |planner| build(planner, address)).await?;
+        let (more, plan) = Planner::run(&endpoints, move |planner| build(planner, address)).await?;
         if self.json {
             eprint!("{plan}")
         } else {
@@ -156,10 +158,12 @@ impl Common {
             eprintln!("Next, execute {} with {sender} on chain {}.", file.path.display(), file.chain);
         }
         if self.json {
-            println!(
-                "{:#}",
-                json!({ "steps": plan.steps, "notes": plan.notes, "transactions": hashes, "safe_files": files })
-            );
+            let mut output =
+                json!({ "steps": plan.steps, "notes": plan.notes, "transactions": hashes, "safe_files": files });
+            for (name, value) in json!(more).as_object().into_iter().flatten() {
+                output[name] = value.clone();
+            }
+            println!("{output:#}");
         }
         Ok(())
     }

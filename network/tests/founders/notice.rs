@@ -200,3 +200,36 @@ fn the_contracts_tests_try_every_power_in_the_manuals_table() {
     let tried = tests.split("function test_").skip(1).map(|rest| rest.split('(').next().unwrap().to_owned());
     assert_eq!(listed, tried.filter(|name| !name.ends_with("_renounceOwnership")).collect());
 }
+
+#[test]
+fn an_edition_is_postponed_and_withdrawn_until_it_is_too_late() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    founder.edit("edition_5_from = 0\nedition_6_from = 0\n", "");
+    founder.send("apply");
+    founder.send(&format!("power {}=1", founder.register(1)));
+    let center = founder.contract("AttestationCenter");
+    let network = Network { text: String::new(), center, founder };
+    let founder = &network.founder;
+
+    // A day has 7,200 slots.
+    founder.edit("edition_4_from = 0", "edition_4_from = 0\nedition_5_from = 5000\nedition_6_from = 5000");
+    founder.send("apply");
+    founder.refuses_edit(
+        "edition_5_from = 5000",
+        "edition_5_from = 10000",
+        "needs an `edition_5_from` at or before it",
+    );
+    founder.edit("edition_5_from = 5000\nedition_6_from = 5000", "edition_5_from = 10000");
+    let notes = founder.send("apply")["notes"].to_string();
+    for expected in ["edition 5 moves to", "aggregator of release 1.0.0-rc.1", "edition 6 is withdrawn", "on chain by"]
+    {
+        assert!(notes.contains(expected), "{expected}: {notes}");
+    }
+    founder.assert_converged();
+    founder.chain.skip_days(1);
+    assert_eq!(network.used().unwrap().edition, Edition::Four);
+    founder.chain.skip_days(1);
+    assert_eq!(network.used().unwrap().edition, Edition::Five);
+    founder.refuses_edit("edition_5_from = 10000", "edition_5_from = 90000", "has begun");
+}

@@ -1,7 +1,8 @@
 //! The file's optional tables, on stand-ins for EigenLayer. The devnet covers the switch to stake.
 
-use alloy::primitives::Address;
+use alloy::primitives::{Address, U256};
 use alloy::sol_types::SolValue;
+use serde_json::Value;
 
 use crate::chain::Chain;
 use crate::founder::{Founder, REPOSITORY, column};
@@ -44,6 +45,28 @@ fn stake_can_be_on_the_target_chain() {
     founder.edit(native_ether, "");
     assert_eq!(column(&founder.send("apply")["steps"], "what"), ["set `stake.weights`", "remove from `stake.weights`"]);
     founder.assert_converged();
+}
+
+#[test]
+fn plan_shows_an_operators_income_and_the_shortfall() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    let wei = |value: &Value| serde_json::from_value::<U256>(value.clone()).unwrap().to::<u128>();
+    let income = founder.run("plan")["income"].take();
+    assert_eq!(wei(&income["monthly_wei"]), 0);
+    assert_eq!(wei(&income["monthly_shortfall_wei"]), 10_u128.pow(16));
+
+    enable_stake(&founder, &founder.chain);
+    let rates = "rates = { performer_wei = 100, attesters_wei = 300, aggregator_wei = 50 }\n# ";
+    founder.edit("\nrates = ", &format!("\n{rates}"));
+    let plan = founder.run("plan --runs-per-day 2000 --monthly-cost 0.5");
+    let income = &plan["income"];
+    // Four assumed operators share 400 wei for each of 60,000 runs.
+    assert_eq!(wei(&income["monthly_wei"]), 6_000_000);
+    assert_eq!(wei(&income["monthly_shortfall_wei"]), 5 * 10_u128.pow(17) - 6_000_000);
+    assert_eq!(wei(&income["monthly_cap_wei"]), wei(&income["assumptions"]["base_fee_wei"]) * 20_000 * 15_000);
+    assert!(plan["notes"].to_string().contains("founders must pay each operator 0.5 ether a month"), "{plan:#}");
+    founder.refused("plan --monthly-cost 1,5", "amount of ether");
 }
 
 #[test]

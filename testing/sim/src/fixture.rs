@@ -233,7 +233,9 @@ impl Fixture {
             "history": { "max_bytes": 0 }, "standby": { "enabled": self.standby },
         }))?;
         config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
-        if !self.has_announcements {
+        if self.has_announcements {
+            config.network.edition_6_from = None;
+        } else {
             let added = self.triggers.source_after.map(|after| self.first_slot + after);
             announce_source(&config.network, added, self.source_pin_lag)?;
         }
@@ -347,7 +349,8 @@ impl Fixture {
         chain.base_fee = setting.base_fee;
         let mut authors = Authors::new(self.keys[0].1.clone());
         let mut source = self.triggers.source.then(|| self.chain(SOURCE, 0, setting.finality));
-        chain.actions.extend(self.has_announcements.then(|| AdminAction::Found(self.source_line())));
+        let postponed = setting.postponed_after().map(|after| self.first_slot + after);
+        chain.actions.extend(self.has_announcements.then(|| AdminAction::Found(self.source_line(), postponed)));
         chain.actions.push(AdminAction::Commit((1..=setting.members).map(|at| self.member(at)).collect()));
         for id in 1..=setting.workflows {
             let mut spec = self.triggers.spec(id);

@@ -25,6 +25,7 @@ use ditto_p2p::{Event, Network, PeerId, PeerInfo};
 use ditto_protocol::bls::SecretKey;
 use ditto_protocol::clock::{SlotClock, SystemClock};
 use ditto_protocol::consent::SigningDomain;
+use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::stage::Pipeline;
 use tokio::sync::{Notify, mpsc, watch};
 use tokio_util::sync::CancellationToken;
@@ -68,6 +69,8 @@ pub struct Operator {
     pub journal_failed: CancellationToken,
     /// Its assessment of other operators' proposals.
     pub performances: Arc<Performances>,
+    /// Its rules, with what it has adopted.
+    pub network: NetworkConfig,
     stop: CancellationToken,
 }
 
@@ -123,7 +126,8 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let StartArgs { node, config, has_announcements, consensus, signer, events, deliveries, peer, peers } = args;
     let config = Arc::new(config);
     let contracts = config.contracts().ok_or_else(|| anyhow::anyhow!("the target chain names no contracts"))?;
-    let target = config.network.target_chain;
+    let network = config.network.clone();
+    let target = network.target_chain;
     let (stop, line) = (CancellationToken::new(), Arc::new(Connection { node }));
     let clock = SlotClock::new(config.network.schedule(), Arc::new(SystemClock));
     let (chains, heads) = connect(node, &config, &stop)?;
@@ -140,7 +144,7 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
     let admitted = AcceptedSets::new();
     first_head(&target_heads).await;
     if has_announcements {
-        let network = config.network.clone();
+        let network = network.clone();
         let contract = contracts.attestation_center;
         let check = readiness.check("announcement");
         let follower = Follower { network, rpc: rpc.clone(), heads: target_heads.clone(), contract, check };
@@ -216,5 +220,5 @@ pub async fn start(args: StartArgs) -> anyhow::Result<Operator> {
         stake: None,
         config,
     })?;
-    Ok(Operator { pipeline, standby, journal_failed, performances, stop })
+    Ok(Operator { pipeline, standby, journal_failed, performances, network, stop })
 }

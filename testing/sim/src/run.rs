@@ -137,6 +137,9 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
         }
     }
     read_ledger(&processes, true);
+    if let Some(after) = setting.postponed_after() {
+        check_editions(&processes, fixture.first_slot + after);
+    }
     processes.iter_mut().enumerate().for_each(|(at, process)| kill(at, process));
     report(setting, fixture.first_slot, &metrics)
 }
@@ -374,6 +377,7 @@ impl World {
                 self.checker.mined(&block, 0);
             }
             FaultEvent::Announce(change) => self.chain.actions.push(AdminAction::ChangeTip(change)),
+            FaultEvent::Postpone(postponement) => self.chain.actions.push(AdminAction::Postpone(postponement)),
             FaultEvent::Fee(fee) => self.chain.base_fee = fee,
             FaultEvent::Crowd(demand) => self.chain.market.traffic = Vec::from_iter(demand),
             FaultEvent::AggregatorKey(key) => self.chain.market.aggregator = key,
@@ -415,6 +419,19 @@ fn opinion((at, process): (usize, &Option<Process>)) -> Option<Opinion> {
     let program = process.as_ref()?.program.lock();
     let Program::Operator(operator) = &*program else { return None };
     Some((at, operator.performances.bad()))
+}
+
+/// Checks that all running operators have the model's edition in a slot.
+fn check_editions(processes: &[Option<Process>], slot: u64) {
+    let expected = with(|world| world.chain.terms.network.edition(slot));
+    for (at, process) in processes.iter().enumerate() {
+        let Some(process) = process else { continue };
+        let Program::Operator(operator) = &*process.program.lock() else { continue };
+        let edition = operator.network.edition(slot);
+        if edition != expected {
+            with(|world| world.checker.violation(format!("Postponed: operator {at} has {edition:?} in slot {slot}")));
+        }
+    }
 }
 
 /// Checks the invariants of the aggregator's ledger. Returns whether all tasks in it have ended, if it can be read.

@@ -25,6 +25,10 @@ const MAX_CATCH_UP: u64 = 7_200;
 /// every attempt in every slot.
 const MAX_CHANGED_COUNT: u64 = 60;
 
+/// The editions whose first slot can still change once it is announced. An operator of release 0.4 or older keeps the slots
+/// that were announced when it started, but it knows only the earlier editions.
+const MOVABLE_EDITIONS: [&str; 2] = ["edition_5_from", "edition_6_from"];
+
 /// WebAssembly has no peers and submits nothing, so it checks neither this table nor the builders.
 #[cfg(target_family = "wasm")]
 type P2pConfig = Value;
@@ -231,6 +235,8 @@ impl Announced {
             let is_added = json!(Later::default()).get(name).is_some() && old["network"][name].is_null();
             let cause = if is_added && name.ends_with("_from") {
                 (!is_ahead(name)).then(|| too_early.clone())
+            } else if let Some(from) = old["network"][name].as_u64().filter(|_| name.ends_with("_from")) {
+                refusal_to_move(name, from, now).or_else(|| (!is_ahead(name)).then(|| too_early.clone()))
             } else if is_added && is_ahead("edition_2_from") {
                 None
             } else if json!(Change::default()).get(changeable).is_some() {
@@ -264,6 +270,22 @@ impl Announced {
         chains[self.network.target_chain.to_string()]["contracts"] = json!({ "registry": self.registry });
         json!({ "network": self.network, "chains": chains })
     }
+}
+
+/// Why the edition with this key must keep its announced first slot, if it must.
+fn refusal_to_move(name: &str, from: Slot, now: Slot) -> Option<String> {
+    let cause = if from <= now {
+        "this edition has begun, and nodes stay in it".to_owned()
+    } else if !MOVABLE_EDITIONS.contains(&name) {
+        "only editions from the fifth on can be postponed or withdrawn: operators of release 0.4 or older keep the slot \
+         that was announced when they started, so another value would split the nodes"
+            .to_owned()
+    } else if from < now.saturating_add(NOTICE_SLOTS) {
+        format!("it is slot {now}, and nodes need {NOTICE_SLOTS} slots of notice to postpone or withdraw an edition")
+    } else {
+        return None;
+    };
+    Some(format!("{cause}; keep {from}"))
 }
 
 fn refuse(key: String, cause: impl Into<String>) -> ConfigError {
@@ -358,6 +380,43 @@ mod tests {
                 with(new).unwrap().check_replaces(&with(old).unwrap(), 100).err().map(|error| error.to_string());
             assert_eq!(error.is_some(), refusal.is_some(), "{new}: {error:?}");
             assert!(error.unwrap_or_default().contains(refusal.unwrap_or_default()), "{new}");
+        }
+    }
+
+    /// A text that announces these first slots, from the second edition on.
+    fn with_editions(starts: &[Slot]) -> Announced {
+        let lines = (2..).zip(starts).map(|(edition, from)| format!("#: network.edition_{edition}_from = {from}"));
+        with(&lines.collect::<Vec<_>>().join("\n")).unwrap()
+    }
+
+    #[test]
+    fn only_a_future_edition_that_no_old_operator_knows_can_move() {
+        let cases: [(&[Slot], &[Slot], Option<&str>); 11] = [
+            (&[0, 0, 0, 110], &[0, 0, 0, 9_000], None),
+            (&[0, 0, 0, 110], &[0, 0, 0], None),
+            (&[0, 0, 0, 0, 9_000], &[0, 0, 0, 0, 110], None),
+            (&[0, 0, 0, 110, 110], &[0, 0, 0, 500], None),
+            (&[0, 0, 0, 0, 9_000], &[0, 0, 0, 0, 109], Some("before slot 110")),
+            (
+                &[0, 0, 0, 109],
+                &[0, 0, 0, 9_000],
+                Some("10 slots of notice to postpone or withdraw an edition; keep 109"),
+            ),
+            (
+                &[0, 0, 0, 0, 101],
+                &[0, 0, 0, 0],
+                Some("10 slots of notice to postpone or withdraw an edition; keep 101"),
+            ),
+            (&[0, 0, 0, 100], &[0, 0, 0], Some("has begun")),
+            (&[0, 0, 500], &[0, 0, 9_000], Some("release 0.4 or older")),
+            (&[0, 500], &[0], Some("release 0.4 or older")),
+            (&[500], &[], Some("release 0.4 or older")),
+        ];
+        for (old, new, refusal) in cases {
+            let error =
+                with_editions(new).check_replaces(&with_editions(old), 100).err().map(|error| error.to_string());
+            assert_eq!(error.is_some(), refusal.is_some(), "{old:?} to {new:?}: {error:?}");
+            assert!(error.unwrap_or_default().contains(refusal.unwrap_or_default()), "{old:?} to {new:?}");
         }
     }
 

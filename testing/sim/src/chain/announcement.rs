@@ -20,6 +20,16 @@ pub enum TipChange {
     Higher,
 }
 
+/// What becomes of an announced sixth edition.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Postponement {
+    /// It moves to the slot that the model has, after the run.
+    Later,
+    Withdrawn,
+}
+
+const SIXTH_EDITION: &str = "#: network.edition_6_from";
+
 #[derive(Clone, Debug)]
 pub struct Announcement {
     text: String,
@@ -31,8 +41,8 @@ pub struct Announcement {
 }
 
 impl Announcement {
-    /// The first text, which ends with `more` lines.
-    pub(super) fn founding(terms: &Terms, more: &str, time: u64) -> Self {
+    /// The first text, which ends with `more` lines. `postponed` replaces the sixth edition's first slot.
+    pub(super) fn founding(terms: &Terms, more: &str, postponed: Option<u64>, time: u64) -> Self {
         let network = &terms.network;
         let chain = format!("chains.{}", network.target_chain);
         let mut lines = vec![
@@ -45,7 +55,7 @@ impl Announcement {
             "network.edition_2_from = 0".to_owned(),
         ];
         lines.extend((3..=5).map(|edition| format!("#: network.edition_{edition}_from = 0")));
-        lines.extend(network.edition_6_from.map(|from| format!("#: network.edition_6_from = {from}")));
+        lines.extend(postponed.or(network.edition_6_from).map(|from| format!("{SIXTH_EDITION} = {from}")));
         lines.push(more.to_owned());
         let founding_tip = network.terms(network.edition(0)).priority_fee_wei;
         Self { text: lines.join("\n"), time, founding_tip, lower_from: None }
@@ -61,6 +71,14 @@ impl Announcement {
         self.text += &format!("\n#: changes.{from}.priority_fee_wei = {tip}\n");
         self.time = time;
         self.lower_from = (change == TipChange::Lower).then_some(from);
+    }
+
+    pub(super) fn postpone(&mut self, terms: &Terms, postponement: Postponement, time: u64) {
+        let later = terms.network.edition_6_from.filter(|_| postponement == Postponement::Later);
+        let others = self.text.lines().filter(|line| !line.starts_with(SIXTH_EDITION)).map(str::to_owned);
+        let lines: Vec<String> = others.chain(later.map(|from| format!("{SIXTH_EDITION} = {from}"))).collect();
+        self.text = lines.join("\n");
+        self.time = time;
     }
 
     /// The tip of a slot's operations, in wei per gas.

@@ -30,7 +30,7 @@ use ditto_protocol::bls::PublicKey;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 
-pub use announcement::{Announcement, TipChange};
+pub use announcement::{Announcement, Postponement, TipChange};
 pub use market::{Demand, Market};
 pub use node::{LogFaults, View};
 pub use pool::Key;
@@ -107,8 +107,11 @@ pub enum AdminAction {
     Publish(u64, Box<Workflow>),
     /// Cancels a workflow.
     Cancel(u64),
-    /// Announces the network's first text, which ends with these lines.
-    Found(String),
+    /// Announces the network's first text, which ends with these lines. It may name a first slot of the sixth edition that
+    /// is postponed later.
+    Found(String, Option<u64>),
+    /// Postpones or withdraws the sixth edition.
+    Postpone(Postponement),
     /// Announces a change of the rules.
     ChangeTip(TipChange),
     /// Commits the next operator set.

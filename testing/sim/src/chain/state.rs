@@ -193,13 +193,18 @@ impl State {
                 self.cancelled.insert(*id);
                 (terms.contracts.registry, WorkflowRegistry::WorkflowCancelled { id: *id }.encode_log_data())
             }
-            AdminAction::Found(more) => (
+            AdminAction::Found(more, postponed) => (
                 terms.contracts.attestation_center,
-                self.announcement.insert(Announcement::founding(terms, more, time)).log(),
+                self.announcement.insert(Announcement::founding(terms, more, *postponed, time)).log(),
             ),
             AdminAction::ChangeTip(change) => {
                 let announcement = self.announcement.as_mut()?;
                 announcement.change(terms, *change, time);
+                (terms.contracts.attestation_center, announcement.log())
+            }
+            AdminAction::Postpone(postponement) => {
+                let announcement = self.announcement.as_mut()?;
+                announcement.postpone(terms, *postponement, time);
                 (terms.contracts.attestation_center, announcement.log())
             }
             AdminAction::Ring(topic, number) => (BELL, ring(*topic, *number)),

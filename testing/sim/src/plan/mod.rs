@@ -12,7 +12,7 @@ mod urgent;
 use ditto_support::proxy::provider::Provider;
 
 use crate::age::{Age, FIRST_SLOT, NEVER};
-use crate::chain::{Demand, FINALITY, Key, LogFaults, TipChange, View};
+use crate::chain::{Demand, FINALITY, Key, LogFaults, Postponement, TipChange, View};
 use crate::liar::Lie;
 use crate::link::{Distance, LinkQuality};
 use crate::os::Disk;
@@ -55,6 +55,8 @@ pub enum FaultEvent {
     Set(u64),
     /// Lets governance announce a change.
     Announce(TipChange),
+    /// Lets governance call off the sixth edition, which the founding text has announced with the shortest notice from now.
+    Postpone(Postponement),
     /// Jails an operator, or releases it.
     Jail(usize, bool),
     /// Replaces this many of the second chain's last blocks.
@@ -202,6 +204,7 @@ impl Setting {
         setting.add_upgrade(&mut Random::new(seed, 31));
         setting.add_catching_up(&mut Random::new(seed, 37));
         setting.add_sixth_edition(&mut Random::new(seed, 40));
+        setting.add_postponement(&mut Random::new(seed, 61));
         setting
     }
 

@@ -6,7 +6,8 @@ use ditto_core::onchain_config::NOTICE_SLOTS;
 use ditto_support::proxy::provider::{Preset, Provider, RateRefusal};
 
 use super::{DETECTION_SLOTS, FaultEvent, Setting};
-use crate::chain::TipChange;
+use crate::age::NEVER;
+use crate::chain::{Postponement, TipChange};
 use crate::random::Random;
 
 /// A simulated chain has at most a few hundred blocks, so only short ranges need several pages.
@@ -46,6 +47,26 @@ impl Setting {
         // The network then has to execute under the changed rules.
         self.slots = self.slots.max(announced.div_ceil(slot_ms) + NOTICE_SLOTS);
     }
+
+    /// Where nodes follow announcements and the sixth edition does not begin, it was announced and then called off.
+    pub(super) fn add_postponement(&mut self, random: &mut Random) {
+        if !self.has_announcements || self.age.sixth_edition_after != Some(NEVER) {
+            return;
+        }
+        let time = random.within(0, self.slots * self.slot_seconds * 1_000 / 2);
+        let postponement = random.pick(&[Postponement::Later, Postponement::Withdrawn]);
+        self.happenings.push((time, FaultEvent::Postpone(postponement)));
+        self.happenings.sort_by_key(|(time, _)| *time);
+        // The network then has to execute in the slot that was announced first.
+        self.slots = self.slots.max(self.postponed_after().unwrap_or_default());
+    }
+
+    /// The slots of the run after which the founding text begins the sixth edition, if governance calls that off.
+    #[must_use]
+    pub fn postponed_after(&self) -> Option<u64> {
+        let (time, _) = self.happenings.iter().find(|(_, event)| matches!(event, FaultEvent::Postpone(_)))?;
+        Some(time.div_ceil(self.slot_seconds * 1_000) + NOTICE_SLOTS)
+    }
 }
 
 fn draw_provider(random: &mut Random) -> Provider {
@@ -59,5 +80,19 @@ fn draw_provider(random: &mut Random) -> Provider {
         rate_refuses: Some(random.pick(&[RateRefusal::Request, RateRefusal::Batch, RateRefusal::StrictBatch])),
         batch: Some(random.pick(&BATCHES)),
         ..Provider::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_seeds_of_a_test_postpone_and_withdraw_an_edition() {
+        let events: Vec<FaultEvent> =
+            (1..=200).flat_map(|seed| Setting::of(seed).happenings).map(|(_, event)| event).collect();
+        for postponement in [Postponement::Later, Postponement::Withdrawn] {
+            assert!(events.contains(&FaultEvent::Postpone(postponement)), "{postponement:?}");
+        }
     }
 }

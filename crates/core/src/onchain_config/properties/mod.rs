@@ -3,6 +3,7 @@
 mod catching_up;
 mod chain;
 mod old_chain;
+mod postponing;
 
 use std::collections::BTreeMap;
 
