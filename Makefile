@@ -31,6 +31,7 @@ help:
 	@echo "                Each part of these two is a target. docs/contributing.md describes them."
 	@echo "make check      after a change: the linters and the unit tests"
 	@echo "make fmt        format the Rust code"
+	@echo "make abi-gen    compile contracts/ into abi/, from which the build generates Rust's bindings"
 	@echo
 	@echo "make jobs       payroll, billing, orders and other jobs at their real size, judged by balances"
 	@echo "make geth-jobs  only its payroll, billing and vaults on geth: at GWEI=92, and across Glamsterdam"
@@ -335,6 +336,10 @@ audit:
 book:
 	@command -v mdbook >/dev/null || { scripts/setup.sh build && scripts/tools.sh mdbook; }
 	PATH="$$PATH:$(CURDIR)/target/tools/bin" mdbook build
+
+.PHONY: abi-gen
+abi-gen: setup
+	scripts/abi.sh
 
 .PHONY: fmt
 fmt:
