@@ -12,6 +12,7 @@ use serde::Serialize;
 use crate::chain::block::Block;
 use crate::chain::curators::{signing, text, versions};
 use crate::chain::nodes::{self, At};
+use crate::model::manifest::FollowedPolicy;
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::units::{counted, date};
@@ -20,7 +21,7 @@ use crate::system::PROGRAM;
 /// Seconds of a day.
 const DAY: u64 = 86_400;
 /// A notice period of a hundred years disables updates.
-const NEVER: u64 = 36_525 * DAY;
+pub const NEVER: u64 = 36_525 * DAY;
 
 /// A curator's name as an account follows it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -186,14 +187,15 @@ pub async fn fill(
     let version = now.context("`follow`: none of the curator's versions is in force")?;
     let code = content(rpc, registry, block, version.code).await?;
     (project.code, project.declared) = crate::model::restored::text_or_calls(&code)?;
+    let followed = policies(rpc, registry, &follow, version, block).await?;
     if project.manifest.policy.allow.is_empty() {
-        let policy = policy_in_force(rpc, registry, &follow, version, block).await?;
-        project.manifest.policy.allow = crate::model::restored::policy(&policy).allow;
+        project.manifest.policy.allow = crate::model::restored::policy(&followed.in_force()).allow;
         // Limits on the chain would block every update that needs another call.
         if project.manifest.policy.max_fees_per_day.is_none() {
             project.manifest.policy.enforce_on_chain.get_or_insert(false);
         }
     }
+    project.manifest.followed_policy = Some(followed);
     Ok(Some((follow, following)))
 }
 
@@ -227,8 +229,22 @@ pub async fn policy_in_force(
     version: InForce,
     block: &Block,
 ) -> anyhow::Result<Policy> {
+    Ok(policies(rpc, registry, follow, version, block).await?.in_force())
+}
+
+/// The policy of a curator's version, and what the owner signed.
+///
+/// # Errors
+/// When the endpoint does not return it.
+pub async fn policies(
+    rpc: &Rpc,
+    registry: Address,
+    follow: &Follow,
+    version: InForce,
+    block: &Block,
+) -> anyhow::Result<FollowedPolicy> {
     let content = content(rpc, registry, block, version.policy).await?;
-    Ok(policy::read(&content)?.within(&follow.within))
+    Ok(FollowedPolicy { curator: policy::read(&content)?, follower: follow.within.clone() })
 }
 
 /// Published content, checked by its hash.

@@ -25,6 +25,7 @@ use crate::chain::run_gas::RunGas;
 use crate::chain::{cost, publication_time, recent, spent, wallet};
 use crate::model::decoder::Decoder;
 use crate::model::due;
+use crate::model::manifest::Demand;
 use crate::model::state::State;
 use crate::model::units::date;
 
@@ -244,7 +245,7 @@ pub async fn at(network: &Network, found: Found, last: usize, known: &Decoder) -
 }
 
 /// Whether a workflow is not known to have ended. Only one with a `count` needs its history for that.
-pub(crate) async fn may_run(network: &Network, found: &Found) -> bool {
+pub async fn may_run(network: &Network, found: &Found) -> bool {
     if found.limit().count == 0 {
         return !found.state(Past::default(), network.block.timestamp).is_over();
     }
@@ -313,6 +314,7 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
         }
     }
     for status in all.iter_mut().filter(|status| !has_ended(status)) {
+        attribute_fee_cap(network, status).await;
         status.grant = GrantStatus::of(network, &status.found).await?;
         let Some(grant) = &status.grant else { continue };
         let lost = || {
@@ -328,6 +330,17 @@ async fn ask_account(network: &Network, account: Address, all: &mut [WorkflowSta
         status.add_hindrances(problem);
     }
     Ok(())
+}
+
+/// A follower's cap on fees may be its curator's.
+async fn attribute_fee_cap(network: &Network, status: &mut WorkflowStatus) {
+    let Some(cap) = status.diagnostics.iter_mut().find(|found| found.code == Code::FeeCap) else { return };
+    let demand = Demand { fee_per_gas: cost::least_fee(&network.block), ..Demand::default() };
+    let before = cap.to_string();
+    *cap = published::attributed(network, &status.found, demand, cap.clone()).await;
+    if let Some(hindrance) = status.hindrances.iter_mut().find(|hindrance| **hindrance == before) {
+        *hindrance = cap.to_string();
+    }
 }
 
 /// The executions of a workflow, including replaced versions.

@@ -18,13 +18,14 @@ use ditto_workflow::registry::{Publication, Workflow};
 
 use crate::chain::block::Block;
 use crate::chain::cost;
-use crate::chain::following::{Following, content};
+use crate::chain::following::{Following, content, policies};
 use crate::chain::network::Network;
 use crate::chain::publication_time::{exact, session_opened};
 use crate::chain::spent;
 use crate::chain::sponsor::Sponsor;
 use crate::model::amount::Amount;
 use crate::model::due_dates::DueDates;
+use crate::model::manifest::{Demand, FollowedPolicy};
 use crate::model::schedule;
 pub use crate::model::session::NEVER;
 use crate::model::session::Opening;
@@ -182,6 +183,39 @@ pub async fn policy_of(network: &Network, hash: B256) -> Result<Option<Policy>, 
     let Some(version) = version else { return Ok(None) };
     let curated = published(version.policy).await?.and_then(|policy| policy::read(&policy).ok());
     Ok(curated.map(|policy| policy.within(&follow.within)))
+}
+
+/// The two policies of a session that follows a curator, at the network's block; `None` for any other session.
+///
+/// # Errors
+/// When the node does not return them.
+pub async fn followed_policy(network: &Network, found: &Found) -> anyhow::Result<Option<FollowedPolicy>> {
+    let Network { rpc, contracts, block, .. } = network;
+    let Some(session) = found.session.as_ref().filter(|_| found.policy.is_some()) else { return Ok(None) };
+    let signed = content(rpc, contracts.registry, block, session.policyHash).await?;
+    let Some(follow) = Follow::read(&signed) else { return Ok(None) };
+    let Some(version) = Following::read(rpc, contracts.registry, &follow, block).await?.0 else { return Ok(None) };
+    policies(rpc, contracts.registry, &follow, version, block).await.map(Some)
+}
+
+/// Adds whose policy causes a refusal, for a follower. The refusal is certain even if that cannot be read.
+pub(crate) async fn attributed(
+    network: &Network,
+    found: &Found,
+    demand: Demand<'_>,
+    refusal: Diagnostic,
+) -> Diagnostic {
+    // A follower signs the same terms as its code and as its policy.
+    if found.session.as_ref().is_none_or(|session| session.policyHash != found.workflow.codeHash) {
+        return refusal;
+    }
+    let Ok(followed) = Box::pin(followed_policy(network, found)).await else {
+        return refusal.remedy(Join::Sentence, "It is unknown whether that is the curator's policy or the follower's");
+    };
+    match followed.and_then(|followed| followed.refuser(demand)) {
+        Some(refuser) => refuser.explain(refusal),
+        None => refusal,
+    }
 }
 
 impl Found {

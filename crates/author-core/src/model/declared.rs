@@ -1,9 +1,12 @@
 //! The calls that a manifest declares as `[[steps]]`, instead of a script.
 
+use alloy::json_abi::{Function, Param};
+use alloy::primitives::Address;
 use ditto_sandbox_api::Call;
+use serde_json::Value;
 
 use crate::model::document;
-use crate::model::manifest::{Manifest, ManifestError};
+use crate::model::manifest::{ACCOUNT, Manifest, ManifestError, function};
 
 /// Calls without a script: operators execute them unchanged.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -19,6 +22,11 @@ pub struct Declared {
 /// # Errors
 /// Names the step's field, or a key that contradicts steps.
 pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> {
+    declared_for(manifest, manifest.account.unwrap_or_default())
+}
+
+/// The same, with this address for `"$account"`.
+pub(crate) fn declared_for(manifest: &Manifest, account: Address) -> Result<Option<Declared>, ManifestError> {
     if manifest.steps.is_empty() {
         return Ok(None);
     }
@@ -32,8 +40,53 @@ pub fn declared(manifest: &Manifest) -> Result<Option<Declared>, ManifestError> 
         let problem = "the [[steps]] are made as they are written, nothing reads arguments: remove the table";
         return Err(ManifestError::new("args", problem));
     }
-    let steps = serde_json::Value::Array(manifest.steps.clone());
+    let steps = Value::Array(with_account(&manifest.steps, account));
     let (calls, code) = document::declared_steps(&steps, "steps")
         .map_err(|error| ManifestError { key: error.path, problem: error.problem })?;
     Ok(Some(Declared { calls, code }))
+}
+
+/// Whether an argument of a step is the placeholder for the account.
+pub(crate) fn names_account(steps: &[Value]) -> bool {
+    with_account(steps, Address::ZERO) != steps
+}
+
+/// The function that a step calls; `None` for a plain transfer, or a mistake.
+pub(crate) fn function_of(step: &Value) -> Option<Function> {
+    match step.get("abi")? {
+        Value::String(text) => function(text),
+        json => function(&json.to_string()),
+    }
+}
+
+fn with_account(steps: &[Value], account: Address) -> Vec<Value> {
+    let mut steps = steps.to_vec();
+    for step in &mut steps {
+        let Some(function) = function_of(step) else { continue };
+        let Some(Value::Array(args)) = step.get_mut("args") else { continue };
+        function.inputs.iter().zip(args).for_each(|(param, value)| insert(account, param, value));
+    }
+    steps
+}
+
+/// Replaces the placeholder only where an address is expected. In a `string`, it is ordinary text.
+fn insert(account: Address, param: &Param, value: &mut Value) {
+    match value {
+        Value::String(text) if text == ACCOUNT && param.ty == "address" => *text = account.to_string(),
+        Value::Array(items) => match param.ty.rsplit_once('[') {
+            Some((element, _)) => {
+                let element = Param { ty: element.to_owned(), ..param.clone() };
+                items.iter_mut().for_each(|item| insert(account, &element, item));
+            }
+            None => param.components.iter().zip(items).for_each(|(field, item)| insert(account, field, item)),
+        },
+        Value::Object(fields) => {
+            for field in &param.components {
+                if let Some(value) = fields.get_mut(&field.name) {
+                    insert(account, field, value);
+                }
+            }
+        }
+        _ => {}
+    }
 }

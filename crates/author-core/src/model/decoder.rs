@@ -8,8 +8,10 @@ use alloy::json_abi::{Error, Event, Function, Param};
 use alloy::primitives::{B256, I256, U256, hex};
 use alloy::sol_types::{Panic, Revert, SolError};
 use ditto_chain::internal::refusal_in_words;
+use ditto_workflow::policy::Rule;
 use serde_json::Value;
 
+use crate::model::declared::function_of;
 use crate::model::document::signature::{self, Structs};
 use crate::model::manifest::{Manifest, function};
 use crate::model::tokens::{Unit, Units, counts_token};
@@ -86,10 +88,7 @@ impl Decoder {
     pub fn gather(manifest: &Manifest, code: &str) -> Self {
         let mut known = Self::standard();
         let of_policy = manifest.policy.allow.iter().filter_map(|allow| function(allow.call.as_deref()?));
-        let of_steps = manifest.steps.iter().filter_map(|step| match step.get("abi")? {
-            Value::String(text) => function(text),
-            json => function(&json.to_string()),
-        });
+        let of_steps = manifest.steps.iter().filter_map(function_of);
         for function in of_policy.chain(of_steps) {
             known.functions.insert(function.selector().0, function);
         }
@@ -169,6 +168,21 @@ impl Decoder {
     #[must_use]
     pub fn signature(&self, selector: [u8; 4]) -> Option<String> {
         self.functions.get(&selector).map(Function::signature)
+    }
+
+    /// Names the calls that a policy's rules allow, such as `harvest() on 0x…`.
+    #[doc(hidden)]
+    pub fn rules(&self, rules: &[&Rule]) -> String {
+        let named = |rule: &&Rule| match self.signature(rule.selector.0) {
+            _ if rule.selector.is_zero() => format!("transfers of ether to {}", rule.target),
+            Some(signature) => format!("{signature} on {}", rule.target),
+            None => format!("{} on {}", rule.selector, rule.target),
+        };
+        let mut shown = Vec::from_iter(rules.iter().take(SHOWN_ELEMENTS).map(named));
+        if rules.len() > SHOWN_ELEMENTS {
+            shown.push(format!("and {} more", rules.len() - SHOWN_ELEMENTS));
+        }
+        shown.join(", ")
     }
 
     /// Replaces selectors in an operator's text by the names of the functions, and describes one that is revert data.

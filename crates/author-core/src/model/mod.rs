@@ -5,6 +5,7 @@ pub mod attempts;
 pub mod bundle;
 pub(crate) mod calendar;
 pub(crate) mod crossing;
+pub mod curated_steps;
 mod declared;
 pub mod decoder;
 pub mod describe;

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use alloy::primitives::{B256, keccak256};
+use alloy::primitives::{Address, B256, keccak256};
 use anyhow::{Context, bail, ensure};
 use ditto_core::config::ConfigError;
 use ditto_core::text;
@@ -101,6 +101,16 @@ impl Project {
         };
         let as_written = (pieces.is_empty() && code != written).then_some(written);
         Ok(Self { dir, manifest_path, manifest, code_path, code, as_written, pieces, unjoined, declared })
+    }
+
+    /// Makes it act for another account, which its steps may name.
+    #[doc(hidden)]
+    pub fn set_account(&mut self, account: Address) -> Result<(), ManifestError> {
+        self.manifest.account = Some(account);
+        if !self.manifest.steps.is_empty() {
+            self.declared = declared(&self.manifest)?;
+        }
+        Ok(())
     }
 
     /// Rejects a workflow that follows a curator. For offline commands.

@@ -209,6 +209,14 @@ pub fn policy_so_far(manifest: &Manifest) -> Result<Policy, ManifestError> {
     policy(manifest)
 }
 
+/// The policy that operators would apply, as far as it is written. For a follower, that is the curator's within its own.
+pub(crate) fn policy_in_force(manifest: &Manifest) -> Result<Policy, ManifestError> {
+    match &manifest.followed_policy {
+        Some(followed) => Ok(followed.in_force()),
+        None => policy_so_far(manifest),
+    }
+}
+
 /// Addresses that decide who may act for the account. Zero is one of them, because accounts interpret it as
 /// themselves.
 #[must_use]

@@ -168,7 +168,7 @@ pub async fn headroom(
         funds = GasFunds { deposit: sponsor.deposit_wei, balance: U256::ZERO };
     }
     let workflow = Workflow::new(0, plan.wanted.workflow.clone(), block.timestamp);
-    Some(Headroom::of(&workflow, &publication::policy(manifest).ok()?, measured, funds, block))
+    Some(Headroom::of(&workflow, &publication::policy_in_force(manifest).ok()?, measured, funds, block))
 }
 
 /// Reports what would stop runs at a fee that the policy allows.

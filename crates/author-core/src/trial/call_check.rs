@@ -18,7 +18,7 @@ use crate::chain::sponsor::{self, Sponsor};
 use crate::model::decoder::Decoder;
 use crate::model::grant::Grant;
 use crate::model::limits;
-use crate::model::manifest::Manifest;
+use crate::model::manifest::{Demand, Manifest, Refuser};
 use crate::model::sentence::Payments;
 use crate::model::tokens::Units;
 use crate::system::PROGRAM;
@@ -48,6 +48,24 @@ pub(crate) struct CheckedCalls {
 }
 
 impl CheckedCalls {
+    /// Says whose policy refuses a follower's calls, and returns that if it stops the run. `calls` are all of the run's.
+    pub(crate) fn attribute(&mut self, manifest: &Manifest, calls: &[Call], block: &Block) -> Option<Refuser> {
+        let call_gas = self.trial.gas.map_or(0, with_margin);
+        let demand = Demand { calls, call_gas, fee_per_gas: cost::least_fee(block) };
+        let refuser = manifest.followed_policy.as_ref()?.refuser(demand)?;
+        let Some(breach) = &mut self.policy.breach else {
+            // A list may skip the items that a policy refuses, or stop at its limit.
+            let warning = Code::Policy.warning(format!("not all calls are allowed. {}", refuser.in_words()));
+            self.warnings.push(refuser.tag(warning));
+            return None;
+        };
+        *breach = format!("{breach}\n{}", refuser.in_words());
+        if refuser != Refuser::Follower {
+            self.policy.fix = None;
+        }
+        Some(refuser)
+    }
+
     /// For an operation that only records its run's progress.
     pub(crate) fn without_calls() -> Self {
         let explanation = "the first operation makes no calls".to_owned();

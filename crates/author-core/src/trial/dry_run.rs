@@ -3,6 +3,7 @@
 use ditto_evaluator::internal::{Built, Code, Diagnostic, Join};
 
 use crate::chain::run_gas::RunGas;
+use crate::model::manifest::Refuser;
 use crate::trial::report::RunReport;
 
 pub struct DryRun {
@@ -11,6 +12,8 @@ pub struct DryRun {
     pub warnings: Vec<Diagnostic>,
     /// Why operators would refuse the run, unless the report is good.
     pub refusal: Code,
+    /// Whose policy refuses a follower's run.
+    pub refuser: Option<Refuser>,
     /// The keys of the open items, if the script returned a list.
     pub keys: Vec<String>,
     /// The run's next operation, if the evaluator has built one.
@@ -44,7 +47,12 @@ impl DryRun {
         let breach = self.report.policy.as_ref().and_then(|verdict| verdict.breach.as_deref());
         if let Some(breach) = breach {
             let refused = self.refusal.error(format!("the policy refuses a run's calls: {}", plain(breach)));
-            problems.push(refused.remedy(Join::Line, "Correct [policy] in the manifest, and publish"));
+            let remedy = "Correct [policy] in the manifest, and publish";
+            problems.push(match self.refuser {
+                None => refused.remedy(Join::Line, remedy),
+                Some(Refuser::Follower) => Refuser::Follower.tag(refused).remedy(Join::Line, remedy),
+                Some(refuser) => refuser.tag(refused),
+            });
         }
         if let Some(trial) = self.report.trial.as_ref().filter(|trial| trial.works == Some(false)) {
             let code = if breach.is_some() { Code::Reverts } else { self.refusal };

@@ -18,6 +18,8 @@ use crate::model::project::Project;
 use crate::model::tokens::Unit;
 use crate::trial::dry_run::DryRun;
 use crate::trial::notes::Notes;
+use crate::trial::recipients::{self, Received};
+use crate::trial::report::CallReport;
 use crate::trial::runner::Runner;
 use crate::trial::simulation::{RunOptions, simulate};
 use crate::trial::{call_check, hazards};
@@ -42,6 +44,17 @@ pub struct Expected {
     pub threw: bool,
     /// How operators watch it while it is idle.
     pub watching: Vec<String>,
+    pub effects: Effects,
+}
+
+/// The calls of a run now, and their recipients.
+#[derive(Default)]
+pub struct Effects {
+    pub calls: Vec<CallReport>,
+    /// Empty also if the calls fail, or the endpoint cannot simulate them.
+    pub received: Vec<Received>,
+    /// Whether `received` covers only the first of several operations.
+    pub is_partial: bool,
 }
 
 impl Expected {
@@ -60,8 +73,9 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
     let mut threw = false;
     let mut gas = None;
     let mut watching = Vec::new();
+    let mut effects = Effects::default();
     let (cost, changes, warnings) = match simulate::<R>(project, &options, &Notes::default()).await {
-        Ok(DryRun { report, mut warnings, refusal, keys, gas: measured, .. }) => {
+        Ok(DryRun { report, mut warnings, refusal, keys, gas: measured, operation, .. }) => {
             gas = measured;
             threw = matches!(report.outcome, "threw" | "forbidden_import");
             watching = report.watching;
@@ -69,6 +83,8 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
             let problem = report.problem.map(|problem| problem.message);
             let checked = report.policy.as_ref().zip(report.trial.as_ref());
             warnings.extend(call_check::refusal(&project.manifest, refusal, problem, checked, !keys.is_empty()));
+            let is_partial = operation.is_some_and(|built| built.calls.len() < report.calls.len());
+            effects = Effects { calls: report.calls, received: recipients::of(&report.events), is_partial };
             (report.cost, report.changes, warnings)
         }
         Err(error) => {
@@ -85,7 +101,7 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
         let run_wei = cost.run_wei;
         let most_wei = cost.most_wei;
         let sponsor = cost.paymaster;
-        return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, threw, watching };
+        return Expected { run_wei, most_wei, gas, sponsor, changes, units, warnings, threw, watching, effects };
     }
     // The cost of a small call.
     let data = project.declared.as_ref().map(|declared| account::execute(&declared.calls));
@@ -103,5 +119,6 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
         warnings,
         threw,
         watching,
+        effects,
     }
 }

@@ -16,6 +16,7 @@ pub mod notes;
 pub(crate) mod operation;
 pub mod overdue;
 pub(crate) mod policy_check;
+pub mod recipients;
 pub mod recorder;
 pub mod report;
 pub(crate) mod returned;

@@ -131,7 +131,7 @@ pub async fn simulate_with<R: Runner>(
 ) -> anyhow::Result<DryRun> {
     let manifest = &project.manifest;
     let mut known = Decoder::gather(manifest, &project.code);
-    let policy = publication::policy_so_far(manifest)?;
+    let policy = publication::policy_in_force(manifest)?;
     let limits = Limits::default();
 
     if let Some(failed) = uncompiled::<R>(project, &known, notes, &limits) {
@@ -202,12 +202,14 @@ pub async fn simulate_with<R: Runner>(
     described.discards = discards;
     described.state = state;
     let mut refusal = Code::ScriptFails;
+    let mut refuser = None;
     warnings.extend(refuse_discards(project, edition, &mut described));
     warnings.extend(static_warnings::<R>(project, sdk, &chains, &blocks).await);
     if let Outcome::Calls(calls) = &made.report.outcome {
         let returned = returned.as_ref().unwrap_or(calls);
-        let checked =
+        let mut checked =
             evaluation::check_calls(manifest, returned, evaluated.as_ref(), &policy, &mut known, &context).await;
+        refuser = checked.attribute(manifest, calls, block);
         let own = hazards::echo::own(manifest, calls, &checked.events, &known);
         let goes_on = !own.is_empty() && (project.declared.is_some() || script.reacts_to(&own, block).await?);
         warnings.extend(Code::Repeats.warnings(hazards::echo::in_words(manifest, &own, &known).filter(|_| goes_on)));
@@ -228,7 +230,8 @@ pub async fn simulate_with<R: Runner>(
     let run_wei = described.cost.as_ref().map(|cost| cost.run_wei);
     let gas = evaluated.as_ref().and_then(|evaluated| evaluated.run_gas(block, run_wei));
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
-    Ok(DryRun { report: described, warnings, refusal, keys: keys(returned.as_deref()), operation, gas, is_incomplete })
+    let keys = keys(returned.as_deref());
+    Ok(DryRun { report: described, warnings, refusal, refuser, keys, operation, gas, is_incomplete })
 }
 
 /// Code that does not compile is reported without an endpoint.
@@ -241,6 +244,7 @@ fn uncompiled<R: Runner>(project: &Project, known: &Decoder, notes: &Notes, limi
         report: described::<R>(project, &RecordedRun::without_run(outcome), &Pinned::default(), known, notes, limits),
         warnings: Vec::new(),
         refusal: Code::ScriptFails,
+        refuser: None,
         keys: Vec::new(),
         operation: None,
         gas: None,

@@ -56,7 +56,8 @@ impl Installed {
         manifest.chains.insert(target, chain);
         manifest.network = Some(deployed.schedule);
         manifest.registry_first_block = deployed.first_block;
-        let account = *manifest.account.get_or_insert(TEST_ACCOUNT);
+        let account = manifest.account.unwrap_or(TEST_ACCOUNT);
+        project.set_account(account)?;
         Ok(Self { anvil, project, account })
     }
 

@@ -9,6 +9,7 @@ use crate::anvil::execution::TestOptions;
 use crate::chain::locate::NetworkFlags;
 use crate::commands::WorkflowCommand;
 use crate::commands::account::FundsCommand;
+use crate::commands::curate::{self, CurateOptions, TrialFlags};
 use crate::commands::dapp;
 use crate::commands::import::importers::Importer;
 use crate::commands::items_csv::CsvFlag;
@@ -49,6 +50,7 @@ enum Parsed {
     Released(Box<WorkflowCommand>),
     Funds(Box<FundsCommand>),
     Import(Box<Importer>),
+    Curate(Box<CurateOptions>, TrialFlags),
     Status(Box<StatusOptions>, CsvFlag, CheckFlag),
     List(Box<ListOptions>, CheckFlag),
     Network(NetworkFlags, SaveFlag),
@@ -70,6 +72,7 @@ impl AuthorCommand {
             Parsed::Released(command) => command.run().await,
             Parsed::Funds(command) => Box::pin(command.run()).await.map(|()| true),
             Parsed::Import(importer) => Box::pin(importer.run()).await,
+            Parsed::Curate(options, trials) => Box::pin(curate::run_with(*options, &trials)).await.map(|()| true),
             Parsed::Status(options, csv, CheckFlag { check }) => {
                 Box::pin(status::run_with(&options, &csv, check)).await
             }
@@ -89,6 +92,7 @@ impl Subcommand for AuthorCommand {
         let command = command.mut_subcommands(|released| match released.get_name() {
             "account" => FundsCommand::augment_subcommands(released),
             "import" => Importer::attach(released),
+            "curate" => TrialFlags::augment_args(released),
             "status" => CheckFlag::augment_args(CsvFlag::augment_args(released)),
             "list" => CheckFlag::augment_args(released),
             "network" => SaveFlag::augment_args(released),
@@ -128,6 +132,10 @@ impl FromArgMatches for AuthorCommand {
             Some(("import", import)) if import.subcommand().is_some() => {
                 Parsed::Import(Box::new(Importer::from_arg_matches(import)?))
             }
+            Some(("curate", curate)) => Parsed::Curate(
+                Box::new(CurateOptions::from_arg_matches(curate)?),
+                TrialFlags::from_arg_matches(curate)?,
+            ),
             Some(("status", status)) => Parsed::Status(
                 Box::new(StatusOptions::from_arg_matches(status)?),
                 CsvFlag::from_arg_matches(status)?,

@@ -296,6 +296,11 @@ fn show_curator(network: &Network, status: &Status) {
         if let Some(text) = tried.or(not) {
             entry("", &format!("version {} tried: {text}", next.version));
         }
+        let calls = next.attempt.as_ref().map_or(&[][..], |attempt| &attempt.calls);
+        calls.iter().take(NAMED).for_each(|call| entry("", call));
+        if calls.len() > NAMED {
+            entry("", &format!("and {} more; --json shows all", calls.len() - NAMED));
+        }
         for problem in next.attempt.iter().flat_map(|attempt| &attempt.problems) {
             entry("", &format!("{BAD}{problem}{BAD:#}"));
         }

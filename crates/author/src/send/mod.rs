@@ -8,6 +8,7 @@ pub(crate) mod options;
 pub(crate) mod owner;
 pub(crate) mod permits;
 pub(crate) mod preparation;
+mod preview;
 pub(crate) mod renewal;
 mod retries;
 pub(crate) mod safe;

@@ -17,6 +17,7 @@ use crate::model::tokens::Units;
 use crate::model::units::{counted, date, grouped};
 use crate::model::{due, limits, sentence};
 use crate::send::onchain::OnChain;
+use crate::send::preview::Preview;
 use crate::send::retries::Retries;
 use crate::trial::expected::Expected;
 
@@ -44,6 +45,8 @@ pub(crate) struct Permits {
     spare_call_gas: Option<u64>,
     /// How far the base fee can rise, if the funds are known.
     pub headroom: Option<Headroom>,
+    /// What a run now does, for a follower.
+    pub(super) preview: Option<Preview>,
     /// Maximum number of runs in a day; `None` if that is unknown.
     in_a_day: Option<u64>,
     /// The daily limit on gas fees that the chain enforces.
@@ -118,6 +121,7 @@ impl Permits {
             tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(block))),
             spare_call_gas: manifest.spare_call_gas,
             headroom: None,
+            preview: None,
             in_a_day: due::in_a_day(manifest, block.timestamp).filter(|runs| *runs > 0),
             fees_in_a_day: manifest.policy.max_fees_per_day,
             deposit: found.deposit,
@@ -132,6 +136,7 @@ impl Permits {
     pub(crate) fn lines(&self) -> Vec<(&'static str, String)> {
         let mut lines: Vec<(&str, String)> = self.calls.iter().map(|call| ("permits", call.clone())).collect();
         lines.push(("", format!("one run may send {} in all", ether(self.value))));
+        lines.extend(self.preview.iter().flat_map(Preview::lines));
         lines.extend(self.changes.iter().map(|change| ("account", format!("{} by a run now", change.in_words()))));
         match &self.limits {
             Some(limits) => lines.extend(limits.iter().map(|limit| ("limits", format!("by the chain: {limit}")))),
@@ -223,6 +228,9 @@ impl Permits {
         report["deposit_wei"] = json!(self.deposit.to_string());
         report["balance_wei"] = json!(self.balance.to_string());
         report["run"]["changes"] = json!(self.changes);
+        if let Some(preview) = &self.preview {
+            preview.add_to(&mut report["run"]);
+        }
         report["funded_base_fee_wei"] = json!(self.headroom.map(|headroom| headroom.funded_base_fee().to_string()));
         report["runs_left"] = json!(self.runs.to_string());
     }
@@ -288,6 +296,7 @@ mod tests {
             units: [(TOKEN, Unit::new(18, "DEMO"))].into(),
             warnings: Vec::new(),
             threw: false,
+            effects: Default::default(),
         };
         let rules = crate::chain::block::Rules::default();
         let block = Block { number: 1, hash: B256::ZERO, timestamp: 1_700_000_000, base_fee_per_gas: Some(5), rules };

@@ -32,6 +32,7 @@ use crate::send::onchain::OnChain;
 use crate::send::options::PublishOptions;
 use crate::send::permits::Permits;
 use crate::send::plan::{self, Choices, FirstRun, Inputs, Plan};
+use crate::send::preview::Preview;
 use crate::send::steps::Steps;
 use crate::send::{elsewhere, operation, owner, renewal};
 use crate::system::PROGRAM;
@@ -195,6 +196,9 @@ impl Prepared {
         };
         permits.headroom = checks::headroom(network, manifest, plan, funds, expected.gas).await;
         warnings.extend(permits.headroom.iter().flat_map(|headroom| checks::at_high_fees(manifest, headroom)));
+        if plan.wanted.follows.is_some() {
+            permits.preview = Some(Preview::of(network, plan.wanted.account, expected.effects).await);
+        }
         // The two checks overlap.
         let more: Vec<Diagnostic> =
             expected.warnings.into_iter().filter(|warning| !warnings.contains(warning)).collect();

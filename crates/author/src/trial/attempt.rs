@@ -18,16 +18,17 @@ use ditto_workflow::registry::triggers::{KIND_LIMIT, PublishedTrigger, Trigger};
 use futures::future::BoxFuture;
 use serde_json::json;
 
+use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::following;
 use crate::chain::network::Network;
 use crate::chain::nodes::{self, At, RpcFlag};
 use crate::chain::owners::optional;
 use crate::chain::permissions::{Permissions, Refusal};
-use crate::chain::published::Found;
+use crate::chain::published::{self, Found};
 use crate::chain::{cost, curators, sdk};
 use crate::model::decoder::Decoder;
-use crate::model::manifest::{FollowTable, Manifest, TriggerTable};
+use crate::model::manifest::{FollowTable, FollowedPolicy, Manifest, TriggerTable};
 use crate::model::outcome::Attempt;
 use crate::model::project::Project;
 use crate::model::restored::{policy, text_or_calls};
@@ -57,6 +58,18 @@ pub async fn attempt(
     Ok(of_owed(network, found, code, nodes, slot, None).await?.attempt)
 }
 
+/// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
+pub(crate) async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
+    let network = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
+    let policy = match &found.session {
+        Some(session) => published::policy_of(network, session.policyHash).await?,
+        None => None,
+    };
+    let found = Found { policy, ..found.clone() };
+    let code = published::code(network, &found).await?;
+    attempt(network, &found, &code, nodes, None).await
+}
+
 /// Runs scripts for assessments.
 pub(crate) fn for_assessment(run: ScriptRun<'_>) -> BoxFuture<'_, anyhow::Result<Attempted>> {
     let ScriptRun { network, nodes, found, code, slot, owed } = run;
@@ -72,7 +85,16 @@ pub(super) async fn of_owed(
     slot: Option<Slot>,
     owed: Option<Owed>,
 ) -> anyhow::Result<Attempted> {
+    let is_follower = keccak256(code) != found.workflow.codeHash;
+    let followed = if is_follower { published::followed_policy(network, found).await? } else { None };
+    Box::pin(with_policy(ScriptRun { network, nodes, found, code, slot, owed }, followed)).await
+}
+
+/// As [`of_owed`], with a follower's two policies.
+pub(super) async fn with_policy(run: ScriptRun<'_>, followed: Option<FollowedPolicy>) -> anyhow::Result<Attempted> {
+    let ScriptRun { network, nodes, found, code, slot, owed } = run;
     let mut project = project(network, found, code)?;
+    project.manifest.followed_policy = followed;
     if keccak256(code) != found.workflow.codeHash {
         project.manifest.follow = follow(network, found).await?;
     }

@@ -1,6 +1,7 @@
 //! The layer `trial` of `ditto-author-core`, and its modules that only commands and the page use.
 
 pub(crate) mod attempt;
+pub(crate) mod followers;
 pub(crate) mod listing;
 #[cfg(not(target_family = "wasm"))]
 mod log_layer;

@@ -14,7 +14,6 @@ use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::state::Store;
 use serde::Serialize;
 
-use crate::chain::block::Block;
 use crate::chain::cache::Cache;
 use crate::chain::executions::Execution;
 use crate::chain::feed_status::FeedStatus;
@@ -203,7 +202,7 @@ impl FullStatus {
         let nodes = nodes.filter(|_| !status.state.is_over());
         for next in follows.iter_mut().flat_map(|follows| &mut follows.announced).take(TRIED) {
             let Some(nodes) = nodes else { break };
-            match later(network, &status.found, next.from, nodes).await {
+            match attempt::later(network, &status.found, next.from, nodes).await {
                 Ok(attempt) => next.attempt = Some(attempt),
                 Err(error) => next.not_tried = Some(format!("{error:#}")),
             }
@@ -356,18 +355,6 @@ async fn saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<
     }
     let store = Store { registry: network.contracts.registry, session_key: found.workflow.sessionKey };
     Ok(saved_state::text(&saved_state::read(&network.rpc, network.block.hash, found.workflow.account, store).await?))
-}
-
-/// Dry-runs the curator's version that is in force at a later time, so that the owner can preview it.
-async fn later(network: &Network, found: &Found, time: u64, nodes: &[RpcFlag]) -> anyhow::Result<Attempt> {
-    let network = &Network { block: Block { timestamp: time, ..network.block }, ..network.clone() };
-    let policy = match &found.session {
-        Some(session) => published::policy_of(network, session.policyHash).await?,
-        None => None,
-    };
-    let found = Found { policy, ..found.clone() };
-    let code = published::code(network, &found).await?;
-    attempt::attempt(network, &found, &code, nodes, None).await
 }
 
 fn assemble(

@@ -16,7 +16,7 @@ use ditto_devnet::options::Options;
 use ditto_devnet::process::Children;
 use ditto_devnet::setup::workflows::{self, Window};
 use ditto_devnet::setup::{self, Account, Network};
-use ditto_devnet::{anvil, author, keys};
+use ditto_devnet::{anvil, author, keys, vaults};
 use ditto_protocol::clock::{Clock, SystemClock};
 use futures::executor::block_on;
 use serde_json::{Value, json};
@@ -63,13 +63,16 @@ pub struct Devnet {
 
 impl Devnet {
     /// Starts it, and waits until it works.
-    pub async fn start(children: &mut Children, dir: &Path, runtime: Handle) -> Self {
+    pub async fn start(children: &mut Children, dir: &Path, runtime: Handle, has_vaults: bool) -> Self {
         let (bin_dir, accounts) = (bin_dir().display().to_string(), (OWN + USERS).to_string());
         let line = ["ditto-devnet", "--keep", "--operators", "2", "--seed", SEED, "--workflows", &accounts];
         let mut options = Options::parse_from(line.into_iter().chain(["--bin-dir", &bin_dir]));
         options.sandbox = "[stricter.1]\nreads = 0\n".parse().unwrap();
         let chain = anvil::start(children, None, dir).await.unwrap();
         let mut network = setup::prepare(chain, &options).await.unwrap();
+        if has_vaults {
+            vaults::setup::prepare(&network, &options).await.unwrap();
+        }
         let nodes = nodes::start(children, &options, dir, &network, None).unwrap();
         nodes::ready(children, &nodes, LONG).await.unwrap();
         let users = network.accounts.split_off(usize::try_from(OWN).unwrap());

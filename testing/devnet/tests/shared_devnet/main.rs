@@ -10,6 +10,7 @@ mod after_publishing;
 mod chain;
 mod container;
 mod curated;
+mod curated_vaults;
 mod edits;
 mod feeds;
 mod first_hour;
@@ -78,22 +79,39 @@ static STORIES: [Story; 25] = [
     ("first hour", first_hour::the_printed_commands_lead_to_an_executed_workflow),
 ];
 
+/// The stories of a second network, which also has a DittoEntryPoint.
+static WITH_VAULTS: [Story; 2] = [
+    ("vaults: allocator", curated_vaults::vaults_follow_one_allocator),
+    ("vaults: deposit", curated_vaults::a_curated_deposit_pays_each_follower),
+];
+
 /// `STORY=money` runs a single story.
 #[test]
 #[ignore = "a whole network: run it by `make e2e`, which builds the binaries first"]
 fn users_share_a_network() {
     let one = std::env::var("STORY").unwrap_or_default();
-    let stories: Vec<&Story> = STORIES.iter().filter(|(name, _)| name.contains(&one)).collect();
-    assert!(!stories.is_empty(), "no story is called {one:?}");
+    let chosen = |all: &'static [Story]| Vec::from_iter(all.iter().filter(|(name, _)| name.contains(&one)));
+    let plain = chosen(&STORIES);
+    let with_vaults = chosen(&WITH_VAULTS);
+    assert!(!plain.is_empty() || !with_vaults.is_empty(), "no story is called {one:?}");
+    run_on_one_network(plain, false);
+    run_on_one_network(with_vaults, true);
+}
+
+fn run_on_one_network(stories: Vec<&'static Story>, has_vaults: bool) {
+    if stories.is_empty() {
+        return;
+    }
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let (mut dir, mut children) = (directory("ditto-shared-"), Children::default());
     // Until the end: a failure in between needs the logs.
     dir.disable_cleanup(true);
     println!("The network's logs: {}", dir.path().display());
-    let devnet = Devnet::start(&mut children, dir.path(), runtime.handle().clone());
+    let devnet = Devnet::start(&mut children, dir.path(), runtime.handle().clone(), has_vaults);
     let devnet = Arc::new(runtime.block_on(devnet));
     // For Prometheus: scripts/monitoring.sh names the file in which to list the nodes.
-    let scraped = std::env::var_os("SCRAPE_TARGETS").map(|to| PathBuf::from(to).join("town.json"));
+    let scraped =
+        std::env::var_os("SCRAPE_TARGETS").filter(|_| !has_vaults).map(|to| PathBuf::from(to).join("town.json"));
     let _scraped = scraped.map(|path| Targets::write(&path, &devnet.nodes).unwrap());
 
     let failed: Vec<&str> = std::thread::scope(|scope| {

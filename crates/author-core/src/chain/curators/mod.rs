@@ -2,6 +2,7 @@
 //! builds the terms that an owner signs to follow them, and [`following`] reports the current and upcoming versions to
 //! owners.
 
+pub mod scan;
 pub mod signing;
 
 use alloy::primitives::{Address, B256, Bytes};

@@ -19,15 +19,15 @@ use crate::trial::simulation::{RunOptions, simulate};
 pub async fn run<R: Runner>(options: RunOptions, notes: &Notes) -> anyhow::Result<bool> {
     let mut project = Project::open(&options.path, &options.overrides)?;
     nodes::apply(&mut project.manifest, &options.rpc)?;
+    if let Some(account) = options.account {
+        project.set_account(account)?;
+    }
     following::fetch(&mut project).await?;
     if let Some(args) = &options.args {
         if project.declared.is_some() {
             bail!("--args: the calls are declared in workflow.toml, nothing reads arguments");
         }
         project.manifest.args = serde_json::from_str(args).context("--args: not a JSON object")?;
-    }
-    if let Some(account) = options.account {
-        project.manifest.account = Some(account);
     }
     let run = simulate::<R>(&project, &options, notes).await?;
     if options.json {

@@ -1,6 +1,7 @@
 //! `workflow.toml`: the settings with which a workflow is published, and its author's access to the chains.
 
 mod error;
+mod followed;
 mod policy;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,6 +22,8 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) use self::error::KeyError;
 pub use self::error::ManifestError;
+pub(crate) use self::followed::Demand;
+pub use self::followed::{FollowedPolicy, Refuser};
 pub(crate) use self::policy::selector_of;
 pub use self::policy::{AllowTable, BudgetTable, PolicyTable, function, selector};
 use crate::model::amount::Amount;
@@ -31,6 +34,8 @@ use crate::system;
 
 /// Variables with this prefix override the file. RPC URLs with passwords belong there.
 const PREFIX: &str = "WORKFLOW_";
+/// Stands for the workflow's account, in the arguments of steps and in `where`.
+pub(crate) const ACCOUNT: &str = "$account";
 
 // Every field must be public, because users write `Manifest { interval, ..other }` (docs/promises.md).
 #[derive(Clone, Debug, Serialize, Deserialize, schemars::JsonSchema)]
@@ -130,6 +135,10 @@ pub struct Manifest {
     /// The curator whose code and policy it follows, instead of code of its own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub follow: Option<FollowTable>,
+    /// A follower's two policies, once the curator's has been read from the chain.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub followed_policy: Option<FollowedPolicy>,
     /// The contract that pays for the operations' gas. Default: the account pays.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub paymaster: Option<Paymaster>,
@@ -303,6 +312,9 @@ impl Manifest {
     #[doc(hidden)]
     pub fn allowed(&self) -> Vec<AllowTable> {
         let mut allowed = self.policy.allow.clone();
+        for bound in allowed.iter_mut().flat_map(|allow| allow.bounds.values_mut()) {
+            insert_account(bound, self.account.unwrap_or_default());
+        }
         if let Some(store) = self.store().filter(|_| self.follow.is_none() || !allowed.is_empty()) {
             // A policy that was read from the chain has it already, by its selector.
             let selector = Some(alloy::hex::encode_prefixed(saveStateCall::SELECTOR));
@@ -387,6 +399,17 @@ impl Manifest {
     }
 }
 
+/// Replaces the placeholder in a value of `where`.
+fn insert_account(bound: &mut serde_json::Value, account: Address) {
+    use serde_json::Value;
+    match bound {
+        Value::String(text) if text == ACCOUNT => *text = account.to_string(),
+        Value::Array(values) => values.iter_mut().for_each(|value| insert_account(value, account)),
+        Value::Object(fields) => fields.values_mut().for_each(|value| insert_account(value, account)),
+        _ => {}
+    }
+}
+
 fn finality<'de, D: serde::Deserializer<'de>>(value: D) -> Result<Option<std::num::NonZero<u16>>, D::Error> {
     Deserialize::deserialize(value).map_err(|_| serde::de::Error::custom("write 1 to 65535 seconds, or leave it out"))
 }
@@ -463,6 +486,15 @@ pub(crate) mod tests {
         assert_eq!(written("on_failure = 'wait'").get("on_failure"), None);
         assert_eq!(written("on_failure = 'skip'")["on_failure"], "skip");
         assert!(load(&format!("on_failure = 'ignore'\n{GOOD}")).unwrap_err().contains("on_failure"));
+    }
+
+    #[test]
+    fn a_bound_can_name_the_account() {
+        let limits = |to: &str| {
+            let manifest = load(&GOOD.replace("[network]", &format!("where.to = ['{to}']\n[network]"))).unwrap();
+            crate::model::limits::of(&manifest).unwrap().unwrap().encoded
+        };
+        assert_eq!(limits(ACCOUNT), limits("0x00000000000000000000000000000000000000aa"));
     }
 
     #[test]

@@ -12,9 +12,10 @@ use super::gap::Gap;
 use crate::chain::cost;
 use crate::chain::network::Network;
 use crate::chain::permissions::Permissions;
-use crate::chain::published::Found;
+use crate::chain::published::{self, Found};
 use crate::chain::run_gas::RunGas;
 use crate::model::decoder::Decoder;
+use crate::model::manifest::Demand;
 use crate::trial::call_check::RunContext;
 use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::operation::{self, TrialContext, Tried};
@@ -45,7 +46,7 @@ impl Steps<'_> {
         let Network { rpc, block, .. } = network;
         let only = |problem: Option<Diagnostic>| Ok(Judged { problems: Vec::from_iter(problem), ..Judged::default() });
         if let Err(breach) = policy.check(calls, &[]) {
-            return only(Some(self.breach(Code::Policy, &breach)));
+            return only(Some(self.breach(Code::Policy, &breach).await));
         }
         let session = (found.workflow.account, found.workflow.sessionKey);
         let permissions =
@@ -84,8 +85,10 @@ impl Steps<'_> {
         let excess = trial.gas.map(with_margin).filter(|gas| u128::from(*gas) > policy.maxCallGas);
         problems.extend(match (evaluated.refusal(), excess) {
             _ if trial.works == Some(false) => Some(code.error(trial.explanation)),
-            (Some(_), Some(gas)) => Some(self.breach(Code::CallGas, &Breach::Gas { gas, cap: policy.maxCallGas })),
-            (Some(refusal @ Refusal::Policy(breach)), None) => Some(self.breach(refusal.code(), breach)),
+            (Some(_), Some(gas)) => {
+                Some(self.breach(Code::CallGas, &Breach::Gas { gas, cap: policy.maxCallGas }).await)
+            }
+            (Some(refusal @ Refusal::Policy(breach)), None) => Some(self.breach(refusal.code(), breach).await),
             (Some(refusal), None) => Some(refusal.code().error(evaluation::in_words(refusal, &permissions.known))),
             (None, _) => found.lacks_prefund(network, prefund),
         });
@@ -108,8 +111,11 @@ impl Steps<'_> {
         Box::pin(operation::trial(&context, self.calls, self.known)).await
     }
 
-    fn breach(&self, code: Code, breach: &Breach) -> Diagnostic {
+    async fn breach(&self, code: Code, breach: &Breach) -> Diagnostic {
         let message = format!("the policy refuses its calls: {}", policy_check::in_words(breach, self.known));
-        code.error(message).remedy(Join::Sentence, "Correct the policy, and publish again")
+        let refusal = code.error(message).remedy(Join::Sentence, "Correct the policy, and publish again");
+        let call_gas = if let Breach::Gas { gas, .. } = breach { *gas } else { 0 };
+        let demand = Demand { calls: self.calls, call_gas, fee_per_gas: 0 };
+        published::attributed(self.network, self.found, demand, refusal).await
     }
 }

@@ -27,6 +27,7 @@ use ditto_evaluator::internal::{Code, Diagnostic};
 
 use crate::model::attempts;
 use crate::model::bundle::check_nesting;
+use crate::model::decoder::Decoder;
 use crate::model::manifest::AllowTable;
 use crate::model::project::Project;
 
@@ -87,6 +88,7 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
                        funds anywhere: use [grant], which checks the permission";
         found.push(Hazard::new(Severity::Warning, Code::ManifestMistake, problem));
     }
+    found.extend(beyond_curator(project));
     found.extend(written::compared_by_case(&project.manifest, &project.code));
     match &project.declared {
         Some(declared) => found.extend(swaps::of_steps(&project.manifest, &declared.calls)),
@@ -95,6 +97,20 @@ pub(crate) fn of_written(project: &Project, written: &serde_json::Value) -> Vec<
         None => found.extend(code::with_libraries(&project.code, &|line| project.is_library(line))),
     }
     found
+}
+
+/// Reports what a follower allows in vain, even if its script has nothing to do now.
+fn beyond_curator(project: &Project) -> Option<Hazard> {
+    let rules = Vec::from_iter(project.manifest.followed_policy.as_ref()?.without_effect());
+    if rules.is_empty() {
+        return None;
+    }
+    let calls = Decoder::gather(&project.manifest, &project.code).rules(&rules);
+    let problem = format!(
+        "the curator's policy does not allow {calls}, so operators refuse that although [[policy.allow]] lists it. Only a \
+         new version from the curator can allow it"
+    );
+    Some(Hazard::new(Severity::Warning, Code::Policy, problem))
 }
 
 /// Reports an address with an invalid EIP-55 checksum.

@@ -3,6 +3,7 @@
 mod delivery;
 mod fees;
 mod troubles;
+mod updates;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -355,7 +356,10 @@ impl<'a> Watcher<'a> {
             let leave = format!("`{PROGRAM} cancel {id}{}`", network.flags);
             for (next, change) in follows.announced.iter().zip(follows.changes(&leave)) {
                 let what = format!("version {}", next.version);
-                let message = open.curated(id, &what, format!("workflow {id}{name} changes: {change}"));
+                let mut message = open.curated(id, &what, format!("workflow {id}{name} changes: {change}"));
+                if let Some(message) = &mut message {
+                    message.text += &updates::prediction(network, &status.found, next, &self.options.rpc).await;
+                }
                 messages.extend(with_codes(message, &[Code::Curator]));
                 self.updates.push(format!("workflow {id}{name}: {what} applies from {}", date(next.from)));
             }

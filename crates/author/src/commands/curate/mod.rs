@@ -1,0 +1,176 @@
+//! `workflow curate`: publishes a workflow's code and policy under a name of the curator's, or announces the next
+//! version.
+//!
+//! The curator's own address sends all transactions, so its key controls the code that followers run after their notice
+//! periods.
+
+mod doubts;
+mod followers;
+mod plan;
+
+use std::path::PathBuf;
+
+use alloy::primitives::Address;
+use anyhow::{Context, bail};
+use clap::Args;
+use ditto_chain::Rpc;
+use ditto_core::terminal::{BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_tx::sender::{Intent, Sender};
+use serde_json::{Value, json};
+
+pub(crate) use self::followers::TrialFlags;
+use self::plan::{Curated, NOTICE, Plan};
+use crate::chain::curators::{name, versions};
+use crate::chain::nodes::{self, At, RpcFlag};
+use crate::commands::sending::confirmed;
+use crate::model::decoder::Decoder;
+use crate::model::project::Project;
+use crate::model::units::counted;
+use crate::send::options::SigningFlags;
+use crate::send::steps::transaction_gas;
+use crate::send::{owner, preparation};
+use crate::system::println;
+
+#[derive(Args)]
+pub struct CurateOptions {
+    /// The workflow's directory, or its manifest
+    #[arg(default_value = ".")]
+    pub path: PathBuf,
+    /// The name that accounts follow. Default: the workflow's
+    #[arg(long)]
+    pub name: Option<String>,
+    /// File with the curator's key: a keystore or 64 hexadecimal digits, mode 600. Default: the variable OWNER_PRIVATE_KEY
+    #[arg(long, value_name = "FILE")]
+    pub key: Option<PathBuf>,
+    #[command(flatten)]
+    pub signing: SigningFlags,
+    /// The curator's address, if no key is given
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "key")]
+    pub curator: Option<Address>,
+    /// Withdraw a version instead, by default the last one. Accounts that run it already keep it
+    #[arg(long, value_name = "VERSION", num_args = 0..=1, require_equals = true)]
+    pub withdraw: Option<Option<usize>>,
+    /// Endpoint's URL for the target chain
+    #[arg(long, value_name = "[CHAIN=]URL")]
+    pub rpc: Vec<RpcFlag>,
+    /// Print the steps without sending anything. Needs no key
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Send without asking
+    #[arg(long, short)]
+    pub yes: bool,
+    /// Print the result as JSON; implies --yes
+    #[arg(long)]
+    pub json: bool,
+    /// Set one key of the manifest. Repeatable
+    #[arg(long = "set", value_name = "KEY=VALUE", value_parser = crate::model::manifest::pair)]
+    pub overrides: Vec<(String, String)>,
+}
+
+/// Announces a version, or withdraws one.
+///
+/// # Errors
+/// When a setting is missing or a step fails. The error gives the fix.
+pub async fn run(options: CurateOptions) -> anyhow::Result<()> {
+    run_with(options, &TrialFlags::default()).await
+}
+
+/// As [`run`], with the flags that were added later.
+pub(crate) async fn run_with(options: CurateOptions, trials: &TrialFlags) -> anyhow::Result<()> {
+    let mut project = Project::open(&options.path, &options.overrides)?;
+    project.has_own_code()?;
+    nodes::apply(&mut project.manifest, &options.rpc)?;
+    let target = project.manifest.target_chain;
+    let contracts = nodes::contracts(&project.manifest)?;
+    let text = options.name.as_ref().unwrap_or(&project.manifest.name).clone();
+    let name = name(&text).context("--name: a name has 1 to 32 bytes")?;
+    // Only dry runs need the other chains' endpoints.
+    let mut here = project.manifest.clone();
+    here.chains.retain(|id, _| *id == target);
+    let key = owner::load_unless(options.dry_run, options.key.as_ref(), &options.signing)?;
+    let rpc = nodes::connect(&here).await?.remove(&target).context("the target chain is not connected")?;
+    let block = nodes::block(&rpc, At::Latest).await?;
+    let sender = match key {
+        Some(key) => {
+            Some(Sender::new(rpc.clone(), key, block.base_fee_per_gas.unwrap_or_default()).await?.for_command())
+        }
+        None => None,
+    };
+    let curator = sender.as_ref().map(Sender::address).or(options.curator);
+    let versions = match curator {
+        Some(curator) => versions(&rpc, contracts.registry, (curator, name), &block).await?,
+        None => Vec::new(),
+    };
+    if !options.json {
+        match curator {
+            Some(curator) => {
+                println!("{BOLD}{curator}/{text}{BOLD:#} has {}", counted(versions.len(), "version"));
+            }
+            None => {
+                println!("{BOLD}{text}{BOLD:#}, as if it were new: the curator's address is unknown without its key")
+            }
+        }
+    }
+    let network = preparation::network(&project, &rpc, contracts, block);
+    let curated = Curated { network: &network, curator, name, versions: &versions };
+    let Plan { steps, warnings, survey } = match options.withdraw {
+        Some(number) => curated.withdrawal(number)?,
+        None => Box::pin(curated.announcement(&project, trials, options.dry_run)).await?,
+    };
+    let notes = Vec::from_iter(options.withdraw.is_none().then_some(doubts::NOT_PUBLISHED));
+    if !options.json {
+        survey.iter().for_each(followers::show);
+        steps.iter().for_each(|step| println!("  {WARNING}send{WARNING:#}     {}", step.what));
+        notes.iter().for_each(|note| println!("  {DIM}note{DIM:#}     {}", hanging(note, 11)));
+        warnings.iter().for_each(|output| println!("  {WARNING}warning{WARNING:#}  {}", hanging(output, 11)));
+    }
+    if let Some(survey) = survey.as_ref().filter(|survey| trials.strict && !survey.is_clear()) {
+        bail!("{}\nNothing was sent or written, because of `--strict`", followers::warnings(survey).join("\n"));
+    }
+    if options.signing.file().is_some() {
+        let from = curator.context("name the address that will send the transactions: `--curator ADDRESS`")?;
+        options.signing.write_once(&rpc, from, &steps, options.json).await?;
+    }
+    let transactions = match sender.as_ref().filter(|_| !options.dry_run && !steps.is_empty()) {
+        Some(sender) => send(&rpc, sender, &steps, &options).await?,
+        None => Vec::new(),
+    };
+    let steps: Vec<&String> = steps.iter().map(|step| &step.what).collect();
+
+    if options.json {
+        let output = json!({
+            "curator": curator, "name": text, "versions": versions.len(), "steps": steps, "transactions": transactions,
+            "warnings": warnings, "notes": notes, "followers": survey.as_ref().map(|survey| &survey.followers),
+            "followers_complete": survey.as_ref().map(|survey| survey.gaps.is_empty()),
+        });
+        println!("{}", serde_json::to_string_pretty(&output)?);
+    } else if options.dry_run {
+        println!("\n{DIM}nothing was sent (--dry-run){DIM:#}");
+    } else if steps.is_empty() {
+        println!("\n{GOOD}nothing to do: the last version has this code and policy{GOOD:#}");
+    } else if let Some(curator) = curator.filter(|_| options.withdraw.is_none()) {
+        println!(
+            "\n{DIM}accounts follow it with this table in workflow.toml, and run updates after their own notice period:{DIM:#}"
+        );
+        println!("[follow]\ncurator = \"{curator}\"\nname = \"{text}\"\nnotice = {NOTICE} # seconds");
+    }
+    Ok(())
+}
+
+/// Asks, and sends the steps. Returns their transactions as JSON.
+async fn send(rpc: &Rpc, sender: &Sender, steps: &[Intent], options: &CurateOptions) -> anyhow::Result<Vec<Value>> {
+    if !options.yes && !options.json && !confirmed()? {
+        bail!("nothing was sent");
+    }
+    let mut transactions = Vec::new();
+    for step in steps {
+        // Earlier steps are needed for later ones.
+        let gas = transaction_gas(rpc, step, sender.payer(), &Decoder::standard()).await?;
+        let hash = sender.send(step, gas).await?.transaction_hash;
+        if !options.json {
+            println!("  {GOOD}done{GOOD:#}  {}  {hash}", step.what);
+        }
+        transactions.push(json!({ "what": step.what, "transaction": hash }));
+    }
+    Ok(transactions)
+}

@@ -1,0 +1,173 @@
+//! The transactions that announce or withdraw a version, and what a curator should know before sending them.
+
+use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
+use alloy::sol_types::{SolCall, SolValue};
+use anyhow::bail;
+use ditto_chain::bindings::curators::{self, Curators};
+use ditto_chain::bindings::registry::WorkflowRegistry;
+use ditto_chain::{Request, at};
+use ditto_core::terminal::with_causes;
+use ditto_tx::sender::Intent;
+use ditto_workflow::policy::Policy;
+use serde_json::json;
+
+use super::doubts;
+use super::followers::{self, TrialFlags};
+use crate::chain::block::{Block, Rules};
+use crate::chain::network::Network;
+use crate::model::manifest::{Form, Manifest};
+use crate::model::project::Project;
+use crate::model::{curated_steps, publication};
+use crate::system::PROGRAM;
+use crate::trial::compile::{Built, build};
+use crate::trial::followers::{Survey, Update};
+use crate::trial::hazards::{self, Severity};
+use crate::trial::{ScriptRunner, expected};
+
+/// The notice period that followers are advised to sign: a week.
+pub(super) const NOTICE: u64 = 604_800;
+
+/// A curator's name, as the chain has it.
+pub(super) struct Curated<'a> {
+    pub network: &'a Network,
+    /// `None` in a dry run without a key or an address.
+    pub curator: Option<Address>,
+    pub name: B256,
+    pub versions: &'a [Curators::Version],
+}
+
+#[derive(Default)]
+pub(super) struct Plan {
+    pub steps: Vec<Intent>,
+    pub warnings: Vec<String>,
+    /// `None` if there is no update to try.
+    pub survey: Option<Survey>,
+}
+
+impl Curated<'_> {
+    /// Withdraws a version, by default the last one.
+    pub(super) fn withdrawal(&self, number: Option<usize>) -> anyhow::Result<Plan> {
+        let number = number.unwrap_or(self.versions.len());
+        match number.checked_sub(1).and_then(|index| self.versions.get(index)) {
+            Some(_) if number == 1 => bail!("version 1 stays: it was in force at once"),
+            Some(version) if version.withdrawnAt != 0 => bail!("version {number} is withdrawn already"),
+            Some(_) => {}
+            None => bail!("there is no version {number} to withdraw"),
+        }
+        let registry = self.network.contracts.registry;
+        let call = Curators::withdrawCall { registry, name: self.name, number: U256::from(number) }.abi_encode();
+        let what = format!("withdraw version {number} from accounts that do not run it yet");
+        Ok(Plan { steps: vec![step(what, curators::ADDRESS, call)], ..Plan::default() })
+    }
+
+    /// Makes the project the name's latest version. A dry run lists the followers even if it already is.
+    pub(super) async fn announcement(
+        &self,
+        project: &Project,
+        trials: &TrialFlags,
+        is_dry_run: bool,
+    ) -> anyhow::Result<Plan> {
+        let wrong = hazards::of(project).into_iter().find(|hazard| hazard.severity == Severity::Error);
+        if let Some(wrong) = wrong {
+            bail!("{}\n`{PROGRAM} check` shows where", wrong.problem);
+        }
+        let mut warnings = doubts::own_addresses(project, self.curator)?;
+        let built = match curated_steps::script(&project.manifest)? {
+            None => build(project)?,
+            Some(code) => {
+                warnings.push(doubts::NOT_FOR_VAULTS.to_owned());
+                let manifest = Manifest { publish: Form::Source, ..project.manifest.clone() };
+                build(&Project { code, declared: None, manifest, ..project.clone() })?
+            }
+        };
+        let policy = publication::policy(&project.manifest)?;
+        let steps = self.transactions(&built, &policy).await?;
+        if !steps.is_empty() {
+            let block = &self.network.block;
+            warnings.extend(waiting(self.versions, block.timestamp));
+            let expected = expected::of::<ScriptRunner>(project, block, Default::default(), false).await;
+            warnings.extend(expected.warnings.iter().map(ToString::to_string));
+        }
+        let mut survey = None;
+        if let Some((curator, first)) = self.curator.zip(self.versions.first())
+            && (is_dry_run || !steps.is_empty())
+        {
+            let update =
+                Update { curator, name: self.name, since: first.announcedAt, code: &built.code, policy: &policy };
+            let surveyed = self.survey(project, &update, trials.max_trials).await;
+            warnings.extend(followers::warnings(&surveyed));
+            survey = Some(surveyed);
+        }
+        Ok(Plan { steps, warnings, survey })
+    }
+
+    async fn survey(&self, project: &Project, update: &Update<'_>, max_trials: usize) -> Survey {
+        let skipped = |gap: String| Survey { followers: Vec::new(), gaps: vec![gap] };
+        if max_trials == 0 {
+            return skipped("they were not searched, because of `--max-trials 0`".to_owned());
+        }
+        let Network { rpc, block, chains, .. } = self.network;
+        match Rules::of(rpc, &chains[&rpc.chain()], &json!(project.manifest.network), block).await {
+            Ok(rules) => {
+                let network = Network { block: Block { rules, ..*block }, ..self.network.clone() };
+                Box::pin(Survey::of(&network, update, max_trials)).await
+            }
+            Err(error) => skipped(with_causes(&error)),
+        }
+    }
+
+    /// Empty if the last version has this code and policy.
+    async fn transactions(&self, built: &Built, policy: &Policy) -> anyhow::Result<Vec<Intent>> {
+        let Network { rpc, contracts, block, .. } = self.network;
+        let registry = contracts.registry;
+        let policy = Bytes::from(policy.abi_encode());
+        let policy_hash = keccak256(&policy);
+        let is_last = |last: &Curators::Version| {
+            last.codeHash == built.hash && last.policyHash == policy_hash && last.withdrawnAt == 0
+        };
+        if self.versions.last().is_some_and(is_last) {
+            return Ok(Vec::new());
+        }
+        let mut steps = Vec::new();
+        let has =
+            async |hash| rpc.call(registry, &WorkflowRegistry::codeOfCall { codeHash: hash }, block.hash).await.is_ok();
+        if !has(built.hash).await {
+            let call = WorkflowRegistry::publishCodeCall { code: built.code.clone().into() }.abi_encode();
+            steps.push(step("publish the code".into(), registry, call));
+        }
+        if !has(policy_hash).await {
+            let call = WorkflowRegistry::publishPolicyCall { policy }.abi_encode();
+            steps.push(step("publish the policy".into(), registry, call));
+        }
+        let request = Request::new("eth_getCode", &json!([curators::ADDRESS, at(block.hash)]));
+        if rpc.ask_for::<Bytes>(request).await?.is_empty() {
+            let deploy = [&B256::ZERO[..], &Curators::BYTECODE].concat();
+            steps.push(step(
+                "deploy the contract for curators, once for this chain".into(),
+                curators::DEPLOYER,
+                deploy,
+            ));
+        }
+        let call = Curators::announceCall { registry, name: self.name, codeHash: built.hash, policyHash: policy_hash };
+        steps.push(step(format!("announce version {}", self.versions.len() + 1), curators::ADDRESS, call.abi_encode()));
+        Ok(steps)
+    }
+}
+
+/// Earlier versions that followers will still run before a new one, because each has its own notice period.
+fn waiting(versions: &[Curators::Version], now: u64) -> Vec<String> {
+    let waits = |version: &Curators::Version| version.withdrawnAt == 0 && version.announcedAt + NOTICE > now;
+    let numbered = (1..).zip(versions).skip(1).filter(|(_, version)| waits(version));
+    numbered
+        .map(|(number, _): (u64, _)| {
+            format!(
+                "accounts that do not run version {number} yet will run it before this one. If this one corrects it, \
+                 take it back with `--withdraw={number}`"
+            )
+        })
+        .collect()
+}
+
+fn step(what: String, to: Address, data: Vec<u8>) -> Intent {
+    Intent { what, to, value: U256::ZERO, data: data.into() }
+}

@@ -1,0 +1,21 @@
+//! Tries a curator's update for the notification that announces it.
+
+use ditto_core::terminal::with_causes;
+
+use crate::chain::following::Announced;
+use crate::chain::network::Network;
+use crate::chain::nodes::RpcFlag;
+use crate::chain::published::Found;
+use crate::trial::attempt;
+
+/// The lines that follow the announcement.
+pub(super) async fn prediction(network: &Network, found: &Found, update: &Announced, nodes: &[RpcFlag]) -> String {
+    let version = update.version;
+    match Box::pin(attempt::later(network, found, update.from, nodes)).await {
+        Ok(tried) => {
+            let problems: String = tried.problems.iter().map(|problem| format!("\n{problem}")).collect();
+            format!("\nVersion {version} was tried: {}{problems}", tried.in_words())
+        }
+        Err(error) => format!("\nVersion {version} could not be tried: {}", with_causes(&error)),
+    }
+}

@@ -1,0 +1,169 @@
+//! Tries an update for a published workflow: with its own account, arguments, policy and limits.
+
+use anyhow::Context;
+use ditto_evaluator::internal::{Code, rendered};
+use ditto_protocol::task::WorkflowId;
+use ditto_sandbox_api::outcome::Outcome as RunOutcome;
+use ditto_workflow::curated::Follow;
+
+use super::{Follower, Outcome, Update};
+use crate::chain::following::{self, Following, NEVER};
+use crate::chain::inspect;
+use crate::chain::network::Network;
+use crate::chain::published::{self, Found};
+use crate::model::decoder::Decoder;
+use crate::model::manifest::FollowedPolicy;
+use crate::trial::assessment::{Attempted, ScriptRun};
+use crate::trial::attempt;
+
+/// Refusals that no state of the chain changes.
+const LASTING: [Code; 2] = [Code::Policy, Code::OutOfLimits];
+
+/// Fills in the follower as far as it gets. `Ok(false)` if the workflow has ended, or follows somebody else.
+pub(super) async fn try_update(
+    network: &Network,
+    update: &Update<'_>,
+    id: WorkflowId,
+    follower: &mut Follower,
+) -> anyhow::Result<bool> {
+    let Network { rpc, contracts, block, .. } = network;
+    let found = published::read(network, id).await?;
+    follower.account = Some(found.workflow.account);
+    let terms = Follow::read(&following::content(rpc, contracts.registry, block, found.workflow.codeHash).await?);
+    let Some(terms) = terms.filter(|terms| terms.curator == update.curator && terms.name == update.name) else {
+        return Ok(false);
+    };
+    if !inspect::may_run(network, &found).await {
+        return Ok(false);
+    }
+    follower.notice_seconds = Some(terms.notice);
+    let (version, _) = Following::read(rpc, contracts.registry, &terms, block).await?;
+    let version = version.context("none of the curator's versions is in force for it")?;
+    follower.version = Some(version.number);
+    if terms.notice >= NEVER {
+        follower.outcome = Outcome::Pinned;
+        return Ok(true);
+    }
+
+    let present = following::policies(rpc, contracts.registry, &terms, version, block).await?;
+    let updated = FollowedPolicy { curator: update.policy.clone(), follower: terms.within };
+    let tried = run(network, &found, update.code, &updated).await?;
+    follower.problems = rendered(&tried.problems);
+    follower.outcome = match judge(&tried) {
+        Some(outcome) => outcome,
+        None => {
+            let code = following::content(rpc, contracts.registry, block, version.code).await?;
+            compare(&tried, &run(network, &found, &code, &present).await?)
+        }
+    };
+    // A later run may make calls that this one did not.
+    let refused = Vec::from_iter(updated.newly_refused(&present.curator));
+    if !refused.is_empty() && follower.outcome < Outcome::Unknown {
+        let mut known = Decoder::standard();
+        known.learn_code(&String::from_utf8_lossy(update.code));
+        let calls = known.rules(&refused);
+        follower.problems.push(format!("its own policy refuses any run that makes the newly allowed {calls}"));
+        follower.outcome = Outcome::Unknown;
+    }
+    if follower.outcome == Outcome::Unknown {
+        follower.problems.extend(uncertainty(&tried).map(str::to_owned));
+    }
+    Ok(true)
+}
+
+async fn run(network: &Network, found: &Found, code: &[u8], followed: &FollowedPolicy) -> anyhow::Result<Attempted> {
+    let found = Found { policy: Some(followed.in_force()), ..found.clone() };
+    let run = ScriptRun { network, nodes: &[], found: &found, code, slot: None, owed: None };
+    Box::pin(attempt::with_policy(run, Some(followed.clone()))).await
+}
+
+/// Why a dry run may not predict the next run.
+fn uncertainty(tried: &Attempted) -> Option<&'static str> {
+    let of_machine = [RunOutcome::ReadFailed, RunOutcome::TimedOut, RunOutcome::Crashed];
+    if tried.is_incomplete || of_machine.iter().any(|outcome| outcome.kind() == tried.attempt.outcome) {
+        return Some("the dry run did not finish, which may be due to the endpoint or this machine");
+    }
+    (!tried.attempt.works && !tried.attempt.tells).then_some("it is not due, and may work when its trigger fires")
+}
+
+/// `None` if the update certainly fails.
+fn judge(tried: &Attempted) -> Option<Outcome> {
+    if tried.problems.iter().any(|problem| LASTING.contains(&problem.code)) {
+        return None;
+    }
+    if uncertainty(tried).is_some() {
+        return Some(Outcome::Unknown);
+    }
+    let is_idle = tried.attempt.outcome == RunOutcome::NothingToDo.kind();
+    tried.attempt.works.then_some(if is_idle { Outcome::Idle } else { Outcome::Works })
+}
+
+/// Decides whether a failure is the update's.
+fn compare(update: &Attempted, present: &Attempted) -> Outcome {
+    let is_old = |code: Code| present.problems.iter().any(|problem| problem.code == code);
+    let added = Vec::from_iter(update.problems.iter().map(|problem| problem.code).filter(|code| !is_old(*code)));
+    if added.iter().any(|code| LASTING.contains(code)) {
+        return Outcome::Stops;
+    }
+    match judge(present) {
+        Some(Outcome::Unknown) => Outcome::Unknown,
+        None if added.is_empty() => Outcome::Failing,
+        _ => Outcome::Stops,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::outcome::Attempt;
+
+    fn attempted(codes: &[Code]) -> Attempted {
+        let attempt = Attempt {
+            block: 1,
+            outcome: "calls",
+            calls: Vec::new(),
+            works: codes.is_empty(),
+            problems: Vec::new(),
+            tells: true,
+            warnings: Vec::new(),
+            watching: Vec::new(),
+            has_broken_condition: false,
+        };
+        Attempted {
+            attempt,
+            problems: codes.iter().map(|code| code.error("")).collect(),
+            warnings: Vec::new(),
+            renews: false,
+            keys: Vec::new(),
+            has_begun: false,
+            run_wei: None,
+            gas: None,
+            is_incomplete: false,
+        }
+    }
+
+    fn incomplete(codes: &[Code]) -> Attempted {
+        Attempted { is_incomplete: true, ..attempted(codes) }
+    }
+
+    fn outcome(update: &Attempted, present: &Attempted) -> Outcome {
+        judge(update).unwrap_or_else(|| compare(update, present))
+    }
+
+    #[test]
+    fn only_a_new_failure_is_the_update_s() {
+        let reverts = attempted(&[Code::Reverts]);
+        assert_eq!(outcome(&attempted(&[]), &reverts), Outcome::Works);
+        assert_eq!(outcome(&reverts, &attempted(&[])), Outcome::Stops);
+        assert_eq!(outcome(&reverts, &reverts), Outcome::Failing);
+        assert_eq!(outcome(&attempted(&[Code::Policy, Code::Reverts]), &reverts), Outcome::Stops);
+    }
+
+    #[test]
+    fn a_failed_request_is_no_verdict_unless_the_policy_refuses() {
+        assert_eq!(outcome(&incomplete(&[]), &attempted(&[])), Outcome::Unknown);
+        assert_eq!(outcome(&incomplete(&[Code::ScriptFails]), &attempted(&[])), Outcome::Unknown);
+        assert_eq!(outcome(&attempted(&[Code::Reverts]), &incomplete(&[])), Outcome::Unknown);
+        assert_eq!(outcome(&incomplete(&[Code::Policy]), &incomplete(&[])), Outcome::Stops);
+    }
+}
