@@ -102,6 +102,9 @@ fn judge(tried: &Attempted) -> Option<Outcome> {
 fn compare(update: &Attempted, present: &Attempted) -> Outcome {
     let is_old = |code: Code| present.problems.iter().any(|problem| problem.code == code);
     let added = Vec::from_iter(update.problems.iter().map(|problem| problem.code).filter(|code| !is_old(*code)));
+    if LASTING.into_iter().any(is_old) {
+        return Outcome::Failing;
+    }
     if added.iter().any(|code| LASTING.contains(code)) {
         return Outcome::Stops;
     }
@@ -156,6 +159,8 @@ mod tests {
         assert_eq!(outcome(&attempted(&[]), &reverts), Outcome::Works);
         assert_eq!(outcome(&reverts, &attempted(&[])), Outcome::Stops);
         assert_eq!(outcome(&reverts, &reverts), Outcome::Failing);
+        let refused = attempted(&[Code::Policy]);
+        assert_eq!(outcome(&attempted(&[Code::Policy, Code::OutOfLimits]), &refused), Outcome::Failing);
         assert_eq!(outcome(&attempted(&[Code::Policy, Code::Reverts]), &reverts), Outcome::Stops);
     }
 
