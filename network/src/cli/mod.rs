@@ -23,14 +23,7 @@ use args::{Command, Common, Delivery, Fund, Sending};
 const SCHEMA: (&str, &str) = ("network.schema.json", include_str!("../../../docs/schemas/network.schema.json"));
 
 pub async fn run(Cli { command, mut common }: Cli) -> anyhow::Result<ExitCode> {
-    // A variable that was exported for a node must not redirect the transactions for a file's network.
-    if let Ok(text) = std::env::var("DITTO_CONTRACT_ADDR")
-        && common.contract_addr.is_none()
-        && common.file.is_none()
-        && (matches!(command, Command::Check) || !common.file().exists())
-    {
-        common.contract_addr = Some(parse_address(&text).map_err(|problem| anyhow!("DITTO_CONTRACT_ADDR: {problem}"))?);
-    }
+    read_contract_variable(&mut common, &command)?;
     match command {
         Command::Found(arguments) => found(&common, arguments).await?,
         Command::Init(arguments) => {
@@ -169,6 +162,18 @@ async fn found(common: &Common, arguments: args::Found) -> anyhow::Result<()> {
          ditto-operator run --config {directory}/operator.toml --new-journal",
         spec.layout().address(Kind::Center)
     );
+    Ok(())
+}
+
+/// A variable that was exported for a node must not redirect the transactions for a file's network.
+fn read_contract_variable(common: &mut Common, command: &Command) -> anyhow::Result<()> {
+    if let Ok(text) = std::env::var("DITTO_CONTRACT_ADDR")
+        && common.contract_addr.is_none()
+        && common.file.is_none()
+        && (matches!(command, Command::Check) || !common.file().exists())
+    {
+        common.contract_addr = Some(parse_address(&text).map_err(|problem| anyhow!("DITTO_CONTRACT_ADDR: {problem}"))?);
+    }
     Ok(())
 }
 

@@ -52,7 +52,8 @@ pub fn of(events: &[EventReport]) -> Vec<Received> {
         token,
         amount: flow.incoming.saturating_sub(flow.outgoing),
     });
-    gains.filter(|gain| !gain.amount.is_zero() && !(gain.recipient.is_zero() && gain.token.is_some())).collect()
+    let is_burn = |gain: &Received| gain.recipient.is_zero() && gain.token.is_some();
+    gains.filter(|gain| !gain.amount.is_zero() && !is_burn(gain)).collect()
 }
 
 impl Received {

@@ -140,11 +140,7 @@ pub async fn simulate_with<R: Runner>(
     let mut chains = nodes::connect(manifest).await?;
     let target = target(manifest, options.slot, published.as_ref())?;
     let mut blocks = nodes::blocks(&chains, manifest.target_chain, target, &options.block).await?;
-    if let Some(block) = blocks.get_mut(&manifest.target_chain) {
-        let rpc = &chains[&manifest.target_chain];
-        let chain = &manifest.chains[&manifest.target_chain];
-        block.rules = crate::chain::block::Rules::of(rpc, chain, &serde_json::json!(manifest.network), block).await?;
-    }
+    read_rules(manifest, &chains, &mut blocks).await?;
     let mut warnings = later::advance(&mut chains, &mut blocks, target).await?;
     let pins: Vec<Pin> =
         blocks.iter().map(|(id, block)| Pin { chain_id: *id, number: block.number, hash: block.hash }).collect();
@@ -232,6 +228,20 @@ pub async fn simulate_with<R: Runner>(
     let operation = evaluated.and_then(|evaluated| evaluated.operation().cloned().map(Box::new));
     let keys = keys(returned.as_deref());
     Ok(DryRun { report: described, warnings, refusal, refuser, keys, operation, gas, is_incomplete })
+}
+
+/// Adds the network's rules to the target chain's block.
+async fn read_rules(
+    manifest: &Manifest,
+    chains: &BTreeMap<u64, Arc<Rpc>>,
+    blocks: &mut BTreeMap<u64, Block>,
+) -> anyhow::Result<()> {
+    let id = manifest.target_chain;
+    if let Some(block) = blocks.get_mut(&id) {
+        let network = serde_json::json!(manifest.network);
+        block.rules = crate::chain::block::Rules::of(&chains[&id], &manifest.chains[&id], &network, block).await?;
+    }
+    Ok(())
 }
 
 /// Code that does not compile is reported without an endpoint.
