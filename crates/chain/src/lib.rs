@@ -154,7 +154,7 @@ pub mod internal {
         outage::is_filters_fault,
         pruning::{has_pruned_logs, require_logs},
         registration::registration,
-        rpc::{obstacle, round_trip, yield_to_due_work},
+        rpc::{is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work},
     };
 }
 

@@ -61,6 +61,18 @@ pub fn round_trip(rpc: &Rpc) -> Duration {
     next(&rpc.endpoints(), None, &[]).map_or(Duration::ZERO, |(endpoint, _)| endpoint.round_trip())
 }
 
+/// Whether a batch is waiting for that endpoint's rate limit.
+#[must_use]
+pub fn is_waiting_for_rate(rpc: &Rpc) -> bool {
+    next(&rpc.endpoints(), None, &[]).is_some_and(|(endpoint, _)| endpoint.is_waiting_for_rate())
+}
+
+/// Whether recent batches have waited for that endpoint's rate limit, or queued at its node.
+#[must_use]
+pub fn is_congested(rpc: &Rpc) -> bool {
+    next(&rpc.endpoints(), None, &[]).is_some_and(|(endpoint, _)| endpoint.is_congested())
+}
+
 /// Why the first endpoint has not answered its last request, if the cause is a known one.
 #[must_use]
 pub fn obstacle(rpc: &Rpc) -> Option<Obstacle> {

@@ -12,6 +12,8 @@ use crate::jsonrpc::Reply;
 
 /// For this long, a wait for the rate may explain a delay: about a slot on Ethereum.
 const THROTTLED: Duration = Duration::from_secs(12);
+/// Answers that take this much longer than the quickest ones have queued at the node.
+const QUEUEING: Duration = Duration::from_millis(50);
 
 /// The time of the timers that enforce the pace.
 pub(super) fn now() -> std::time::Instant {
@@ -97,6 +99,16 @@ impl Endpoint {
     /// Whether batches have recently waited for the rate.
     pub(crate) fn is_throttled(&self) -> bool {
         self.paced.lock().is_some_and(|paced| paced.elapsed() < THROTTLED)
+    }
+
+    /// Whether a batch is waiting for the rate now.
+    pub(crate) fn is_waiting_for_rate(&self) -> bool {
+        self.turn.try_lock().is_err()
+    }
+
+    /// Whether recent batches have waited for the rate, or queued at the node.
+    pub(crate) fn is_congested(&self) -> bool {
+        self.is_throttled() || self.round_trips.queueing() > QUEUEING
     }
 
     /// The configured limit of requests in a second, if batches wait for it.

@@ -2,6 +2,7 @@
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
+use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
@@ -9,8 +10,9 @@ use std::time::Duration;
 use alloy::primitives::{Address, B256, U256};
 use ditto_evm::{Account, Block, Code, Rules, State, StateKey};
 use parking_lot::Mutex;
-use tokio::sync::OnceCell;
+use tokio::sync::{OnceCell, Semaphore};
 use tokio::time::Instant;
+use tokio_util::sync::CancellationToken;
 
 use super::AtNode;
 use super::layouts::{Hashes, Sender, Senders};
@@ -29,6 +31,8 @@ const MOST_WAITS: usize = 10;
 const PAUSE: Duration = Duration::from_millis(6);
 /// An operation that is new here needs some six loads, and their pauses should fit into a sixth of a slot of two seconds.
 const LONGEST_PAUSE: Duration = Duration::from_millis(48);
+/// Most loads in progress. One that takes longer than [`LONGEST_PAUSE`] mostly travels, so the next one begins beside it.
+const LOADS_AT_ONCE: usize = 3;
 
 /// A pinned block.
 #[derive(Debug)]
@@ -45,8 +49,10 @@ pub(super) struct Pinned {
     loads: AtomicUsize,
     missing: Mutex<MissingState>,
     senders: Mutex<Senders>,
-    /// When the next load may begin. Held by the load in progress.
+    /// When the next load may begin. Held by the newest load, until it ends or takes long.
     loading: tokio::sync::Mutex<Instant>,
+    permits: Semaphore,
+    in_progress: Mutex<Vec<Load>>,
     /// The node returned false state for this block.
     is_false: AtomicBool,
 }
@@ -57,24 +63,30 @@ struct MissingState {
     keys: BTreeSet<StateKey>,
     /// The calls that wait for them.
     calls: u32,
-    /// How often a load has taken them.
-    taken: u64,
+    /// Cancelled when their load ends.
+    loaded: Arc<CancellationToken>,
 }
 
 impl MissingState {
-    /// Adds a call's missing entries. Returns how many loads have begun before.
-    fn add(&mut self, keys: Vec<StateKey>) -> u64 {
+    /// Adds a call's missing entries. Returns the token of the load that will fetch them.
+    fn add(&mut self, keys: Vec<StateKey>) -> Arc<CancellationToken> {
         self.keys.extend(keys);
         self.calls += 1;
-        self.taken
+        self.loaded.clone()
     }
 
     /// Takes the entries, and returns them with the pause after their load.
     fn take(&mut self) -> (BTreeSet<StateKey>, Duration) {
-        self.taken += 1;
-        let others = std::mem::take(&mut self.calls).saturating_sub(1);
-        (std::mem::take(&mut self.keys), PAUSE.saturating_mul(others).min(LONGEST_PAUSE))
+        let Self { keys, calls, .. } = std::mem::take(self);
+        (keys, PAUSE.saturating_mul(calls.saturating_sub(1)).min(LONGEST_PAUSE))
     }
+}
+
+/// A load that has begun.
+#[derive(Debug)]
+struct Load {
+    keys: BTreeSet<StateKey>,
+    loaded: Arc<CancellationToken>,
 }
 
 /// The inputs of calls besides accounts and storage.
@@ -96,6 +108,8 @@ impl Pinned {
             missing: Mutex::default(),
             senders: Mutex::default(),
             loading: tokio::sync::Mutex::new(Instant::now()),
+            permits: Semaphore::new(LOADS_AT_ONCE),
+            in_progress: Mutex::default(),
             is_false: AtomicBool::new(false),
         }
     }
@@ -174,19 +188,34 @@ impl Pinned {
         self.senders.lock().add(self.recent.worth_a_guess(senders, self.number).into_iter());
     }
 
-    /// Loads a call's missing state, together with that of other calls. One load runs at a time, and the next one
-    /// fetches everything that was missed meanwhile. Returns whether to run the call again.
+    /// The token of a load in progress that fetches all these entries.
+    fn load_with(&self, keys: &[StateKey]) -> Option<Arc<CancellationToken>> {
+        let mut loads = self.in_progress.lock();
+        loads.retain(|load| !load.loaded.is_cancelled());
+        loads.iter().find(|load| keys.iter().all(|key| load.keys.contains(key))).map(|load| load.loaded.clone())
+    }
+
+    /// Loads a call's missing state, together with that of other calls: each load fetches everything that was missed
+    /// since the last one began. Returns whether to run the call again.
     pub(crate) async fn load_missing<F: Future<Output = Option<Layer>>>(
         &self,
         keys: Vec<StateKey>,
         load: impl FnOnce(BTreeSet<StateKey>) -> F,
     ) -> bool {
-        let taken = self.missing.lock().add(keys);
-        let mut not_before = self.loading.lock().await;
-        // A call that began the next load now would hold up all others that the last one has served.
-        if self.missing.lock().taken != taken {
+        if let Some(loaded) = self.load_with(&keys) {
+            loaded.cancelled().await;
             return true;
         }
+        let loaded = self.missing.lock().add(keys);
+        let mut not_before = self.loading.lock().await;
+        // A call that began the next load now would hold up all others that the last one has served.
+        if !Arc::ptr_eq(&self.missing.lock().loaded, &loaded) {
+            drop(not_before);
+            loaded.cancelled().await;
+            return true;
+        }
+        // The semaphore is never closed.
+        let _permit = self.permits.acquire().await;
         if *not_before > Instant::now() {
             tokio::time::sleep_until(*not_before).await;
         }
@@ -201,6 +230,7 @@ impl Pinned {
             tokio::time::sleep(WAIT).await;
         }
         let (missing, pause) = self.missing.lock().take();
+        let _ends = CancellationToken::clone(&loaded).drop_guard();
         // Some calls began before the last load ended.
         let layers = self.layers.lock().clone();
         let is_known = |key: &StateKey| layers.iter().any(|layer| layer.has(key));
@@ -213,10 +243,17 @@ impl Pinned {
         if self.loads.fetch_add(1, Ordering::Relaxed) >= MOST_LOADS {
             return false;
         }
-        let loaded = load(missing).await;
-        *not_before = Instant::now() + pause;
-        let brought = loaded.is_some();
-        loaded.into_iter().for_each(|layer| self.add(layer));
+        self.in_progress.lock().push(Load { keys: missing.clone(), loaded });
+        let mut loading = pin!(load(missing));
+        let layer = if let Ok(layer) = tokio::time::timeout(LONGEST_PAUSE, &mut loading).await {
+            *not_before = Instant::now() + pause;
+            layer
+        } else {
+            drop(not_before);
+            loading.await
+        };
+        let brought = layer.is_some();
+        layer.into_iter().for_each(|layer| self.add(layer));
         brought
     }
 }
@@ -303,6 +340,26 @@ mod tests {
             pinned.load_missing(lack(3), |keys| async move { keys.into_iter().eq(lack(3)).then(Layer::default) }).await
         };
         assert_eq!(tokio::join!(biased; loading, served, later), (true, true, true));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn behind_a_remote_endpoint_a_call_waits_for_one_round_trip() {
+        const ROUND_TRIP: Duration = Duration::from_millis(200);
+        let pinned = &pinned();
+        let loads = &AtomicUsize::new(0);
+        let wait = |after_ms: u64, account: u8| async move {
+            tokio::time::sleep(Duration::from_millis(after_ms)).await;
+            let began = Instant::now();
+            let load = |_| async {
+                loads.fetch_add(1, Ordering::Relaxed);
+                tokio::time::sleep(ROUND_TRIP).await;
+                Some(Layer::default())
+            };
+            assert!(pinned.load_missing(vec![StateKey::Account(Address::repeat_byte(account))], load).await);
+            began.elapsed().as_millis()
+        };
+        assert_eq!(tokio::join!(wait(0, 1), wait(60, 2), wait(100, 1)), (202, 202, 102));
+        assert_eq!(loads.load(Ordering::Relaxed), 2, "the third call needs what the first load brings");
     }
 
     #[test]

@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use alloy::primitives::map::{AddressSet, HashMap};
+use alloy::primitives::map::{AddressMap, HashMap};
 use ditto_evm::StateKey;
 use parking_lot::Mutex;
 
@@ -20,6 +20,8 @@ const MAX_GROUPED: usize = 9_000;
 /// Entries that most recent pins did not read are speculative, and are fetched only up to this number, enough for about
 /// twenty operations. An overloaded operator reads other accounts at every pin, and would fetch all state twice.
 const GUESSED: usize = 512;
+/// An account's slots are guessed at this many pins in a row, because a burst defers most runs for a slot or two.
+const GUESSING_PINS: u64 = 4;
 
 /// The state entries that recent calls read.
 #[derive(Debug)]
@@ -28,8 +30,8 @@ pub(super) struct Recent {
     most: usize,
     /// The layouts of per-account storage.
     pub layouts: Layouts,
-    /// Accounts whose slots were guessed, and that had no operation since.
-    idle: Mutex<AddressSet>,
+    /// Accounts whose slots were guessed, and that had no operation since, with the pin of the first guess.
+    idle: Mutex<AddressMap<u64>>,
     /// The last pin at which superseded entries were dropped.
     pruned: AtomicU64,
 }
@@ -189,11 +191,12 @@ impl Recent {
         let (mut idle, keys) = (self.idle.lock(), self.keys.lock());
         if idle.len() >= self.most {
             let mut keep = ditto_runtime::eviction::keep_most();
-            idle.retain(|_| keep());
+            idle.retain(|_, _| keep());
         }
         let is_regular = |read: &Read| read.is_dry_run && read.is_regular(pin);
         let rare = senders.filter(|sender| !keys.get(&StateKey::Account(sender.account)).is_some_and(is_regular));
-        rare.filter(|sender| idle.insert(sender.account)).take(self.most / SLOTS).collect()
+        let is_recent = |sender: &Sender| pin < *idle.entry(sender.account).or_insert(pin) + GUESSING_PINS;
+        rare.filter(is_recent).take(self.most / SLOTS).collect()
     }
 }
 
@@ -252,18 +255,19 @@ mod tests {
     }
 
     #[test]
-    fn slots_are_guessed_for_accounts_with_rare_operations_and_once_for_those_without() {
+    fn slots_are_guessed_for_accounts_with_rare_operations_and_briefly_for_those_without() {
         let recent = Recent::new(4 * SLOTS);
         let sender = |number| Sender { account: Address::repeat_byte(number), key: Address::ZERO };
         let guessed = |last: u8, pin| -> Vec<u8> {
             recent.worth_a_guess((1..=last).map(sender), pin).iter().map(|sender| sender.account[0]).collect()
         };
         assert_eq!(guessed(3, 1), [1, 2, 3]);
+        assert_eq!(guessed(3, 2), [1, 2, 3], "their runs may have been deferred");
         recent.note(keys(1..3), 1, true);
         (2..9).for_each(|pin| recent.note(keys(1..2), pin, true));
         (2..9).for_each(|pin| recent.note(keys(3..4), pin, false));
         assert_eq!(guessed(3, 9), [2], "1 has an operation at every pin, and 3 had none");
-        assert_eq!(guessed(200, 9), [4, 5, 6, 7], "no more than the configured keys");
+        assert_eq!(guessed(200, 9), [2, 4, 5, 6], "no more than the configured keys");
     }
 
     #[test]
