@@ -70,7 +70,8 @@ impl Default for StagesConfig {
             verify: StageConfig::waiting(8_192, cores),
             ask: StageConfig::waiting(256, 4),
             aggregate: StageConfig::waiting(256, 32),
-            submit: StageConfig::waiting(256, 8),
+            // A certificate waits for those before it in its proposal, which must not queue behind it.
+            submit: StageConfig::waiting(256, 32),
             confirm: StageConfig::waiting(256, 1),
             drain_ms: 10_000,
         }

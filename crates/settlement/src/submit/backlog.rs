@@ -26,6 +26,11 @@ use crate::block_space::BlockSpace;
 
 /// The share of its remaining validity within which a transaction should be mined. The rest covers a drop in room.
 const HORIZON: f64 = 0.5;
+/// A certificate that waits reaches the pool this many round trips after the block that made room for it: those for the
+/// head, the view, the simulation and the transaction. The queue covers that time too, or blocks would stay empty.
+const REFILL_ROUND_TRIPS: u32 = 5;
+/// Even so, it ends within this share of the validity.
+const LONGEST_HORIZON: f64 = 0.8;
 /// With blocks at least this far apart, a transaction can wait for half of that time and still reach the next one.
 const SLOW_BLOCK: Duration = Duration::from_secs(6);
 
@@ -45,6 +50,7 @@ pub(super) struct ChainView {
     pub space: BlockSpace,
     /// The number of the submitter's mined transactions.
     pub mined: u64,
+    round_trip: Duration,
     network_gas: OnceCell<u64>,
 }
 
@@ -79,7 +85,8 @@ impl Backlog {
             if account.next_nonce().is_none() {
                 account.taken(mined);
             }
-            let view = ChainView { head, space, mined, network_gas: OnceCell::new() };
+            let round_trip = ditto_chain::internal::round_trip(rpc);
+            let view = ChainView { head, space, mined, round_trip, network_gas: OnceCell::new() };
             self.advance(&view);
             Ok(Arc::new(view))
         };
@@ -115,7 +122,8 @@ impl Backlog {
         let with = |tip, gas: u64| space.room(tip).saturating_add(gas / space.blocks().len().max(1) as u64);
         // The tips of other submitters are unknown, so their gas may be among that of lower tips.
         let room = with(bid.tip, own).max(with(0, inherited.unwrap_or_default())).min(space.gas_limit());
-        let blocks = space.blocks_in(left) * HORIZON;
+        let horizon = left.mul_f64(HORIZON) + REFILL_ROUND_TRIPS * view.round_trip;
+        let blocks = space.blocks_in(horizon.min(left.mul_f64(LONGEST_HORIZON)));
         // It would otherwise stay in the pool ahead of the next slot's tipped batches.
         let blocks = if view.is_outbid(bid.tip) { blocks.min(1.0) } else { blocks };
         if !space.is_crowded() && ahead == 0 {
@@ -195,7 +203,7 @@ mod tests {
 
     fn view(space: BlockSpace, mined: u64) -> ChainView {
         let head = Head { number: 100, hash: B256::ZERO, parent: B256::ZERO, timestamp: 100, base_fee: 1 };
-        ChainView { head, space, mined, network_gas: OnceCell::new() }
+        ChainView { head, space, mined, round_trip: Duration::ZERO, network_gas: OnceCell::new() }
     }
 
     /// The number of transactions that get a nonce with this many seconds of validity.
@@ -213,6 +221,8 @@ mod tests {
     fn the_queue_is_as_long_as_half_of_the_validity_clears() {
         let with = |used, tips: &[u64], seconds| admitted(&Backlog::default(), &view(space(used, tips), 0), seconds);
         assert_eq!(with(0, &[], 4), 19);
+        let remote = ChainView { round_trip: Duration::from_millis(100), ..view(space(0, &[]), 0) };
+        assert_eq!(admitted(&Backlog::default(), &remote, 4), 24, "it also covers the time to refill it");
         assert_eq!(with(0, &[], 0), 9, "an empty chain includes the next block's worth");
         assert_eq!(with(30_000_000, &[1, 1, 1], 4), 19, "lower tips are displaced");
         assert_eq!(with(30_000_000, &[1, 99, 99], 4), 6);
