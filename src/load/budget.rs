@@ -5,19 +5,29 @@ use std::time::{Duration, Instant};
 
 use alloy::primitives::Address;
 use ditto_chain::Batcher;
-use ditto_protocol::clock::SlotClock;
+use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::WorkflowId;
+use ditto_runtime::stage::Deadline;
 use ditto_workflow::internal::RunOptions;
 
+use crate::load::backlog::Backlog;
 use crate::load::control::{Deferral, LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
 use crate::load::offers::Offers;
 use crate::load::quota::Timing;
 use crate::load::sponsors::Sponsors;
 use crate::load::visits::Visits;
+use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext};
+
+/// The first performer's cut-off, less the time for which a run may queue, as a part of the slot.
+const LAST_START_PERCENT: u64 = 70;
+/// Each further rank's cut-off is this much later.
+const RANK_PERCENT: u64 = 25;
+/// A full proposal needs this part of a slot to be certified, submitted and included.
+const EXECUTION_PERCENT: u64 = 175;
 
 pub(crate) struct Budget {
     pub network: Arc<NetworkConfig>,
@@ -29,9 +39,23 @@ pub(crate) struct Budget {
     pub costs: Arc<Costs>,
     pub sponsors: Arc<Sponsors>,
     pub visits: Visits,
+    pub backlog: Backlog,
+    pub in_flight: Arc<InFlight>,
 }
 
 impl Budget {
+    /// Takes stock of the slot before this one. If that had to defer runs, this one leaves out those that it began: their
+    /// operations may not even be proposed yet.
+    pub(crate) fn follow(&self, slot: Slot) {
+        let previous = slot.saturating_sub(1);
+        if let Some(resource) = self.control.bottleneck(previous) {
+            resource.count(1);
+        }
+        if let Some(begun) = self.control.served_first(previous) {
+            self.in_flight.attempts(previous, begun);
+        }
+    }
+
     /// Sets a slot's quota, and returns how many of its checks are worth evaluating. `ahead` is how long before their
     /// starts slots can be planned.
     pub(crate) fn open(&self, context: &SlotContext, rule: &TaskRule, checks: usize, ahead: Duration) -> usize {
@@ -39,9 +63,21 @@ impl Budget {
             return checks;
         }
         self.measure_room(context);
-        self.control.allow_waiting(context.slot, context.delay().waiting());
+        self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
         let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
         self.control.quota.open(context.slot, timing, checks, self.offers.agreed(context.slot, &context.set, rule))
+    }
+
+    /// The latest time at which a run can begin under load. It must reach the first performer's proposal, or a later one
+    /// that still has time to execute.
+    fn last_start(&self, context: &SlotContext) -> Deadline {
+        let percent_ms = self.network.slot_seconds * 10;
+        let travel_ms = self.control.travel().min(context.extension).as_millis() as u64;
+        let first = LAST_START_PERCENT * percent_ms + context.extension.as_millis() as u64 - travel_ms;
+        let last = first + RANK_PERCENT * percent_ms * context.ranks.len().saturating_sub(1) as u64;
+        let valid_percent = self.network.validity_in(context.slot).saturating_mul(100);
+        let executable = valid_percent.saturating_sub(EXECUTION_PERCENT).saturating_mul(percent_ms);
+        Deadline::after(self.clock.until(context.slot, executable.saturating_sub(travel_ms).clamp(first, last)))
     }
 
     /// Reads the chain's room in the background. The previous slot's counts until then.
@@ -50,6 +86,7 @@ impl Budget {
         let (room, (node, center)) = (context.room.clone(), self.chain.clone());
         let (pin, tip, end) = (context.head, context.terms.priority_fee_wei, context.end);
         let slot = Duration::from_secs(self.network.slot_seconds);
+        room.delay(context.extension.div_duration_f64(slot));
         tokio::spawn(async move {
             if let Some(Err(error)) = end.within(room.measure(&node, center, pin, tip, slot)).await {
                 tracing::debug!(%error, "cannot read the chain's room");
@@ -94,6 +131,7 @@ impl Budget {
             self.control.exempt_from_room(context.slot, due.occurrence);
         }
         let permit = self.control.acquire(name, context.proposed_until, context.results_until).await?;
+        let _suspended = self.control.suspend();
         Ok((permit, self.costs.acquire(due.workflow.id, context.end).await.ok_or(Deferral::NoTime)?))
     }
 }

@@ -1,20 +1,22 @@
-//! The gate in front of simulation: starts occurrences in their order, while there is time and room on the chain.
+//! The gate in front of simulation: begins runs in their order, while each [resource](Resource) has room for another.
 //!
-//! Only a part of a slot's work is in progress at once, so that an overloaded operator finishes what it begins. When
-//! the next slot's occurrences arrive, those that have not begun are deferred, except the proposed ones, which need
-//! votes.
+//! Runs never queue for long inside the pipeline, so an overloaded operator finishes what it begins. When the next
+//! slot's runs arrive, those that still wait here are deferred, except the proposed ones, which need votes.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use ditto_chain::Rpc;
+use ditto_chain::internal::{is_congested, is_waiting_for_rate, round_trip};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::Occurrence;
+use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
 
-use crate::load::quota::Quota;
+use crate::load::quota::{Quota, Work};
+use crate::load::resource::{Machine, Resource, Usage};
 use crate::load::room::Room;
 use crate::pipeline::delay::OPEN_SLOTS;
 
@@ -23,18 +25,15 @@ pub const DEFERRED: &str = "put_off";
 /// The outcome of one that is deferred for lack of room on the chain.
 pub const CHAIN_FULL: &str = "chain_full";
 
-/// One in this many of a slot's occurrences is in progress at once, so each takes about that part of a slot (Little's
-/// law). More would lose work at the slot's end, and fewer would share fewer requests.
-const PARTS: usize = 6;
+/// A run may queue for one of this many parts of a slot. Longer queues would lose work at the slot's end, and shorter
+/// ones would share fewer requests.
+const PARTS: u32 = 6;
 /// The same for an operator that works ahead, and so is far from the slot's end.
-const EARLY_PARTS: usize = 3;
-/// Further occurrences in progress: far from the operator's limit, and near it.
-const BASE: usize = 16;
-const BASE_BUSY: usize = 5;
-/// An ordinary run waits for one of this many parts of the time that a remote endpoint is allowed.
-const WAITING_PARTS: u32 = 3;
-/// This many are in progress even if fewer operations would fill the room, because most runs may have none.
-const MIN_IN_PROGRESS: usize = 8;
+const EARLY_PARTS: u32 = 3;
+/// The consecutive requests of an ordinary run: a script's reads, its session, its policy and its dry runs.
+const ROUND_TRIPS: u32 = 8;
+/// Pause between two looks at whether requests still wait for the endpoint's rate.
+const RATE_POLL: Duration = Duration::from_millis(10);
 
 /// Counts occurrences that are deferred for lack of time.
 pub fn count_deferred(count: usize) {
@@ -53,7 +52,9 @@ pub enum Deferral {
 pub struct LoadControl {
     /// How many occurrences of a slot are attempted.
     pub quota: Arc<Quota>,
-    most: usize,
+    machine: Machine,
+    /// The target chain's endpoints.
+    endpoint: Option<Arc<Rpc>>,
     /// The length of a slot.
     slot: Duration,
     /// The last slot whose occurrences have arrived.
@@ -66,10 +67,13 @@ pub struct LoadControl {
 
 #[derive(Debug, Default)]
 struct State {
-    in_progress: usize,
-    /// The occurrences that ended in time during the newest slot, and during the one before.
+    /// The runs in progress whose scripts have not ended.
+    scripts: usize,
+    /// Those of them that need no processor for now.
+    suspended: usize,
+    /// The runs that ended in time during the newest slot, and during the one before.
     done: [usize; 2],
-    /// When the newest slot's occurrences arrived.
+    /// When the newest slot's runs arrived.
     since: Option<Instant>,
     slots: BTreeMap<Slot, SlotState>,
 }
@@ -80,18 +84,27 @@ struct SlotState {
     proposed: HashSet<Occurrence>,
     /// Those that offer a tip.
     tipped: HashSet<Occurrence>,
-    /// The time that its runs may wait for a remote endpoint.
-    waiting: Duration,
+    /// Its runs keep their turn while this many later slots arrive, because its plan waits for a remote endpoint.
+    overlap: Slot,
+    /// A run that is still waiting then would miss the last performer's proposal.
+    last_start: Option<Deadline>,
+    begun: Vec<WorkflowId>,
+    ended: usize,
+    /// How long its runs have waited for each resource.
+    waited: BTreeMap<Resource, Duration>,
 }
 
 impl State {
-    fn waiting(&self, slot: Slot) -> Duration {
-        self.slots.get(&slot).map_or(Duration::ZERO, |of_slot| of_slot.waiting)
-    }
-
     fn slot(&mut self, slot: Slot) -> &mut SlotState {
         self.slots.retain(|other, _| other.abs_diff(slot) < OPEN_SLOTS as u64);
         self.slots.entry(slot).or_default()
+    }
+
+    /// The runs that end in this time, at the recent rate. At first it doubles with every round of runs.
+    fn draining(&self, time: Duration, slot: Duration) -> usize {
+        let passed = self.since.map_or(time, |since| since.elapsed().max(time));
+        let [now, before] = self.done.map(|done| done as f64);
+        (now * time.div_duration_f64(passed)).max(before * time.div_duration_f64(slot)).round() as usize
     }
 }
 
@@ -99,14 +112,53 @@ impl State {
 #[derive(Debug)]
 pub struct Permit {
     _held: oneshot::Sender<()>,
+    /// Present until its script has ended.
+    in_sandbox: Option<Arc<LoadControl>>,
+}
+
+impl Permit {
+    /// Releases its place in the sandbox.
+    pub(crate) fn end_script(&mut self) {
+        if let Some(control) = self.in_sandbox.take() {
+            control.state.lock().scripts -= 1;
+            control.released.notify_one();
+        }
+    }
+}
+
+impl Drop for Permit {
+    fn drop(&mut self) {
+        self.end_script();
+    }
+}
+
+/// While it lives, one script needs no processor.
+pub(crate) struct Suspended(Arc<LoadControl>);
+
+impl Drop for Suspended {
+    fn drop(&mut self) {
+        self.0.state.lock().suspended -= 1;
+    }
 }
 
 impl LoadControl {
     /// At most `most` occurrences are in progress. `slot` is the length of a slot.
     #[must_use]
     pub fn new(most: usize, slot: Duration) -> Arc<Self> {
-        let (newest, queue, released, state) = Default::default();
-        Arc::new(Self { quota: Quota::new(slot), most: most.max(1), slot, newest, queue, released, state })
+        Self::of(Machine { processors: usize::MAX, runs: most.max(1), scripts: usize::MAX }, None, slot)
+    }
+
+    pub(crate) fn of(machine: Machine, endpoint: Option<Arc<Rpc>>, slot: Duration) -> Arc<Self> {
+        Arc::new(Self {
+            quota: Quota::new(slot),
+            machine,
+            endpoint,
+            slot,
+            newest: watch::Sender::default(),
+            queue: tokio::sync::Mutex::default(),
+            released: Notify::new(),
+            state: Mutex::default(),
+        })
     }
 
     /// Limits a slot's operations to `room`, which continues that of the previous slot.
@@ -122,22 +174,57 @@ impl LoadControl {
         self.state.lock().slots.entry(slot).and_modify(|of_slot| of_slot.tipped.extend([occurrence]));
     }
 
-    /// Lets a slot's runs wait this long for their endpoint, although later slots begin.
-    pub(super) fn allow_waiting(&self, slot: Slot, time: Duration) {
-        self.state.lock().slot(slot).waiting = time;
+    /// Lets a slot's runs wait for a resource until `last_start`, and for this long although later slots begin.
+    pub(super) fn allow_waiting(&self, slot: Slot, time: Duration, last_start: Deadline) {
+        let mut state = self.state.lock();
+        let of_slot = state.slot(slot);
+        of_slot.overlap = time.div_duration_f64(self.slot) as Slot;
+        of_slot.last_start = Some(last_start);
+    }
+
+    /// Records that a script waits for something other than a processor.
+    pub(crate) fn suspend(self: &Arc<Self>) -> Suspended {
+        self.state.lock().suspended += 1;
+        self.released.notify_one();
+        Suspended(self.clone())
     }
 
     /// Records that a slot's occurrences have arrived. They take precedence over earlier ones.
     pub fn begin(&self, slot: Slot) {
         if self.newest.send_if_modified(|newest| std::mem::replace(newest, slot) != slot) {
             let mut state = self.state.lock();
-            (state.done, state.since) = ([0, state.done[0]], Some(Instant::now()));
+            state.done = [0, state.done[0]];
+            state.since = Some(Instant::now());
         }
     }
 
     /// Records the occurrences that a performer has proposed.
     pub fn proposed(&self, slot: Slot, occurrences: impl Iterator<Item = Occurrence>) {
         self.state.lock().slot(slot).proposed.extend(occurrences);
+    }
+
+    /// The workflows whose runs have begun in a slot, if others had to wait in it or in the slot before.
+    pub(super) fn served_first(&self, slot: Slot) -> Option<Vec<WorkflowId>> {
+        let has_deferred =
+            (slot.saturating_sub(1)..=slot).any(|slot| self.quota.is_overloaded(slot) || self.quota.has_skipped(slot));
+        let state = self.state.lock();
+        let of_slot = state.slots.get(&slot).filter(|of_slot| !of_slot.begun.is_empty())?;
+        (has_deferred || of_slot.room.is_scarce()).then(|| of_slot.begun.clone())
+    }
+
+    /// The resource for lack of which a slot has deferred runs, if it has.
+    pub(super) fn bottleneck(&self, slot: Slot) -> Option<Resource> {
+        let is_overloaded = self.quota.is_overloaded(slot);
+        let has_skipped = self.quota.has_skipped(slot);
+        let state = self.state.lock();
+        let of_slot = state.slots.get(&slot)?;
+        if has_skipped || of_slot.room.is_full() {
+            return Some(Resource::BlockSpace);
+        }
+        let longest = of_slot.waited.iter().max_by_key(|(_, time)| **time).map(|(resource, _)| *resource);
+        // If only the quota has deferred runs, none has waited.
+        let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
+        is_overloaded.then_some(longest.unwrap_or(if is_congested { Resource::Endpoint } else { Resource::Processor }))
     }
 
     /// Waits until an occurrence may begin. `useful` is the time until which a performer may still propose its
@@ -151,81 +238,116 @@ impl LoadControl {
         useful: Deadline,
         until: Deadline,
     ) -> Result<Permit, Deferral> {
+        let too_late = async {
+            passed(useful).await;
+            self.unless_proposed(slot, occurrence, until).await;
+        };
+        let overtaken = async {
+            self.overtaken(slot).await;
+            self.unless_proposed(slot, occurrence, until).await;
+        };
+        // A late run still begins if it need not wait.
         tokio::select! {
             biased;
-            () = self.given_up(slot, occurrence, useful, until) => return Err(Deferral::NoTime),
-            entered = self.enter(slot, occurrence) => entered.inspect_err(|_| self.quota.skip(slot))?,
+            () = too_late => Err(Deferral::NoTime),
+            entered = self.enter(slot, occurrence, until) => entered.inspect_err(|_| self.quota.skip(slot)),
+            () = overtaken => Err(Deferral::NoTime),
         }
-        let control = self.clone();
-        let mut work = self.quota.begin(slot);
-        let (held, mut ended) = oneshot::channel::<()>();
-        let usual_wait = self.state.lock().waiting(slot) / WAITING_PARTS;
-        tokio::spawn(async move {
-            let mut has_ended = false;
-            if !usual_wait.is_zero() {
-                work.set_waiting(true);
-                has_ended = tokio::time::timeout(usual_wait, &mut ended).await.is_ok();
-                work.set_waiting(false);
-            }
-            // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
-            let has_ended = has_ended || tokio::time::timeout(control.slot, ended).await.is_ok();
-            // A run that its deadline cut short would otherwise look like a quick one, and make the overload worse.
-            let is_late = until.expired();
-            if is_late {
-                work.mark_late();
-            }
-            drop(work);
-            let mut state = control.state.lock();
-            state.in_progress -= 1;
-            state.done[0] += usize::from(has_ended && !is_late);
-            control.released.notify_one();
-        });
-        Ok(Permit { _held: held })
     }
 
-    async fn enter(&self, slot: Slot, occurrence: Occurrence) -> Result<(), Deferral> {
+    /// Returns at once, unless a proposal needs this occurrence's vote.
+    async fn unless_proposed(&self, slot: Slot, occurrence: Occurrence, until: Deadline) {
+        if self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence)) {
+            passed(until).await;
+        }
+    }
+
+    async fn enter(self: &Arc<Self>, slot: Slot, occurrence: Occurrence, until: Deadline) -> Result<Permit, Deferral> {
         let _first = self.queue.lock().await;
-        while !self.try_enter(slot, occurrence)? {
-            self.released.notified().await;
+        while let Some(resource) = self.machine.lacks(self.usage(slot, occurrence)?) {
+            let _busy = (resource != Resource::BlockSpace).then(|| self.quota.planning());
+            let began = Instant::now();
+            let pause = if resource == Resource::Endpoint { RATE_POLL } else { self.slot };
+            drop(tokio::time::timeout(pause, self.released.notified()).await);
+            *self.state.lock().slot(slot).waited.entry(resource).or_default() += began.elapsed();
         }
-        Ok(())
+        let travel = self.travel();
+        let work = self.quota.begin_run(slot, !travel.is_zero());
+        let mut state = self.state.lock();
+        state.scripts += 1;
+        state.slot(slot).begun.push(occurrence.workflow);
+        let (held, ended) = oneshot::channel();
+        tokio::spawn(self.clone().follow(slot, work, travel, ended, until));
+        Ok(Permit { _held: held, in_sandbox: Some(self.clone()) })
     }
 
-    fn try_enter(&self, slot: Slot, occurrence: Occurrence) -> Result<bool, Deferral> {
-        let base = if self.quota.capacity().is_some() { BASE_BUSY } else { BASE };
+    /// The time that a run's requests spend on their way.
+    pub(super) fn travel(&self) -> Duration {
+        ROUND_TRIPS * self.endpoint.as_deref().map_or(Duration::ZERO, round_trip)
+    }
+
+    /// The resources' use, as it concerns this occurrence. Fails if the chain has no room for it.
+    fn usage(&self, slot: Slot, occurrence: Occurrence) -> Result<Usage, Deferral> {
         let parts = if self.quota.works_ahead(slot) { EARLY_PARTS } else { PARTS };
-        let mut state = self.state.lock();
-        // A run that waits for its endpoint needs no processor.
-        let waiting = state.waiting(slot).div_duration_f64(self.slot);
-        let base = base + (waiting * (BASE + state.done[1] / WAITING_PARTS as usize) as f64) as usize;
-        let limited = state
-            .slots
-            .get(&slot)
-            .filter(|of_slot| !of_slot.proposed.contains(&occurrence) && !of_slot.tipped.contains(&occurrence));
+        let in_progress = self.quota.in_progress();
+        let travel = self.travel();
+        let returning = self.quota.capacity().map(|capacity| (capacity * travel.div_duration_f64(self.slot)) as usize);
+        let state = self.state.lock();
+        let needs_room = |of: &&SlotState| !of.proposed.contains(&occurrence) && !of.tipped.contains(&occurrence);
+        let limited = state.slots.get(&slot).filter(needs_room);
         let room = limited.map_or(usize::MAX, |of_slot| of_slot.room.operations_left());
         if room == 0 {
             return Err(Deferral::NoRoom);
         }
-        // In the first part of a slot, the limit doubles with every round of occurrences.
-        let passed = state.since.map_or(0.0, |since| since.elapsed().div_duration_f64(self.slot)) * parts as f64;
-        let limit = base + ((state.done[0] as f64 / passed.max(1.0)) as usize).max(state.done[1] / parts);
-        // Those in progress may fill the room.
-        let enters = state.in_progress < limit.min(room.max(MIN_IN_PROGRESS)).min(self.most);
-        state.in_progress += usize::from(enters);
-        Ok(enters)
+        Ok(Usage {
+            runs: in_progress.runs,
+            scripts: state.scripts,
+            computing: state.scripts.saturating_sub(state.suspended),
+            travelling: in_progress.travelling,
+            travel,
+            returning,
+            draining: state.draining(self.slot / parts, self.slot),
+            is_waiting_for_rate: self.endpoint.as_deref().is_some_and(is_waiting_for_rate),
+            is_congested: self.endpoint.as_deref().is_some_and(is_congested),
+            operations: limited.map_or(0, |of_slot| of_slot.begun.len().saturating_sub(of_slot.ended)),
+            room,
+        })
     }
 
-    /// Waits until beginning an occurrence has become useless.
-    async fn given_up(&self, slot: Slot, occurrence: Occurrence, useful: Deadline, until: Deadline) {
+    /// Counts a run as in progress until it has `ended`.
+    async fn follow(
+        self: Arc<Self>,
+        slot: Slot,
+        mut work: Work,
+        travel: Duration,
+        mut ended: oneshot::Receiver<()>,
+        until: Deadline,
+    ) {
+        let has_ended = tokio::time::timeout(travel, &mut ended).await.is_ok();
+        work.end_travel();
+        // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
+        let has_ended = has_ended || tokio::time::timeout(self.slot, ended).await.is_ok();
+        // A run that its deadline cut short would otherwise look like a quick one, and make the overload worse.
+        let is_late = until.expired();
+        if is_late {
+            work.mark_late();
+        }
+        drop(work);
+        let mut state = self.state.lock();
+        state.slots.entry(slot).and_modify(|of_slot| of_slot.ended += 1);
+        state.done[0] += usize::from(has_ended && !is_late);
+        self.released.notify_one();
+    }
+
+    /// Waits until a slot's runs may wait no longer.
+    async fn overtaken(&self, slot: Slot) {
+        let limits = self.state.lock().slots.get(&slot).map(|of_slot| (of_slot.overlap, of_slot.last_start));
+        let (overlap, last_start) = limits.unwrap_or_default();
         let mut newest = self.newest.subscribe();
-        let last = slot + self.state.lock().waiting(slot).div_duration_f64(self.slot).ceil() as Slot;
         tokio::select! {
             // The sender lives as long as `self`.
-            _ = newest.wait_for(|newest| *newest > last) => {}
-            () = passed(useful) => {}
-        }
-        if self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence)) {
-            passed(until).await;
+            _ = newest.wait_for(|newest| *newest > slot + overlap) => {}
+            () = passed(last_start.unwrap_or(Deadline::none())) => {}
         }
     }
 }
@@ -238,82 +360,4 @@ async fn passed(deadline: Deadline) {
 }
 
 #[cfg(test)]
-mod tests {
-    #![allow(clippy::unwrap_used)]
-    use futures::FutureExt;
-
-    use super::*;
-    use crate::load::room::Supply;
-
-    /// No permit times out during a test.
-    const SLOT: Duration = Duration::from_secs(1_000);
-
-    fn occurrence(workflow: u64) -> Occurrence {
-        Occurrence { workflow, slot: 7 }
-    }
-
-    /// `None` if the occurrence has to wait.
-    async fn acquire(load: &Arc<LoadControl>, workflow: u64) -> Option<Result<Permit, Deferral>> {
-        // Lets dropped permits return.
-        tokio::task::yield_now().await;
-        load.acquire((7, occurrence(workflow)), Deadline::none(), Deadline::none()).now_or_never()
-    }
-
-    async fn all_permits(load: &Arc<LoadControl>) -> Vec<Permit> {
-        let mut held = Vec::new();
-        while let Some(permit) = acquire(load, 0).await {
-            held.push(permit.unwrap());
-        }
-        held
-    }
-
-    #[tokio::test]
-    async fn the_next_slot_defers_waiting_occurrences_that_are_not_proposed() {
-        let load = LoadControl::new(4, SLOT);
-        load.begin(7);
-        let mut held = all_permits(&load).await;
-        assert_eq!(held.len(), 4);
-        load.proposed(7, [occurrence(5)].into_iter());
-        load.begin(8);
-        assert_eq!(acquire(&load, 4).await.unwrap().err(), Some(Deferral::NoTime));
-        assert!(acquire(&load, 5).await.is_none(), "the proposal still needs votes");
-        held.pop();
-        assert!(acquire(&load, 5).await.unwrap().is_ok());
-    }
-
-    #[tokio::test]
-    async fn concurrency_follows_the_work_that_a_slot_completes() {
-        let load = LoadControl::new(512, SLOT);
-        assert_eq!(all_permits(&load).await.len(), BASE);
-        assert_eq!(all_permits(&load).await.len(), 2 * BASE);
-        tokio::task::yield_now().await;
-        load.begin(7);
-        assert_eq!(all_permits(&load).await.len(), BASE + 3 * BASE / PARTS);
-    }
-
-    #[tokio::test]
-    async fn runs_that_miss_their_deadline_raise_neither_concurrency_nor_capacity() {
-        let load = LoadControl::new(512, SLOT);
-        let passed = Deadline::after(Duration::ZERO);
-        for workflow in 0..100 {
-            drop(load.acquire((7, occurrence(workflow)), Deadline::none(), passed).await.unwrap());
-        }
-        let held = all_permits(&load).await;
-        assert_eq!(held.len(), BASE);
-        assert_eq!(load.quota.counts(), (0, BASE));
-    }
-
-    #[tokio::test]
-    async fn only_operations_use_up_the_room_and_proposed_ones_still_run() {
-        let (load, room) = (LoadControl::new(512, SLOT), Arc::new(Room::default()));
-        load.limit_to(7, room.clone(), 2);
-        room.set(Supply { per_block: 1_000_000, per_slot: 1_000_000 });
-        for idle in 0..100 {
-            assert!(acquire(&load, idle).await.unwrap().is_ok());
-        }
-        room.add(occurrence(100), 2_000_000);
-        assert_eq!(acquire(&load, 101).await.unwrap().err(), Some(Deferral::NoRoom));
-        load.proposed(7, [occurrence(102)].into_iter());
-        assert!(acquire(&load, 102).await.unwrap().is_ok());
-    }
-}
+mod tests;

@@ -1,19 +1,22 @@
 //! Load control: how much work the operator takes on. The pipeline asks one `Budget`, which has these parts:
 //!
-//! - [`quota`]: the number of occurrences that it attempts in a slot, derived from its measured capacity;
-//! - [`offers`]: the quotas of the other operators, so that a quorum attempts the same occurrences;
+//! - [`control`]: begins runs while each `resource` has room for another one;
 //! - [`room`]: the operations that the chain can include;
-//! - [`control`]: starts occurrences while there is time and room;
+//! - [`quota`]: under lasting overload, the number of runs that a slot attempts, from the `throughput` so far;
+//! - [`offers`]: the quotas of the other operators, so that a quorum attempts the same runs;
 //! - [`costs`]: keeps expensive workflows from occupying all processors;
 //! - `sponsors`: the workflows that their paymasters pay for;
-//! - `visits`: how many unchanged workflows the scheduler visits.
+//! - `visits`: how many unchanged workflows the scheduler visits;
+//! - `backlog`: the slots that are skipped when planning falls behind.
 
+pub(crate) mod backlog;
 pub(crate) mod budget;
-mod capacity;
 pub mod control;
 pub mod costs;
 pub mod offers;
 pub mod quota;
+pub(crate) mod resource;
 pub mod room;
 pub(crate) mod sponsors;
+mod throughput;
 pub(crate) mod visits;

@@ -128,6 +128,12 @@ impl Room {
         };
     }
 
+    /// Gives up the room of later slots that the operations would miss, if they are proposed this many slots late.
+    pub(crate) fn delay(&self, slots: f64) {
+        let mut state = self.0.lock();
+        state.credit = (state.credit - slots).max(0.0);
+    }
+
     /// Reads the supply at a pin.
     ///
     /// # Errors
@@ -285,5 +291,7 @@ mod tests {
             previous.fitting(occurrences)
         });
         assert_eq!(proposed, [15, 10, 10, 2, 15]);
+        previous.delay(0.6);
+        assert_eq!(previous.fitting((0..100).map(|workflow| Occurrence { workflow, slot: 0 })), 10);
     }
 }

@@ -5,6 +5,7 @@ use ditto_runtime::stage::{self, Handler};
 use ditto_runtime::store;
 use metrics::{Unit, counter, describe_counter, describe_gauge, describe_histogram};
 
+use crate::load::resource::Resource;
 use crate::pipeline::simulate::Simulate;
 
 /// Describes all metrics that an operator exports: its own, its stages', its stores' and its process's.
@@ -146,6 +147,10 @@ fn describe_planning() {
         "ditto_operator_put_off_total",
         "Due occurrences that were deferred for lack of time, or finished too late."
     );
+    describe_counter!(
+        "ditto_operator_limited_slots_total",
+        "Slots that deferred runs, by the resource that was short: processor, memory, endpoint or block_space."
+    );
     describe_gauge!("ditto_operator_chain_room_gas", "Gas that the chain has for one slot's operations.");
     describe_gauge!(
         "ditto_operator_waiting_for_room",
@@ -153,7 +158,7 @@ fn describe_planning() {
     );
     describe_gauge!(
         "ditto_operator_quota",
-        "Most occurrences that this operator attempts in the slot, while it is near its limit or beyond; otherwise 0."
+        "Most occurrences that this operator attempts in the slot, while an overload lasts; otherwise 0."
     );
     describe_counter!(
         "ditto_operator_triggers_unknown_total",
@@ -205,6 +210,7 @@ fn zero() {
     for name in plain {
         counter!(name).increment(0);
     }
+    Resource::ALL.into_iter().for_each(|resource| resource.count(0));
     for verdict in ["approve", "reject", "abstain"] {
         counter!("ditto_operator_verdicts_total", "verdict" => verdict).increment(0);
     }

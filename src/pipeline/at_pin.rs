@@ -8,6 +8,7 @@ use ditto_chain::bindings::dry_run::DryRun::Standing;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
+use ditto_chain::internal::{is_waiting_for_rate, round_trip};
 use ditto_chain::{Batcher, ContractsConfig, Head, Request, Rpc, RpcError, StoragePrice};
 use ditto_evaluator::internal::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
 use ditto_protocol::clock::Slot;
@@ -24,6 +25,7 @@ use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
+use crate::pipeline::delay::REMOTE;
 use crate::pipeline::messages::SlotContext;
 use crate::pipeline::script::DueScript;
 
@@ -206,7 +208,13 @@ impl AtPin<'_> {
 
 async fn read_policy(node: Batcher, registry: Address, hash: B256, block: B256) -> Result<Signed, NoPolicy> {
     let call = WorkflowRegistry::policyOfCall { policyHash: hash };
-    let bytes = match node.call(registry, &call, block, None).await {
+    // No other call reads a policy's state, and loading it takes five round trips. But loads share their requests.
+    let asks_node = round_trip(node.rpc()) >= REMOTE && !is_waiting_for_rate(node.rpc());
+    let answer = match asks_node {
+        true => node.call_at_node(registry, &call, block).await,
+        false => node.call(registry, &call, block, None).await,
+    };
+    let bytes = match answer {
         Ok(bytes) if keccak256(&bytes) == hash => bytes,
         Ok(_) | Err(RpcError::Reverted(_)) => return Err(NoPolicy::Breach(Breach::Unreadable)),
         Err(error) => return Err(NoPolicy::Rpc(error)),

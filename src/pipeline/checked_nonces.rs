@@ -5,23 +5,54 @@
 //! after an execution that the plan has not seen, and would pay its run again.
 
 use std::collections::HashMap;
+use std::sync::Arc;
 
 use alloy::primitives::{Address, U256};
+use futures::FutureExt;
+use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
 
-/// The number of operations in each lane whose executions a slot has read, by account and lane.
+/// The values of many storage slots; `None` if the endpoint does not deliver them.
+type Loading = Shared<BoxFuture<'static, Option<Arc<[U256]>>>>;
+
+/// The nonces that a slot has read.
 #[derive(Debug, Default)]
-pub struct CheckedNonces(Mutex<HashMap<(Address, u32), u64>>);
+pub struct CheckedNonces {
+    /// The number of operations in each lane whose executions it has read, by account and lane.
+    lanes: Mutex<HashMap<(Address, u32), u64>>,
+    /// The EntryPoint's storage slots that are read together, each with its position in the answer.
+    loaded: Mutex<HashMap<U256, (Loading, usize)>>,
+}
 
 impl CheckedNonces {
+    /// Lets one request read these storage slots, when the first of them is needed.
+    pub(crate) fn load<F>(&self, slots: Vec<U256>, read: impl FnOnce(Vec<U256>) -> F)
+    where
+        F: Future<Output = Option<Vec<U256>>> + Send + 'static,
+    {
+        let loading: Loading = read(slots.clone()).map(|values| values.map(Arc::from)).boxed().shared();
+        self.loaded.lock().extend(slots.into_iter().enumerate().map(|(index, slot)| (slot, (loading.clone(), index))));
+    }
+
+    /// The values of these storage slots, if they are among those of [`Self::load`].
+    pub(crate) async fn loaded(&self, slots: &[U256]) -> Option<Vec<U256>> {
+        let mut values = Vec::new();
+        for slot in slots {
+            let (loading, index) = self.loaded.lock().get(slot).cloned()?;
+            values.push(*loading.await?.get(index)?);
+        }
+        Some(values)
+    }
+
     /// Records a reading. A slot may read a lane twice, and the lower result counts.
     pub(crate) fn record(&self, account: Address, lane: u32, operations: u64) {
-        self.0.lock().entry((account, lane)).and_modify(|known| *known = operations.min(*known)).or_insert(operations);
+        let mut lanes = self.lanes.lock();
+        lanes.entry((account, lane)).and_modify(|known| *known = operations.min(*known)).or_insert(operations);
     }
 
     /// Whether an operation with this nonce would follow an execution that the slot has not read.
     pub(crate) fn is_ahead(&self, account: Address, lane: u32, nonce: U256) -> bool {
-        self.0.lock().get(&(account, lane)).is_some_and(|operations| nonce.wrapping_to::<u64>() > *operations)
+        self.lanes.lock().get(&(account, lane)).is_some_and(|operations| nonce.wrapping_to::<u64>() > *operations)
     }
 }
 
@@ -39,5 +70,16 @@ mod tests {
             |lane, sequence: u64| checked.is_ahead(Address::ZERO, lane, U256::from_limbs([sequence, 9, 9, 9]));
         assert_eq!([1, 2, 3].map(|sequence| is_ahead(7, sequence)), [false, false, true]);
         assert!(!is_ahead(8, 3), "no run in that lane depends on earlier ones");
+    }
+
+    #[tokio::test]
+    async fn only_slots_of_a_load_that_succeeded_have_values() {
+        let checked = CheckedNonces::default();
+        let [one, two, three, four] = [1, 2, 3, 4].map(U256::from);
+        checked.load(vec![one, two], |_| async move { Some(vec![three, four]) });
+        checked.load(vec![three], |_| async { None });
+        assert_eq!(checked.loaded(&[two, one]).await, Some(vec![four, three]));
+        assert_eq!(checked.loaded(&[one, three]).await, None);
+        assert_eq!(checked.loaded(&[four]).await, None);
     }
 }

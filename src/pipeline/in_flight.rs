@@ -36,6 +36,8 @@ const SCHEMA: u32 = 1;
 /// Slots for which an occurrence without result is remembered, for workflows with several operations in flight:
 /// longer than any occurrence is carried over.
 const RETENTION_SLOTS: Slot = 512;
+/// An operation usually shows at a pin within this many slots after its own.
+const RECENT_SLOTS: Slot = 3;
 /// Slots for which a record can be undone, because a reorganisation may replace their pins.
 pub(super) const REPLACEABLE_SLOTS: Slot = 64;
 
@@ -150,6 +152,12 @@ impl InFlight {
     pub(super) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot, executed: Option<Slot>) -> bool {
         let (before, attempted) = &self.known().attempted;
         before + 1 == slot && executed < Some(*before) && attempted.contains(&workflow)
+    }
+
+    /// Whether a workflow's check in a slot will probably find an operation that is in flight, or has just executed.
+    pub(super) fn is_recent(&self, workflow: WorkflowId, slot: Slot) -> bool {
+        let is_approved = self.known().under_way.get(&workflow).is_some_and(|(_, last)| slot <= last + RECENT_SLOTS);
+        is_approved || self.was_just_attempted(workflow, slot, None)
     }
 
     /// The slot of a workflow's last approved operation, unless the chain shows one with its nonce.

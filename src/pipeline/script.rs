@@ -1,16 +1,20 @@
 //! Runs an occurrence's script in the sandbox, for the simulate and build stages and for verifiers.
 
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 
 use alloy::primitives::{Address, B256, keccak256};
 use ditto_evaluator::internal::{Progress, Ran, Script};
 use ditto_protocol::network::NetworkConfig;
-use ditto_sandbox::{Busy, Event, Input, Job, Limits, Observed, Outcome, ReadRequest, Reads, Report, Sandbox};
+use ditto_sandbox::{
+    Busy, Event, Input, Job, Limits, Observed, Outcome, ReadReply, ReadRequest, Reads, Report, Sandbox,
+};
 use ditto_workflow::reads::Reader;
+use parking_lot::Mutex;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 use tracing::Span;
 
+use crate::load::control::{LoadControl, Suspended};
 use crate::load::costs::Costs;
 use crate::pipeline::input::{input_of, leave_out_handled};
 use crate::pipeline::messages::{Due, Trouble};
@@ -66,6 +70,28 @@ pub(crate) struct DueScript<'a> {
     pub costs: Option<&'a Costs>,
 }
 
+/// Counts a script as suspended while any of its reads is open.
+struct Suspending {
+    reader: Reader,
+    control: Option<Arc<LoadControl>>,
+    suspended: Mutex<Weak<Suspended>>,
+}
+
+impl Reads for Suspending {
+    fn read(&self, request: ReadRequest, reply: ReadReply) {
+        let Some(control) = &self.control else { return self.reader.read(request, reply) };
+        let mut shared = self.suspended.lock();
+        let suspended = shared.upgrade().unwrap_or_else(|| Arc::new(control.suspend()));
+        *shared = Arc::downgrade(&suspended);
+        drop(shared);
+        let resuming = ReadReply::new(move |answer| {
+            drop(suspended);
+            reply.answer(answer);
+        });
+        self.reader.read(request, resuming);
+    }
+}
+
 /// A performer's runs get the usual time, and an attester's more.
 pub(crate) fn time_factor(due: &Due) -> u32 {
     if due.context.own_rank == Some(0) { 1 } else { ATTESTER_TIME_FACTOR }
@@ -74,10 +100,15 @@ pub(crate) fn time_factor(due: &Due) -> u32 {
 impl DueScript<'_> {
     /// Runs it with all of the occurrence's events.
     pub(crate) async fn first(&self) -> Result<(Report, Observed), Trouble> {
-        self.with(input_of(self.due, self.network, self.registry)).await
+        self.with(input_of(self.due, self.network, self.registry), None).await
     }
 
-    async fn with(&self, input: Input) -> Result<(Report, Observed), Trouble> {
+    /// The same for a run with a permit, whose load control learns when it waits for reads.
+    pub(crate) async fn under(&self, control: &Arc<LoadControl>) -> Result<(Report, Observed), Trouble> {
+        self.with(input_of(self.due, self.network, self.registry), Some(control.clone())).await
+    }
+
+    async fn with(&self, input: Input, control: Option<Arc<LoadControl>>) -> Result<(Report, Observed), Trouble> {
         let Due { workflow, context, code, .. } = self.due;
         let mut limits = self.sandbox.limits_of(&input.workflow).times(self.time_factor);
         // The limit includes the waits for reads.
@@ -85,6 +116,7 @@ impl DueScript<'_> {
         // A run that ends after the last possible vote is useless, and would use the next slot's capacity.
         let job = Job { code: code.clone(), input, limits, until: context.results_until.instant() };
         let reader = Reader { reads: context.reads.clone(), runtime: Handle::current(), span: Span::current() };
+        let reader = Suspending { reader, control, suspended: Mutex::default() };
         let (done, ended) = oneshot::channel();
         // The receiver is gone only when the stage was stopped.
         let done = Box::new(move |report, observed| drop(done.send((report, observed))));
@@ -101,7 +133,7 @@ impl DueScript<'_> {
     }
 
     async fn ran(&self, input: Input) -> Ran {
-        match self.with(input).await {
+        match self.with(input, None).await {
             Ok((report, _)) => Ran { reads: hash_reads(&report.reads), outcome: report.outcome },
             Err(_) => Ran { outcome: Outcome::Crashed, reads: B256::ZERO },
         }

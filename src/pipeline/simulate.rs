@@ -65,8 +65,8 @@ impl Handler for Simulate {
 
     async fn handle(&self, due: Due, _deadline: Deadline) -> Outcome {
         let context = &due.context;
-        let (permit, costly_permit) = match self.budget.take(&due).await {
-            Ok((permit, costly_permit)) => (Some(permit), costly_permit),
+        let (mut permit, costly_permit) = match self.budget.take(&due).await {
+            Ok(permits) => permits,
             Err(deferral) => {
                 self.finish.run((&due).into(), Ending::Deferred(deferral), context).await;
                 return if deferral == Deferral::NoRoom { CHAIN_FULL } else { DEFERRED };
@@ -80,7 +80,8 @@ impl Handler for Simulate {
             let kind = outcome.kind();
             metrics::counter!("ditto_operator_simulations_total", "outcome" => kind).increment(1);
             self.stats.note(due.context.slot, |counts| counts.simulated += 1);
-            self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), permit }).await;
+            permit.end_script();
+            self.pass_on(Simulated { due, outcome: Ok(outcome), reads: hash_reads(&[]), permit: Some(permit) }).await;
             return kind;
         }
         let script = DueScript {
@@ -91,8 +92,10 @@ impl Handler for Simulate {
             time_factor: time_factor(&due),
             costs: Some(&self.budget.costs),
         };
-        let ended = script.first().await;
+        let ended = script.under(&self.budget.control).await;
         drop(costly_permit);
+        permit.end_script();
+        let permit = Some(permit);
         let (report, observed) = match ended {
             Ok(ended) => ended,
             // Nothing ran because of a problem on this machine, which is the occurrence's result.

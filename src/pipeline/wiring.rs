@@ -26,10 +26,12 @@ use crate::config::OperatorConfig;
 use crate::duties::attention::Attention;
 use crate::duties::{stake, standby};
 use crate::feeds::Feeds;
+use crate::load::backlog::Backlog;
 use crate::load::budget::Budget;
 use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
 use crate::load::offers::Offers;
+use crate::load::resource::Machine;
 use crate::load::visits::Visits;
 use crate::messages::ValueInput;
 use crate::observe::slot_stats::SlotStats;
@@ -81,15 +83,22 @@ impl Wiring {
         let Deps { config, clock, chains, transport, admitted, .. } = deps;
         let network = Arc::new(config.network.clone());
         let target = chains[&network.target_chain].clone();
+        let machine = Machine {
+            processors: config.sandbox.workers,
+            runs: config.stages.simulate.workers.get(),
+            scripts: config.sandbox.workers.saturating_mul(config.sandbox.children_per_worker).max(1),
+        };
         let budget = Arc::new(Budget {
             network: network.clone(),
             clock: clock.clone(),
             chain: (target.clone(), deps.contracts.attestation_center),
-            control: LoadControl::new(config.stages.simulate.workers.get(), Duration::from_secs(network.slot_seconds)),
+            control: LoadControl::of(machine, Some(target.rpc().clone()), Duration::from_secs(network.slot_seconds)),
             offers: Offers::new(transport.clone(), admitted.clone(), clock.clone()),
             costs: Arc::new(Costs::new(config.sandbox.workers)),
             sponsors: Arc::default(),
             visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
+            backlog: Backlog::default(),
+            in_flight: deps.turns.clone(),
         });
         Self {
             config: config.clone(),
@@ -207,7 +216,6 @@ impl Wiring {
                 stats: stats.clone(),
                 checks_pins: Default::default(),
                 assumed_empty: Default::default(),
-                backlog: Default::default(),
             },
             budget: self.budget.clone(),
             simulate,

@@ -155,9 +155,6 @@ impl Build {
             context.room.add_tipped(due.occurrence, gas_used);
         } else {
             context.room.add(due.occurrence, gas_used);
-            if context.room.is_scarce() {
-                self.finish.in_flight.attempts(context.slot, [workflow.id]);
-            }
         }
         if workflow.paymaster(context.edition).is_some() {
             context.sponsors.accepted(workflow.id, true);

@@ -25,6 +25,8 @@ use crate::pipeline::messages::{Due, JudgeInput, LocalResult, SlotContext, Troub
 const NEW_CODES: usize = 64;
 /// Most checks whose runs' state is read before they are known to be due: two batches.
 const FEW_CHECKS: usize = 64;
+/// Most checks whose funds and nonces are read that early. A slot rarely has time for more.
+const MOST_CHECKS: usize = 4_096;
 /// The storage slot of the validator module's `_grants`. With another layout, a run only takes a round trip more.
 const GRANTS_SLOT: u64 = 3;
 
@@ -37,26 +39,56 @@ impl Plan {
         self.expect(due.iter().take(most).map(|due| (&*due.workflow, due.occurrence)), context);
     }
 
-    /// Behind a remote endpoint, reads what these checks' runs will need while they are checked. Many checks share the
-    /// later requests anyway, and sleepers are not expected to run.
+    /// Behind a remote endpoint, reads what these checks' runs will need while they are checked. Of many checks, only the
+    /// funds are read, because their runs share the later requests anyway. Sleepers are not expected to run.
     pub(super) fn prefetch_for(&self, checks: &[TriggerCheck], context: &Arc<SlotContext>) -> Option<EarlyFunds> {
         if context.round_trip.is_zero() || context.unplanned.is_none() {
             return None;
         }
         let awake = checks.iter().filter(|check| !context.hints.is_rechecked(check.workflow.id));
-        if !(1..=FEW_CHECKS).contains(&awake.clone().count()) {
+        let count = awake.clone().count();
+        if !(1..=MOST_CHECKS).contains(&count) {
             return None;
         }
-        self.expect(awake.clone().map(|check| (&*check.workflow, check.occurrence)), context);
         let operations = self.operations.clone();
         let pin = context.head.hash;
         // The build stage reports an error.
         tokio::spawn(async move { operations.storage_price(pin).await });
-        if !self.target.runs_calls() {
+        if count <= FEW_CHECKS {
+            self.expect(awake.clone().map(|check| (&*check.workflow, check.occurrence)), context);
+        }
+        if count <= FEW_CHECKS && !self.target.runs_calls() {
             awake.clone().for_each(|check| self.prefetch_session(check, context));
         }
         let payers = awake.map(|check| check.workflow.payer(context.edition)).collect();
         Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
+    }
+
+    /// Reads the nonces of many checks together. Otherwise they would take a round trip for every few hundred, and three
+    /// requests each where the node runs the calls.
+    pub(super) fn prefetch_nonces(&self, checks: &[TriggerCheck], context: &SlotContext) {
+        let is_read = |check: &&TriggerCheck| {
+            check.workflow.is_serial(context.edition) && !context.hints.is_rechecked(check.workflow.id)
+        };
+        let serial: Vec<&TriggerCheck> = checks.iter().filter(is_read).take(MOST_CHECKS).collect();
+        if serial.len() <= FEW_CHECKS {
+            return;
+        }
+        let slots = serial.iter().flat_map(|check| self.nonce_slots(&check.workflow, check.occurrence, context));
+        let entry_point = self.contracts.entry_point;
+        let pin = context.head.hash;
+        let rpc = self.target.rpc().clone();
+        if self.target.runs_calls() {
+            rpc.expect(pin, slots.map(|slot| StateKey::Slot(entry_point, slot)));
+        } else {
+            context.nonces.load(slots.collect(), |slots| async move { rpc.load_slots(entry_point, &slots, pin).await });
+        }
+    }
+
+    /// The EntryPoint's storage slots with the nonce of a run's lane.
+    fn nonce_slots(&self, workflow: &Workflow, occurrence: Occurrence, context: &SlotContext) -> [U256; 3] {
+        let lane = workflow.lane(occurrence, context.edition);
+        nonce_keys(self.contracts.validator_module, lane).map(|key| nonce_slot(workflow.account, key))
     }
 
     /// Requests a run's session from the node. The build stage finds the answers in the cache, and reports errors.
@@ -78,9 +110,8 @@ impl Plan {
     fn expect<'a>(&self, runs: impl Iterator<Item = (&'a Workflow, Occurrence)> + Clone, context: &SlotContext) {
         let contracts = self.contracts;
         let entries = runs.clone().flat_map(|(workflow, occurrence)| {
-            let lane = workflow.lane(occurrence, context.edition);
-            let nonce = |key| StateKey::Slot(contracts.entry_point, nonce_slot(workflow.account, key));
-            let nonces = nonce_keys(contracts.validator_module, lane).map(nonce);
+            let nonce = |slot| StateKey::Slot(contracts.entry_point, slot);
+            let nonces = self.nonce_slots(workflow, occurrence, context).map(nonce);
             let session = session_slots(workflow).map(|slot| StateKey::Slot(contracts.validator_module, slot));
             nonces.into_iter().chain(session).chain([StateKey::Account(workflow.account)])
         });
@@ -112,7 +143,9 @@ impl Plan {
             let others = failed.count();
             tracing::error!(slot, code = %hash, others, %error, "cannot get the code; abstaining from its workflows");
         }
-        due.sort_by_cached_key(|candidate| self.budget.goes_last(candidate.workflow.id, context));
+        due.sort_by_cached_key(|Candidate { workflow, .. }| {
+            self.budget.goes_last(workflow.id, context) && !self.occurrences.has_begun_list(workflow, slot)
+        });
         for candidate in due {
             let run = Run { is_announced: true, ..candidate.run() };
             let Candidate { occurrence, workflow, due_slot, evidence, events, in_flight } = candidate;

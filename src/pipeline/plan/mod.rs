@@ -15,7 +15,6 @@
 //! Every run ends in `pipeline::ending`. [`plan_ahead`] does all this before the slot begins, when there is time.
 
 mod ahead;
-mod backlog;
 mod delegate;
 mod dispatch;
 pub mod due;

@@ -26,7 +26,6 @@ use ditto_workflow::slot::Chains;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
-use super::backlog::Backlog;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::at_pin::terms_at;
 use crate::pipeline::delay::Delay;
@@ -94,7 +93,6 @@ pub struct Opener {
     pub(crate) checks_pins: tokio::sync::OnceCell<bool>,
     /// The last slot whose block on the target chain did not come in time.
     pub(crate) assumed_empty: AtomicU64,
-    pub(crate) backlog: Backlog,
 }
 
 /// An open slot.

@@ -23,6 +23,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_runtime::stage::Deadline;
 
 use super::open::{NoPlan, Opener};
+use crate::load::backlog::Backlog;
 
 /// A read-only chain counts as paused when it has no block for this many seconds before the pin's time. That is
 /// several blocks of the slowest chain.
@@ -108,12 +109,12 @@ impl Opener {
     }
 
     /// Whether a slot has ended and later ones wait. Planning it would only make those late too.
-    pub(super) fn is_behind(&self, slot: Slot) -> bool {
+    pub(super) fn is_behind(&self, slot: Slot, backlog: &Backlog) -> bool {
         let target = self.network.target_chain;
         let head = self.heads.get(&target).and_then(Heads::latest);
         let has_pin = |later: Slot| head.is_some_and(|head| head.timestamp > self.pin_time(target, later));
         let most = self.delay(slot).backlog_slots(self.network.slot_seconds);
-        self.backlog.skips(slot, most, |later| self.clock.current() >= Some(later) && has_pin(later))
+        backlog.skips(slot, most, |later| self.clock.current() >= Some(later) && has_pin(later))
     }
 
     /// The pin of a chain that is only read, unless the target chain's workflows would have to wait for it.

@@ -16,6 +16,7 @@ use std::time::{Duration, Instant};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::Occurrence;
+use ditto_workflow::registry::Workflow;
 use futures::stream::{self, BoxStream, Fuse};
 use futures::{Stream, StreamExt};
 
@@ -43,7 +44,7 @@ const CHECKS_PERCENT: u64 = 25;
 const SILENCE_PERCENT: u64 = 5;
 /// Additions in progress at once, so that a slow one does not hold up the others.
 pub(super) const ADDITIONS: usize = 16;
-/// Most checks of one addition.
+/// Most checks of one addition, or whose results are passed on together.
 const TOGETHER: usize = 4_096;
 
 /// Why runs are in the queue.
@@ -98,13 +99,7 @@ impl Plan {
         }
         let mut due = queue.screen(checked).await;
         let mut pending: Vec<Run> = queue.pending.values().cloned().collect();
-        sort(
-            &mut pending,
-            |run| (&run.workflow, run.occurrence, true),
-            &self.budget.costs,
-            context,
-            &self.network.schedule(),
-        );
+        self.sort(&mut pending, |run| (&run.workflow, run.occurrence, true), context);
         let pending = pending.into_iter().map(|run| run.occurrence);
         let planned = due.iter().map(|due| due.occurrence).chain(pending).collect();
         self.finish.note(Note::Planned { context: context.clone(), due: planned, deferred, is_listed }, context).await;
@@ -147,14 +142,18 @@ impl Plan {
     async fn limit(&self, checks: &mut Vec<TriggerCheck>, context: &SlotContext, rule: &TaskRule) -> Arc<[Occurrence]> {
         // Event triggers are always checked, because only that shows whether they can sleep.
         let may_wait = |check: &TriggerCheck| !sleeps_on_events(&check.workflow, context.edition, &context.pins);
-        let count = checks.iter().filter(|check| may_wait(check)).count();
+        // Those that have just had their turn are rarely due, so they take no other check's place.
+        let counts = |check: &TriggerCheck| !self.finish.in_flight.is_recent(check.workflow.id, context.slot);
+        let count = checks.iter().filter(|check| may_wait(check) && counts(check)).count();
         let most = self.budget.open(context, rule, count, self.ahead.time_ahead(context.slot));
         if most >= count {
             return Arc::default();
         }
         let mut deferred: Vec<TriggerCheck> = checks.extract_if(.., |check| may_wait(check)).collect();
         self.order(&mut deferred, context);
-        checks.extend(deferred.drain(..most));
+        let beyond = deferred.iter().enumerate().filter(|(_, check)| counts(check)).nth(most);
+        let first_deferred = beyond.map_or(deferred.len(), |(index, _)| index);
+        checks.extend(deferred.drain(..first_deferred));
         for check in &deferred {
             self.occurrences.note_attempt(&check.workflow, None, context);
             self.finish.run(check.run(), Ending::Unchecked(Budget::shortage(context)), context).await;
@@ -166,10 +165,22 @@ impl Plan {
     fn order(&self, checks: &mut Vec<TriggerCheck>, context: &SlotContext) {
         // The first edition's order is by id, which would never reach the newest workflows.
         if context.edition.rules().quotas {
-            let schedule = self.network.schedule();
-            sort(checks, |check| (&check.workflow, check.occurrence, true), &self.budget.costs, context, &schedule);
+            self.sort(checks, |check| (&check.workflow, check.occurrence, true), context);
         } else {
             checks.sort_by_cached_key(|check| context.seed(check.workflow.id));
+        }
+    }
+
+    /// As [`sort`], but lists that have begun get every second place from the start, so that a burst does not stop them.
+    fn sort<T>(
+        &self,
+        items: &mut Vec<T>,
+        describe: impl Fn(&T) -> (&Workflow, Occurrence, bool),
+        context: &SlotContext,
+    ) {
+        sort(items, &describe, &self.budget.costs, context, &self.network.schedule());
+        if context.edition.rules().parts {
+            alternate(items, |item| self.occurrences.has_begun_list(describe(item).0, context.slot));
         }
     }
 
@@ -204,6 +215,7 @@ impl<'a> RunQueue<'a> {
     ) -> Self {
         let pending = checks.iter().map(|check| (check.occurrence, check.run())).collect();
         let funds = plan.prefetch_for(&checks, context);
+        plan.prefetch_nonces(&checks, context);
         let start = |mut checks: Vec<TriggerCheck>, concurrent| {
             plan.order(&mut checks, context);
             let in_time = checks.into_iter().take_while(|_| !context.end.expired() && !context.gate.is_void());
@@ -228,7 +240,7 @@ impl<'a> RunQueue<'a> {
     /// Passes on the remaining runs as their checks finish. Results that arrive together stay together, or a slow
     /// endpoint would get a request for each.
     pub(super) async fn complete(mut self) {
-        while let Some(checked) = self.results.by_ref().ready_chunks(CONCURRENT).next().await {
+        while let Some(checked) = self.results.by_ref().ready_chunks(TOGETHER).next().await {
             let due = self.screen(checked).await;
             let due = self.admit(due).await;
             self.plan.prefetch(&due, self.context);
@@ -264,8 +276,7 @@ impl<'a> RunQueue<'a> {
         for (run, ending) in ended.into_iter().chain(unfunded.iter().map(|due| (due.run(), Ending::Unfunded))) {
             self.end(run, ending).await;
         }
-        let (costs, schedule) = (&plan.budget.costs, plan.network.schedule());
-        sort(&mut due, |due| (&due.workflow, due.occurrence, !due.in_flight), costs, context, &schedule);
+        plan.sort(&mut due, |due| (&due.workflow, due.occurrence, !due.in_flight), context);
         due
     }
 
@@ -278,7 +289,7 @@ impl<'a> RunQueue<'a> {
         let runs = |due: &Candidate| !due.in_flight && due.evidence.is_ok() && due.events.inputs.missing.is_none();
         let mut admitted = 0..plan.budget.admit(context, due.iter().filter(|due| runs(due)).count());
         let beyond: Vec<Candidate> = due.extract_if(.., |due| runs(due) && admitted.next().is_none()).collect();
-        // On a full chain, the build stage records those that get room.
+        // Operators that share a quota must leave out the same runs in the next slot, however many have begun by then.
         if plan.budget.is_overloaded(context) {
             plan.occurrences.attempts(context.slot, &due);
         }
@@ -291,6 +302,17 @@ impl<'a> RunQueue<'a> {
     async fn end(&mut self, run: Run, ending: Ending) {
         self.plan.finish.run(Run { is_announced: self.source != Source::Woken, ..run }, ending, self.context).await;
     }
+}
+
+/// Lets the preferred items take turns with the others, beginning with a preferred one. Both keep their order.
+fn alternate<T>(items: &mut Vec<T>, is_preferred: impl Fn(&T) -> bool) {
+    let preferred: Vec<T> = items.extract_if(.., |item| is_preferred(item)).collect();
+    let mut others = std::mem::take(items).into_iter();
+    for item in preferred {
+        items.push(item);
+        items.extend(others.next());
+    }
+    items.extend(others);
 }
 
 /// Collects a stream's items until an instant or its end. Later items remain in the stream.
@@ -320,5 +342,12 @@ mod tests {
         assert_eq!(known, [2, 3]);
         finish.send(1).unwrap();
         assert_eq!(results.collect::<Vec<_>>().await, [1]);
+    }
+
+    #[test]
+    fn lists_get_the_first_place_and_at_most_every_second_one() {
+        let mut items = vec![1, 3, 5, 2, 7, 9, 4];
+        alternate(&mut items, |item| item % 2 == 0);
+        assert_eq!(items, [2, 1, 4, 3, 5, 7, 9]);
     }
 }

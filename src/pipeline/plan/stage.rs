@@ -196,7 +196,7 @@ impl Plan {
 
     async fn plan(&self, slot: Slot, deadline: Deadline) -> Result<Arc<SlotContext>, NoPlan> {
         let pins = self.opener.pins(slot, deadline).await?;
-        if self.opener.is_behind(slot) {
+        if self.opener.is_behind(slot, &self.budget.backlog) {
             return Err(NoPlan::Behind);
         }
         self.plan_at(slot, pins, Default::default()).await
@@ -262,6 +262,7 @@ impl Plan {
 
     /// Wakes an open slot's workflows, checks them, and passes the due ones on.
     pub(super) async fn find_runs(&self, Begun { context, rule, scheduler }: Begun) {
+        self.budget.follow(context.slot);
         let (sender, mut woken) = mpsc::unbounded_channel();
         let delegating = self.workers.as_ref().filter(|_| context.unplanned.is_some()).map(|workers| {
             let (local, remaining) = mpsc::unbounded_channel();

@@ -9,6 +9,8 @@ use ditto_chain::internal::StepResult;
 use ditto_chain::{Batcher, Head, RpcError};
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
+use futures::TryFutureExt;
+use futures::future::try_join_all;
 
 use super::batches::OwnTask;
 use crate::pipeline::unexecuted::{Earlier, Unexecuted};
@@ -19,6 +21,8 @@ const MOST_BYTES: usize = 192 * 1024;
 const STEP_BYTES: usize = 7 * 32;
 /// Repeated steps use about one of this many parts of a call's gas, so that each call tries new ones.
 const REPEATED_PARTS: u64 = 2;
+/// Most calls in progress. An endpoint takes eight batches at once, unless it is configured otherwise.
+const CALLS_AT_ONCE: usize = 6;
 
 /// Runs `CallSequence` on the target chain.
 #[derive(Clone)]
@@ -95,7 +99,7 @@ impl Sequencer {
 }
 
 /// Appends to `passes` whether each step succeeds. If one call's gas does not suffice, each further call first repeats the
-/// latest steps that succeeded.
+/// latest steps that succeeded. While all do, these calls are made together, and assume that the steps before them succeed.
 async fn simulate<F: Future<Output = Result<Vec<StepResult>, RpcError>>>(
     mut earlier: Vec<Step>,
     steps: &[Step],
@@ -103,18 +107,40 @@ async fn simulate<F: Future<Output = Result<Vec<StepResult>, RpcError>>>(
     run: impl Fn(Vec<Step>) -> F,
     passes: &mut Vec<bool>,
 ) -> Result<(), RpcError> {
+    // The steps for which a call has had gas, while no step has reverted.
+    let mut capacity: Option<usize> = None;
     while passes.len() < steps.len() {
-        let open = &steps[passes.len()..];
-        let new = &open[..fitting(open.iter(), u64::MAX).max(1)];
-        let repeated = fitting(earlier.iter().rev(), gas / REPEATED_PARTS);
-        let mut results = run([&earlier[earlier.len() - repeated..], new].concat()).await?;
-        // A step that is too large to follow the others stands on its own dry run.
-        results.resize(results.len().max(repeated + 1), StepResult::Succeeds);
-        for (step, result) in new.iter().zip(&results[repeated..]) {
-            // So does the first one, which guarantees progress.
-            let succeeds = *result != StepResult::Reverts || earlier.is_empty();
-            earlier.extend(succeeds.then(|| step.clone()));
-            passes.push(succeeds);
+        let mut calls = Vec::new();
+        let mut assumed = earlier.clone();
+        let mut open = &steps[passes.len()..];
+        let count = capacity.map_or(1, |_| CALLS_AT_ONCE);
+        while !open.is_empty() && calls.len() < count {
+            let repeated = fitting(assumed.iter().rev(), gas / REPEATED_PARTS);
+            // A tenth less, because steps differ in their gas. The last call measures the capacity again.
+            let known = capacity.filter(|_| calls.len() + 1 < count);
+            let most = known.map_or(usize::MAX, |capacity| (capacity - capacity / 10).saturating_sub(repeated));
+            let (new, later) = open.split_at(fitting(open.iter(), u64::MAX).min(most).max(1));
+            let call = run([&assumed[assumed.len() - repeated..], new].concat());
+            calls.push(call.map_ok(move |results| (new, repeated, results)));
+            assumed.extend_from_slice(new);
+            open = later;
+        }
+        for (new, repeated, mut results) in try_join_all(calls).await? {
+            // A step that is too large to follow the others stands on its own dry run.
+            results.resize(results.len().max(repeated + 1), StepResult::Succeeds);
+            for (step, result) in new.iter().zip(&results[repeated..]) {
+                // So does the first one, which guarantees progress.
+                let succeeds = *result != StepResult::Reverts || earlier.is_empty();
+                earlier.extend(succeeds.then(|| step.clone()));
+                passes.push(succeeds);
+            }
+            let is_cut_short = results.len() < repeated + new.len();
+            let known = if is_cut_short { results.len() } else { capacity.unwrap_or(usize::MAX).max(results.len()) };
+            capacity = (!passes.contains(&false)).then_some(known);
+            // The further calls have assumed other steps before theirs.
+            if is_cut_short || capacity.is_none() {
+                break;
+            }
         }
     }
     Ok(())
@@ -159,6 +185,19 @@ mod tests {
     fn the_first_operations_get_the_scarce_places_however_many_calls_that_takes() {
         assert_eq!(passing(0, 600, 7), Vec::from_iter(0..7));
         assert_eq!(passing(0, 600, usize::MAX).len(), 600);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn operations_that_do_not_compete_take_two_round_trips() {
+        let run = |steps: Vec<Step>| async move {
+            tokio::time::sleep(std::time::Duration::from_secs(1)).await;
+            Ok(vec![StepResult::Succeeds; steps.len().min(200)])
+        };
+        let began = tokio::time::Instant::now();
+        let mut passes = Vec::new();
+        simulate(Vec::new(), &sales(600), 200, run, &mut passes).await.unwrap();
+        assert_eq!(passes, [true; 600]);
+        assert_eq!(began.elapsed().as_secs(), 2);
     }
 
     #[test]

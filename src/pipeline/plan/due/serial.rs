@@ -126,8 +126,17 @@ impl Occurrences {
         if !self.network.edition(slot).rules().parts || !workflow.is_scheduled() {
             return None;
         }
+        self.known_part(workflow, slot)
+    }
+
+    fn known_part(&self, workflow: &Workflow, slot: Slot) -> Option<LastPart> {
         let checked = self.lineage.derived(None).parts.get(&workflow.id).flatten();
         self.executions.last_part(workflow).into_iter().chain(checked).filter(|last| last.slot < slot).max()
+    }
+
+    /// Whether a workflow is known to have left items or events for a further operation.
+    pub(crate) fn has_begun_list(&self, workflow: &Workflow, slot: Slot) -> bool {
+        self.known_part(workflow, slot).is_some_and(|last| last.is_unfinished)
     }
 
     /// Whether a slot attempts the rest of a run, or a due time that had to wait for its end.

@@ -282,6 +282,9 @@ impl Executions {
         // An account may change its layout.
         let keys = nonce_keys(module, publication.id as u32);
         let slots = keys.map(|key| nonce_slot(publication.account, key));
+        if let Some(nonces) = context.nonces.loaded(&slots).await {
+            return Ok(sum_of_sequences(&nonces));
+        }
         match self.node.rpc().stored(self.contracts.entry_point, &slots, context.head.hash).await {
             Some(nonces) => Ok(sum_of_sequences(&nonces)),
             None => self.sequence_at_node(module, publication, context).await,

@@ -17,7 +17,7 @@ pub(crate) struct Backlog {
 
 impl Backlog {
     /// Whether to skip a slot. `is_waiting` tells if a later slot could be planned now; `most` of them may usually wait.
-    pub(super) fn skips(&self, slot: Slot, most: Slot, is_waiting: impl Fn(Slot) -> bool) -> bool {
+    pub(crate) fn skips(&self, slot: Slot, most: Slot, is_waiting: impl Fn(Slot) -> bool) -> bool {
         if is_waiting(slot + most) {
             self.catches_up_until.store(slot + CATCH_UP_SLOTS, Ordering::Relaxed);
             return true;
