@@ -1,6 +1,7 @@
 """The processes of a run, with their logs in one directory."""
 
 import json
+import os
 import re
 import signal
 import subprocess
@@ -54,6 +55,17 @@ def status(pid: int) -> dict[str, str]:
 def children(parent: int) -> list[int]:
     pids = (int(path.name) for path in Path("/proc").glob("[0-9]*"))
     return [pid for pid in pids if status(pid).get("PPid") == str(parent)]
+
+
+def processor_seconds(pid: int) -> float:
+    """The processor time of a process and all its descendants so far."""
+    try:
+        # The name may contain spaces. Fields 14 to 17 are the user and system times, its own and its ended children's.
+        ticks = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:15]
+        running = [child for file in Path(f"/proc/{pid}/task").glob("*/children") for child in file.read_text().split()]
+    except OSError:
+        return 0
+    return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK") + sum(processor_seconds(int(child)) for child in running)
 
 
 @dataclass

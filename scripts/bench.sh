@@ -40,6 +40,15 @@ if [ $# -eq 0 ] || [[ " $* " == *" runs "* ]]; then
   scripts/chaos/build-release.sh f9175a91 --release
   node benches/runs/main.mjs --bin target/maxperf --released target/chaos/f9175a91--release
 fi
+if [ $# -eq 0 ] || [[ " $* " == *" burst "* ]]; then
+  echo "== burst"
+  cargo build --quiet --profile maxperf --workspace --bins
+  make --silent setup-scenarios
+  burst=(target/scenarios/bin/python -m scenarios.jobs.burst_bench --bin target/maxperf)
+  "${burst[@]}" --report target/bench/burst-1.json
+  "${burst[@]}" --operators 4 --report target/bench/burst-4.json
+  "${burst[@]}" --calls-at-node --report target/bench/burst-node.json
+fi
 if [ $# -eq 0 ] || [[ " $* " == *" reaction "* ]]; then
   echo "== reaction"
   cargo build --quiet --profile maxperf --workspace --bins

@@ -189,6 +189,32 @@ contract Router {
     }
 }
 
+/// The contract of a keeper bot: below the stop, it sells one token of a holder that has allowed it to.
+contract Keeper {
+    Router private immutable router;
+    Feed private immutable feed;
+    Token private immutable sold;
+    Token private immutable bought;
+    int256 private immutable stop;
+
+    constructor(Router router_, Feed feed_, Token sold_, Token bought_, int256 stop_) {
+        router = router_;
+        feed = feed_;
+        sold = sold_;
+        bought = bought_;
+        stop = stop_;
+        sold_.approve(address(router_), type(uint256).max);
+    }
+
+    function sell(address holder) external {
+        int256 price = feed.latestAnswer();
+        require(price < stop, "the price is above the stop");
+        require(sold.transferFrom(holder, address(this), 1 ether));
+        uint256 least = uint256(price) / 100 * 98 / 100;
+        router.exactInputSingle(Router.Swap(sold, bought, 500, holder, block.timestamp, 1 ether, least, 0));
+    }
+}
+
 /// A log upkeep for Chainlink Automation, which pays requested withdrawals.
 contract Withdrawals {
     struct Log {

@@ -2,7 +2,9 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+from scenarios.abi import calldata
 from scenarios.chain import ETHER
+from scenarios.jobs.burst import Burst
 from scenarios.jobs.contracts import Token
 from scenarios.jobs.job import DOLLAR, ETHER_FEED, FEED_DOLLAR, USDC, Job, compare
 
@@ -42,8 +44,11 @@ class StopLoss(Job):
         dollars = dict.fromkeys(self.workflows, CRASH_PRICE * DOLLAR) | {self.router: 2 * self.proceeds}
         ether = dict.fromkeys(self.workflows, HOLDING - ETHER) | {self.router: self.items * ETHER}
         self.expect_no_change(self.weth, dict.fromkeys(self.workflows, HOLDING), "before the price fell")
-        self.sender.send(self.feed, "set(int256)", CRASH_PRICE * FEED_DOLLAR)
+        crash = self.sender.transact(self.feed, calldata("set(int256)", CRASH_PRICE * FEED_DOLLAR))
+        burst = Burst(self.network, int(crash["blockNumber"], 16))
         self.expect(self.usdc, dollars, "after the price fell")
+        self.figures = burst.figures(self.workflows)
+        print(f"{self.items} stop-losses took {self.figures}", flush=True)
         self.expect_no_change(self.usdc, dollars)
         compare(self.weth.balances(list(ether)), ether, "in the token that was sold")
 

@@ -25,10 +25,11 @@ use tokio::sync::{mpsc, watch};
 use crate::age::{self, Age, FIRST_SLOT};
 use crate::aggregator::{self, Aggregator};
 use crate::authors::Authors;
+use crate::burst;
 use crate::chain::{AdminAction, Chain, Member, REGISTRY, SOURCE, State, TARGET, Terms, View};
 use crate::invariants::InvariantChecker;
 use crate::liar::Liar;
-use crate::machine::Machine;
+use crate::machine::{Machine, Speed};
 use crate::operator::{self, Operator};
 use crate::os::{self, BEGINNING, Disk, NEVER};
 use crate::plan::{DEEPEST, Scenario, Setting};
@@ -114,6 +115,7 @@ pub struct Fixture {
     mute: bool,
     has_announcements: bool,
     full_chain: Option<Scenario>,
+    is_burst: bool,
     triggers: Triggers,
     source_pin_lag: u64,
     /// The operator with an abstain list, and the account on it.
@@ -172,6 +174,7 @@ impl Fixture {
         let chain: ChainConfig = serde_json::from_value(json!({
             "rpc": ["http://node.simulated:8545"], "contracts": contracts, "poll_ms": poll_ms,
             "pin_lag_seconds": setting.pin_lag,
+            "limits": { "requests_per_second": setting.burst.and_then(|burst| burst.rate).unwrap_or_default() },
         }))?;
         let domain = SigningDomain {
             chain_id: TARGET,
@@ -192,6 +195,7 @@ impl Fixture {
             mute,
             has_announcements: setting.has_announcements,
             full_chain: setting.full_chain,
+            is_burst: setting.burst.is_some(),
             triggers,
             source_pin_lag: setting.source_pin_lag(),
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
@@ -230,7 +234,8 @@ impl Fixture {
     fn config(&self, at: usize) -> anyhow::Result<OperatorConfig> {
         let mut config: OperatorConfig = serde_json::from_value(json!({
             "state_dir": self.directory.join(at.to_string()), "network": self.network, "chains": {},
-            "history": { "max_bytes": 0 }, "standby": { "enabled": self.standby },
+            "history": { "max_bytes": 0 }, "sandbox": { "workers": 2 },
+            "standby": { "enabled": self.standby },
         }))?;
         config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
         if !self.has_announcements {
@@ -250,7 +255,9 @@ impl Fixture {
             config.watchers.trace_from = 0;
         }
         // Every sleeper is compared with full evaluation in every slot, except on one operator, which relies on them.
-        config.watchers.recheck = if at == 2 { 0 } else { usize::MAX };
+        if !self.is_burst {
+            config.watchers.recheck = if at == 2 { 0 } else { usize::MAX };
+        }
         if let Some((_, account)) = self.abstainer.filter(|(abstainer, _)| *abstainer == at) {
             config.abstain = serde_json::from_value(json!({ "addresses": [account] }))?;
         }
@@ -302,7 +309,8 @@ impl Fixture {
             early_calls: self.early_calls,
         };
         let mut chain = Chain::new(terms, BEGINNING - INITIAL_AGE_SECONDS - self.age.seconds, State::default());
-        chain.market.block_gas = self.full_chain.map_or(chain.market.block_gas, Scenario::block_gas);
+        let block_gas = if self.is_burst { burst::BLOCK_GAS } else { chain.market.block_gas };
+        chain.market.block_gas = self.full_chain.map_or(block_gas, Scenario::block_gas);
         chain
     }
 
@@ -376,6 +384,7 @@ impl Fixture {
         };
         let (consensus, signer) = self.keys[at].clone();
         let lie = setting.liars.iter().find(|(liar, _)| *liar == at).map(|(_, lie)| *lie);
+        let speed = if self.is_burst { Speed::FAST } else { Speed::SLOW };
         Ok(Node {
             peer,
             role,
@@ -396,7 +405,7 @@ impl Fixture {
             power: NEVER,
             view: View::default(),
             budgets: BTreeMap::new(),
-            machine: setting.slower.get(at.wrapping_sub(1)).map(|slower| Machine::new(*slower)),
+            machine: setting.slower.get(at.wrapping_sub(1)).map(|slower| Machine::new(speed, *slower)),
             liar: lie.map(|lie| Liar { lie, consensus, signer, members: setting.members, domain: self.domain }),
             misled: false,
             was_suspended: false,

@@ -3,21 +3,35 @@
 //! Runs of scripts occupy a processor each, and the chain node answers one request after the other. So a machine with
 //! too much to do gets slower in the way that a real one does. Everything else takes no time.
 
+use std::collections::BTreeMap;
+use std::ops::Range;
+
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use serde::Deserialize;
 use serde_json::value::RawValue;
 
-use crate::os::MS;
+use crate::os::{MS, SECOND};
 
-/// The time that a script's run takes on a processor.
-const SCRIPT: u64 = 20 * MS;
-/// The time that a chain node takes for one dry run. Each operation has three: with the gas that its policy allows,
-/// with its own limit, and as a whole.
-const DRY_RUN: u64 = 8 * MS;
-/// The time that it takes for any other request.
-const REQUEST: u64 = MS / 2;
+/// The times that work takes, in nanoseconds.
+#[derive(Clone, Copy, Debug)]
+pub struct Speed {
+    /// A script's run, on a processor.
+    script: u64,
+    /// One dry run, at the chain node. Each operation has three: with the gas that its policy allows, with its own
+    /// limit, and as a whole.
+    dry_run: u64,
+    /// Any other request.
+    request: u64,
+}
+
+impl Speed {
+    /// A few hundred workflows overload its chain node.
+    pub const SLOW: Self = Self { script: 20 * MS, dry_run: 8 * MS, request: MS / 2 };
+    /// A script takes as long as a release build needs for a whole swap, and the chain node is a provider's.
+    pub const FAST: Self = Self { script: 8 * MS, dry_run: MS / 5, request: MS / 50 };
+}
 
 /// A machine with a chain node of its own.
 #[derive(Clone, Debug)]
@@ -26,20 +40,23 @@ pub struct Machine {
     processors: Vec<u64>,
     /// When the chain node has finished its work.
     node: u64,
+    speed: Speed,
     /// How many times slower it is than the others.
     slower: u64,
+    /// The number of its requests, by second since the beginning.
+    requests: BTreeMap<u64, u64>,
 }
 
 impl Machine {
     /// A machine with two processors.
     #[must_use]
-    pub fn new(slower: u64) -> Self {
-        Self { processors: vec![0; 2], node: 0, slower }
+    pub fn new(speed: Speed, slower: u64) -> Self {
+        Self { processors: vec![0; 2], node: 0, speed, slower, requests: BTreeMap::new() }
     }
 
     /// Schedules a script's run, and returns when it ends.
     pub fn run(&mut self, now: u64) -> u64 {
-        let takes = SCRIPT * self.slower;
+        let takes = self.speed.script * self.slower;
         let free = self.processors.iter_mut().min();
         free.map_or(now, |free| {
             *free = now.max(*free) + takes;
@@ -49,8 +66,18 @@ impl Machine {
 
     /// Schedules a request to the chain node, and returns when it is answered.
     pub fn ask(&mut self, now: u64, body: &str) -> u64 {
-        self.node = now.max(self.node) + work(body) * self.slower;
+        let requests: Vec<RpcRequest<'_>> = serde_json::from_str(body).unwrap_or_default();
+        let Speed { dry_run, request, .. } = self.speed;
+        let work = requests.iter().map(|asked| request + dry_run * dry_runs(asked.params.get()).unwrap_or(0));
+        self.node = now.max(self.node) + work.sum::<u64>() * self.slower;
+        *self.requests.entry(now / SECOND).or_default() += requests.len() as u64;
         self.node
+    }
+
+    /// The number of its requests in these seconds since the beginning.
+    #[must_use]
+    pub fn requests(&self, seconds: Range<u64>) -> u64 {
+        self.requests.range(seconds).map(|(_, count)| count).sum()
     }
 }
 
@@ -59,13 +86,6 @@ impl Machine {
 struct RpcRequest<'a> {
     #[serde(borrow)]
     params: &'a RawValue,
-}
-
-/// The time that a chain node takes for a request body.
-fn work(body: &str) -> u64 {
-    let requests: Vec<RpcRequest<'_>> = serde_json::from_str(body).unwrap_or_default();
-    let of = |request: &RpcRequest<'_>| REQUEST + DRY_RUN * dry_runs(request.params.get()).unwrap_or(0);
-    requests.iter().map(of).sum()
 }
 
 /// The number of operations that a request dry-runs. It is read from the text, because decoding thousands of operations

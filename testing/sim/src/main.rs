@@ -15,6 +15,7 @@
 mod age;
 mod aggregator;
 mod authors;
+mod burst;
 mod chain;
 mod courier;
 mod endpoint;
@@ -100,6 +101,15 @@ struct Options {
     /// Run and compare all such scenarios.
     #[arg(long, conflicts_with_all = ["seed", "seeds", "overload"])]
     full_chain: bool,
+    /// Wake this many stop-losses at once, behind remote endpoints, and print how many slots they took.
+    #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "count_round_trips", "shrink"])]
+    burst: Option<u64>,
+    /// With `--burst`, the number of operators.
+    #[arg(long, requires = "burst", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
+    operators: u8,
+    /// With `--burst`, the requests per second that each node's provider allows.
+    #[arg(long, requires = "burst", value_parser = clap::value_parser!(u32).range(1..))]
+    rate: Option<u32>,
     /// Run one workflow behind remote endpoints, and print the consecutive round trips that each of its batches took.
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "shrink"])]
     count_round_trips: Option<round_trips::Cause>,
@@ -192,10 +202,13 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
             distance: link::Distance { round_trip_ms: options.round_trip, late_blocks: 0 },
             ..load::setting(seed, workflows, options.slower)
         },
-        None => match (options.scenario, options.count_round_trips) {
-            (Some(scenario), _) => scenario.setting(seed),
-            (None, Some(cause)) => cause.setting(seed),
-            (None, None) => options.setting(seed).without(&options.omit),
+        None => match (options.scenario, options.count_round_trips, options.burst) {
+            (Some(scenario), ..) => scenario.setting(seed),
+            (_, Some(cause), _) => cause.setting(seed),
+            (.., Some(stop_losses)) => {
+                plan::Burst { stop_losses, operators: options.operators.into(), rate: options.rate }.setting(seed)
+            }
+            (None, None, None) => options.setting(seed).without(&options.omit),
         },
     };
     if options.third_edition {

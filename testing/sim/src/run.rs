@@ -147,8 +147,9 @@ fn report(setting: &Setting, first_slot: u64, metrics: &Metrics) -> anyhow::Resu
     if let Ok(path) = std::env::var("SIM_METRICS") {
         std::fs::write(path, metrics.render()).ok();
     }
-    let missed = setting.full_chain.map(|scenario| scenario.judge(&world.chain, setting)).unwrap_or_default();
+    let mut missed = setting.full_chain.map(|scenario| scenario.judge(&world.chain, setting)).unwrap_or_default();
     let metrics = metrics.render();
+    missed.extend(setting.burst.iter().flat_map(|burst| burst.judge(&world, &metrics)));
     let has_mirrored = metrics.lines().any(|line| line.starts_with("ditto_evm_calls_total") && !line.ends_with(" 0"));
     if setting.triggers.conditions && setting.workflows >= 3 && !has_mirrored {
         world.checker.violation("no operator answered a condition from its mirror".to_owned());
@@ -212,6 +213,9 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     world.one_node = setting.one_node;
     if let Some(scenario) = setting.full_chain {
         scenario.plan(world);
+    }
+    if let Some(burst) = setting.burst {
+        burst.plan(world);
     }
     for node in &mut world.nodes {
         node.wanted = true;

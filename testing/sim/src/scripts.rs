@@ -54,7 +54,7 @@ impl Runs for Scripts {
                 logs: Vec::new(),
                 wall: takes,
                 // An ordinary script: the rest of the time is waiting.
-                cpu: takes.min(Duration::from_millis(2)),
+                cpu: takes.min(Duration::from_millis(8)),
                 peak_memory_bytes: 1 << 20,
             };
             done(report, observed);

@@ -111,6 +111,15 @@ pub enum Scenario {
     BusyMachines,
 }
 
+/// A [burst](crate::burst) of stop-losses.
+#[derive(Clone, Copy, Debug)]
+pub struct Burst {
+    pub stop_losses: u64,
+    pub operators: usize,
+    /// The requests per second that each node's provider allows. The nodes are configured with it.
+    pub rate: Option<u32>,
+}
+
 /// The settings of a run.
 #[derive(Clone, Debug)]
 pub struct Setting {
@@ -156,6 +165,8 @@ pub struct Setting {
     pub one_node: bool,
     /// Makes the chain the limit.
     pub full_chain: Option<Scenario>,
+    /// Wakes many workflows at once.
+    pub burst: Option<Burst>,
     /// Whether it [counts round trips](crate::round_trips).
     pub counts_round_trips: bool,
     /// The quality of the connections in these slots.
@@ -236,6 +247,7 @@ impl Setting {
             slower: Vec::new(),
             one_node: false,
             full_chain: None,
+            burst: None,
             counts_round_trips: false,
             link_quality: LinkQuality {
                 loss: random.within(0, 60),
@@ -323,6 +335,7 @@ impl Setting {
             slower: vec![1; 4],
             one_node: false,
             full_chain: None,
+            burst: None,
             counts_round_trips: false,
             link_quality: LinkQuality { loss: 0, delay_ms: 20, silence: 0 },
             distance: Distance::default(),

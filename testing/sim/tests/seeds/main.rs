@@ -53,3 +53,29 @@ fn equal_seeds_give_equal_runs_that_keep_to_the_invariants() {
     let text = String::from_utf8_lossy(&run.stdout);
     assert!(run.status.success() && text.contains(" 0 failed"), "{text}");
 }
+
+/// The figures of a burst in which every stop-loss has executed once.
+fn burst(arguments: &[&str]) -> serde_json::Value {
+    let text = sim(&[&["--seed", "1", "--burst"], arguments].concat());
+    assert!(!text.contains("BROKEN"), "{text}");
+    serde_json::from_str(text.lines().find_map(|line| line.strip_prefix("burst ")).unwrap()).unwrap()
+}
+
+#[test]
+fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
+    for operators in ["1", "4"] {
+        let figures = burst(&["1000", "--operators", operators]);
+        assert!(figures["slots"].as_u64().unwrap() <= 6, "{figures}");
+        assert!(figures["by_slot"][0].as_u64().unwrap() >= 350, "{figures}");
+        // An operation of the list shows at a pin after two slots, or three behind the sales.
+        let list: Vec<i64> = serde_json::from_value(figures["list_slots"].clone()).unwrap();
+        assert!(list.len() >= 3 && list.windows(2).all(|two| two[1] - two[0] <= 3), "{figures}");
+    }
+}
+
+#[test]
+fn a_burst_uses_a_provider_s_rate_and_does_not_exceed_it() {
+    let figures = burst(&["1000", "--rate", "50"]);
+    assert!(figures["requests_per_second"].as_u64().unwrap() >= 40, "{figures}");
+    assert_eq!(figures["failed_requests"], serde_json::json!({}), "{figures}");
+}

@@ -1,0 +1,114 @@
+//! A burst: after an idle period, one price wakes many stop-losses behind remote endpoints, while a list is being paid.
+//!
+//! The node runs all calls, which takes the most requests. Blocks and processors each have room for about 500
+//! operations in a slot.
+
+use std::collections::BTreeMap;
+
+use ditto_model::{Condition, Schedule};
+use ditto_support::proxy::provider::Provider;
+
+use crate::age::FIRST_SLOT;
+use crate::chain::token::Change;
+use crate::chain::{Executed, TARGET};
+use crate::link::Distance;
+use crate::os::{BEGINNING, MS, SECOND};
+use crate::plan::{Burst, Setting};
+use crate::story::{Act, EARLY, FIRST_NAME, Step};
+use crate::workflows::{self, Script, Spec};
+use crate::world::World;
+
+/// A thousand operations fill five such blocks, as a thousand swaps fill five of Ethereum's.
+pub const BLOCK_GAS: u64 = 30_000_000;
+const ROUND_TRIP_MS: u64 = 100;
+const SLOT_SECONDS: u64 = 2;
+/// The slots without work. The list is due two slots before their end.
+const IDLE_SLOTS: u64 = 10;
+/// The requests with which a starting operator begins to watch a stop-loss.
+const STARTING_REQUESTS: u64 = 8;
+/// Only a steady gauge reaches this value.
+const STOP: u64 = 200;
+const LIST: u64 = FIRST_NAME;
+/// The list outlasts a burst of a thousand.
+const PAYEES: u64 = 120;
+/// A run gets this many slots for each thousand stop-losses, and four times as many at a provider's rate.
+const SLOTS_PER_THOUSAND: u64 = 6;
+
+impl Burst {
+    /// The first slot whose pin has the new price.
+    fn crash(self) -> u64 {
+        let starting = |rate: u32| STARTING_REQUESTS * self.stop_losses / u64::from(rate) / SLOT_SECONDS;
+        IDLE_SLOTS + self.rate.map_or(0, starting)
+    }
+
+    /// The network.
+    #[must_use]
+    pub fn setting(self, seed: u64) -> Setting {
+        let mut list = Spec { script: Script::List, ..Spec::new(LIST) };
+        list.version.schedule = Some(Schedule::Every { slots: 10 * FIRST_SLOT, phase: FIRST_SLOT + self.crash() - 2 });
+        let mut acts = vec![Act::Token(LIST, Change::List((1..=PAYEES).collect())), Act::Publish(LIST, list.into())];
+        for name in (LIST + 1..).take(self.stop_losses as usize) {
+            let mut spec = Spec { script: Script::Pays, ..Spec::new(name) };
+            spec.version.condition = Some(Condition { chain: TARGET, at_least: STOP, once_per_crossing: false });
+            spec.version.interval = 86_400;
+            acts.push(Act::Publish(name, spec.into()));
+        }
+        let periods = self.stop_losses.div_ceil(1_000) * if self.rate.is_some() { 4 } else { 1 };
+        let provider = |rate: u32| Provider { rate: Some(rate.into()), burst_seconds: Some(1), ..Provider::default() };
+        Setting {
+            burst: Some(self),
+            operators: self.operators,
+            members: self.operators,
+            slower: vec![1; self.operators],
+            workflows: 0,
+            slots: self.crash() + SLOTS_PER_THOUSAND * periods,
+            slot_seconds: SLOT_SECONDS,
+            distance: Distance { round_trip_ms: ROUND_TRIP_MS, late_blocks: 0 },
+            provider: self.rate.map(provider),
+            story: acts.into_iter().map(|act| Step { second: EARLY, act }).collect(),
+            ..Setting::calm(seed)
+        }
+    }
+
+    /// Schedules the new price, in the block that is pinned a second before its slot.
+    pub fn plan(self, world: &mut World) {
+        world.after((self.crash() * SLOT_SECONDS - 1) * SECOND - MS, |world| world.chain.is_steady = true);
+    }
+
+    /// Prints the figures of a finished run as JSON, and returns the targets that it missed.
+    pub fn judge(self, world: &World, metrics: &str) -> Vec<String> {
+        let executed = world.chain.latest().state.executed.iter().filter(|executed| executed.success);
+        let (list, sales): (Vec<&Executed>, Vec<&Executed>) =
+            executed.partition(|executed| executed.sender == workflows::account(LIST));
+        let crash = self.crash() * SLOT_SECONDS - 1;
+        let end = sales.iter().map(|sale| sale.time - BEGINNING).max().unwrap_or(crash);
+        let slot_of = |executed: &&Executed| (executed.slot - FIRST_SLOT).cast_signed() - self.crash().cast_signed();
+        let last = sales.iter().map(slot_of).max().unwrap_or_default();
+        let in_slot = |slot| sales.iter().filter(|sale| slot_of(sale) == slot).count();
+        let requests = world.nodes[1].machine.as_ref().map_or(0, |machine| machine.requests(crash..end));
+        let figures = serde_json::json!({
+            "slots": (end - crash).div_ceil(SLOT_SECONDS),
+            "by_slot": (0..=last).map(in_slot).collect::<Vec<_>>(),
+            "list_slots": list.iter().map(slot_of).collect::<Vec<_>>(),
+            "requests_per_second": requests / (end - crash).max(1),
+            "failed_requests": by_label(metrics, "ditto_rpc_failures_total", "kind"),
+            "limited_slots": by_label(metrics, "ditto_operator_limited_slots_total", "resource"),
+        });
+        println!("burst {figures}");
+        let is_complete = sales.len() as u64 == self.stop_losses;
+        Vec::from_iter((!is_complete).then(|| format!("{} of {} stop-losses executed", sales.len(), self.stop_losses)))
+    }
+}
+
+/// The sums of a counter by the values of one label, where they are not zero.
+fn by_label<'a>(metrics: &'a str, name: &str, label: &str) -> BTreeMap<&'a str, u64> {
+    let mut sums = BTreeMap::new();
+    for line in metrics.lines().filter(|line| line.starts_with(name)) {
+        let value = line.split_once(&format!("{label}=\"")).and_then(|(_, rest)| rest.split('"').next());
+        let count = line.rsplit_once(' ').and_then(|(_, count)| count.parse::<u64>().ok());
+        if let (Some(value), Some(count @ 1..)) = (value, count) {
+            *sums.entry(value).or_default() += count;
+        }
+    }
+    sums
+}
