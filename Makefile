@@ -221,6 +221,7 @@ jobs: setup-scenarios programs
 	$(PYTHON) -m scenarios.jobs.restarts
 	$(PYTHON) -m scenarios.jobs --rollup
 	$(PYTHON) -m scenarios.jobs.round_trips
+	$(PYTHON) -m scenarios.jobs.idle
 	$(PYTHON) -m scenarios.jobs.obstacles
 	$(PYTHON) -m scenarios.jobs.vaults
 	$(PYTHON) -m scenarios.jobs.edits

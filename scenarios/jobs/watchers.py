@@ -15,9 +15,9 @@ PUBLISH = "publish((address,bytes32,address,(uint8,bytes)[],bytes,uint48,uint48)
 FUNDS = 1_000_000
 
 
-def on_transfer(token: Token, to: str) -> str:
+def on_transfer(token: Token, to: str, chain_id: int = CHAIN_ID) -> str:
     return f"""[[triggers]]
-event.chainId = {CHAIN_ID}
+event.chainId = {chain_id}
 event.contractAddress = "{token.address}"
 event.signature = "Transfer(address indexed from, address indexed to, uint256 value)"
 event.filter.to = "{to}"
@@ -37,6 +37,7 @@ onchain.onchainCondition = {{ condition = "GREATER_THAN", value = 0 }}
 class Watchers:
     def __init__(self, job: Job) -> None:
         self.job = job
+        self.chain_id = job.network.chain_id
         self.token = Token(job.sender, decimals=0)
 
     def publish(self, payee: str, triggers: str) -> str:
@@ -48,8 +49,8 @@ class Watchers:
         shutil.copy(SCRIPT, project / "workflow.ts")
         (project / "workflow.toml").write_text(f"""name = "watcher"
 account = "{owner.account}"
-target_chain = {CHAIN_ID}
-args = {{ chainId = {CHAIN_ID}, token = "{self.token.address}", to = "{payee}" }}
+target_chain = {self.chain_id}
+args = {{ chainId = {self.chain_id}, token = "{self.token.address}", to = "{payee}" }}
 {triggers}
 
 [policy]
@@ -65,7 +66,7 @@ call = "transfer(address to, uint256 amount)"
     def publish_for_each(self, payees: Sequence[str], watched: Token) -> None:
         """One account watches the transfers to each payee. It copies its first workflow, which saves minutes of commands."""
         first, *others = payees
-        account = self.publish(first, on_transfer(watched, first))
+        account = self.publish(first, on_transfer(watched, first, self.chain_id))
         network = self.job.network
         registry = network.contract("registry")
         original = network.chain.call(registry, calldata("workflowOf(uint64)", self.job.workflows[account]))

@@ -45,6 +45,7 @@ impl Endpoints {
             process.contracts,
             l1,
             config.state_dir.clone(),
+            config.network.slot_seconds,
             stop.clone(),
         );
         Ok(Self { chains: Arc::new(chains), heads, target, target_heads })

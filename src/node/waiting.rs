@@ -72,7 +72,7 @@ impl Synced {
         };
         tokio::spawn(endings.follow(heads.clone(), stop.clone()));
         let certificates = Certificates {
-            rpc: target.clone(),
+            node: endpoints.target.clone(),
             contract: contracts.attestation_center,
             network: config.network.clone(),
             stats: stats.clone(),

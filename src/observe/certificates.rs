@@ -4,10 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use alloy::eips::BlockNumHash;
 use alloy::primitives::Address;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
-use ditto_chain::{Head, Heads, LogFilter, Rpc, RpcError};
+use ditto_chain::internal::{batched_logs, next_opened};
+use ditto_chain::{Batcher, Head, Heads, LogFilter, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::BatchId;
@@ -15,11 +17,11 @@ use ditto_protocol::proposal::BatchId;
 use super::participation::RETAINED_SLOTS;
 use super::slot_stats::SlotStats;
 
-/// Slots per search. The check tolerates more lost slots than this, so more requests would gain little.
+/// Slots per search while the operator opens none. The check tolerates more lost slots than this, so more requests would gain little.
 const SEARCH_SLOTS: u64 = 5;
 
 pub(crate) struct Certificates {
-    pub rpc: Arc<Rpc>,
+    pub node: Batcher,
     /// The AttestationCenter.
     pub contract: Address,
     pub network: NetworkConfig,
@@ -37,22 +39,28 @@ impl Certificates {
     /// Runs until it is dropped. It goes by the chain's time, because the machine's clock may be the fault.
     pub(crate) async fn follow(self, heads: Heads) {
         let mut cursor: Option<Cursor> = None;
+        let pause = Duration::from_secs(self.network.slot_seconds.saturating_mul(SEARCH_SLOTS));
+        let mut pin = None;
         loop {
-            if let Some(head) = heads.latest() {
+            if let Some(head) = pin.or_else(|| heads.latest()) {
+                // Not every endpoint has the head yet.
+                let parent = BlockNumHash::new(head.number.saturating_sub(1), head.parent);
+                let anchor = if pin.is_some() { BlockNumHash::new(head.number, head.hash) } else { parent };
                 let now = self.network.schedule().slot_at_ms(head.timestamp.saturating_mul(1_000)).unwrap_or_default();
                 // After a long outage, the records to compare with are gone.
                 cursor.take_if(|cursor| cursor.slot.abs_diff(now) > RETAINED_SLOTS / 2);
                 let cursor =
                     cursor.get_or_insert(Cursor { block: head.number, slot: now + 1, certified: BTreeMap::new() });
-                if let Err(error) = self.advance(cursor, &head).await {
+                if let Err(error) = self.advance(cursor, &head, anchor).await {
                     tracing::debug!(%error, "cannot read the certified batches");
                 }
             }
-            tokio::time::sleep(Duration::from_secs(self.network.slot_seconds.saturating_mul(SEARCH_SLOTS))).await;
+            // At a slot's pin, the search shares that slot's request.
+            pin = tokio::time::timeout(pause, next_opened(&heads)).await.ok();
         }
     }
 
-    async fn advance(&self, cursor: &mut Cursor, head: &Head) -> Result<(), RpcError> {
+    async fn advance(&self, cursor: &mut Cursor, head: &Head, anchor: BlockNumHash) -> Result<(), RpcError> {
         if head.number <= cursor.block {
             return Ok(());
         }
@@ -60,10 +68,9 @@ impl Certificates {
             address: vec![self.contract],
             topics: vec![vec![BatchCertified::SIGNATURE_HASH]],
             from: cursor.block,
-            // Not every endpoint has the head yet.
             to: head.number - 1,
         };
-        let logs = self.rpc.logs((filter.to, head.parent).into(), &filter).await?;
+        let logs = batched_logs(&self.node, anchor, &filter).await?;
         let events = logs.iter().filter_map(|log| BatchCertified::decode_log_data(log.data()).ok());
         let open = cursor.slot..cursor.slot + RETAINED_SLOTS;
         for BatchCertified { slot, proposal, index, .. } in events.filter(|event| open.contains(&event.slot)) {

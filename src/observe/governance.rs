@@ -18,6 +18,8 @@ const METRIC: &str = "ditto_operator_governance_pending";
 const POWERS: &str = "ditto_governance_power_used";
 /// Notice periods last a day or more.
 const INTERVAL: Duration = Duration::from_secs(300);
+/// Or this many slots, if that is longer. A reading takes some dozen requests.
+const INTERVAL_SLOTS: u64 = 150;
 
 pub(crate) fn describe() {
     describe_gauge!(
@@ -36,10 +38,13 @@ pub(crate) fn follow(
     contracts: ContractsConfig,
     l1: Option<(Arc<Rpc>, Address)>,
     state_dir: PathBuf,
+    slot_seconds: u64,
     stop: CancellationToken,
 ) {
     tokio::spawn(stop.run_until_cancelled_owned(async move {
-        let (mut ticks, mut exporter) = (tokio::time::interval(INTERVAL), Exporter::default());
+        let slots = Duration::from_secs(INTERVAL_SLOTS.saturating_mul(slot_seconds));
+        let mut ticks = tokio::time::interval(INTERVAL.max(slots));
+        let mut exporter = Exporter::default();
         loop {
             ticks.tick().await;
             // The task that follows the chain reports an outage.

@@ -32,6 +32,8 @@ use crate::pipeline::engines::Engines;
 
 /// How often the signer's balance is read.
 const BALANCE_EVERY: Duration = Duration::from_secs(15);
+/// Or once in this many slots, if that is longer.
+const BALANCE_SLOTS: u64 = 10;
 /// How many slots ahead to search for the next turn; an operator with less than a thousandth of the power may have
 /// none.
 const LOOK_AHEAD: Slot = 1_024;
@@ -168,7 +170,8 @@ impl StatusSource {
     pub fn follow_balance(&self, target: Arc<Rpc>, stop: CancellationToken) {
         let status = self.clone();
         tokio::spawn(async move {
-            let mut every = tokio::time::interval(BALANCE_EVERY);
+            let slots = Duration::from_secs(BALANCE_SLOTS.saturating_mul(status.0.config.network.slot_seconds));
+            let mut every = tokio::time::interval(BALANCE_EVERY.max(slots));
             loop {
                 tokio::select! {
                     () = stop.cancelled() => return,

@@ -8,7 +8,8 @@ use ditto_chain::bindings::dry_run::DryRun::Standing;
 use ditto_chain::bindings::item_meter::ItemMeter;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
-use ditto_chain::{Batcher, ContractsConfig, Head, Request, Rpc, RpcError, StoragePrice};
+use ditto_chain::internal::routine_read;
+use ditto_chain::{Batcher, ContractsConfig, Head, Rpc, RpcError, StoragePrice};
 use ditto_evaluator::internal::{Evaluation, Evaluator, Pricing, Ran, Run, Simulator};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::consent::SigningDomain;
@@ -65,13 +66,19 @@ pub(crate) struct AtPin<'a> {
 }
 
 /// The terms of a slot's operations, with a rollup's data fee at the pin.
-pub(crate) async fn terms_at(network: &NetworkConfig, node: &Rpc, slot: Slot, head: &Head) -> Result<Terms, RpcError> {
+pub(crate) async fn terms_at(
+    network: &NetworkConfig,
+    node: &Arc<Rpc>,
+    slot: Slot,
+    head: &Head,
+) -> Result<Terms, RpcError> {
     let edition = network.edition(slot);
     let terms = network.at(slot).terms(edition);
     let Some(price) = Chain::for_terms(network.target_chain, edition).data_price else { return Ok(terms) };
     let (to, data) = price.question();
-    let answer: Bytes = node.ask_for(Request::call(to, &data, head.hash)).await?;
+    let answer = routine_read(node, (to, data), head.hash).await?;
     let malformed = || RpcError::shape(node.chain(), format!("{to} does not return the data fee"));
+    let answer: Bytes = serde_json::from_str(answer.get()).map_err(|_| malformed())?;
     Ok(Terms { data_wei: price.read_in(edition, &answer).ok_or_else(malformed)?, ..terms })
 }
 

@@ -8,7 +8,7 @@ use ditto_core::config::{ConfigError, Loaded};
 use ditto_core::doctor::{Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, storage};
 use ditto_runtime::store::StoreError;
 
-use ditto_settlement::internal::examine_latency;
+use ditto_settlement::internal::{Role, examine_latency};
 use ditto_settlement::ledger::{self, LedgerError};
 
 pub use ditto_settlement::fee_check as fees;
@@ -49,7 +49,7 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     fees::examine_room(&mut findings, rules, chains, head).await;
     governance::examine(&mut findings, &config, head).await;
     fees::examine(&mut findings, "submission", submission, rules, head);
-    examine_latency(&mut findings, rules, chains, Some(submission), head).await;
+    examine_latency(&mut findings, Role::Aggregator, rules, chains, Some(submission), head).await;
     if let Some(key) = key {
         submitter::balance(&mut findings, &config, key, head).await;
     }

@@ -5,6 +5,7 @@
 //! separated from the others (see `priority_queues`), and dry runs never share a batch.
 
 mod searches;
+mod widening;
 
 use std::sync::Arc;
 use std::time::Instant;

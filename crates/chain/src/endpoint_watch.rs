@@ -6,12 +6,13 @@ use ditto_runtime::health::Check;
 use futures::future::{join_all, try_join_all};
 use tokio_util::sync::CancellationToken;
 
+use crate::chain_id_check::CHAIN_ID_TTL;
 use crate::{Clients, RpcConfigError};
 
 /// Pause between two updates of the check: a reload may have replaced the endpoint.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
-/// Updates between two chain id checks. Following the head takes many times as many requests.
-const ASK_EVERY: u64 = 15;
+/// Updates between two chain id checks: two in the time for which an id is trusted.
+const ASK_EVERY: u64 = CHAIN_ID_TTL.as_secs() / 2;
 /// Updates after which the warning is logged again, so that it shows in the tail of the log.
 const REPEAT_EVERY: u64 = 600;
 

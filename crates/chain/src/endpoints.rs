@@ -36,6 +36,7 @@ impl Rpc {
         if here().count() < 2 {
             return false;
         }
+        self.head_in_doubt.notify_one();
         let asked = here().find(|endpoint| {
             let health = endpoint.health();
             health.paused(now).is_none() && !health.is_aside(None, now)

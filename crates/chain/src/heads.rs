@@ -45,6 +45,8 @@ pub struct Heads {
     came: Arc<Mutex<[Option<Instant>; 2]>>,
     /// The head's time at the last [`Self::next_second`].
     second: u64,
+    /// The pin of the slot that was opened last.
+    opened: watch::Sender<Option<Head>>,
 }
 
 impl Heads {
@@ -61,9 +63,9 @@ impl Heads {
     fn track(rpc: Arc<Rpc>, poll: Duration, announced: Announcements, stop: CancellationToken) -> Self {
         let (publish, seen) = watch::channel(Arc::new(BTreeMap::new()));
         let came = Arc::new(Mutex::new([None; 2]));
-        let tracker = Tracker::new(rpc.clone(), announced, publish, came.clone());
-        tokio::spawn(stop.run_until_cancelled_owned(tracker.run(poll)));
-        Self { rpc, seen, came, second: 0 }
+        let tracker = Tracker::new(rpc.clone(), announced, publish, came.clone(), poll);
+        tokio::spawn(stop.run_until_cancelled_owned(tracker.run()));
+        Self { rpc, seen, came, second: 0, opened: watch::Sender::new(None) }
     }
 
     #[must_use]
@@ -217,6 +219,24 @@ pub fn subscribe_heads(rpc: Arc<Rpc>, config: &ChainConfig, stop: CancellationTo
 pub fn head_arrival(heads: &Heads) -> Option<Instant> {
     let [before, last] = *heads.came.lock();
     before.and(last)
+}
+
+/// Announces that a slot is being opened at this pin.
+pub fn slot_opens(heads: &Heads, pin: Head) {
+    heads.opened.send_replace(Some(pin));
+}
+
+/// Waits for the next [`slot_opens`], and returns its pin. Routine reads and searches that begin then share the slot's
+/// requests. Use a timeout: only operators open slots, and they may miss some.
+pub async fn next_opened(heads: &Heads) -> Head {
+    let mut opened = heads.opened.subscribe();
+    loop {
+        // `heads` has the sender, so the channel stays open.
+        opened.changed().await.ok();
+        if let Some(pin) = *opened.borrow() {
+            return pin;
+        }
+    }
 }
 
 /// The block that a request returns.

@@ -9,6 +9,8 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
+#[cfg(not(target_family = "wasm"))]
+mod arrivals;
 mod ask;
 #[cfg(not(target_family = "wasm"))]
 mod batcher;
@@ -85,6 +87,8 @@ mod released;
 mod released_code;
 mod request;
 #[cfg(not(target_family = "wasm"))]
+mod routine;
+#[cfg(not(target_family = "wasm"))]
 mod rpc;
 #[cfg(not(target_family = "wasm"))]
 mod rules;
@@ -149,11 +153,13 @@ pub mod internal {
     #[cfg(not(target_family = "wasm"))]
     pub use crate::{
         call_sequence::{CallSequence, StepResult},
-        heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
+        heads::{head_arrival, next_opened, read_head, slot_opens, subscribe_heads, unconfirmed_pin},
+        log_search::batched_logs,
         obstacle::Obstacle,
         outage::is_filters_fault,
         pruning::{has_pruned_logs, require_logs},
         registration::registration,
+        routine::{ContractCall, routine_call, routine_calls, routine_read, routine_reads},
         rpc::{obstacle, round_trip, yield_to_due_work},
     };
 }

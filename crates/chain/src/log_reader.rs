@@ -1,5 +1,6 @@
 //! Requests pages of logs, and validates and verifies each of them.
 
+mod unguarded;
 mod verify;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -14,6 +15,13 @@ use crate::{Anchor, Answer, Batcher, LogFilter, Request, Rpc, RpcError};
 
 /// Headers that [`Rpc::log_anchor`] fetches. Providers index logs up to a few blocks late.
 const ANCHOR_HEADERS: u64 = 16;
+
+/// A well-formed answer that is not verified against the blooms yet.
+pub(super) struct Unverified {
+    pub(super) logs: Vec<Log>,
+    /// Whether the endpoint has shown that it has the anchor.
+    is_guarded: bool,
+}
 
 /// Reads logs on the chain that ends in one block.
 pub(super) struct Reader<'a> {
@@ -36,19 +44,61 @@ impl<'a> Reader<'a> {
 
     /// The logs of each filter, with one request each.
     pub(super) async fn read(&self, filters: &[LogFilter]) -> Vec<Result<Vec<Log>, RpcError>> {
-        let requests = filters.iter().map(|filter| filter.request(self.anchor));
-        let answers = match self.batcher {
-            Some(batcher) => join_all(requests.map(|request| batcher.ask(request))).await,
-            None => self.rpc.ask_all(requests.collect()).await,
-        };
+        if self.batcher.is_some() {
+            return join_all(filters.iter().map(|filter| self.read_batched(filter))).await;
+        }
+        let answers = self.rpc.ask_all(filters.iter().map(|filter| filter.request(self.anchor)).collect()).await;
         join_all(filters.iter().zip(answers).map(|(filter, answer)| self.check(filter, answer))).await
     }
 
+    async fn read_batched(&self, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
+        let answer = self.search(filter).await?;
+        self.verify(filter, answer).await
+    }
+
     async fn check(&self, filter: &LogFilter, answer: Answer) -> Result<Vec<Log>, RpcError> {
+        let logs = self.parse(filter, answer)?;
+        Ok(self.complete(filter, logs).await?.logs)
+    }
+
+    /// Requests a filter's logs, without guards where the headers can replace them.
+    pub(super) async fn search(&self, filter: &LogFilter) -> Result<Unverified, RpcError> {
+        if let Some(logs) = self.unguarded(filter).await? {
+            return Ok(Unverified { logs, is_guarded: false });
+        }
+        let answer = self.ask(filter.request(self.anchor)).await;
+        Ok(Unverified { logs: self.parse(filter, answer)?, is_guarded: true })
+    }
+
+    /// Completes the answer to this filter, or a wider one's [part](Unverified::part).
+    pub(super) async fn verify(&self, filter: &LogFilter, answer: Unverified) -> Result<Vec<Log>, RpcError> {
+        let completed = self.complete(filter, answer.logs).await?;
+        if answer.is_guarded || completed.is_proved {
+            return Ok(completed.logs);
+        }
+        let answer = self.ask(filter.request(self.anchor)).await;
+        self.check(filter, answer).await
+    }
+
+    async fn ask(&self, request: Request) -> Answer {
+        match self.batcher {
+            Some(batcher) => batcher.ask(request).await,
+            None => self.rpc.ask(request).await,
+        }
+    }
+
+    fn parse(&self, filter: &LogFilter, answer: Answer) -> Result<Vec<Log>, RpcError> {
         let json = answer?;
         self.bytes.fetch_add(json.get().len(), Ordering::Relaxed);
-        let logs = filter.read(self.rpc.chain(), self.anchor, json.get())?;
-        self.complete(filter, logs).await
+        filter.read(self.rpc.chain(), self.anchor, json.get())
+    }
+}
+
+impl Unverified {
+    /// The answer to a narrower filter.
+    pub(super) fn part(&self, filter: &LogFilter) -> Self {
+        let logs = self.logs.iter().filter(|log| filter.admits_log(log)).cloned().collect();
+        Self { logs, is_guarded: self.is_guarded }
     }
 }
 

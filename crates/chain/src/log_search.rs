@@ -4,7 +4,7 @@ use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 
 #[cfg(not(target_family = "wasm"))]
-pub use self::verified::{LogPage, LogPager};
+pub use self::verified::{LogPage, LogPager, batched_logs};
 use crate::pager::Pager;
 #[cfg(target_family = "wasm")]
 use crate::{Batcher, LogEntry};

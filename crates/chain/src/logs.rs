@@ -82,15 +82,11 @@ impl LogFilter {
         Request::new("eth_getLogs", &serde_json::json!([filter])).anchored(Anchor::Chain(anchor))
     }
 
-    pub(super) fn admits(&self, log: &LogEntry) -> bool {
-        self.matches(log.block_number, log.address, &log.topics)
-    }
-
     pub(super) fn admits_log(&self, log: &Log) -> bool {
         log.block_number.is_some_and(|block| self.matches(block, log.address(), log.topics()))
     }
 
-    fn matches(&self, block: u64, address: Address, topics: &[B256]) -> bool {
+    pub(super) fn matches(&self, block: u64, address: Address, topics: &[B256]) -> bool {
         (self.from..=self.to).contains(&block)
             && (self.address.is_empty() || self.address.contains(&address))
             && self

@@ -19,6 +19,7 @@ use parking_lot::RwLock;
 use serde_json::value::RawValue;
 
 use self::pin_agreement::Agreed;
+use crate::arrivals::Arrivals;
 use crate::behind::{is_behind, lag_pauses};
 use crate::endpoint::{Endpoint, Fault, Sending, batches, excluded, guards, next};
 use crate::evm::mirror::Mirror;
@@ -29,6 +30,7 @@ use crate::jsonrpc::{Reply, block_hash};
 use crate::logs::cache::BlockLogs;
 use crate::obstacle::Obstacle;
 use crate::page_size::Learned;
+use crate::routine::Reading;
 use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
 /// How long history waits for due work, and how often. So it gets a page every five seconds under any load.
@@ -47,6 +49,10 @@ pub struct Rpc {
     pub(super) mock_transport: Option<Arc<dyn MockTransport>>,
     pub(super) headers: Arc<Headers>,
     pub(super) block_logs: BlockLogs,
+    /// The routine reads that wait for others.
+    pub(super) readings: Arrivals<Reading>,
+    /// Notified when the endpoints may disagree with a subscription about the head.
+    pub(super) head_in_doubt: tokio::sync::Notify,
     /// Locked during a test for pruned logs.
     pub(super) testing_logs: tokio::sync::Mutex<()>,
     /// Runs calls at pins and heads.
@@ -150,6 +156,8 @@ impl Rpc {
             headers,
             testing_logs: Default::default(),
             block_logs: BlockLogs::default(),
+            readings: Arrivals::default(),
+            head_in_doubt: Default::default(),
         })
     }
 
@@ -319,6 +327,9 @@ impl Rpc {
                     last = Some(fault);
                 }
             }
+        }
+        if block.is_some() && !open.is_empty() {
+            self.head_in_doubt.notify_one();
         }
         let missing = self.failure(&endpoints, block, last);
         Some(answers.into_iter().map(|answer| answer.unwrap_or_else(|| Err(missing.clone()))).collect())

@@ -6,8 +6,8 @@
 //! of blocks or seconds that exceeds the chain's finality; until then the previous set stays in force. So the pin
 //! alone determines the set. Where stake gives power, suspended performers are read from the power source.
 //!
-//! Most lookups find the same set as the last one, and so make the same calls. These are sent in one batch, because
-//! the slot waits for the answers.
+//! Most lookups find the same set as the last one, and so make the same calls. These are sent together as routine reads,
+//! because the slot waits for the answers.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -20,6 +20,7 @@ use serde::Deserialize;
 
 use super::bindings::obls::OBLS;
 use super::bindings::rests::PerformerRests::restingCall;
+use super::routine::{ContractCall, routine_read, routine_reads};
 use super::{Anchor, Answer, Head, Request, Rpc, RpcError};
 use ditto_protocol::bls::{KeyError, PublicKey};
 use ditto_protocol::operators::{Member, OperatorSet, Settling};
@@ -104,9 +105,6 @@ pub struct SetReader {
     asked: Mutex<Vec<ContractCall>>,
 }
 
-/// A contract, and the data of a call to it.
-type ContractCall = (Address, Vec<u8>);
-
 /// Calls of OBLS and its power source at one block, with the answers so far.
 struct Lookup<'a> {
     reader: &'a SetReader,
@@ -122,10 +120,11 @@ impl Lookup<'_> {
     }
 
     async fn call_to<C: SolCall>(&mut self, to: Address, call: &C) -> Result<C::Return, RpcError> {
-        let (rpc, asked) = (&self.reader.rpc, (to, call.abi_encode()));
+        let rpc = &self.reader.rpc;
+        let asked: ContractCall = (to, call.abi_encode().into());
         let answer = match self.answers.get(&asked) {
             Some(answer) => answer.clone(),
-            None => rpc.ask(Request::call(to, &asked.1, self.block)).await,
+            None => routine_read(rpc, asked.clone(), self.block).await,
         };
         self.asked.push(asked);
         rpc.returned::<C>(to, answer)
@@ -165,8 +164,7 @@ impl SetReader {
     /// Begins a lookup at a block by repeating the calls of the last one.
     async fn lookup(&self, block: B256) -> Lookup<'_> {
         let calls = self.asked.lock().clone();
-        let requests = calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect();
-        let answers = if calls.is_empty() { Vec::new() } else { self.rpc.ask_all(requests).await };
+        let answers = routine_reads(&self.rpc, calls.clone(), block).await;
         Lookup { reader: self, block, answers: calls.into_iter().zip(answers).collect(), asked: Vec::new() }
     }
 

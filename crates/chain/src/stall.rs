@@ -72,6 +72,11 @@ pub(super) fn next_block(blocks: &BTreeMap<u64, Head>) -> Duration {
     longest_pause(blocks).unwrap_or(SLOWEST).min(SLOWEST) + Duration::from_secs(1)
 }
 
+/// The usual time between two blocks, and at most that of the slowest chain. Zero if unknown.
+pub(super) fn usual_pause(blocks: &BTreeMap<u64, Head>) -> Duration {
+    SLOWEST.min(Duration::from_millis(pace_ms(blocks).try_into().unwrap_or(u64::MAX)))
+}
+
 /// The average interval between these blocks, in milliseconds; 0 if unknown.
 fn pace_ms(blocks: &BTreeMap<u64, Head>) -> u128 {
     let ends = blocks.first_key_value().zip(blocks.last_key_value());

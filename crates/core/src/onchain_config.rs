@@ -297,10 +297,14 @@ impl Announcement {
 
     /// As [`Self::stored`], at another block. Only the text and its time can change.
     #[cfg(not(target_family = "wasm"))]
-    async fn stored_again(&self, rpc: &Rpc, block: B256) -> Result<Self, AnnouncementError> {
-        let center = Reader { rpc, contract: self.contract, block };
-        let (text, announced_at) =
-            futures::try_join!(center.read(AttestationCenter::announcementCall {}), center.announced_at())?;
+    async fn stored_again(&self, rpc: &std::sync::Arc<Rpc>, block: B256) -> Result<Self, AnnouncementError> {
+        use ditto_chain::internal::routine_call;
+        let (text, announced_at) = futures::join!(
+            routine_call(rpc, self.contract, &AttestationCenter::announcementCall {}, block),
+            routine_call(rpc, self.contract, &AttestationCenter::announcedAtCall {}, block),
+        );
+        let text = text.map_err(|cause| Reader { rpc, contract: self.contract, block }.explain(cause))?;
+        let announced_at = reads::if_supported(announced_at).map_err(unanswered)?.map(|time| time.saturating_to());
         Ok(Self { text: Some(text), announced_at, ..self.clone() })
     }
 
@@ -548,13 +552,17 @@ impl Reader<'_> {
     }
 
     async fn read<C: SolCall>(&self, call: C) -> Result<C::Return, AnnouncementError> {
-        self.rpc.call(self.contract, &call, self.block).await.map_err(|cause| match cause {
+        self.rpc.call(self.contract, &call, self.block).await.map_err(|cause| self.explain(cause))
+    }
+
+    fn explain(&self, cause: RpcError) -> AnnouncementError {
+        match cause {
             // The contract has no such function, or the address has no contract.
             cause @ (RpcError::Reverted(_) | RpcError::Shape { .. }) => {
                 AnnouncementError::Contract { address: self.contract, chain: self.rpc.chain(), cause }
             }
             cause => unanswered(cause),
-        })
+        }
     }
 }
 

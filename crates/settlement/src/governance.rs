@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::internal::{next_opened, routine_call};
 use ditto_chain::{ContractsConfig, Head, Heads, Request, Rpc, RpcError, SetError, SetReader, Settling, task_rule};
 use ditto_core::telemetry::Check;
 use ditto_p2p::Network;
@@ -17,10 +18,15 @@ use ditto_protocol::committee::Electorate;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::quorum::TaskRule;
 use parking_lot::{Mutex, RwLock};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
+
+use crate::ledger::Ledger;
 
 /// Pause after a failed update.
 const RETRY: Duration = Duration::from_secs(1);
+/// Slots after which an idle standby reads at the head, because its operator has opened none.
+const UNOPENED_SLOTS: u64 = 4;
 /// Most electorates that are kept: those of the open slots under both accepted sets, and some more.
 const ELECTORATES: usize = 64;
 
@@ -127,13 +133,68 @@ pub struct Following {
 }
 
 /// Updates `governance` with every head until `stop`.
-pub async fn follow(mut following: Following, governance: Governance, stop: CancellationToken) {
+pub async fn follow(following: Following, governance: Governance, stop: CancellationToken) {
+    follow_as(following, None, governance, stop).await;
+}
+
+/// An operator's standby. Without a batch, it reads at the pins of the operator's slots, which needs no request of its own.
+/// Proposals name the set at such a pin. With a batch, it follows the head, where the contract checks certificates.
+pub(crate) struct OperatorsStandby {
+    pub ledger: Ledger,
+    pub slot_seconds: u64,
+}
+
+impl OperatorsStandby {
+    /// Waits for the next block to read after this one.
+    async fn next_block(&self, heads: &mut Heads, last: Head) -> Option<Head> {
+        let pins = heads.clone();
+        let opened = async {
+            loop {
+                let pin = next_opened(&pins).await;
+                if pin.number > last.number {
+                    return pin;
+                }
+            }
+        };
+        let until = Instant::now() + Duration::from_secs(UNOPENED_SLOTS.saturating_mul(self.slot_seconds));
+        let needed = async {
+            loop {
+                let head = next_head(heads).await;
+                if self.ledger.open_batches() > 0 || Instant::now() >= until {
+                    return head;
+                }
+            }
+        };
+        tokio::select! {
+            biased;
+            head = needed => head,
+            pin = opened => Some(pin),
+        }
+    }
+}
+
+/// Waits for a head with a new timestamp.
+async fn next_head(heads: &mut Heads) -> Option<Head> {
+    if !heads.next_second().await {
+        std::future::pending::<()>().await;
+    }
+    heads.latest()
+}
+
+/// As [`follow`], in an aggregator or in an operator's standby.
+pub(crate) async fn follow_as(
+    mut following: Following,
+    standby: Option<OperatorsStandby>,
+    governance: Governance,
+    stop: CancellationToken,
+) {
     let sets = SetReader::new(following.rpc.clone(), following.contracts.obls, following.settling);
     let mut chain_known = false;
     let mut last: Option<Head> = None;
     let mut complained = String::new();
+    let mut block = following.heads.latest();
     loop {
-        let looked = match following.heads.latest() {
+        let looked = match block {
             Some(head) if last != Some(head) => {
                 last = Some(head);
                 Some(following.refresh(&sets, &governance, head, &mut chain_known).await)
@@ -174,16 +235,19 @@ pub async fn follow(mut following: Following, governance: Governance, stop: Canc
             None => {}
         }
         let wait = async {
-            if last.is_none() {
+            let Some(last) = last else {
                 tokio::time::sleep(RETRY).await;
-            } else if !following.heads.next_second().await {
-                std::future::pending::<()>().await;
+                return following.heads.latest();
+            };
+            match &standby {
+                Some(standby) => standby.next_block(&mut following.heads, last).await,
+                None => next_head(&mut following.heads).await,
             }
         };
-        tokio::select! {
+        block = tokio::select! {
             () = stop.cancelled() => return,
-            () = wait => {}
-        }
+            block = wait => block,
+        };
     }
 }
 
@@ -205,13 +269,15 @@ impl Following {
             *chain_known = true;
         }
         let call = AttestationCenter::taskDefinitionCall { id: self.task_definition };
-        let definition = self.rpc.call(self.contracts.attestation_center, &call, head.hash).await?;
+        let defining = routine_call(&self.rpc, self.contracts.attestation_center, &call, head.hash);
+        let (definition, accepted) = tokio::join!(defining, sets.accepted(&head));
+        let definition = definition?;
         let rule = task_rule(self.task_definition, &definition);
         governance.set_rule(definition.active.then_some(rule));
         if !definition.active {
             return Err(ReadError::Inactive { id: self.task_definition });
         }
-        let (current, before) = sets.accepted(&head).await?;
+        let (current, before) = accepted?;
         if governance.accept(std::iter::once(current.clone()).chain(before).collect()) {
             let (members, power) = (current.members.len(), current.total_power);
             tracing::info!(set = current.id, members, power, "operator set in force");

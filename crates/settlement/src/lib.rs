@@ -52,6 +52,6 @@ pub mod refusals {
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
-    pub use crate::latency_check::examine as examine_latency;
+    pub use crate::latency_check::{Role, examine as examine_latency};
     pub use crate::submit::right_of_way::rank_among_attesters;
 }

@@ -22,7 +22,7 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Tuning;
-use crate::governance::{self, Following, Governance};
+use crate::governance::{self, Following, Governance, OperatorsStandby};
 use crate::ledger::{self, Ledger, LedgerError};
 use crate::report::Report;
 use crate::submit::RightOfWay;
@@ -128,7 +128,9 @@ impl Service {
         let (own, announced) = (tuning.submission.clone(), network.adopted.clone());
         let broadcast = Broadcast::new(rpc.clone(), &own.rpc)?
             .bundling(account.clone(), move || own.route(announced_route(&announced)));
-        let following = tokio::spawn(governance::follow(
+        let standby = matches!(right_of_way, RightOfWay::Member { .. })
+            .then(|| OperatorsStandby { ledger: ledger.clone(), slot_seconds: network.slot_seconds });
+        let following = tokio::spawn(governance::follow_as(
             Following {
                 rpc: rpc.clone(),
                 heads: heads.clone(),
@@ -139,6 +141,7 @@ impl Service {
                 chain_check: checks.chain,
                 set_check: checks.set,
             },
+            standby,
             governance.clone(),
             stop,
         ));

@@ -21,7 +21,7 @@ use ditto_core::doctor::{
     Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
 use ditto_p2p::P2pConfig;
-use ditto_settlement::internal::examine_latency;
+use ditto_settlement::internal::{Role, examine_latency};
 use ditto_settlement::{fee_check, signer_check};
 
 use super::executor::{ExecutorTarget, settings};
@@ -145,7 +145,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
             fee_check::examine(&mut findings, "standby.submission", &standby.submission, &config.network, head);
         }
         let submission = standby.enabled.then_some(&standby.submission);
-        examine_latency(&mut findings, &config.network, &config.chains, submission, head).await;
+        examine_latency(&mut findings, Role::Operator, &config.network, &config.chains, submission, head).await;
     } else {
         findings.skip("network", "rules and contracts", "needs a node of the target chain");
     }

@@ -26,6 +26,8 @@ use ditto_tx::sender::Intent;
 
 /// Interval between two checks of the chain. Runs are remembered for longer.
 const CHECK_INTERVAL: Duration = Duration::from_secs(20);
+/// The test is read once in this many slots, if that is longer.
+const RULE_SLOTS: u64 = 10;
 /// Distance from the head at which blocks are checked: a certificate in a replaced block proves nothing.
 const BEHIND: u64 = 3;
 /// Most blocks per check. After a pause, older blocks are left to other operators.
@@ -75,15 +77,20 @@ impl Reporter {
 
     /// Reads the test again before it can have changed: otherwise this operator would sign when it must not.
     async fn keep_rule(&self) {
+        let slots = Duration::from_secs(RULE_SLOTS.saturating_mul(self.schedule.slot_seconds));
         loop {
+            let mut interval = CHECK_INTERVAL;
             if let Some(latest) = self.heads.latest() {
                 match Rule::read(self.chain.rpc(), self.obls, self.definition, latest.hash).await {
-                    Ok(rule) => self.attention.set_rule(rule),
+                    Ok(rule) => {
+                        self.attention.set_rule(rule);
+                        interval = interval.max(slots);
+                    }
                     Err(error) => tracing::debug!(%error, "cannot read the attention test; trying again"),
                 }
             }
-            let known_for = self.attention.rule().map_or(CHECK_INTERVAL, |rule| rule.known_for() / 2);
-            tokio::time::sleep(known_for.min(CHECK_INTERVAL)).await;
+            let known_for = self.attention.rule().map_or(interval, |rule| rule.known_for() / 2);
+            tokio::time::sleep(known_for.min(interval)).await;
         }
     }
 

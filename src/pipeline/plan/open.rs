@@ -7,6 +7,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
+use ditto_chain::internal::{routine_call, slot_opens};
 use ditto_chain::{ChainConfig, ContractsConfig, Head, Heads, RpcError, SetError, SetReader, task_rule};
 use ditto_p2p::admission::AcceptedSets;
 use ditto_protocol::bls::PublicKey;
@@ -123,6 +124,9 @@ impl Opener {
         delay: Delay,
     ) -> Result<Opened, NoPlan> {
         let target = &self.chains[&self.network.target_chain];
+        if let Some(heads) = self.heads.get(&self.network.target_chain) {
+            slot_opens(heads, head);
+        }
         let reading = async {
             futures::try_join!(
                 async { self.sets.accepted(&head).await.map_err(NoPlan::from) },
@@ -189,7 +193,7 @@ impl Opener {
         let id = self.network.task_definition;
         let target = &self.chains[&self.network.target_chain];
         let call = AttestationCenter::taskDefinitionCall { id };
-        let definition = target.call(self.contracts.attestation_center, &call, head.hash, None).await?;
+        let definition = routine_call(target.rpc(), self.contracts.attestation_center, &call, head.hash).await?;
         Ok(task_rule(id, &definition))
     }
 

@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering;
 use std::task::Poll;
 use std::time::Duration;
 
+use alloy::eips::BlockNumHash;
 use ditto_chain::{Batcher, ContractsConfig, Head, RpcError};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -43,6 +44,8 @@ use crate::workers::Fleet;
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// The scheduler's early reads are given up after this many round trips, because schedules do not need them.
 const EARLY_ROUND_TRIPS: u32 = 3;
+/// The same at a nearby endpoint, where they share the search that the registry waits for anyway.
+const SHARED_SEARCH: Duration = Duration::from_millis(100);
 /// Slots between two searches for unused code, each of which visits all workflows.
 const CODE_SWEEP_SLOTS: Slot = 1_024;
 
@@ -232,23 +235,24 @@ impl Plan {
     async fn open(&self, slot: Slot, (head, pins): (Head, Vec<Pin>)) -> Result<(Opened, Reserved), NoPlan> {
         let mut registry = self.registry.lock().await;
         let delay = self.opener.delay(slot);
+        let pin = BlockNumHash::new(head.number, head.hash);
+        // The scheduler's reads begin now if that saves a round trip, or a search.
+        let patience = match delay.round_trip.is_zero() {
+            true => registry.searches_recent(self.target.rpc(), pin).then_some(SHARED_SEARCH),
+            false => Some(EARLY_ROUND_TRIPS * delay.round_trip),
+        };
         let opening = self.opener.open(slot, (head, pins.clone()), delay).boxed();
         let syncing = self.sync(&mut registry, &head).boxed();
+        let sleepers = self.scheduler.next_rechecked();
+        let rechecking = self.occurrences.read_nonces(&sleepers, slot, head.hash).boxed();
         let mut reserved = self.scheduler.try_reserve();
-        let opened = if delay.round_trip.is_zero() {
-            let opened = opening.await?;
-            syncing.await?;
-            opened
-        } else {
-            // The scheduler's reads do not depend on these either.
-            let reading = reserved.as_mut().map(|scheduler| {
-                scheduler.read_early(&self.occurrences, slot, &pins, EARLY_ROUND_TRIPS * delay.round_trip).boxed()
-            });
-            let (opened, synced, _) = tokio::join!(opening, syncing, OptionFuture::from(reading));
-            let opened = opened?;
-            synced?;
-            opened
-        };
+        let reading = reserved
+            .as_mut()
+            .zip(patience)
+            .map(|(scheduler, patience)| scheduler.read_early(&self.occurrences, slot, &pins, patience).boxed());
+        let (opened, synced, (), _) = tokio::join!(opening, syncing, rechecking, OptionFuture::from(reading));
+        let opened = opened?;
+        synced?;
         let scheduler = match reserved {
             Some(scheduler) => scheduler,
             None => self.scheduler.reserve().await,

@@ -2,26 +2,30 @@
 //! operations end in events of one contract.
 //!
 //! Filters are merged if they differ in at most one list and their block ranges nearly cover the merged range. So no
-//! caller waits for much more data than it requested.
+//! caller waits for much more data than it requested. In the newest blocks, which have few logs, unlike filters share a request
+//! too (`widening`).
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use futures::future::join_all;
+use alloy::rpc::types::Log;
+use futures::future::{OptionFuture, join_all};
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
+use super::widening::{ALTERNATIVES, Wide, Widening};
+use crate::arrivals::Arrivals;
+use crate::log_reader::{Reader, Unverified};
 use crate::outage::is_filters_fault;
-use crate::{Batcher, LogEntry, LogFilter, RpcError};
+use crate::pager::page_blocks;
+use crate::{Batcher, LogFilter, RpcError};
 
-/// How long the first search waits for others, and how often at most. Waiting ends when no new search arrives.
-const WAIT: Duration = Duration::from_millis(2);
-const MOST_WAITS: usize = 5;
-/// Most values in a list. geth accepts 1,000.
-const ALTERNATIVES: usize = 500;
+/// How long a search waits for others.
+const PAUSE: Duration = Duration::from_millis(2);
 
-type Found = Result<Vec<LogEntry>, RpcError>;
+type Found = Result<Vec<Log>, RpcError>;
 
 /// A search that has not begun.
 #[derive(Debug)]
@@ -33,56 +37,76 @@ struct Search {
 
 /// The searches that wait for others. Cheap to clone.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Searches(Arc<Mutex<Vec<Search>>>);
+pub(crate) struct Searches {
+    waiting: Arc<Arrivals<Search>>,
+    widening: Arc<Mutex<Widening>>,
+}
 
 impl Searches {
     /// Searches for logs, together with others.
     pub(crate) async fn find(&self, node: &Batcher, anchor: BlockNumHash, filter: LogFilter) -> Found {
         let (asker, found) = oneshot::channel();
-        let is_first = {
-            let mut waiting = self.0.lock();
-            waiting.push(Search { anchor, filter, asker });
-            waiting.len() == 1
-        };
-        if is_first {
+        if self.waiting.add(Search { anchor, filter, asker }) {
             // A task of its own: the first caller may give up, and the others still wait.
-            let (searches, node) = (self.clone(), node.clone());
-            tokio::spawn(async move {
-                let waiting = searches.gather().await;
-                join_all(groups(waiting).into_iter().map(|group| group.settle(&node))).await;
-            });
+            tokio::spawn(self.clone().answer_waiting(node.clone()));
         }
         found.await.unwrap_or_else(|_| Err(RpcError::shape(node.rpc().chain(), "the search for logs has ended")))
     }
 
-    async fn gather(&self) -> Vec<Search> {
-        let mut known = 0;
-        for _ in 0..MOST_WAITS {
-            let waiting = self.0.lock().len();
-            if waiting == known {
-                break;
-            }
-            known = waiting;
-            tokio::time::sleep(WAIT).await;
+    async fn answer_waiting(self, node: Batcher) {
+        let mut by_anchor: BTreeMap<_, Vec<Search>> = BTreeMap::new();
+        for search in self.waiting.collect(PAUSE).await.into_iter().filter(|search| !search.asker.is_closed()) {
+            by_anchor.entry((search.anchor.number, search.anchor.hash)).or_default().push(search);
         }
-        std::mem::take(&mut *self.0.lock())
+        let answers = by_anchor.into_iter().map(|(anchor, searches)| self.answer(&node, anchor.into(), searches));
+        join_all(answers).await;
+    }
+
+    async fn answer(&self, node: &Batcher, anchor: BlockNumHash, searches: Vec<Search>) {
+        let groups = groups(searches);
+        let filters: Vec<&LogFilter> = groups.iter().map(|group| &group.filter).collect();
+        let wide = self.widening.lock().widen(&filters, anchor.number, page_blocks(node.rpc()));
+        let mut members = Vec::new();
+        let mut others = Vec::new();
+        for (index, group) in groups.into_iter().enumerate() {
+            if wide.as_ref().is_some_and(|wide| wide.members.contains(&index)) {
+                members.push(group);
+            } else {
+                others.push(group.settle(node, None));
+            }
+        }
+        let shared = wide.map(|wide| self.answer_together(node, anchor, wide, members));
+        tokio::join!(OptionFuture::from(shared), join_all(others));
+    }
+
+    /// Answers groups with one wide request. If that is refused, each makes its own.
+    async fn answer_together(&self, node: &Batcher, anchor: BlockNumHash, wide: Wide, mut groups: Vec<Group>) {
+        let reader = Reader::batched(node, anchor);
+        let answer = tokio::select! {
+            answer = reader.search(&wide.filter) => answer,
+            _ = join_all(groups.iter_mut().map(Group::abandoned)) => return,
+        };
+        match &answer {
+            Ok(answer) => self.widening.lock().answered(&wide, answer.logs.len()),
+            Err(error) if is_filters_fault(node.rpc(), anchor, wide.filter.to, error).await => {
+                self.widening.lock().pause(&wide);
+            }
+            Err(error) => return groups.into_iter().for_each(|group| group.deliver(&Err(error.clone()))),
+        }
+        join_all(groups.into_iter().map(|group| group.settle(node, answer.as_ref().ok()))).await;
     }
 }
 
-/// Searches with one request.
+/// Searches with one filter, at one anchor.
 struct Group {
     filter: LogFilter,
     searches: Vec<Search>,
 }
 
-fn groups(waiting: Vec<Search>) -> Vec<Group> {
+fn groups(searches: Vec<Search>) -> Vec<Group> {
     let mut groups: Vec<Group> = Vec::new();
-    for search in waiting.into_iter().filter(|search| !search.asker.is_closed()) {
-        let joined = groups.iter_mut().find_map(|group| {
-            let same = group.searches.first().is_some_and(|first| first.anchor == search.anchor);
-            Some((same.then(|| join(&group.filter, &search.filter)).flatten()?, group))
-        });
-        match joined {
+    for search in searches {
+        match groups.iter_mut().find_map(|group| Some((join(&group.filter, &search.filter)?, group))) {
             Some((filter, group)) => {
                 group.filter = filter;
                 group.searches.push(search);
@@ -94,13 +118,20 @@ fn groups(waiting: Vec<Search>) -> Vec<Group> {
 }
 
 impl Group {
-    /// Gives each caller its part of the logs. If the merged filter is refused, each search is retried alone, so that one
-    /// cannot fail the others.
-    async fn settle(mut self, node: &Batcher) {
+    /// Finds the logs, in a wider filter's answer if there is one. If the merged filter is refused, each search is retried
+    /// alone, so that one cannot fail the others.
+    async fn settle(mut self, node: &Batcher, wider: Option<&Unverified>) {
         let Some(anchor) = self.searches.first().map(|search| search.anchor) else { return };
+        let filter = self.filter.clone();
+        let finding = async {
+            match wider {
+                Some(answer) => Reader::batched(node, anchor).verify(&filter, answer.part(&filter)).await,
+                None => node.search(anchor, &filter).await,
+            }
+        };
         let found = tokio::select! {
-            found = node.search(anchor, &self.filter) => found,
-            _ = join_all(self.searches.iter_mut().map(|search| search.asker.closed())) => return,
+            found = finding => found,
+            () = self.abandoned() => return,
         };
         match found {
             Err(ref error)
@@ -112,15 +143,22 @@ impl Group {
                 });
                 join_all(alone).await;
             }
-            found => {
-                for Search { filter, asker, .. } in self.searches {
-                    let part =
-                        found.as_ref().map(|logs| logs.iter().filter(|log| filter.admits(log)).cloned().collect());
-                    // The caller may have given up.
-                    drop(asker.send(part.map_err(Clone::clone)));
-                }
-            }
+            found => self.deliver(&found),
         }
+    }
+
+    /// Gives each caller its part of the logs.
+    fn deliver(self, found: &Found) {
+        for Search { filter, asker, .. } in self.searches {
+            let part = found.as_ref().map(|logs| logs.iter().filter(|log| filter.admits_log(log)).cloned().collect());
+            // The caller may have given up.
+            drop(asker.send(part.map_err(Clone::clone)));
+        }
+    }
+
+    /// Returns when all callers have given up.
+    async fn abandoned(&mut self) {
+        join_all(self.searches.iter_mut().map(|search| search.asker.closed())).await;
     }
 }
 
@@ -194,11 +232,10 @@ mod tests {
                     filter(&list(address), [&list(topic), &list(other)], (from, from + length))
                 })
                 .collect();
-            let (block_hash, transaction_hash, data) = Default::default();
             let (address, topics) = (Address::repeat_byte(address), [topic, other].map(B256::repeat_byte).to_vec());
-            let log = LogEntry { address, topics, data, block_number, block_hash, transaction_hash, log_index: 0 };
+            let admits = |filter: &LogFilter| filter.matches(block_number, address, &topics);
             if let Some(joined) = join(&filters[0], &filters[1]) {
-                prop_assert!(joined.admits(&log) || !filters.iter().any(|filter| filter.admits(&log)));
+                prop_assert!(admits(&joined) || !filters.iter().any(admits));
                 let blocks = |filter: &LogFilter| filter.to - filter.from + 1;
                 prop_assert!(blocks(&joined) <= filters.iter().map(blocks).sum::<u64>());
             }

@@ -172,7 +172,7 @@ pub(super) async fn load(
 }
 
 /// A call with state overrides.
-pub(super) fn call(to: Address, data: &[u8], overrides: Map<String, Value>, block: B256) -> Request {
+pub(crate) fn call(to: Address, data: &[u8], overrides: Map<String, Value>, block: B256) -> Request {
     let call = json!({ "from": Address::ZERO, "to": to, "data": hex::encode_prefixed(data), "gas": CALL_GAS });
     Request::new("eth_call", &json!([call, at(block), overrides])).anchored(Anchor::Hash(block))
 }

@@ -63,6 +63,7 @@ use super::{Anchor, Answer, Request, RpcError};
 
 use crate::config::{CallsAt, EvmConfig};
 pub use layouts::Sender;
+pub(crate) use load::call as call_with_overrides;
 pub use support::OwnCalls;
 
 /// Pins whose state is kept: those of the slots in progress, and of operations that are still valid.

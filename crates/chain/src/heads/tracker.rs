@@ -1,7 +1,9 @@
 //! The task that keeps a chain's recent blocks.
 //!
-//! An announced block that extends the known chain is added at once, without a request. Only polls replace blocks, and
-//! they continue beside a subscription. So a subscription that is silent or on another fork costs one poll.
+//! An announced block that extends the known chain is added at once, without a request. Only polls replace blocks.
+//!
+//! Polling pauses while the subscription delivers. It resumes when a block is overdue or does not extend the chain, and when
+//! a request casts doubt on the head. A rare poll also finds a subscription that is regular, but late.
 
 use std::collections::BTreeMap;
 use std::pin::pin;
@@ -15,10 +17,14 @@ use tokio::sync::{mpsc, watch};
 use super::poll::{KEPT, advance};
 use crate::cadence::BlockCadence;
 use crate::head::Head;
+use crate::stall::usual_pause;
 use crate::{Rpc, RpcError};
 
 /// Longest pause between two polls while no endpoint answers.
 const DOWN: Duration = Duration::from_secs(2);
+/// Beside a subscription that delivers, the head is polled once in this many blocks, and not more often than this.
+const AUDIT_BLOCKS: u32 = 16;
+const AUDIT_PAUSE: Duration = Duration::from_secs(20);
 
 type Blocks = BTreeMap<u64, Head>;
 /// A subscription's blocks. `None` stands for one that could not be read.
@@ -33,6 +39,12 @@ pub(super) struct Tracker {
     blocks: Blocks,
     cadence: BlockCadence,
     next_poll: Instant,
+    /// The configured pause between two polls.
+    interval: Duration,
+    /// When the subscription's next block is overdue. In the past unless it has delivered the newest one.
+    overdue: Instant,
+    /// When to poll even if it delivers.
+    audit: Instant,
 }
 
 impl Tracker {
@@ -41,13 +53,17 @@ impl Tracker {
         announced: Announcements,
         publish: watch::Sender<Arc<Blocks>>,
         came: Arc<Mutex<[Option<Instant>; 2]>>,
+        interval: Duration,
     ) -> Self {
         let cadence = BlockCadence::default();
-        Self { rpc, announced, publish, came, blocks: Blocks::new(), cadence, next_poll: Instant::now() }
+        let blocks = Blocks::new();
+        let now = Instant::now();
+        Self { rpc, announced, publish, came, blocks, cadence, next_poll: now, interval, overdue: now, audit: now }
     }
 
     /// Runs while anybody reads the blocks.
-    pub(super) async fn run(mut self, interval: Duration) {
+    pub(super) async fn run(mut self) {
+        let interval = self.interval;
         let chain = self.rpc.chain();
         let longer = ExponentialBuilder::new().with_min_delay(interval).with_max_delay(DOWN.max(interval));
         // Present during an outage.
@@ -75,13 +91,16 @@ impl Tracker {
         }
     }
 
-    /// Adds announced blocks until a time, or until one needs a poll.
-    async fn listen(&mut self, until: Instant) {
+    /// Adds announced blocks until a poll is needed. Only a block that does not extend the chain ends it before `earliest`.
+    async fn listen(&mut self, earliest: Instant) {
+        let rpc = self.rpc.clone();
         loop {
+            let until = earliest.max(self.overdue.min(self.audit));
             tokio::select! {
                 biased;
                 () = tokio::time::sleep_until(until.into()) => return,
                 Some(head) = self.announced.recv() => if !self.extend(head) { return },
+                () = rpc.head_in_doubt.notified() => self.audit = Instant::now(),
             }
         }
     }
@@ -106,8 +125,10 @@ impl Tracker {
         let is_overtaken = has_grown && newest(&polled).is_some_and(|head| self.has(&head));
         if !is_overtaken && newest(&polled) != newest(&self.blocks) {
             self.blocks = polled;
+            self.overdue = Instant::now();
             self.changed();
         }
+        self.audit = Instant::now() + AUDIT_PAUSE.max(AUDIT_BLOCKS * usual_pause(&self.blocks));
         unlinked.retain(|head| !self.extend(*head));
         Ok(unlinked.is_empty())
     }
@@ -120,6 +141,9 @@ impl Tracker {
             if self.blocks.len() as u64 > KEPT {
                 self.blocks.pop_first();
             }
+            // Blocks arrive unevenly, and a poll for each one that is a little late would find nothing.
+            let usual = usual_pause(&self.blocks);
+            self.overdue = Instant::now() + usual + (usual / 4).max(2 * self.interval);
             self.changed();
         }
         self.has(&head)

@@ -15,11 +15,12 @@ use futures::{StreamExt, TryStreamExt};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 
+use super::unguarded::{may_be_lag, span_range};
 use super::{LogFilter, Reader};
 use crate::headers::BlockBloom;
 use crate::logs::cache::{AllLogs, Cached, RECENT};
 use crate::node_error::PRUNED;
-use crate::{Anchor, Request, RpcError};
+use crate::{Anchor, Answer, Request, RpcError};
 
 /// Blocks that one search fetches concurrently. Each may have a megabyte of logs.
 const AT_ONCE: usize = 4;
@@ -33,14 +34,22 @@ enum Fetched {
     Refused,
 }
 
+/// An answer with the logs that it had left out.
+pub(super) struct Completed {
+    pub logs: Vec<Log>,
+    /// Whether every block of the range was verified against an exact bloom.
+    pub is_proved: bool,
+}
+
 impl Reader<'_> {
     /// Adds the logs that the answer to a filter left out of recent blocks.
-    pub(super) async fn complete(&self, filter: &LogFilter, mut logs: Vec<Log>) -> Result<Vec<Log>, RpcError> {
+    pub(super) async fn complete(&self, filter: &LogFilter, mut logs: Vec<Log>) -> Result<Completed, RpcError> {
         let from = filter.from.max(self.anchor.number.saturating_sub(RECENT - 1));
         if from > filter.to {
-            return Ok(logs);
+            return Ok(Completed { logs, is_proved: false });
         }
         let mut suspects = self.rpc.headers.blooms(self.anchor, from);
+        let mut is_proved = span_range(&suspects, self.anchor, filter);
         suspects.retain(|header| {
             header.block.number <= filter.to && expects_more(header, filter, &logs[of_block(&logs, header.block)])
         });
@@ -48,6 +57,7 @@ impl Reader<'_> {
             |header: BlockBloom| async move { Ok::<_, RpcError>((header.block, self.all_logs(&header).await?)) };
         let blocks: Vec<_> = futures::stream::iter(suspects).map(fetch).buffered(AT_ONCE).try_collect().await?;
         for (block, all) in blocks {
+            is_proved &= all.is_some();
             let matching = all.as_deref().unwrap_or_default().iter().filter(|log| filter.admits_log(log));
             let answered = of_block(&logs, block);
             if matching.clone().count() > answered.len() {
@@ -59,7 +69,7 @@ impl Reader<'_> {
                 logs.splice(answered, matching.cloned());
             }
         }
-        Ok(logs)
+        Ok(Completed { logs, is_proved })
     }
 
     async fn all_logs(&self, header: &BlockBloom) -> Result<AllLogs, RpcError> {
@@ -111,8 +121,13 @@ impl Reader<'_> {
     async fn fetch(&self, header: &BlockBloom) -> Result<Fetched, RpcError> {
         let (chain, block) = (self.rpc.chain(), header.block);
         let all = LogFilter { from: block.number, to: block.number, ..LogFilter::default() };
-        let answer = self.rpc.ask(all.request(self.anchor)).await;
-        let unfiltered = match answer.and_then(|json| all.read(chain, block, json.get())) {
+        let read = |answer: Answer| answer.and_then(|json| all.read(chain, block, json.get()));
+        // The logs name their block, so guards are needed only to tell a refusal from a missing block.
+        let mut logs = read(self.rpc.ask(self.without_guards(&all)).await);
+        if logs.as_ref().is_err_and(may_be_lag) {
+            logs = read(self.rpc.ask(all.request(self.anchor)).await);
+        }
+        let unfiltered = match logs {
             // Where the bloom's meaning is not certain, any log shows that the block is indexed.
             Ok(logs) if covers(&logs, &header.bloom) || (!header.is_exact && !logs.is_empty()) => {
                 return Ok(Fetched::Complete(logs));

@@ -71,15 +71,22 @@ impl Batcher {
     /// # Errors
     /// As [`Rpc::logs`].
     pub async fn logs(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
-        match self.rpc().headers.narrow(anchor, filter) {
-            Some(filter) => self.searches.find(self, anchor, filter).await,
-            None => Ok(Vec::new()),
-        }
+        Ok(batched_logs(self, anchor, filter).await?.into_iter().filter_map(LogEntry::from_log).collect())
     }
 
     /// Runs a search without waiting for others.
-    pub(crate) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<LogEntry>, RpcError> {
-        let logs = all(Reader::batched(self, anchor), filter).await?;
-        Ok(logs.into_iter().filter_map(LogEntry::from_log).collect())
+    pub(crate) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
+        all(Reader::batched(self, anchor), filter).await
+    }
+}
+
+/// As [`Batcher::logs`], with all fields that the node returns.
+///
+/// # Errors
+/// As [`Rpc::logs`].
+pub async fn batched_logs(node: &Batcher, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
+    match node.rpc().headers.narrow(anchor, filter) {
+        Some(filter) => node.searches.find(node, anchor, filter).await,
+        None => Ok(Vec::new()),
     }
 }

@@ -36,6 +36,11 @@ impl Cached {
 }
 
 impl BlockLogs {
+    /// Whether the endpoint has refused the logs of the last block that was fetched.
+    pub(crate) fn are_refused(&self) -> bool {
+        self.0.lock().iter().rev().find_map(|(_, entry)| entry.get()).is_some_and(|cached| cached.logs.is_none())
+    }
+
     /// A block's entry, which concurrent searches share.
     pub(crate) fn entry(&self, block: B256) -> Arc<OnceCell<Cached>> {
         let mut entries = self.0.lock();

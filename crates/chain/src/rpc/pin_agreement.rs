@@ -92,6 +92,7 @@ impl Rpc {
         if winner != block.hash {
             metrics::counter!("ditto_rpc_pins_outvoted_total", "chain" => self.chain().to_string()).increment(1);
             tracing::warn!(chain = self.chain(), number = block.number, ours = %block.hash, %winner, "most endpoints have another block at the pin; theirs is taken");
+            self.head_in_doubt.notify_one();
             return false;
         }
         if agreed.0.len() == REMEMBERED {

@@ -11,6 +11,7 @@ mod logs;
 mod mirror;
 mod mirror_seeds;
 mod replace;
+mod routine;
 mod slow;
 mod subscription;
 

@@ -102,3 +102,47 @@ async fn a_poll_replaces_an_announced_fork() {
     eventually("the polled block is the head", async || heads.latest().is_some_and(|head| head.timestamp == 3_000))
         .await;
 }
+
+/// Follows the first of two nodes with the same blocks through a proxy, and subscribes at the second.
+async fn subscribed_with_polls(block_seconds: u64) -> (Heads, Arc<Rpc>, Proxy, [proxy::Anvil; 2], impl Sized) {
+    let nodes = [proxy::Anvil::start(0).await, proxy::Anvil::start(0).await];
+    let polled = Proxy::start(&nodes[0]).await;
+    let config = ChainConfig { ws: Some(vec![nodes[1].url.as_str().into()]), ..config(&[&polled]) };
+    let rpc = rpc(&config);
+    let stop = CancellationToken::new();
+    let heads = ditto_chain::internal::subscribe_heads(rpc.clone(), &config, stop.clone());
+    let mut seconds = 0;
+    // The announcing node gets each block first.
+    let has_arrived = async || {
+        seconds += block_seconds;
+        let block = nodes[1].mine(seconds).await;
+        tokio::time::sleep(Duration::from_millis(200)).await;
+        let is_announced = heads.latest().is_some_and(|head| head.hash == block.hash);
+        assert_eq!(nodes[0].mine(seconds).await, block);
+        is_announced
+    };
+    eventually("a block is announced", has_arrived).await;
+    (heads, rpc, polled, nodes, stop.drop_guard())
+}
+
+#[tokio::test]
+async fn polls_pause_beside_a_subscription_until_a_request_misses_its_block() {
+    let (heads, rpc, polled, nodes, _running) = subscribed_with_polls(12).await;
+    let announced = nodes[1].mine(1_200).await;
+    eventually("the fork is announced", async || heads.latest().is_some_and(|head| head.hash == announced.hash)).await;
+    let canonical = nodes[0].mine(1_212).await;
+    polled.forget();
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    assert_eq!(polled.requests(), 0, "it would poll every 20 ms");
+    rpc.ask(number_at(Address::ZERO, announced.hash)).await.unwrap_err();
+    eventually("a poll replaces it", async || heads.latest().is_some_and(|head| head.hash == canonical.hash)).await;
+}
+
+#[tokio::test]
+async fn a_silent_subscription_is_replaced_by_polls() {
+    let (heads, _, _, nodes, _running) = subscribed_with_polls(1).await;
+    for seconds in [1_200, 1_212] {
+        let block = nodes[0].mine(seconds).await;
+        eventually("a poll finds the block", async || heads.latest().is_some_and(|head| head.hash == block.hash)).await;
+    }
+}

@@ -2,7 +2,8 @@
 //!
 //! A reading establishes the rules of the four slots after its block's, because no later text applies sooner. A slot's pin
 //! lags by at most two slots. So the next reading begins as soon as the head is three slots further, which is no later than
-//! the first slot without rules gets its pin.
+//! the first slot without rules gets its pin. An operator also reads at each slot's pin, in the request that opens the slot,
+//! and so rarely needs a request of its own.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -10,6 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Address;
+use ditto_chain::internal::next_opened;
 use ditto_chain::{Head, Heads, Rpc};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::internal::{adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from};
@@ -58,22 +60,38 @@ struct Pause {
     longest: Duration,
     /// A head of at least this Unix time ends it sooner.
     until_head: u64,
+    /// So does a slot that is opened at a later block than this one.
+    until_pin_after: u64,
 }
 
 impl Pause {
     fn fixed(longest: Duration) -> Self {
-        Self { longest, until_head: u64::MAX }
+        Self { longest, until_head: u64::MAX, until_pin_after: u64::MAX }
     }
 
-    async fn wait(self, mut heads: Heads) {
+    /// Returns the block of the next reading.
+    async fn wait(self, heads: &Heads) -> Option<Head> {
+        let opened = async {
+            loop {
+                let pin = next_opened(heads).await;
+                if pin.number > self.until_pin_after {
+                    return pin;
+                }
+            }
+        };
         let reached = async {
+            let mut heads = heads.clone();
             while heads.latest().is_none_or(|head| head.timestamp < self.until_head) {
                 if !heads.changed().await {
                     std::future::pending::<()>().await;
                 }
             }
         };
-        tokio::time::timeout(self.longest, reached).await.ok();
+        tokio::select! {
+            biased;
+            _ = tokio::time::timeout(self.longest, reached) => heads.latest(),
+            pin = opened => Some(pin),
+        }
     }
 }
 
@@ -150,17 +168,25 @@ impl Follower {
             if self.heads.latest().is_none() {
                 tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();
             }
+            let mut block = self.heads.latest();
             loop {
-                let pause = self.poll(&mut state, &on_change).await;
-                pause.wait(self.heads.clone()).await;
+                let pause = match block {
+                    Some(block) => self.poll(&mut state, block, &on_change).await,
+                    None => Pause::fixed(RETRY_DELAY),
+                };
+                block = pause.wait(&self.heads).await;
             }
         }));
         has_rules
     }
 
     /// Returns the pause before the next poll.
-    async fn poll(&self, state: &mut Polling, on_change: &impl Fn(Result<&Announcement, &AnnouncementError>)) -> Pause {
-        let Some(head) = self.heads.latest() else { return Pause::fixed(RETRY_DELAY) };
+    async fn poll(
+        &self,
+        state: &mut Polling,
+        head: Head,
+        on_change: &impl Fn(Result<&Announcement, &AnnouncementError>),
+    ) -> Pause {
         let stored = match &state.last {
             Some(last) => last.stored_again(&self.rpc, head.hash).await,
             None => Announcement::stored(&self.rpc, self.contract, head.hash).await,
@@ -221,7 +247,9 @@ impl Follower {
             Ok(_) if problem.is_none() => self.usual_pause(head),
             // A new text's log may only be late.
             Ok(_) => Pause::fixed(Duration::from_secs(age).clamp(RETRY_DELAY, SEARCH_DELAY)),
-            Err(Unread::Behind { announced_at }) => Pause { until_head: announced_at, ..self.usual_pause(head) },
+            Err(Unread::Behind { announced_at }) => {
+                Pause { until_head: announced_at, ..Pause::fixed(self.usual_pause(head).longest) }
+            }
             Err(Unread::Rpc(_)) => Pause::fixed(RETRY_DELAY),
         }
     }
@@ -235,6 +263,7 @@ impl Follower {
         Pause {
             longest: Duration::from_secs(self.network.slot_seconds.saturating_mul(POLL_SLOTS)),
             until_head: next.max(head.timestamp.saturating_add(1)),
+            until_pin_after: head.number,
         }
     }
 

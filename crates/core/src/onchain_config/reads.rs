@@ -33,7 +33,12 @@ pub(super) async fn optional<C: SolCall>(
     call: C,
     block: B256,
 ) -> Result<Option<C::Return>, RpcError> {
-    match rpc.call(contract, &call, block).await {
+    if_supported(rpc.call(contract, &call, block).await)
+}
+
+/// The same for a call that was made.
+pub(super) fn if_supported<T>(answer: Result<T, RpcError>) -> Result<Option<T>, RpcError> {
+    match answer {
         Err(RpcError::Reverted(_)) => Ok(None),
         answer => answer.map(Some),
     }

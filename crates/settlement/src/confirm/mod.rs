@@ -55,6 +55,8 @@ const GAP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Load-balanced nodes see a block at different times, so they are polled again this long after it, and then rarely.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 const ASK_RARELY: Duration = Duration::from_secs(10);
+/// Without work, the balance and the nonce are read at most once in this many slots.
+const IDLE_SLOTS: u64 = 10;
 /// Pause between two searches of the ledger for tasks that ended long ago.
 const FORGET_EVERY: Duration = Duration::from_secs(10);
 
@@ -187,7 +189,8 @@ impl Confirm {
                 let poll = Poll::ask(&self.rpc, self.account.address(), hashes).await?;
                 self.fill_gaps(poll.mined, head).await;
                 // Later than the next search for nonce gaps, which needs a fresh response.
-                self.watched.ask_at = Instant::now() + if idle || known.is_some() { ASK_RARELY } else { ASK_AGAIN };
+                let usual = if known.is_some() { ASK_RARELY } else { ASK_AGAIN };
+                self.watched.ask_at = Instant::now() + if idle { ASK_RARELY.max(self.idle_pause()) } else { usual };
                 poll
             }
         };
@@ -215,6 +218,10 @@ impl Confirm {
         self.watched.last_response = Some((head.hash, poll));
         self.send_again(head).await;
         failed.map_or(Ok(()), Err)
+    }
+
+    fn idle_pause(&self) -> Duration {
+        Duration::from_secs(IDLE_SLOTS.saturating_mul(self.clock.schedule().slot_seconds))
     }
 
     /// Ends a submission whose nonce a newer certificate has taken. If it is mined after all, its events settle its tasks.
@@ -476,7 +483,9 @@ impl Confirm {
     }
 
     async fn read_balance(&mut self) {
-        if Instant::now() < self.watched.balance_at {
+        let is_idle = self.watched.lack == Some(Missing::Nothing) && self.ledger.open_batches() == 0;
+        let later = if is_idle { self.idle_pause().saturating_sub(BALANCE_EVERY) } else { Duration::ZERO };
+        if Instant::now() < self.watched.balance_at + later {
             return;
         }
         self.watched.balance_at = Instant::now() + BALANCE_EVERY;

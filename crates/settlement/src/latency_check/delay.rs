@@ -27,7 +27,7 @@ pub(super) struct Measured {
     lateness: f64,
     /// Whether a new block was seen, so that the bound is close.
     saw_arrival: bool,
-    block_time: f64,
+    pub block_time: f64,
 }
 
 pub(super) async fn measure(rpc: &Rpc, known: &Head) -> Result<Measured, RpcError> {

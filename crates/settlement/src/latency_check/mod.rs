@@ -1,7 +1,9 @@
 //! `doctor`'s checks of what delays a run: the target chain's endpoint, its subscription and the builders. None of them fails.
+//! The same measurements give an estimate of the node's requests.
 
 mod builders;
 mod delay;
+mod requests;
 mod subscription;
 
 use ditto_chain::{Head, Rpc};
@@ -9,6 +11,8 @@ use ditto_core::doctor::Findings;
 use ditto_core::doctor::chain::Chains;
 use ditto_protocol::network::NetworkConfig;
 
+use self::requests::Idle;
+pub use self::requests::Role;
 use crate::config::SubmissionConfig;
 
 const SECTION: &str = "latency";
@@ -16,6 +20,7 @@ const SECTION: &str = "latency";
 /// Runs the checks concurrently. `submission` is `None` for a node that submits nothing.
 pub async fn examine(
     findings: &mut Findings,
+    role: Role,
     network: &NetworkConfig,
     chains: &Chains,
     submission: Option<&SubmissionConfig>,
@@ -33,7 +38,10 @@ pub async fn examine(
     let lag = network.pin_times(network.target_chain, chain.pin_lag_seconds).announced_lag(u64::MAX);
     match measured {
         Ok(measured) => {
-            measured.report(findings, network.slot_seconds, lag, if is_subscribed { 0 } else { chain.poll_ms })
+            let poll_ms = (!is_subscribed).then_some(chain.poll_ms);
+            let slot_seconds = network.slot_seconds;
+            measured.report(findings, slot_seconds, lag, poll_ms.unwrap_or_default());
+            Idle { role, slot_seconds, block_seconds: measured.block_time, poll_ms }.report(findings);
         }
         Err(error) => findings.skip(SECTION, "expected delay", error.to_string()),
     }

@@ -3,7 +3,7 @@
 use ditto_chain::internal::read_head;
 use ditto_chain::{ChainConfig, Request};
 use ditto_core::doctor::{Findings, Status};
-use ditto_settlement::internal::examine_latency;
+use ditto_settlement::internal::{Role, examine_latency};
 use ditto_support::builder::Builder;
 
 use super::*;
@@ -22,11 +22,12 @@ async fn a_missing_subscription_and_a_broken_builder_are_warnings() {
     for (ws, subscription) in [(None, Status::Ok), (Some(vec![broken.as_str().into()]), Status::Warn)] {
         let chains = [(CHAIN, ChainConfig { ws, ..ChainConfig::new(vec![node.as_str().into()]) })].into();
         let mut findings = Findings::default();
-        examine_latency(&mut findings, &chain.network, &chains, Some(&submission), &head).await;
+        examine_latency(&mut findings, Role::Aggregator, &chain.network, &chains, Some(&submission), &head).await;
         let found = findings.list();
         let statuses: Vec<_> = found.iter().map(|finding| finding.status).collect();
         assert_eq!(statuses[..4], [subscription, Status::Ok, Status::Warn, Status::Warn], "{found:#?}");
         assert!(found[5].detail.contains("four round trips"), "{found:#?}");
+        assert_eq!(found[6].detail.contains("notifications"), subscription == Status::Ok, "{found:#?}");
         assert!(!format!("{found:?}").contains("SECRET"), "{found:#?}");
     }
     assert_eq!(builder.bundles(), 0);

@@ -9,14 +9,15 @@ use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::{countCall, isCancelledCall};
-use ditto_chain::{Batcher, Request, Rpc, RpcError};
+use ditto_chain::internal::{routine_calls, routine_read};
+use ditto_chain::{Answer, Batcher, Request, Rpc, RpcError};
 use ditto_protocol::task::WorkflowId;
-use futures::future::{try_join, try_join_all};
+use futures::future::{join, try_join_all};
 
 use super::Registry;
 use super::published::Change;
 
-/// Workflows that one sync checks for cancellation. With `count`, they fit into one batch.
+/// Workflows that one sync checks for cancellation. With `count`, they are routine reads.
 pub(super) const SAMPLE: usize = 32;
 /// The newest blocks, in which a missing publication is searched first. Most endpoints serve them in one page.
 const RECENT_BLOCKS: u64 = 2_000;
@@ -59,9 +60,12 @@ impl Audit {
 
 /// The number of workflows ever published in a registry, at a block. Zero before the registry's creation.
 pub(super) async fn published_count(node: &Batcher, registry: Address, block: B256) -> Result<u64, RpcError> {
-    let shape = |cause: String| RpcError::shape(node.rpc().chain(), format!("the registry's `count`: {cause}"));
-    let answer = node.ask(Request::call(registry, &countCall {}.abi_encode(), block)).await?;
-    let returned: Bytes = serde_json::from_str(answer.get()).map_err(|error| shape(error.to_string()))?;
+    read_count(node.rpc(), node.ask(Request::call(registry, &countCall {}.abi_encode(), block)).await)
+}
+
+fn read_count(rpc: &Rpc, answer: Answer) -> Result<u64, RpcError> {
+    let shape = |cause: String| RpcError::shape(rpc.chain(), format!("the registry's `count`: {cause}"));
+    let returned: Bytes = serde_json::from_str(answer?.get()).map_err(|error| shape(error.to_string()))?;
     if returned.is_empty() {
         return Ok(0);
     }
@@ -82,10 +86,21 @@ impl Sample {
         ids: Vec<WorkflowId>,
         pin: BlockNumHash,
     ) -> Result<Self, RpcError> {
-        let (count, cancelled) =
-            try_join(published_count(node, registry, pin.hash), cancelled(node, registry, &ids, pin)).await?;
-        Ok(Self { ids, count, has_cancelled: !cancelled.is_empty() })
+        let counting = routine_read(node.rpc(), (registry, countCall {}.abi_encode().into()), pin.hash);
+        let (count, has_cancelled) = join(counting, has_cancelled(node, registry, &ids, pin)).await;
+        Ok(Self { ids, count: read_count(node.rpc(), count)?, has_cancelled: has_cancelled? })
     }
+}
+
+/// Whether the contract shows one of a sample's workflows as cancelled.
+async fn has_cancelled(
+    node: &Batcher,
+    registry: Address,
+    ids: &[WorkflowId],
+    pin: BlockNumHash,
+) -> Result<bool, RpcError> {
+    let calls: Vec<isCancelledCall> = ids.iter().map(|id| isCancelledCall { id: *id }).collect();
+    Ok(routine_calls(node.rpc(), registry, &calls, pin.hash).await?.contains(&true))
 }
 
 /// Those of these workflows that the contract shows as cancelled.
@@ -126,7 +141,7 @@ impl Registry {
             Some(early) if early.ids == ids => early,
             _ if self.audit.is_due => Sample::read(node, self.address, ids, pin).await?,
             _ => {
-                let has_cancelled = !cancelled(node, self.address, &ids, pin).await?.is_empty();
+                let has_cancelled = has_cancelled(node, self.address, &ids, pin).await?;
                 Sample { ids, count: self.published.count(), has_cancelled }
             }
         };

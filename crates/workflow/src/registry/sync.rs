@@ -7,10 +7,10 @@ use alloy::primitives::B256;
 use alloy::rpc::types::Log;
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::registry::WorkflowRegistry::{WorkflowCancelled, WorkflowPublished};
-use ditto_chain::internal::{Page, page_blocks};
+use ditto_chain::internal::{Page, batched_logs, page_blocks};
 use ditto_chain::{Anchor, Batcher, LogFilter, Request, Rpc, RpcError};
 use ditto_protocol::proposal::Pin;
-use futures::future::{OptionFuture, join};
+use futures::future::join;
 use serde::Deserialize;
 
 use super::Registry;
@@ -51,11 +51,15 @@ impl Registry {
             } else {
                 self.audit.schedule();
                 // The newest blocks rarely have events, so their check need not wait for them.
-                let is_recent = self.published.synced().is_some() && pin.number - from < RECENT_BLOCKS;
-                let sample = is_recent.then(|| Sample::read(node, self.address, self.next_sample(), pin));
-                let (last, sample) = join(self.apply_page(rpc, from, pin), OptionFuture::from(sample)).await;
-                early = sample.and_then(Result::ok);
-                last?
+                if self.is_near(pin) {
+                    let sample = Sample::read(node, self.address, self.next_sample(), pin);
+                    let (last, sample) = join(self.apply_recent(node, from, pin), sample).await;
+                    early = sample.ok();
+                    last?
+                } else {
+                    early = None;
+                    self.apply_page(rpc, from, pin).await?
+                }
             };
             self.published.reached(last.number, last.hash);
             self.save().await;
@@ -70,6 +74,18 @@ impl Registry {
             from = self.next_block();
         }
         self.verify(node, pin, early).await
+    }
+
+    /// Whether a sync to this pin begins with a search of the newest blocks, which other searches can share.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn searches_recent(&self, rpc: &Rpc, pin: BlockNumHash) -> bool {
+        self.is_near(pin) && !rpc.headers_exclude(pin, &self.filter(self.next_block(), pin))
+    }
+
+    /// Whether only a few blocks up to the pin are left to read.
+    fn is_near(&self, pin: BlockNumHash) -> bool {
+        self.published.synced().is_some_and(|(synced, _)| (synced + 1..=synced + RECENT_BLOCKS).contains(&pin.number))
     }
 
     fn next_block(&self) -> u64 {
@@ -113,6 +129,17 @@ impl Registry {
             }
         }
         Ok(())
+    }
+
+    /// As [`Self::apply_page`], in the request that a slot's searches share.
+    async fn apply_recent(&mut self, node: &Batcher, from: u64, pin: BlockNumHash) -> Result<BlockNumHash, RpcError> {
+        let logs = match batched_logs(node, pin, &self.filter(from, pin)).await {
+            // Anybody can fill these blocks with publications.
+            Err(RpcError::TooLarge { .. }) => return self.apply_page(node.rpc(), from, pin).await,
+            logs => logs.map_err(|error| self.explain(node.rpc(), from, error))?,
+        };
+        self.apply_logs(node.rpc(), &Page { from, to: pin.number, logs }).await?;
+        Ok(pin)
     }
 
     /// Applies the events of one page from this block on, and returns the page's last block.

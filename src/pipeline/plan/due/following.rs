@@ -1,8 +1,10 @@
 //! Lets the scheduler follow the events of workflows, so that those without any can sleep.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
+use alloy::primitives::B256;
 use ditto_chain::RpcError;
 use ditto_evaluator::internal::Past;
 use ditto_protocol::clock::Slot;
@@ -29,6 +31,13 @@ impl Occurrences {
             advances.extend(index.map(|index| index.advance(*pin, true)));
         }
         futures::future::join_all(advances).await;
+    }
+
+    /// Reads the nonces that these sleepers' checks will need, before their slot is open.
+    pub(crate) async fn read_nonces(&self, sleepers: &[Arc<Workflow>], slot: Slot, pin: B256) {
+        let serial = sleepers.iter().map(Arc::as_ref).filter(|workflow| workflow.is_serial(self.network.edition(slot)));
+        let reading = self.executions.read_nonces(serial.collect(), pin);
+        tokio::time::timeout(Duration::from_secs(self.network.slot_seconds), reading).await.ok();
     }
 
     /// Matches a chain's new blocks against the event triggers, and returns the workflows whose events have changed.

@@ -313,8 +313,7 @@ impl Agenda {
     /// The checks of the next `count` workflows, as far as they sleep. Call it when all changes are known.
     pub(super) fn recheck(&mut self, count: usize, now: Now<'_>) -> Step {
         let mut step = Step::default();
-        let next = self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
-        let ids: Vec<WorkflowId> = next.take(count).map(|(id, _)| *id).collect();
+        let ids: Vec<WorkflowId> = self.recheck_order().take(count).map(|(id, _)| *id).collect();
         for id in ids {
             self.rechecked = id;
             if self.rotation.contains(id) || self.backlog.contains(id) {
@@ -344,6 +343,17 @@ impl Agenda {
             }
         }
         step
+    }
+
+    /// The sleepers among the workflows of the next [`Self::recheck`].
+    pub(super) fn next_rechecked(&self, count: usize) -> Vec<Arc<Workflow>> {
+        let next = self.recheck_order().take(count).map(|(_, entry)| entry);
+        next.filter(|entry| matches!(entry.state, State::Asleep)).map(|entry| entry.workflow.clone()).collect()
+    }
+
+    fn recheck_order(&self) -> impl Iterator<Item = (&WorkflowId, &Entry)> {
+        let all = self.entries.range(self.rechecked.saturating_add(1)..).chain(self.entries.range(..=self.rechecked));
+        all.map(|(id, entry)| (id, entry.as_ref()))
     }
 
     /// Visits a workflow, and returns why its checks were skipped.

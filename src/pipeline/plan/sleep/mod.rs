@@ -56,6 +56,9 @@ pub(super) use agenda::{depends_only_on_reads, sleeps_on_events};
 use refresh::{Mirrored, Refresh};
 use slot::{Now, Step, Timetable};
 
+/// Most sleepers whose nonces are read when a slot is opened, which waits for them.
+const EARLY_RECHECKS: usize = 16;
+
 /// Selects the workflows that each slot evaluates.
 pub struct Scheduler {
     config: WatchersConfig,
@@ -183,6 +186,11 @@ impl Scheduler {
     /// The published workflows that use feeds.
     pub(super) fn with_feeds(&self) -> Vec<Arc<Workflow>> {
         self.agenda.lock().with_feeds.values().cloned().collect()
+    }
+
+    /// The sleepers that the next plan will probably evaluate in full.
+    pub(super) fn next_rechecked(&self) -> Vec<Arc<Workflow>> {
+        self.agenda.lock().next_rechecked(self.config.recheck.min(EARLY_RECHECKS))
     }
 
     /// Whether a workflow was just cancelled, or has slept wrongly. A missing check is then no reason for a rejection.

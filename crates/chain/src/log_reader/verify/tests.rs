@@ -257,6 +257,51 @@ async fn the_newest_pages_cover_the_end_of_the_range() {
     rpc.newest_logs(anchor, &filter, 0).await.unwrap_err();
 }
 
+async fn batched_search(rpc: &Arc<Rpc>, anchor: BlockNumHash) -> Result<Vec<(u64, u64)>, RpcError> {
+    let logs = Batcher::start(rpc.clone(), 10).logs(anchor, &filter()).await?;
+    Ok(logs.iter().map(|log| (log.block_number, log.log_index)).collect())
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_guards_a_lagging_backend_still_hides_no_log() {
+    for is_verifiable in [true, false] {
+        let node = Node::new(1, Habits { no_receipts: true, needs_address: !is_verifiable, ..Habits::default() });
+        let (rpc, anchor) = node.connect().await;
+        for _ in 0..2 {
+            node.habits.lock().lagging_batches = 1;
+            assert_eq!(batched_search(&rpc, anchor).await.unwrap(), ALL, "verifiable: {is_verifiable}");
+        }
+    }
+    let node = Node::new(1, Habits::default());
+    let (rpc, anchor) = node.connect().await;
+    node.habits.lock().lagging_batches = usize::MAX;
+    batched_search(&rpc, anchor).await.unwrap_err();
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_guards_another_fork_s_logs_are_not_believed() {
+    /// Moves the logs of block 8 to another block of that number, in batches without guards.
+    #[derive(Debug)]
+    struct Forked(Arc<Node>);
+    impl MockTransport for Forked {
+        fn answer<'a>(&'a self, url: &'a Url, body: String) -> BoxFuture<'a, Result<Vec<u8>, String>> {
+            let hash = self.0.blocks[8].0.hash.to_string();
+            let other = if body.contains("eth_getBlockBy") { hash.clone() } else { B256::ZERO.to_string() };
+            Box::pin(async move {
+                let answer = String::from_utf8(self.0.answer(url, body).await?).unwrap();
+                Ok(answer.replace(&hash, &other).into_bytes())
+            })
+        }
+    }
+    let node = Node::new(1, Habits::default());
+    let config = ChainConfig::new(vec!["http://node.test".into()]);
+    let rpc = Arc::new(Rpc::with_transport(1, &config, Arc::new(Forked(node.clone()))).unwrap());
+    let anchor = rpc.log_anchor(HEAD).await.unwrap();
+    let logs = Batcher::start(rpc, 10).logs(anchor, &filter()).await.unwrap();
+    assert_eq!(logs.len(), ALL.len());
+    assert!(logs.iter().all(|log| log.block_hash == node.blocks[log.block_number as usize].0.hash));
+}
+
 /// The clock runs, because a paused one does not advance while the test yields.
 #[tokio::test]
 async fn a_lagging_backend_does_not_move_the_head_back() {

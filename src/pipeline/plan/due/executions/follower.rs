@@ -13,8 +13,8 @@ use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::CursorRecorded;
-use ditto_chain::internal::{page_blocks, yield_to_due_work};
-use ditto_chain::{Batcher, ContractsConfig, LogFilter, LogPager, OutcomeDecoder, RpcError};
+use ditto_chain::internal::{batched_logs, page_blocks, yield_to_due_work};
+use ditto_chain::{Batcher, ContractsConfig, LogFilter, LogPage, LogPager, OutcomeDecoder, RpcError};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Share;
 use ditto_protocol::userop::lane_of;
@@ -124,19 +124,16 @@ impl Follower {
         }
         let (address, topics) = (vec![self.contracts.attestation_center], vec![vec![BatchCertified::SIGNATURE_HASH]]);
         let filter = LogFilter { address, topics, from, to };
-        let (last, operations) = if to == pin.number && rpc.headers_exclude(pin, &filter) {
-            (pin, Vec::new())
-        } else {
-            let page = match pager.page(rpc, pin, &filter).await {
-                Err(error) if error.is_pruned() && from < last_final => return self.skip(pin, last_final).await,
-                page => page?,
-            };
-            *old_batches += page.logs.len();
-            if from < last_final && *old_batches > MAX_OLD_BATCHES {
-                return self.skip(pin, last_final).await;
-            }
-            (page.last, self.operations(&page.logs, pin).await?)
+        let page = match self.batches(pager, &filter, pin).await {
+            Err(error) if error.is_pruned() && from < last_final => return self.skip(pin, last_final).await,
+            page => page?,
         };
+        *old_batches += page.logs.len();
+        if from < last_final && *old_batches > MAX_OLD_BATCHES {
+            return self.skip(pin, last_final).await;
+        }
+        let operations = self.operations(&page.logs, pin).await?;
+        let last = page.last;
         self.index.send_modify(|index| {
             for Operation { key, block, sequence, slot, success, share } in operations {
                 let Some(share) = share else { continue };
@@ -145,6 +142,17 @@ impl Follower {
             index.reached(last, last_final);
         });
         Ok(last.number)
+    }
+
+    /// The next page of `BatchCertified` logs. The newest blocks share the request of the slot's other searches.
+    async fn batches(&self, pager: &mut LogPager, filter: &LogFilter, pin: BlockNumHash) -> Result<LogPage, RpcError> {
+        if filter.to == pin.number {
+            match batched_logs(&self.node, pin, filter).await {
+                Err(RpcError::TooLarge { .. }) => {}
+                logs => return Ok(LogPage { logs: logs?, last: pin }),
+            }
+        }
+        pager.page(self.node.rpc(), pin, filter).await
     }
 
     /// Continues after this block. A record that lacks an execution stays behind its lane's nonce, so it is not used.

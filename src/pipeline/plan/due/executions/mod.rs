@@ -6,6 +6,7 @@
 //! has the executions in the network that this one succeeds. An old workflow reads only the end of the bitmap (`tail`).
 
 mod bitmap;
+mod early_nonces;
 mod follower;
 mod index;
 mod old_nonces;
@@ -18,7 +19,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, U256};
+use alloy::primitives::{Address, B256, U256};
 use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::predecessorCall;
 use ditto_chain::{Batcher, ContractsConfig, RpcError};
@@ -36,6 +37,7 @@ use crate::observe::failures::Failures;
 use crate::pipeline::derived::LastPart;
 use crate::pipeline::messages::SlotContext;
 use bitmap::Bitmap;
+use early_nonces::EarlyNonces;
 use follower::{Follower, LANES};
 use index::Index;
 use records::{Executed, Record, Records, Source};
@@ -71,6 +73,7 @@ pub(super) struct Executions {
     pins: watch::Sender<BlockNumHash>,
     failures: Arc<Failures>,
     predecessors: OnceCell<Vec<Address>>,
+    early_nonces: EarlyNonces,
     _follower: AbortOnDropHandle<()>,
 }
 
@@ -111,6 +114,7 @@ impl Executions {
             pins,
             failures,
             predecessors: OnceCell::new(),
+            early_nonces: EarlyNonces::default(),
             _follower,
         }
     }
@@ -118,6 +122,19 @@ impl Executions {
     /// Lets the index continue up to a slot's pin.
     pub(super) fn follow(&self, pin: BlockNumHash) {
         self.pins.send_replace(pin);
+    }
+
+    /// Reads the nonces of serial workflows as routine reads, for their checks at this pin.
+    pub(super) async fn read_nonces(&self, workflows: Vec<&Workflow>, pin: B256) {
+        let mut modules = vec![self.contracts.validator_module];
+        modules.extend(self.predecessors.get().into_iter().flatten());
+        let mut keys = Vec::new();
+        for workflow in workflows {
+            for module in &modules {
+                keys.extend(nonce_keys(*module, workflow.id as u32).map(|key| (workflow.account, key)));
+            }
+        }
+        self.early_nonces.read(self.node.rpc(), self.contracts.entry_point, keys, pin).await;
     }
 
     /// The slot of the run that served a due time, if the index already shows it. Then its retries need no request.
@@ -281,6 +298,9 @@ impl Executions {
     async fn sequence(&self, module: Address, publication: Publication, context: &SlotContext) -> Result<u64, Unknown> {
         // An account may change its layout.
         let keys = nonce_keys(module, publication.id as u32);
+        if let Some(nonces) = self.early_nonces.get(publication.account, &keys, context.head.hash) {
+            return Ok(sum_of_sequences(&nonces));
+        }
         let slots = keys.map(|key| nonce_slot(publication.account, key));
         match self.node.rpc().stored(self.contracts.entry_point, &slots, context.head.hash).await {
             Some(nonces) => Ok(sum_of_sequences(&nonces)),

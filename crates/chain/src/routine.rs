@@ -1,0 +1,170 @@
+//! Combines a node's routine reads of a block into one `eth_call`, because providers bill each request of a batch.
+//!
+//! Routine reads are small view calls of the network's own contracts, which do not depend on their sender. Those that
+//! begin at about the same time share a request, and nothing is kept afterwards. The node runs them even where this
+//! process runs calls, because loading their state takes more requests.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use alloy::primitives::{Address, B256, Bytes, U256, address};
+use alloy::sol_types::SolCall;
+use futures::future::join_all;
+use serde_json::value::to_raw_value;
+use serde_json::{Map, json};
+use tokio::sync::oneshot;
+
+use crate::endpoint::Endpoint;
+use crate::evm::call_with_overrides;
+use crate::request::decode;
+use crate::{Answer, Request, Rpc, RpcError};
+
+/// An unused address for [`CALL_EACH`].
+const CALLER: Address = address!("d177000000000000000000000000000000000006");
+/// Makes static calls. Its input has an address, a length and so many bytes for each, and its output a flag for success, a
+/// length and so many bytes. It halts if less than a million gas is left, so a call that ran out of gas is not taken for a revert.
+const CALL_EACH: &str = concat!(
+    "0x60006000",           // output = 0, input = 0
+    "5b36811015604757",     // while input < CALLDATASIZE:
+    "8060200135",           //   length = CALLDATALOAD(input + 32)
+    "80826040018437",       //   CALLDATACOPY(output, input + 64, length)
+    "60006000828585355afa", //   success = STATICCALL(GAS, CALLDATALOAD(input), output, length, 0, 0)
+    "8352",                 //   MSTORE(output, success)
+    "01604001",             //   input += 64 + length
+    "3d8260200152",         //   MSTORE(output + 32, RETURNDATASIZE)
+    "3d6000836040013e",     //   RETURNDATACOPY(output + 64, 0, RETURNDATASIZE)
+    "903d0160400190",       //   output += 64 + RETURNDATASIZE
+    "620f42405a11600457fe", //   if GAS <= 1,000,000: INVALID
+    "5b506000f3",           // RETURN(0, output)
+);
+/// How long a read waits for others. Far below a node's own latency.
+const PAUSE: Duration = Duration::from_millis(1);
+
+/// A contract, and the data of a call to it.
+pub type ContractCall = (Address, Bytes);
+
+/// One caller's reads.
+#[derive(Debug)]
+pub(crate) struct Reading {
+    block: B256,
+    calls: Vec<ContractCall>,
+    asker: oneshot::Sender<Vec<Answer>>,
+}
+
+/// The answers to routine reads, in their order. Each equals that to [`Request::call`].
+pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {
+    // A simulated chain runs no code. An endpoint with false state may be the one that would answer.
+    if calls.is_empty() || rpc.mock_transport.is_some() || rpc.endpoints().iter().any(Endpoint::has_false_state) {
+        return separately(rpc, &calls, block).await;
+    }
+    let count = calls.len();
+    let (asker, answers) = oneshot::channel();
+    if rpc.readings.add(Reading { block, calls, asker }) {
+        // A task of its own: the first caller may give up, and the others still wait.
+        tokio::spawn(answer_waiting(rpc.clone()));
+    }
+    answers.await.unwrap_or_else(|_| vec![Err(rpc.shape("the read has ended")); count])
+}
+
+/// The answer to one routine read.
+///
+/// # Errors
+/// As [`Rpc::ask`].
+pub async fn routine_read(rpc: &Arc<Rpc>, call: ContractCall, block: B256) -> Answer {
+    routine_reads(rpc, vec![call], block).await.pop().unwrap_or_else(|| Err(rpc.shape("no answer")))
+}
+
+/// As [`Rpc::call`], for a routine read.
+///
+/// # Errors
+/// As [`Rpc::call`].
+pub async fn routine_call<C: SolCall>(
+    rpc: &Arc<Rpc>,
+    to: Address,
+    call: &C,
+    block: B256,
+) -> Result<C::Return, RpcError> {
+    rpc.returned::<C>(to, routine_read(rpc, (to, call.abi_encode().into()), block).await)
+}
+
+/// The same for several calls of one function.
+///
+/// # Errors
+/// As [`Rpc::call`].
+pub async fn routine_calls<C: SolCall>(
+    rpc: &Arc<Rpc>,
+    to: Address,
+    calls: &[C],
+    block: B256,
+) -> Result<Vec<C::Return>, RpcError> {
+    let calls = calls.iter().map(|call| (to, call.abi_encode().into())).collect();
+    routine_reads(rpc, calls, block).await.into_iter().map(|answer| rpc.returned::<C>(to, answer)).collect()
+}
+
+async fn answer_waiting(rpc: Arc<Rpc>) {
+    let mut by_block: BTreeMap<B256, Vec<Reading>> = BTreeMap::new();
+    for reading in rpc.readings.collect(PAUSE).await {
+        by_block.entry(reading.block).or_default().push(reading);
+    }
+    join_all(by_block.into_iter().map(|(block, readings)| answer_block(&rpc, block, readings))).await;
+}
+
+async fn answer_block(rpc: &Rpc, block: B256, mut readings: Vec<Reading>) {
+    let distinct: BTreeSet<&ContractCall> = readings.iter().flat_map(|reading| &reading.calls).collect();
+    let calls: Vec<ContractCall> = distinct.into_iter().cloned().collect();
+    let answers = tokio::select! {
+        answers = together(rpc, &calls, block) => answers,
+        _ = join_all(readings.iter_mut().map(|reading| reading.asker.closed())) => return,
+    };
+    let answers: BTreeMap<&ContractCall, Answer> = calls.iter().zip(answers).collect();
+    let answer = |call: &ContractCall| answers.get(call).cloned().unwrap_or_else(|| Err(rpc.shape("no answer")));
+    for reading in readings {
+        // The caller may have given up.
+        drop(reading.asker.send(reading.calls.iter().map(answer).collect()));
+    }
+}
+
+/// Sends the calls as one. An endpoint that answers, but does not run it, gets them separately.
+async fn together(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer> {
+    let answers = rpc.ask_each(&[&request(calls, block)], false).await;
+    let answer = answers.and_then(|mut answers| answers.pop()).unwrap_or_else(|| Err(rpc.shape("no answer")));
+    let output = match decode::<Bytes>(rpc.chain(), answer) {
+        Err(error @ (RpcError::Transport { .. } | RpcError::NoBlock { .. })) => return vec![Err(error); calls.len()],
+        output => output.ok(),
+    };
+    match output.and_then(|output| split(&output)).filter(|answers| answers.len() == calls.len()) {
+        Some(answers) => answers,
+        None => separately(rpc, calls, block).await,
+    }
+}
+
+async fn separately(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answer> {
+    rpc.ask_all(calls.iter().map(|(to, data)| Request::call(*to, data, block)).collect()).await
+}
+
+fn request(calls: &[ContractCall], block: B256) -> Request {
+    let mut input = Vec::new();
+    for (to, data) in calls {
+        input.extend(to.into_word());
+        input.extend(U256::from(data.len()).to_be_bytes::<32>());
+        input.extend_from_slice(data);
+    }
+    let overrides = Map::from_iter([(CALLER.to_string(), json!({ "code": CALL_EACH }))]);
+    call_with_overrides(CALLER, &input, overrides, block)
+}
+
+/// Splits the output of [`CALL_EACH`].
+fn split(mut output: &[u8]) -> Option<Vec<Answer>> {
+    let mut answers = Vec::new();
+    while !output.is_empty() {
+        let (success, rest) = output.split_first_chunk::<32>()?;
+        let (length, rest) = rest.split_first_chunk::<32>()?;
+        let (data, rest) = rest.split_at_checked(U256::from_be_bytes(*length).try_into().ok()?)?;
+        let data = Bytes::copy_from_slice(data);
+        let has_reverted = *success == [0; 32];
+        answers.push(if has_reverted { Err(RpcError::Reverted(data)) } else { Ok(to_raw_value(&data).ok()?) });
+        output = rest;
+    }
+    Some(answers)
+}

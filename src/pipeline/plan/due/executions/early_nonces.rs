@@ -1,0 +1,33 @@
+//! Reads the nonces that a slot's recheck of sleepers will need, in the request with which the slot is opened.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use alloy::primitives::{Address, B256, U256};
+use ditto_chain::Rpc;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
+use ditto_chain::internal::routine_calls;
+use parking_lot::Mutex;
+
+/// An account, and a key of its nonces in the EntryPoint.
+pub(super) type NonceKey = (Address, U256);
+
+/// Nonces at the last pin. They are found only by its hash, so a reorganisation cannot make them wrong.
+#[derive(Default)]
+pub(super) struct EarlyNonces(Mutex<HashMap<(B256, NonceKey), U256>>);
+
+impl EarlyNonces {
+    /// After an error, the check reads them again and reports it.
+    pub(super) async fn read(&self, rpc: &Arc<Rpc>, entry_point: Address, keys: Vec<NonceKey>, block: B256) {
+        let call = |(sender, key): &NonceKey| getNonceCall { sender: *sender, key: key.wrapping_to() };
+        let calls: Vec<getNonceCall> = keys.iter().map(call).collect();
+        let nonces = routine_calls(rpc, entry_point, &calls, block).await.unwrap_or_default();
+        *self.0.lock() = keys.into_iter().map(|key| (block, key)).zip(nonces).collect();
+    }
+
+    /// An account's nonces, if all of them were read at this block.
+    pub(super) fn get(&self, account: Address, keys: &[U256], block: B256) -> Option<Vec<U256>> {
+        let nonces = self.0.lock();
+        keys.iter().map(|key| nonces.get(&(block, (account, *key))).copied()).collect()
+    }
+}
