@@ -1,40 +1,66 @@
 //! Collects the requests that arrive at about the same time, without a task that waits for them.
 
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
 
 /// Most pauses of one collection, so that a steady stream does not hold up the first request.
 const MOST_PAUSES: usize = 5;
+/// Most pauses that a [`Hold`] adds. It lasts microseconds, unless its thread has to wait for a processor.
+const MOST_HELD_PAUSES: usize = 25;
 
 #[derive(Debug)]
-pub(crate) struct Arrivals<T>(Mutex<Vec<T>>);
+pub(crate) struct Arrivals<T> {
+    waiting: Mutex<Vec<T>>,
+    holds: AtomicUsize,
+}
+
+/// Shows that a caller is adding several items. A collection does not end meanwhile.
+pub(crate) struct Hold<'a>(&'a AtomicUsize);
+
+impl Drop for Hold<'_> {
+    fn drop(&mut self) {
+        self.0.fetch_sub(1, Ordering::Relaxed);
+    }
+}
 
 impl<T> Default for Arrivals<T> {
     fn default() -> Self {
-        Self(Mutex::default())
+        Self { waiting: Mutex::default(), holds: AtomicUsize::new(0) }
     }
 }
 
 impl<T> Arrivals<T> {
     /// Returns whether the item is the first one. Its caller must then start a task that calls [`Self::collect`].
     pub(crate) fn add(&self, item: T) -> bool {
-        let mut waiting = self.0.lock();
+        let mut waiting = self.waiting.lock();
         waiting.push(item);
         waiting.len() == 1
     }
 
+    pub(crate) fn hold(&self) -> Hold<'_> {
+        self.holds.fetch_add(1, Ordering::Relaxed);
+        Hold(&self.holds)
+    }
+
     /// Takes all items, once a pause has brought no new one.
     pub(crate) async fn collect(&self, pause: Duration) -> Vec<T> {
+        for _ in 0..MOST_HELD_PAUSES {
+            if self.holds.load(Ordering::Relaxed) == 0 {
+                break;
+            }
+            tokio::time::sleep(pause).await;
+        }
         let mut known = 0;
         for _ in 0..MOST_PAUSES {
-            let waiting = self.0.lock().len();
+            let waiting = self.waiting.lock().len();
             if waiting == known {
                 break;
             }
             known = waiting;
             tokio::time::sleep(pause).await;
         }
-        std::mem::take(&mut *self.0.lock())
+        std::mem::take(&mut *self.waiting.lock())
     }
 }

@@ -150,6 +150,17 @@ impl Batcher {
     }
 }
 
+/// Runs a future. The routine reads and searches that it begins at once share their requests, however slow the machine is.
+pub async fn in_shared_requests<F: Future>(node: &Batcher, future: F) -> F::Output {
+    let mut future = std::pin::pin!(future);
+    let mut holds = Some((node.rpc.readings.hold(), node.searches.hold()));
+    std::future::poll_fn(|task| {
+        let _holds = holds.take();
+        future.as_mut().poll(task)
+    })
+    .await
+}
+
 /// A call of a contract, optionally with other code there.
 fn request(to: Address, data: &[u8], block: B256, code_at_to: Option<&Bytes>, gas: &str) -> Request {
     let mut params = serde_json::json!([

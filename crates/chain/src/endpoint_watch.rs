@@ -11,8 +11,8 @@ use crate::{Clients, RpcConfigError};
 
 /// Pause between two updates of the check: a reload may have replaced the endpoint.
 const REPORT_EVERY: Duration = Duration::from_secs(1);
-/// Updates between two chain id checks: two in the time for which an id is trusted.
-const ASK_EVERY: u64 = CHAIN_ID_TTL.as_secs() / 2;
+/// Updates between two chain id checks: an id is checked again before the trust in it ends.
+const ASK_EVERY: u64 = CHAIN_ID_TTL.as_secs() * 3 / 4;
 /// Updates after which the warning is logged again, so that it shows in the tail of the log.
 const REPEAT_EVERY: u64 = 600;
 

@@ -152,6 +152,7 @@ pub mod internal {
     pub use crate::wasm_rpc::connect_with;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::{
+        batcher::in_shared_requests,
         call_sequence::{CallSequence, StepResult},
         heads::{head_arrival, next_opened, read_head, slot_opens, subscribe_heads, unconfirmed_pin},
         log_search::batched_logs,

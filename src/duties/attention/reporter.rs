@@ -27,7 +27,7 @@ use ditto_tx::sender::Intent;
 /// Interval between two checks of the chain. Runs are remembered for longer.
 const CHECK_INTERVAL: Duration = Duration::from_secs(20);
 /// The test is read once in this many slots, if that is longer.
-const RULE_SLOTS: u64 = 10;
+const RULE_SLOTS: u64 = 20;
 /// Distance from the head at which blocks are checked: a certificate in a replaced block proves nothing.
 const BEHIND: u64 = 3;
 /// Most blocks per check. After a pause, older blocks are left to other operators.

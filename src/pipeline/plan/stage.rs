@@ -8,7 +8,7 @@ use std::sync::atomic::Ordering;
 use std::task::Poll;
 use std::time::Duration;
 
-use alloy::eips::BlockNumHash;
+use ditto_chain::internal::in_shared_requests;
 use ditto_chain::{Batcher, ContractsConfig, Head, RpcError};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -21,7 +21,7 @@ use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_workflow::dry_run::DryRuns;
 use ditto_workflow::internal::Codes;
 use ditto_workflow::registry::{Registry, Workflow};
-use futures::future::OptionFuture;
+use futures::future::{OptionFuture, join4};
 use futures::{FutureExt, StreamExt, stream};
 use tokio::sync::{Mutex, mpsc};
 
@@ -44,8 +44,6 @@ use crate::workers::Fleet;
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// The scheduler's early reads are given up after this many round trips, because schedules do not need them.
 const EARLY_ROUND_TRIPS: u32 = 3;
-/// The same at a nearby endpoint, where they share the search that the registry waits for anyway.
-const SHARED_SEARCH: Duration = Duration::from_millis(100);
 /// Slots between two searches for unused code, each of which visits all workflows.
 const CODE_SWEEP_SLOTS: Slot = 1_024;
 
@@ -235,22 +233,17 @@ impl Plan {
     async fn open(&self, slot: Slot, (head, pins): (Head, Vec<Pin>)) -> Result<(Opened, Reserved), NoPlan> {
         let mut registry = self.registry.lock().await;
         let delay = self.opener.delay(slot);
-        let pin = BlockNumHash::new(head.number, head.hash);
-        // The scheduler's reads begin now if that saves a round trip, or a search.
-        let patience = match delay.round_trip.is_zero() {
-            true => registry.searches_recent(self.target.rpc(), pin).then_some(SHARED_SEARCH),
-            false => Some(EARLY_ROUND_TRIPS * delay.round_trip),
-        };
         let opening = self.opener.open(slot, (head, pins.clone()), delay).boxed();
         let syncing = self.sync(&mut registry, &head).boxed();
         let sleepers = self.scheduler.next_rechecked();
         let rechecking = self.occurrences.read_nonces(&sleepers, slot, head.hash).boxed();
         let mut reserved = self.scheduler.try_reserve();
-        let reading = reserved
-            .as_mut()
-            .zip(patience)
-            .map(|(scheduler, patience)| scheduler.read_early(&self.occurrences, slot, &pins, patience).boxed());
-        let (opened, synced, (), _) = tokio::join!(opening, syncing, rechecking, OptionFuture::from(reading));
+        // The scheduler's reads do not depend on these either.
+        let patience = EARLY_ROUND_TRIPS * delay.round_trip;
+        let reading =
+            reserved.as_mut().map(|scheduler| scheduler.read_early(&self.occurrences, slot, &pins, patience).boxed());
+        let all = join4(opening, syncing, rechecking, OptionFuture::from(reading));
+        let (opened, synced, (), _) = in_shared_requests(&self.target, all).await;
         let opened = opened?;
         synced?;
         let scheduler = match reserved {

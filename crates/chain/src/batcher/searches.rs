@@ -16,7 +16,7 @@ use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use super::widening::{ALTERNATIVES, Wide, Widening};
-use crate::arrivals::Arrivals;
+use crate::arrivals::{Arrivals, Hold};
 use crate::log_reader::{Reader, Unverified};
 use crate::outage::is_filters_fault;
 use crate::pager::page_blocks;
@@ -51,6 +51,10 @@ impl Searches {
             tokio::spawn(self.clone().answer_waiting(node.clone()));
         }
         found.await.unwrap_or_else(|_| Err(RpcError::shape(node.rpc().chain(), "the search for logs has ended")))
+    }
+
+    pub(crate) fn hold(&self) -> Hold<'_> {
+        self.waiting.hold()
     }
 
     async fn answer_waiting(self, node: Batcher) {

@@ -12,8 +12,8 @@ use crate::logs::cache::RECENT;
 
 /// Most values in a list. geth accepts 1,000.
 pub(super) const ALTERNATIVES: usize = 500;
-/// The logs that a wide answer should have at most, in about a megabyte. A slot waits for it.
-const MOST_LOGS: usize = 2_000;
+/// The logs that a wide answer should have at most, in some 600 kB. A slot waits for it.
+const MOST_LOGS: usize = 1_000;
 /// Most blocks of a wide filter: those that are read again for late logs, and those of a few slots.
 const MOST_BLOCKS: u64 = 2 * RECENT;
 /// Before the first answer: the blocks of a few slots on the fastest chain.

@@ -69,7 +69,7 @@ impl Pause {
         Self { longest, until_head: u64::MAX, until_pin_after: u64::MAX }
     }
 
-    /// Returns the block of the next reading.
+    /// Returns the pin of an opened slot, if that has ended the wait.
     async fn wait(self, heads: &Heads) -> Option<Head> {
         let opened = async {
             loop {
@@ -89,7 +89,7 @@ impl Pause {
         };
         tokio::select! {
             biased;
-            _ = tokio::time::timeout(self.longest, reached) => heads.latest(),
+            _ = tokio::time::timeout(self.longest, reached) => None,
             pin = opened => Some(pin),
         }
     }
@@ -168,13 +168,17 @@ impl Follower {
             if self.heads.latest().is_none() {
                 tokio::time::timeout(RETRY_DELAY, self.heads.clone().changed()).await.ok();
             }
-            let mut block = self.heads.latest();
+            let mut pin: Option<Head> = None;
             loop {
-                let pause = match block {
+                let mut pause = match pin.or_else(|| self.heads.latest()) {
                     Some(block) => self.poll(&mut state, block, &on_change).await,
                     None => Pause::fixed(RETRY_DELAY),
                 };
-                block = pause.wait(&self.heads).await;
+                // A pin is behind the head, and the next slot's reading is only a slot away.
+                if pin.is_some() && state.last.is_some() {
+                    pause.until_head = pause.until_head.saturating_add(self.network.slot_seconds);
+                }
+                pin = pause.wait(&self.heads).await;
             }
         }));
         has_rules

@@ -55,7 +55,8 @@ const GAP_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Load-balanced nodes see a block at different times, so they are polled again this long after it, and then rarely.
 const ASK_AGAIN: Duration = Duration::from_secs(1);
 const ASK_RARELY: Duration = Duration::from_secs(10);
-/// Without work, the balance and the nonce are read at most once in this many slots.
+/// Without work, the balance and the nonce are read this often, or once in so many slots if that is longer.
+const IDLE_PAUSE: Duration = Duration::from_secs(20);
 const IDLE_SLOTS: u64 = 10;
 /// Pause between two searches of the ledger for tasks that ended long ago.
 const FORGET_EVERY: Duration = Duration::from_secs(10);
@@ -190,7 +191,7 @@ impl Confirm {
                 self.fill_gaps(poll.mined, head).await;
                 // Later than the next search for nonce gaps, which needs a fresh response.
                 let usual = if known.is_some() { ASK_RARELY } else { ASK_AGAIN };
-                self.watched.ask_at = Instant::now() + if idle { ASK_RARELY.max(self.idle_pause()) } else { usual };
+                self.watched.ask_at = Instant::now() + if idle { self.idle_pause() } else { usual };
                 poll
             }
         };
@@ -221,7 +222,7 @@ impl Confirm {
     }
 
     fn idle_pause(&self) -> Duration {
-        Duration::from_secs(IDLE_SLOTS.saturating_mul(self.clock.schedule().slot_seconds))
+        IDLE_PAUSE.max(Duration::from_secs(IDLE_SLOTS.saturating_mul(self.clock.schedule().slot_seconds)))
     }
 
     /// Ends a submission whose nonce a newer certificate has taken. If it is mined after all, its events settle its tasks.

@@ -76,13 +76,6 @@ impl Registry {
         self.verify(node, pin, early).await
     }
 
-    /// Whether a sync to this pin begins with a search of the newest blocks, which other searches can share.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn searches_recent(&self, rpc: &Rpc, pin: BlockNumHash) -> bool {
-        self.is_near(pin) && !rpc.headers_exclude(pin, &self.filter(self.next_block(), pin))
-    }
-
     /// Whether only a few blocks up to the pin are left to read.
     fn is_near(&self, pin: BlockNumHash) -> bool {
         self.published.synced().is_some_and(|(synced, _)| (synced + 1..=synced + RECENT_BLOCKS).contains(&pin.number))

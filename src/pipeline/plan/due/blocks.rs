@@ -38,6 +38,8 @@ const MAX_SEEN_BLOCKS: usize = 4_096;
 const OLD_SEARCHES: usize = 4;
 /// Most of them that wait. A check that finds no room is repeated in a later slot.
 const MAX_WAITING: usize = 1_024;
+/// A time this soon after a seen block is extrapolated. The time up to which events have expired moves by a minute.
+const NEAR_SECONDS: u64 = 120;
 
 type OldSearch = Shared<BoxFuture<'static, Result<Option<Pin>, Unknown>>>;
 
@@ -142,14 +144,34 @@ impl Blocks {
         let search = async move {
             // The semaphore is never closed.
             let _permit = blocks.permits[purpose as usize].acquire().await;
-            // After an error, the check searches with guards.
-            blocks.approach(pin, seconds).await.ok();
+            if blocks.extrapolate(pin, seconds).await != Ok(true) {
+                // After an error, the check searches with guards.
+                blocks.approach(pin, seconds).await.ok();
+            }
             let found = blocks.check(pin, seconds).await;
             blocks.old_searches.lock().remove(&key);
             found
         };
         let start = || tokio::spawn(search).map(|joined| joined.unwrap_or(Err(Unknown))).boxed().shared();
         Ok(searches.entry(key).or_insert_with(start).clone())
+    }
+
+    /// Reads the two blocks that a steady block time predicts for a time just after a seen block. Returns whether they
+    /// surround it.
+    async fn extrapolate(&self, pin: Pin, seconds: u64) -> Result<bool, Unknown> {
+        let (before, _) = self.nearest_seen(pin, seconds);
+        let Some(before) = before.filter(|before| seconds - before.timestamp <= NEAR_SECONDS) else { return Ok(false) };
+        let passed = self.time(pin, pin.number).await?.saturating_sub(before.timestamp);
+        let blocks = pin.number - before.number;
+        // Where blocks share timestamps, no prediction is exact.
+        if passed < blocks {
+            return Ok(false);
+        }
+        // The middle of the second, so that a small error in the block time does not move the result.
+        let number = before.number + (2 * (seconds - before.timestamp) + 1) * blocks / (2 * passed);
+        let (block, next) =
+            tokio::try_join!(self.read_and_remember(pin, number), self.read_and_remember(pin, number + 1))?;
+        Ok(block.timestamp <= seconds && seconds < next.timestamp)
     }
 
     /// Reads the blocks around an old time without guards, which would triple the requests. They count only as seen.

@@ -12,6 +12,7 @@ use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::internal::events_start;
 use ditto_workflow::registry::Workflow;
+use futures::FutureExt;
 
 use super::{Occurrences, Unknown};
 use crate::observe::failures::Work;
@@ -20,17 +21,22 @@ use crate::pipeline::messages::SlotContext;
 const DAY_SECONDS: u64 = 86_400;
 
 impl Occurrences {
-    /// Lets the indexes read a slot's blocks before it is open. [`Self::new_events`] reports any error.
-    pub(crate) async fn read_early(&self, slot: Slot, pins: &[Pin]) {
-        let mut advances = Vec::new();
-        for pin in pins {
+    /// Lets the indexes read a slot's blocks in the background, before it is open. [`Self::new_events`] waits for them, and
+    /// reports any error.
+    pub(crate) fn read_early(&self, slot: Slot, pins: &[Pin], limit: Duration) {
+        for &pin in pins {
             if pin.chain_id == self.network.target_chain && self.network.edition(slot).rules().one_in_flight {
                 self.executions.follow(BlockNumHash::new(pin.number, pin.hash));
             }
-            let index = self.events.get(&pin.chain_id).filter(|index| index.triggers() > 0);
-            advances.extend(index.map(|index| index.advance(*pin, true)));
+            let Some(index) = self.events.get(&pin.chain_id).filter(|index| index.triggers() > 0).cloned() else {
+                continue;
+            };
+            let mut advance = async move { drop(tokio::time::timeout(limit, index.advance(pin, true)).await) }.boxed();
+            // Its searches begin at once, so that they share the registry's request.
+            if (&mut advance).now_or_never().is_none() {
+                tokio::spawn(advance);
+            }
         }
-        futures::future::join_all(advances).await;
     }
 
     /// Reads the nonces that these sleepers' checks will need, before their slot is open.

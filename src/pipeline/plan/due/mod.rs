@@ -114,7 +114,7 @@ pub struct Occurrences {
     module: Address,
     due_slots: DueSlots,
     /// By chain.
-    events: BTreeMap<u64, EventIndex>,
+    events: BTreeMap<u64, Arc<EventIndex>>,
     /// Permits for adding a workflow with `overlap` to these indexes.
     indexing: Semaphore,
     failures: Arc<Failures>,
@@ -144,7 +144,11 @@ impl Occurrences {
         Self {
             node: node.clone(),
             failures: index.failures.clone(),
-            events: reads.chains().iter().map(|(id, node)| (*id, EventIndex::start(node.clone(), &index))).collect(),
+            events: reads
+                .chains()
+                .iter()
+                .map(|(id, node)| (*id, EventIndex::start(node.clone(), &index).into()))
+                .collect(),
             blocks: Blocks::new(reads.clone(), index.store.clone()).into(),
             executions: Executions::start(network.clone(), node, contracts, index),
             indexing: Semaphore::new(overlap::INDEXING),

@@ -207,6 +207,10 @@ impl Scheduler {
 impl Reserved {
     /// Reads the chains' changes before a slot is open. [`Self::run`] reads what is missing after `patience`.
     pub(super) async fn read_early(&mut self, occurrences: &Occurrences, slot: Slot, pins: &[Pin], patience: Duration) {
+        occurrences.read_early(slot, pins, self.scheduler.slot + patience);
+        if patience.is_zero() {
+            return;
+        }
         let trace_from = self.scheduler.config.trace_from;
         let mut advances = Vec::new();
         for (chain, mirrored) in &mut self.followed.mirrors {
@@ -216,8 +220,7 @@ impl Reserved {
                 advances.push(mirrored.advance_early(*pin));
             }
         }
-        let reading = async { tokio::join!(occurrences.read_early(slot, pins), join_all(advances)) };
-        drop(tokio::time::timeout(patience, reading).await);
+        drop(tokio::time::timeout(patience, join_all(advances)).await);
     }
 
     /// Applies the publications and cancellations since the last plan.
