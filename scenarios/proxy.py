@@ -1,6 +1,7 @@
 """An endpoint between a node and its chain. docs/test-network.md lists its faults."""
 
 import json
+from collections import Counter
 from dataclasses import dataclass
 from urllib.error import HTTPError
 
@@ -42,6 +43,10 @@ class Proxy:
     def counts(self) -> Counts:
         counts = json.loads(get(f"{self.control}/counts"))
         return Counts(sum(counts["methods"].values()), sum(counts["refused"].values()), counts["searched_blocks"])
+
+    def methods(self) -> Counter[str]:
+        """The requests so far, by method."""
+        return Counter(json.loads(get(f"{self.control}/counts"))["methods"])
 
     def release(self) -> list[str]:
         """Lets the requests pass that `hold` has held so far, and returns their methods."""

@@ -36,7 +36,9 @@ class CountedRollup(Rollup):
 
     def launch(self, name: str) -> None:
         flags = self.operator_flags if name == "operator" else ()
-        self.start_node(name, *flags, overrides={f"chains.{self.chain_id}.rpc": [self.endpoints[name].url]})
+        chain = f"chains.{self.chain_id}"
+        # Nitro runs all calls. Nodes would recognise anvil, and probe its rules at every pin.
+        self.start_node(name, *flags, overrides={f"{chain}.rpc": [self.endpoints[name].url], f"{chain}.evm.calls": "node"})
 
 
 class Idle(Job):
@@ -57,13 +59,13 @@ class Idle(Job):
         self.wake_one()
         slot_seconds = json.loads(get(f"{self.network.nodes['operator'].url()}/status"))["slot_seconds"]
         self.network.pause(RESTING_SLOTS * slot_seconds)
-        before = {name: endpoint.counts() for name, endpoint in self.network.endpoints.items()}
+        before = {name: endpoint.methods() for name, endpoint in self.network.endpoints.items()}
         began = time.monotonic()
         self.network.pause(COUNTED_SLOTS * slot_seconds)
         for name, endpoint in self.network.endpoints.items():
-            requests = endpoint.counts().since(before[name]).requests
-            per_slot = requests * slot_seconds / (time.monotonic() - began)
-            print(f"the {name} makes {per_slot:.2f} requests a slot", flush=True)
+            methods = endpoint.methods() - before[name]
+            per_slot = methods.total() * slot_seconds / (time.monotonic() - began)
+            print(f"the {name} makes {per_slot:.2f} requests a slot: {dict(methods.most_common())}", flush=True)
             if per_slot > MOST_PER_SLOT[name]:
                 raise Failure(f"an idle {name} may make {MOST_PER_SLOT[name]} requests a slot")
         self.wake_one()
