@@ -8,14 +8,15 @@ mod searches;
 mod widening;
 
 use std::sync::Arc;
-use std::time::Instant;
 
+use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, B256, Bytes, U64};
 use alloy::sol_types::SolCall;
 use ditto_evm::GasProfile;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
 
 use self::searches::Searches;
+use super::log_reader::Reader;
 use super::priority_queues::{self, Waiting};
 use super::request::is_out_of_gas;
 use super::storage_price::{StoragePrice, measured_price, price_probe};
@@ -56,11 +57,12 @@ impl Batcher {
     }
 
     async fn ask_node(&self, request: Request) -> Answer {
-        let (asker, answer) = oneshot::channel();
-        let ended = || RpcError::shape(self.rpc.chain(), "the batcher has ended");
-        let waiting = Waiting { request, since: Instant::now(), asker };
-        self.queue.send(waiting).await.map_err(|_| ended())?;
-        answer.await.map_err(|_| ended())?
+        priority_queues::ask(&self.queue, self.rpc.chain(), request).await
+    }
+
+    /// Reads logs in this batcher's batches.
+    pub(super) fn reader(&self, anchor: BlockNumHash) -> Reader<'_> {
+        Reader::batched(&self.rpc, &self.queue, anchor)
     }
 
     /// Calls a contract at a block, with a fixed sender and gas, so that providers' defaults do not matter;

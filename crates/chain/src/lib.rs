@@ -78,6 +78,8 @@ mod pager;
 mod priority_queues;
 #[cfg(not(target_family = "wasm"))]
 mod pruning;
+#[cfg(not(target_family = "wasm"))]
+mod reading;
 mod refusals;
 mod refused;
 #[cfg(not(target_family = "wasm"))]
@@ -159,8 +161,9 @@ pub mod internal {
         obstacle::Obstacle,
         outage::is_filters_fault,
         pruning::{has_pruned_logs, require_logs},
+        reading::ContractCall,
         registration::registration,
-        routine::{ContractCall, routine_call, routine_calls, routine_read, routine_reads},
+        routine::{routine_call, routine_calls, routine_read, routine_reads},
         rpc::{obstacle, round_trip, yield_to_due_work},
     };
 }

@@ -8,10 +8,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use alloy::eips::BlockNumHash;
 use alloy::rpc::types::Log;
 use futures::future::join_all;
+use tokio::sync::mpsc;
 
 use crate::behind::lag_pauses;
 use crate::jsonrpc::block_hash;
-use crate::{Anchor, Answer, Batcher, LogFilter, Request, Rpc, RpcError};
+use crate::priority_queues::{self, Waiting};
+use crate::{Anchor, Answer, LogFilter, Request, Rpc, RpcError};
 
 /// Headers that [`Rpc::log_anchor`] fetches. Providers index logs up to a few blocks late.
 const ANCHOR_HEADERS: u64 = 16;
@@ -27,24 +29,24 @@ pub(super) struct Unverified {
 pub(super) struct Reader<'a> {
     pub(super) rpc: &'a Rpc,
     pub(super) anchor: BlockNumHash,
-    /// Combines the requests with those of other callers.
-    batcher: Option<&'a Batcher>,
+    /// A batcher's queue, which combines the requests with those of other callers.
+    queue: Option<&'a mpsc::Sender<Waiting>>,
     /// The bytes of all answers so far.
     pub(super) bytes: AtomicUsize,
 }
 
 impl<'a> Reader<'a> {
     pub(super) fn new(rpc: &'a Rpc, anchor: BlockNumHash) -> Self {
-        Self { rpc, anchor, batcher: None, bytes: AtomicUsize::new(0) }
+        Self { rpc, anchor, queue: None, bytes: AtomicUsize::new(0) }
     }
 
-    pub(super) fn batched(batcher: &'a Batcher, anchor: BlockNumHash) -> Self {
-        Self { batcher: Some(batcher), ..Self::new(batcher.rpc(), anchor) }
+    pub(super) fn batched(rpc: &'a Rpc, queue: &'a mpsc::Sender<Waiting>, anchor: BlockNumHash) -> Self {
+        Self { queue: Some(queue), ..Self::new(rpc, anchor) }
     }
 
     /// The logs of each filter, with one request each.
     pub(super) async fn read(&self, filters: &[LogFilter]) -> Vec<Result<Vec<Log>, RpcError>> {
-        if self.batcher.is_some() {
+        if self.queue.is_some() {
             return join_all(filters.iter().map(|filter| self.read_batched(filter))).await;
         }
         let answers = self.rpc.ask_all(filters.iter().map(|filter| filter.request(self.anchor)).collect()).await;
@@ -81,8 +83,8 @@ impl<'a> Reader<'a> {
     }
 
     async fn ask(&self, request: Request) -> Answer {
-        match self.batcher {
-            Some(batcher) => batcher.ask(request).await,
+        match self.queue {
+            Some(queue) => priority_queues::ask(queue, self.rpc.chain(), request).await,
             None => self.rpc.ask(request).await,
         }
     }

@@ -57,6 +57,15 @@ pub(super) fn start(rpc: &Arc<Rpc>, batch: usize) -> mpsc::Sender<Waiting> {
     open(rpc, batch, permits.saturating_mul(rpc.width()), vec![few, slow])
 }
 
+/// Sends a request through the first lane.
+pub(super) async fn ask(queue: &mpsc::Sender<Waiting>, chain: u64, request: Request) -> Answer {
+    let (asker, answer) = oneshot::channel();
+    let ended = || RpcError::shape(chain, "the batcher has ended");
+    let waiting = Waiting { request, since: Instant::now(), asker };
+    queue.send(waiting).await.map_err(|_| ended())?;
+    answer.await.map_err(|_| ended())?
+}
+
 fn open(rpc: &Arc<Rpc>, batch: usize, permits: usize, next: Vec<mpsc::Sender<Waiting>>) -> mpsc::Sender<Waiting> {
     let (queue, waiting) = mpsc::channel(rpc.limits().queue);
     let lane = Lane { rpc: rpc.clone(), batch, permits: Arc::new(Semaphore::new(permits)), next };

@@ -17,6 +17,7 @@ use tokio::sync::oneshot;
 
 use crate::endpoint::Endpoint;
 use crate::evm::call_with_overrides;
+use crate::reading::{ContractCall, Reading};
 use crate::request::decode;
 use crate::{Answer, Request, Rpc, RpcError};
 
@@ -40,17 +41,6 @@ const CALL_EACH: &str = concat!(
 );
 /// How long a read waits for others. Far below a node's own latency.
 const PAUSE: Duration = Duration::from_millis(1);
-
-/// A contract, and the data of a call to it.
-pub type ContractCall = (Address, Bytes);
-
-/// One caller's reads.
-#[derive(Debug)]
-pub(crate) struct Reading {
-    block: B256,
-    calls: Vec<ContractCall>,
-    asker: oneshot::Sender<Vec<Answer>>,
-}
 
 /// The answers to routine reads, in their order. Each equals that to [`Request::call`].
 pub async fn routine_reads(rpc: &Arc<Rpc>, calls: Vec<ContractCall>, block: B256) -> Vec<Answer> {

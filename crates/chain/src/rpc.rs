@@ -30,7 +30,7 @@ use crate::jsonrpc::{Reply, block_hash};
 use crate::logs::cache::BlockLogs;
 use crate::obstacle::Obstacle;
 use crate::page_size::Learned;
-use crate::routine::Reading;
+use crate::reading::Reading;
 use crate::{Anchor, Answer, ChainConfig, MockTransport, Request, RpcConfigError, RpcError, RpcLimits};
 
 /// How long history waits for due work, and how often. So it gets a page every five seconds under any load.

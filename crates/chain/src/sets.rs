@@ -20,7 +20,8 @@ use serde::Deserialize;
 
 use super::bindings::obls::OBLS;
 use super::bindings::rests::PerformerRests::restingCall;
-use super::routine::{ContractCall, routine_read, routine_reads};
+use super::reading::ContractCall;
+use super::routine::{routine_read, routine_reads};
 use super::{Anchor, Answer, Head, Request, Rpc, RpcError};
 use ditto_protocol::bls::{KeyError, PublicKey};
 use ditto_protocol::operators::{Member, OperatorSet, Settling};

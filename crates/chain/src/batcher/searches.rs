@@ -17,7 +17,7 @@ use tokio::sync::oneshot;
 
 use super::widening::{ALTERNATIVES, Wide, Widening};
 use crate::arrivals::{Arrivals, Hold};
-use crate::log_reader::{Reader, Unverified};
+use crate::log_reader::Unverified;
 use crate::outage::is_filters_fault;
 use crate::pager::page_blocks;
 use crate::{Batcher, LogFilter, RpcError};
@@ -85,7 +85,7 @@ impl Searches {
 
     /// Answers groups with one wide request. If that is refused, each makes its own.
     async fn answer_together(&self, node: &Batcher, anchor: BlockNumHash, wide: Wide, mut groups: Vec<Group>) {
-        let reader = Reader::batched(node, anchor);
+        let reader = node.reader(anchor);
         let answer = tokio::select! {
             answer = reader.search(&wide.filter) => answer,
             _ = join_all(groups.iter_mut().map(Group::abandoned)) => return,
@@ -129,7 +129,7 @@ impl Group {
         let filter = self.filter.clone();
         let finding = async {
             match wider {
-                Some(answer) => Reader::batched(node, anchor).verify(&filter, answer.part(&filter)).await,
+                Some(answer) => node.reader(anchor).verify(&filter, answer.part(&filter)).await,
                 None => node.search(anchor, &filter).await,
             }
         };

@@ -76,7 +76,7 @@ impl Batcher {
 
     /// Runs a search without waiting for others.
     pub(crate) async fn search(&self, anchor: BlockNumHash, filter: &LogFilter) -> Result<Vec<Log>, RpcError> {
-        all(Reader::batched(self, anchor), filter).await
+        all(self.reader(anchor), filter).await
     }
 }
 
