@@ -9,6 +9,8 @@
 // WebAssembly leaves out the callers of many items. The native build reports those that nothing uses.
 #![cfg_attr(target_family = "wasm", allow(unused))]
 
+#[cfg(not(target_family = "wasm"))]
+mod arrivals;
 mod ask;
 #[cfg(not(target_family = "wasm"))]
 mod batcher;
@@ -76,6 +78,8 @@ mod pager;
 mod priority_queues;
 #[cfg(not(target_family = "wasm"))]
 mod pruning;
+#[cfg(not(target_family = "wasm"))]
+mod reading;
 mod refusals;
 mod refused;
 #[cfg(not(target_family = "wasm"))]
@@ -84,6 +88,8 @@ mod registration;
 mod released;
 mod released_code;
 mod request;
+#[cfg(not(target_family = "wasm"))]
+mod routine;
 #[cfg(not(target_family = "wasm"))]
 mod rpc;
 #[cfg(not(target_family = "wasm"))]
@@ -148,12 +154,16 @@ pub mod internal {
     pub use crate::wasm_rpc::connect_with;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::{
+        batcher::in_shared_requests,
         call_sequence::{CallSequence, StepResult},
-        heads::{head_arrival, read_head, subscribe_heads, unconfirmed_pin},
+        heads::{head_arrival, next_opened, read_head, slot_opens, subscribe_heads, unconfirmed_pin},
+        log_search::batched_logs,
         obstacle::Obstacle,
         outage::is_filters_fault,
         pruning::{has_pruned_logs, require_logs},
+        reading::ContractCall,
         registration::registration,
+        routine::{routine_call, routine_calls, routine_read, routine_reads},
         rpc::{is_congested, is_waiting_for_rate, obstacle, round_trip, yield_to_due_work},
     };
 }

@@ -60,6 +60,6 @@ pub mod internal {
     pub use crate::evidence::export::{Exported, export};
     pub use crate::evidence::files::{RecordFile, paths_in, record_paths};
     pub use crate::evidence::record::{Kind, Record};
-    pub use crate::latency_check::examine as examine_latency;
+    pub use crate::latency_check::{Role, examine as examine_latency};
     pub use crate::submit::right_of_way::rank_among_attesters;
 }

@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering;
 use std::task::Poll;
 use std::time::Duration;
 
+use ditto_chain::internal::in_shared_requests;
 use ditto_chain::{Batcher, ContractsConfig, Head, RpcError};
 use ditto_core::telemetry::Check;
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -20,7 +21,7 @@ use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_workflow::dry_run::DryRuns;
 use ditto_workflow::internal::Codes;
 use ditto_workflow::registry::{Registry, Workflow};
-use futures::future::OptionFuture;
+use futures::future::{OptionFuture, join4};
 use futures::{FutureExt, StreamExt, stream};
 use tokio::sync::{Mutex, mpsc};
 
@@ -234,21 +235,17 @@ impl Plan {
         let delay = self.opener.delay(slot);
         let opening = self.opener.open(slot, (head, pins.clone()), delay).boxed();
         let syncing = self.sync(&mut registry, &head).boxed();
+        let sleepers = self.scheduler.next_rechecked();
+        let rechecking = self.occurrences.read_nonces(&sleepers, slot, head.hash).boxed();
         let mut reserved = self.scheduler.try_reserve();
-        let opened = if delay.round_trip.is_zero() {
-            let opened = opening.await?;
-            syncing.await?;
-            opened
-        } else {
-            // The scheduler's reads do not depend on these either.
-            let reading = reserved.as_mut().map(|scheduler| {
-                scheduler.read_early(&self.occurrences, slot, &pins, EARLY_ROUND_TRIPS * delay.round_trip).boxed()
-            });
-            let (opened, synced, _) = tokio::join!(opening, syncing, OptionFuture::from(reading));
-            let opened = opened?;
-            synced?;
-            opened
-        };
+        // The scheduler's reads do not depend on these either.
+        let patience = EARLY_ROUND_TRIPS * delay.round_trip;
+        let reading =
+            reserved.as_mut().map(|scheduler| scheduler.read_early(&self.occurrences, slot, &pins, patience).boxed());
+        let all = join4(opening, syncing, rechecking, OptionFuture::from(reading));
+        let (opened, synced, (), _) = in_shared_requests(&self.target, all).await;
+        let opened = opened?;
+        synced?;
         let scheduler = match reserved {
             Some(scheduler) => scheduler,
             None => self.scheduler.reserve().await,

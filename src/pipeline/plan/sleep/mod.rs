@@ -56,6 +56,9 @@ pub(super) use agenda::{depends_only_on_reads, sleeps_on_events};
 use refresh::{Mirrored, Refresh};
 use slot::{Now, Step, Timetable};
 
+/// Most sleepers whose nonces are read when a slot is opened, which waits for them.
+const EARLY_RECHECKS: usize = 16;
+
 /// Selects the workflows that each slot evaluates.
 pub struct Scheduler {
     config: WatchersConfig,
@@ -185,6 +188,11 @@ impl Scheduler {
         self.agenda.lock().with_feeds.values().cloned().collect()
     }
 
+    /// The sleepers that the next plan will probably evaluate in full.
+    pub(super) fn next_rechecked(&self) -> Vec<Arc<Workflow>> {
+        self.agenda.lock().next_rechecked(self.config.recheck.min(EARLY_RECHECKS))
+    }
+
     /// Whether a workflow was just cancelled, or has slept wrongly. A missing check is then no reason for a rejection.
     pub(super) fn is_uncertain(&self, id: WorkflowId) -> bool {
         self.agenda.lock().is_uncertain(id)
@@ -199,6 +207,10 @@ impl Scheduler {
 impl Reserved {
     /// Reads the chains' changes before a slot is open. [`Self::run`] reads what is missing after `patience`.
     pub(super) async fn read_early(&mut self, occurrences: &Occurrences, slot: Slot, pins: &[Pin], patience: Duration) {
+        occurrences.read_early(slot, pins, self.scheduler.slot + patience);
+        if patience.is_zero() {
+            return;
+        }
         let trace_from = self.scheduler.config.trace_from;
         let mut advances = Vec::new();
         for (chain, mirrored) in &mut self.followed.mirrors {
@@ -208,8 +220,7 @@ impl Reserved {
                 advances.push(mirrored.advance_early(*pin));
             }
         }
-        let reading = async { tokio::join!(occurrences.read_early(slot, pins), join_all(advances)) };
-        drop(tokio::time::timeout(patience, reading).await);
+        drop(tokio::time::timeout(patience, join_all(advances)).await);
     }
 
     /// Applies the publications and cancellations since the last plan.
