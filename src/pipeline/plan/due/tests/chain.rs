@@ -97,41 +97,9 @@ impl Chain {
         let result = match method {
             "eth_getBlockByNumber" => self.block(number(&params[0])),
             "eth_getBlockByHash" => numbered(&params[0]).map_or(Value::Null, |number| self.block(number)),
-            "eth_getLogs" if params[0]["topics"][0][0] == json!(UserOperationEvent::SIGNATURE_HASH) => {
-                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
-                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| (from..=to).contains(block));
-                let emitter = &params[0]["address"][0];
-                executed.map(|(executed, sequence)| self.outcome(emitter, *executed, sequence)).collect()
-            }
-            "eth_getLogs" if params[0]["topics"][0][0] == json!(BatchCertified::SIGNATURE_HASH) => {
-                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
-                self.blocks_searched += to - from + 1;
-                let is_shown = |block| (from..=to).contains(block) && !self.hidden.contains(block);
-                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| is_shown(block));
-                let batch = |(&(slot, block, _), sequence): (&(Slot, u64, bool), u64)| {
-                    let (proposal, signers) = Default::default();
-                    let event = BatchCertified { proposal, index: 0, slot, setId: 1, signers, handedOver: U256::ONE };
-                    self.log(&params[0]["address"][0], &event, block, 2 * sequence + 1)
-                };
-                executed.map(batch).collect()
-            }
             "eth_getLogs" => {
-                self.event_searches += 1;
-                let (from, to) = (number(&params[0]["fromBlock"]), number(&params[0]["toBlock"]));
-                let wanted: Option<Vec<B256>> = serde_json::from_value(params[0]["topics"][1].clone()).unwrap();
-                let logs = self.logs.iter().enumerate().filter(|(_, (block, topic))| {
-                    (from..=to).contains(block)
-                        && wanted.as_ref().is_none_or(|wanted| wanted.contains(&B256::with_last_byte(*topic)))
-                });
-                let log = |(index, (block, topic)): (usize, &(u64, u8))| {
-                    json!({
-                        "address": EMITTER, "topics": [EVENT, B256::with_last_byte(*topic)], "data": "0x",
-                        "blockNumber": format!("{block:#x}"), "blockHash": self.hash(*block),
-                        "transactionHash": B256::ZERO, "transactionIndex": "0x0", "logIndex": format!("{index:#x}"),
-                        "removed": false,
-                    })
-                };
-                logs.map(log).collect()
+                let events: Vec<B256> = serde_json::from_value(params[0]["topics"][0].clone()).unwrap();
+                events.into_iter().flat_map(|event| self.logs_of(event, &params[0])).collect()
             }
             "eth_call" if params[0]["to"] == json!(ORACLE) && number(&params[0]["gas"]) < self.oracle_gas => {
                 return json!({ "jsonrpc": "2.0", "id": id, "error": { "code": -32000, "message": "out of gas" } });
@@ -158,6 +126,48 @@ impl Chain {
             _ => json!("0x7"),
         };
         json!({ "jsonrpc": "2.0", "id": id, "result": result })
+    }
+
+    /// The logs of one of a filter's events.
+    fn logs_of(&mut self, signature: B256, filter: &Value) -> Vec<Value> {
+        let from = number(&filter["fromBlock"]);
+        let to = number(&filter["toBlock"]);
+        match signature {
+            UserOperationEvent::SIGNATURE_HASH => {
+                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| (from..=to).contains(block));
+                let emitter = &filter["address"][0];
+                executed.map(|(executed, sequence)| self.outcome(emitter, *executed, sequence)).collect()
+            }
+            BatchCertified::SIGNATURE_HASH => {
+                self.blocks_searched += to - from + 1;
+                let is_shown = |block| (from..=to).contains(block) && !self.hidden.contains(block);
+                let executed = self.executed.iter().zip(0..).filter(|((_, block, _), _)| is_shown(block));
+                let batch = |(&(slot, block, _), sequence): (&(Slot, u64, bool), u64)| {
+                    let (proposal, signers) = Default::default();
+                    let event = BatchCertified { proposal, index: 0, slot, setId: 1, signers, handedOver: U256::ONE };
+                    self.log(&filter["address"][0], &event, block, 2 * sequence + 1)
+                };
+                executed.map(batch).collect()
+            }
+            EVENT => {
+                self.event_searches += 1;
+                let wanted: Option<Vec<B256>> = serde_json::from_value(filter["topics"][1].clone()).unwrap();
+                let logs = self.logs.iter().enumerate().filter(|(_, (block, topic))| {
+                    (from..=to).contains(block)
+                        && wanted.as_ref().is_none_or(|wanted| wanted.contains(&B256::with_last_byte(*topic)))
+                });
+                let log = |(index, (block, topic)): (usize, &(u64, u8))| {
+                    json!({
+                        "address": EMITTER, "topics": [EVENT, B256::with_last_byte(*topic)], "data": "0x",
+                        "blockNumber": format!("{block:#x}"), "blockHash": self.hash(*block),
+                        "transactionHash": B256::ZERO, "transactionIndex": "0x0", "logIndex": format!("{index:#x}"),
+                        "removed": false,
+                    })
+                };
+                logs.map(log).collect()
+            }
+            _ => Vec::new(),
+        }
     }
 
     /// The EntryPoint's event for an operation.
