@@ -98,7 +98,7 @@ impl Chain {
             "eth_getBlockByNumber" => self.block(number(&params[0])),
             "eth_getBlockByHash" => numbered(&params[0]).map_or(Value::Null, |number| self.block(number)),
             "eth_getLogs" => {
-                let events: Vec<B256> = serde_json::from_value(params[0]["topics"][0].clone()).unwrap();
+                let events: Vec<B256> = serde_json::from_value(params[0]["topics"][0].clone()).unwrap_or(vec![EVENT]);
                 events.into_iter().flat_map(|event| self.logs_of(event, &params[0])).collect()
             }
             "eth_call" if params[0]["to"] == json!(ORACLE) && number(&params[0]["gas"]) < self.oracle_gas => {
