@@ -1,7 +1,7 @@
 //! Estimates an operator's income from workflows, and the part of its costs that founders must pay by other means.
 
 use alloy::primitives::U256;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::bindings::MAX_GAS_REWARDED;
 use crate::units::ether;
@@ -14,6 +14,7 @@ pub struct Load {
     /// Executed operations of the whole network.
     pub runs_per_day: u64,
     /// What it costs to run one operator.
+    #[serde(serialize_with = "decimal")]
     pub monthly_cost_wei: U256,
 }
 
@@ -29,6 +30,7 @@ pub(crate) struct Assumptions {
     #[serde(flatten)]
     pub load: Load,
     pub operators: usize,
+    #[serde(serialize_with = "decimal")]
     pub base_fee_wei: U256,
 }
 
@@ -36,9 +38,12 @@ pub(crate) struct Assumptions {
 #[derive(Clone, Debug, Serialize)]
 pub struct Income {
     assumptions: Assumptions,
+    #[serde(serialize_with = "decimal")]
     monthly_wei: U256,
     /// With rates at the cap, and none for the submitter.
+    #[serde(serialize_with = "decimal")]
     monthly_cap_wei: U256,
+    #[serde(serialize_with = "decimal")]
     monthly_shortfall_wei: U256,
     /// `None` if operators earn nothing.
     break_even_runs_per_day: Option<u64>,
@@ -89,6 +94,11 @@ impl Income {
         lines.extend(self.break_even_runs_per_day.map(|runs| format!("An operator breaks even at {runs} runs a day.")));
         lines
     }
+}
+
+/// JSON numbers lose precision above 2^53, so amounts are decimal strings.
+fn decimal<S: Serializer>(amount: &U256, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(amount)
 }
 
 #[cfg(test)]

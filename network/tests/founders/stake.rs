@@ -1,6 +1,6 @@
 //! The file's optional tables, on stand-ins for EigenLayer. The devnet covers the switch to stake.
 
-use alloy::primitives::{Address, U256};
+use alloy::primitives::Address;
 use alloy::sol_types::SolValue;
 use serde_json::Value;
 
@@ -51,7 +51,7 @@ fn stake_can_be_on_the_target_chain() {
 fn plan_shows_an_operators_income_and_the_shortfall() {
     let founder = Founder::new(1);
     founder.init("ethereum", founder.address);
-    let wei = |value: &Value| serde_json::from_value::<U256>(value.clone()).unwrap().to::<u128>();
+    let wei = |value: &Value| value.as_str().unwrap().parse::<u128>().unwrap();
     let income = founder.run("plan")["income"].take();
     assert_eq!(wei(&income["monthly_wei"]), 0);
     assert_eq!(wei(&income["monthly_shortfall_wei"]), 10_u128.pow(16));

@@ -52,7 +52,9 @@ impl CheckedCalls {
     pub(crate) fn attribute(&mut self, manifest: &Manifest, calls: &[Call], block: &Block) -> Option<Refuser> {
         let call_gas = self.trial.gas.map_or(0, with_margin);
         let demand = Demand { calls, call_gas, fee_per_gas: cost::least_fee(block) };
-        let refuser = manifest.followed_policy.as_ref()?.refuser(demand)?;
+        let followed = manifest.followed_policy.as_ref()?;
+        // Only the follower has limits on arguments and budgets.
+        let refuser = followed.refuser(demand).or_else(|| self.exceeds_limits().then_some(Refuser::Follower))?;
         let Some(breach) = &mut self.policy.breach else {
             // A list may skip the items that a policy refuses, or stop at its limit.
             let warning = Code::Policy.warning(format!("not all calls are allowed. {}", refuser.in_words()));
@@ -64,6 +66,11 @@ impl CheckedCalls {
             self.policy.fix = None;
         }
         Some(refuser)
+    }
+
+    /// Whether the calls break a limit on their arguments, or a budget.
+    pub(crate) fn exceeds_limits(&self) -> bool {
+        self.policy.breach.is_some() && matches!(self.refusal, Code::OutOfLimits | Code::RunLimit)
     }
 
     /// For an operation that only records its run's progress.

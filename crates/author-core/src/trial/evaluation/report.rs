@@ -296,6 +296,10 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
     if refusal.code() != Code::Reverts {
         checked.refusal = refusal.code();
     }
+    // Neither more gas nor more operations help against a limit.
+    if checked.exceeds_limits() {
+        return;
+    }
     if let Some(breach) = &mut checked.policy.breach {
         if evaluated.never_fits {
             breach.push_str("\nThey do not fit with a higher `max_call_gas` either");

@@ -28,6 +28,9 @@ impl Default for TrialFlags {
 
 /// Prints one entry for each follower. The worst come last, next to the question whether to send.
 pub(super) fn show(survey: &Survey) {
+    if survey.followers.is_empty() && !survey.gaps.is_empty() {
+        return;
+    }
     let at_least = if survey.gaps.is_empty() { "" } else { "at least " };
     println!("{BOLD}{at_least}{}{BOLD:#}", counted(survey.followers.len(), "follower"));
     let mut followers = Vec::from_iter(&survey.followers);

@@ -1,7 +1,7 @@
 //! Tries an update for a published workflow: with its own account, arguments, policy and limits.
 
 use anyhow::Context;
-use ditto_evaluator::internal::{Code, rendered};
+use ditto_evaluator::internal::Code;
 use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::outcome::Outcome as RunOutcome;
 use ditto_workflow::curated::Follow;
@@ -48,7 +48,8 @@ pub(super) async fn try_update(
     let present = following::policies(rpc, contracts.registry, &terms, version, block).await?;
     let updated = FollowedPolicy { curator: update.policy.clone(), follower: terms.within };
     let tried = run(network, &found, update.code, &updated).await?;
-    follower.problems = rendered(&tried.problems);
+    // The remedies are for the follower, not for the curator.
+    follower.problems = Vec::from_iter(tried.problems.iter().map(|problem| problem.message.clone()));
     follower.outcome = match judge(&tried) {
         Some(outcome) => outcome,
         None => {
@@ -58,7 +59,7 @@ pub(super) async fn try_update(
     };
     // A later run may make calls that this one did not.
     let refused = Vec::from_iter(updated.newly_refused(&present.curator));
-    if !refused.is_empty() && follower.outcome < Outcome::Unknown {
+    if !refused.is_empty() && follower.outcome < Outcome::Failing {
         let mut known = Decoder::standard();
         known.learn_code(&String::from_utf8_lossy(update.code));
         let calls = known.rules(&refused);
