@@ -35,6 +35,8 @@ pub(crate) struct RunContext<'a> {
 
 pub(crate) struct CheckedCalls {
     pub policy: Verdict,
+    /// Whether the policy's breach includes a limit on arguments, or a budget.
+    pub breaks_limits: bool,
     pub trial: Trial,
     /// Why operators would refuse the calls, if the policy or the trial fails.
     pub refusal: Code,
@@ -54,7 +56,7 @@ impl CheckedCalls {
         let demand = Demand { calls, call_gas, fee_per_gas: cost::least_fee(block) };
         let followed = manifest.followed_policy.as_ref()?;
         // Only the follower has limits on arguments and budgets.
-        let refuser = followed.refuser(demand).or_else(|| self.exceeds_limits().then_some(Refuser::Follower))?;
+        let refuser = followed.refuser(demand).or_else(|| self.breaks_limits.then_some(Refuser::Follower))?;
         let Some(breach) = &mut self.policy.breach else {
             // A list may skip the items that a policy refuses, or stop at its limit.
             let warning = Code::Policy.warning(format!("not all calls are allowed. {}", refuser.in_words()));
@@ -68,16 +70,12 @@ impl CheckedCalls {
         Some(refuser)
     }
 
-    /// Whether the calls break a limit on their arguments, or a budget.
-    pub(crate) fn exceeds_limits(&self) -> bool {
-        self.policy.breach.is_some() && matches!(self.refusal, Code::OutOfLimits | Code::RunLimit)
-    }
-
     /// For an operation that only records its run's progress.
     pub(crate) fn without_calls() -> Self {
         let explanation = "the first operation makes no calls".to_owned();
         Self {
             policy: Verdict { allowed: true, breach: None, fix: None },
+            breaks_limits: false,
             trial: Trial { works: Some(true), gas: None, explanation, failure: Vec::new() },
             refusal: Code::Reverts,
             events: Vec::new(),
@@ -102,6 +100,7 @@ pub(crate) async fn of(
     let explanation = "`account` is not set in the manifest".to_owned();
     let mut checked = CheckedCalls {
         policy: policy_check::policy(manifest, policy, calls, known),
+        breaks_limits: !policy_check::limit_breaches(manifest, calls, known).is_empty(),
         trial: Trial { works: None, gas: None, explanation, failure: Vec::new() },
         refusal: Code::Reverts,
         events: Vec::new(),

@@ -41,10 +41,7 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
         breaches.push(in_words(&placed(breach, at), known));
     }
     breaches.extend(manifest.store().and_then(|store| store.check(calls).err()).map(|error| error.to_string()));
-    // Errors in the limits are reported where the policy is read.
-    let limits = limits::of(manifest).ok().flatten();
-    let limits = limits.map(|limits| limits.in_units(&known.units.all_here()));
-    breaches.extend(limits.map(|limits| limits.breaches(calls)).unwrap_or_default());
+    breaches.extend(limit_breaches(manifest, calls, known));
     let total = calls.iter().fold(U256::ZERO, |sum, call| sum.saturating_add(U256::from_be_bytes(call.value)));
     let mut lines = Vec::new();
     if total > policy.maxValuePerOp {
@@ -68,6 +65,14 @@ pub(crate) fn policy(manifest: &Manifest, policy: &Policy, calls: &[Call], known
     let fix = (!lines.is_empty()).then(|| lines.join("\n"));
     let breach = (!breaches.is_empty()).then(|| breaches.join("\n"));
     Verdict { allowed: breach.is_none(), breach, fix }
+}
+
+/// How the calls break the manifest's `where` and `budget`.
+pub(crate) fn limit_breaches(manifest: &Manifest, calls: &[Call], known: &Decoder) -> Vec<String> {
+    // Errors in the limits are reported where the policy is read.
+    let limits = limits::of(manifest).ok().flatten();
+    let limits = limits.map(|limits| limits.in_units(&known.units.all_here()));
+    limits.map(|limits| limits.breaches(calls)).unwrap_or_default()
 }
 
 /// Checks the caps, once gas and fee are known.

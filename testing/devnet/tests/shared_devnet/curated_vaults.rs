@@ -224,6 +224,15 @@ pub fn a_curated_deposit_pays_each_follower(curator: &SharedDevnet) {
     assert!(plan.contains(&format!("{}, which is not this account", curator.account)), "{plan}");
     assert!(plan.contains("this account receives NO token"), "{plan}");
 
+    // A follower that restricts the recipient is told that its own limit refuses the deposit.
+    let entry = |target: &str, call: &str| format!("[[policy.allow]]\ntarget = \"{target}\"\ncall = \"{call}\"\n");
+    let approve = entry(&curator.token, "approve(address,uint256)");
+    let deposit = entry(&target, "deposit(uint256 assets, address receiver)");
+    workflow(&user, "careful", &format!("{follow}\n{approve}{deposit}where.receiver = \"$account\""), &[]);
+    let refused = user.tried("careful", "");
+    let breach = refused["policy"]["breach"].as_str().unwrap_or_default();
+    assert!(breach.contains("The follower's own [policy] refuses") && !breach.contains("`items`"), "{refused:#}");
+
     let vault = follow_as_vault(curator, &first, fund);
     let unchanged = curate(curator, "saver", "--dry-run");
     assert_eq!(unchanged["followers"][0]["outcome"], "works", "{unchanged:#}");

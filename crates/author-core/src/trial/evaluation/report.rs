@@ -296,11 +296,11 @@ fn add_refusal(checked: &mut CheckedCalls, evaluated: &Evaluated, refusal: &Refu
     if refusal.code() != Code::Reverts {
         checked.refusal = refusal.code();
     }
-    // Neither more gas nor more operations help against a limit.
-    if checked.exceeds_limits() {
-        return;
-    }
     if let Some(breach) = &mut checked.policy.breach {
+        // The module refuses such calls in its validation, which says nothing about their size.
+        if checked.breaks_limits {
+            return;
+        }
         if evaluated.never_fits {
             breach.push_str("\nThey do not fit with a higher `max_call_gas` either");
             checked.policy.fix = None;
