@@ -156,7 +156,8 @@ impl History {
         if effect == Effect::Ended {
             let has_nothing_to_run = workflow.empty_runs.contains(&slot) || workflow.failed_runs.contains(&slot);
             let is_finished = run.version.payments == Payments::PerItem && run.items.is_empty();
-            let may_end = is_finished || run.must_end() || (run.has_successor && has_nothing_to_run);
+            let is_refused = run.must_end() || run.may_lack_proof();
+            let may_end = is_finished || is_refused || (run.has_successor && has_nothing_to_run);
             return if run.open.is_some() && may_end { Ok(()) } else { Err(Violation::WrongEffect { slot, effect }) };
         }
         let leaves_events = self.check_events(execution, run)?;

@@ -9,6 +9,8 @@ use crate::violation::Violation;
 const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
 /// The payments among which the cause of this many reverts lies.
 const SUSPECTS: [(usize, usize); 2] = [(2, 512), (3, 8)];
+/// Operators try this many later events in a slot, to prove that a failure is an event's own.
+const SAMPLED_EVENTS: usize = 8;
 
 impl Token {
     fn refuses(self, payee: u64) -> bool {
@@ -120,6 +122,14 @@ impl Run {
         let may_skip = self.version.skips_failures && (is_at_oversized || (is_at_lapsed && !self.has_working_payee()));
         let next_run_helps = may_skip || (!is_at_oversized && self.is_spent());
         self.is_blocked() && self.has_successor && (!self.events.is_empty() || next_run_helps)
+    }
+
+    /// Whether it may make way for the next run, because a slot's sample of its events may hold none that works.
+    pub(crate) fn may_lack_proof(&self) -> bool {
+        let payees = self.payees();
+        let failing = payees.iter().filter(|payee| self.fails(**payee)).count();
+        let is_sampled = self.version.payments == Payments::PerEvent && failing > SAMPLED_EVENTS;
+        self.has_successor && is_sampled && payees.iter().any(|payee| self.needs_proof(*payee))
     }
 
     fn is_spent(&self) -> bool {
