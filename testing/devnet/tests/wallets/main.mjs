@@ -239,7 +239,7 @@ describe("existing wallets", { concurrency: true }, () => {
       assert.doesNotMatch(plain, /\b0x\w{8}\b|amount:|wei\b|[a-z]_[a-z]/);
       for (const folded of await tab.page.locator("summary").all()) await folded.click();
       const parts = [
-        "Needs attention.*the budget is 5 USD",
+        "Needs attention.*budget of 5 USD a day is used up",
         `What it moved.*-${await dollars(project.payee)} USD.*succeeded -0.01 ether, -2.25 USD`,
         "Its exact calls.*amount: 2.25 USD",
         `Its exact limits.*to is ${project.payee}.*at most 5 USD a day; 4.5 USD used.*<img src=x>`,
