@@ -15,6 +15,7 @@ const EXEMPT: &[&str] = &[
     // ERC-4337's contract. Only its interface is in `abi/`.
     "EntryPoint",
     // Overrides for `eth_call`, which are never deployed.
+    "CallEach",
     "CallMeter",
     "CallSequence",
     "DryRun",

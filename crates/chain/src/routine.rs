@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, Bytes, U256, address};
+use alloy::primitives::{Address, B256, Bytes, address};
 use alloy::sol_types::SolCall;
 use futures::future::join_all;
 use serde_json::value::to_raw_value;
@@ -21,24 +21,10 @@ use crate::reading::{ContractCall, Reading};
 use crate::request::decode;
 use crate::{Answer, Request, Rpc, RpcError};
 
-/// An unused address for [`CALL_EACH`].
+alloy::sol!(CallEach, "../../abi/CallEach.json");
+
+/// An unused address for `CallEach`.
 const CALLER: Address = address!("d177000000000000000000000000000000000006");
-/// Makes static calls. Its input has an address, a length and so many bytes for each, and its output a flag for success, a
-/// length and so many bytes. It halts if less than a million gas is left, so a call that ran out of gas is not taken for a revert.
-const CALL_EACH: &str = concat!(
-    "0x60006000",           // output = 0, input = 0
-    "5b36811015604757",     // while input < CALLDATASIZE:
-    "8060200135",           //   length = CALLDATALOAD(input + 32)
-    "80826040018437",       //   CALLDATACOPY(output, input + 64, length)
-    "60006000828585355afa", //   success = STATICCALL(GAS, CALLDATALOAD(input), output, length, 0, 0)
-    "8352",                 //   MSTORE(output, success)
-    "01604001",             //   input += 64 + length
-    "3d8260200152",         //   MSTORE(output + 32, RETURNDATASIZE)
-    "3d6000836040013e",     //   RETURNDATACOPY(output + 64, 0, RETURNDATASIZE)
-    "903d0160400190",       //   output += 64 + RETURNDATASIZE
-    "620f42405a11600457fe", //   if GAS <= 1,000,000: INVALID
-    "5b506000f3",           // RETURN(0, output)
-);
 /// How long a read waits for others. Far below a node's own latency.
 const PAUSE: Duration = Duration::from_millis(1);
 
@@ -134,27 +120,15 @@ async fn separately(rpc: &Rpc, calls: &[ContractCall], block: B256) -> Vec<Answe
 }
 
 fn request(calls: &[ContractCall], block: B256) -> Request {
-    let mut input = Vec::new();
-    for (to, data) in calls {
-        input.extend(to.into_word());
-        input.extend(U256::from(data.len()).to_be_bytes::<32>());
-        input.extend_from_slice(data);
-    }
-    let overrides = Map::from_iter([(CALLER.to_string(), json!({ "code": CALL_EACH }))]);
-    call_with_overrides(CALLER, &input, overrides, block)
+    let calls = calls.iter().map(|(target, data)| CallEach::Call { target: *target, data: data.clone() }).collect();
+    let overrides = Map::from_iter([(CALLER.to_string(), json!({ "code": CallEach::DEPLOYED_BYTECODE }))]);
+    call_with_overrides(CALLER, &CallEach::callEachCall { calls }.abi_encode(), overrides, block)
 }
 
-/// Splits the output of [`CALL_EACH`].
-fn split(mut output: &[u8]) -> Option<Vec<Answer>> {
-    let mut answers = Vec::new();
-    while !output.is_empty() {
-        let (success, rest) = output.split_first_chunk::<32>()?;
-        let (length, rest) = rest.split_first_chunk::<32>()?;
-        let (data, rest) = rest.split_at_checked(U256::from_be_bytes(*length).try_into().ok()?)?;
-        let data = Bytes::copy_from_slice(data);
-        let has_reverted = *success == [0; 32];
-        answers.push(if has_reverted { Err(RpcError::Reverted(data)) } else { Ok(to_raw_value(&data).ok()?) });
-        output = rest;
-    }
-    Some(answers)
+/// The answers in the output of `CallEach`.
+fn split(output: &[u8]) -> Option<Vec<Answer>> {
+    let answer = |CallEach::Returned { success, data }| {
+        Some(if success { Ok(to_raw_value(&data).ok()?) } else { Err(RpcError::Reverted(data)) })
+    };
+    CallEach::callEachCall::abi_decode_returns(output).ok()?.into_iter().map(answer).collect()
 }
