@@ -8,7 +8,7 @@
 //! Senders ask before they take a nonce, because a transaction that no pool holds blocks all later ones.
 
 use alloy::primitives::{Address, Bytes, U64, U256};
-use ditto_chain::{Answer, Request, Rpc, RpcError};
+use ditto_chain::{Request, Rpc, RpcError};
 use ditto_protocol::internal::FeeCap;
 use serde_json::json;
 
@@ -55,39 +55,28 @@ pub enum PoolFull {
 /// What a pool reads about a sender from the latest block.
 #[derive(Clone, Copy, Debug)]
 pub struct SenderState {
-    mined: u64,
+    /// The number of its mined transactions.
+    pub mined: u64,
     /// In wei.
     pub balance: U256,
-    is_delegated: bool,
+    pub is_delegated: bool,
 }
 
 impl SenderState {
-    /// The count comes first, so a transaction that is mined between two answers still counts as unmined.
-    #[must_use]
-    pub fn requests(address: Address) -> [Request; 3] {
-        let latest = |method| Request::new(method, &json!([address, "latest"]));
-        [lookup::count(address, "latest"), latest("eth_getBalance"), latest("eth_getCode")]
-    }
-
-    /// Takes the answers to [`Self::requests`].
-    ///
-    /// # Errors
-    /// When one is an error.
-    pub fn decode(rpc: &Rpc, answers: &mut impl Iterator<Item = Answer>) -> Result<Self, RpcError> {
-        Ok(Self {
-            mined: decode::<U64>(rpc, answers.next())?.to(),
-            balance: decode(rpc, answers.next())?,
-            is_delegated: !decode::<Bytes>(rpc, answers.next())?.is_empty(),
-        })
-    }
-
     /// Reads it in one round trip.
     ///
     /// # Errors
     /// When the endpoint does not answer.
     pub async fn read(rpc: &Rpc, address: Address) -> Result<Self, RpcError> {
-        let answers = rpc.ask_all(Self::requests(address).into()).await;
-        Self::decode(rpc, &mut answers.into_iter())
+        let latest = |method| Request::new(method, &json!([address, "latest"]));
+        // The count comes first, so a transaction that is mined between two answers still counts as unmined.
+        let requests = vec![lookup::count(address, "latest"), latest("eth_getBalance"), latest("eth_getCode")];
+        let mut answers = rpc.ask_all(requests).await.into_iter();
+        Ok(Self {
+            mined: decode::<U64>(rpc, answers.next())?.to(),
+            balance: decode(rpc, answers.next())?,
+            is_delegated: !decode::<Bytes>(rpc, answers.next())?.is_empty(),
+        })
     }
 
     /// Checks that a transaction fits behind the account's unmined ones. The first in line always passes, because

@@ -1,11 +1,14 @@
 //! Caches a value per head, because several concurrent submissions need the same data about the latest block.
 
+use std::sync::Arc;
+
 use alloy::primitives::B256;
 use parking_lot::Mutex;
+use tokio::sync::OnceCell;
 
-/// A value, and the head at which it was read.
+/// A value, and the head at which it is read.
 #[derive(Debug)]
-pub struct AtHead<T>(Mutex<Option<(B256, T)>>);
+pub struct AtHead<T>(Mutex<(Option<B256>, Arc<OnceCell<T>>)>);
 
 impl<T> Default for AtHead<T> {
     fn default() -> Self {
@@ -13,20 +16,20 @@ impl<T> Default for AtHead<T> {
     }
 }
 
-impl<T: Copy> AtHead<T> {
-    /// The value at this head, from an earlier answer or a new one.
+impl<T: Clone> AtHead<T> {
+    /// The value at this head. Concurrent callers share one request, but do not wait for that of an earlier head.
     ///
     /// # Errors
-    /// If the new request fails.
+    /// If the caller's own request fails.
     pub async fn get<E>(&self, head: Option<B256>, asked: impl Future<Output = Result<T, E>>) -> Result<T, E> {
-        // The lock is not held while waiting, so concurrent callers each send a request.
-        let known = *self.0.lock();
-        if let Some((_, value)) = known.filter(|(at, _)| Some(*at) == head) {
-            return Ok(value);
-        }
-        let value = asked.await?;
-        *self.0.lock() = head.map(|head| (head, value));
-        Ok(value)
+        let cell = {
+            let mut cached = self.0.lock();
+            if head.is_none() || cached.0 != head {
+                *cached = (head, Arc::default());
+            }
+            cached.1.clone()
+        };
+        cell.get_or_try_init(|| asked).await.cloned()
     }
 }
 
@@ -45,5 +48,16 @@ mod tests {
         assert_eq!(value.get(at(2), response(3)).await, Ok(3));
         assert_eq!(value.get(None, response(4)).await, Ok(4));
         assert_eq!(value.get(None, response(5)).await, Ok(5), "a value without a head is not cached");
+    }
+
+    #[tokio::test]
+    async fn concurrent_callers_share_a_request() {
+        let value = AtHead::default();
+        let response = async |number: u64| {
+            tokio::task::yield_now().await;
+            Ok::<_, ()>(number)
+        };
+        let both = tokio::join!(value.get(Some(B256::ZERO), response(1)), value.get(Some(B256::ZERO), response(2)));
+        assert_eq!(both, (Ok(1), Ok(1)));
     }
 }

@@ -8,19 +8,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
-use alloy::primitives::{Address, B256, U64};
+use alloy::primitives::{Address, U64};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::BatchCertified;
 use ditto_chain::{Head, LogEntry, LogFilter, LogPager, Request, Rpc, RpcError};
 use ditto_tx::Account;
+use ditto_tx::internal::SenderState;
 use parking_lot::Mutex;
 use serde_json::json;
 use tokio::sync::OnceCell;
 
-use super::SubmitError;
 use super::nonce_order::NonceOrder;
 use super::reverting::Reverting;
 use super::stranded::Unmined;
+use super::{AtHead, SubmitError};
 use crate::batch::{Certified, PartId};
 use crate::block_space::BlockSpace;
 
@@ -48,8 +49,8 @@ pub(super) struct Bid {
 pub(super) struct ChainView {
     pub head: Head,
     pub space: BlockSpace,
-    /// The number of the submitter's mined transactions.
-    pub mined: u64,
+    /// The submitter's account.
+    pub sender: SenderState,
     round_trip: Duration,
     network_gas: OnceCell<u64>,
 }
@@ -57,8 +58,8 @@ pub(super) struct ChainView {
 /// The submitter's recent transactions, and the certificates that wait for room.
 #[derive(Debug, Default)]
 pub struct Backlog {
-    /// The view at the latest head, by its hash. A slot's batches share its requests.
-    view: Mutex<(B256, Arc<OnceCell<Arc<ChainView>>>)>,
+    /// A slot's batches share its requests.
+    view: AtHead<Arc<ChainView>>,
     /// By nonce, with the head at which each was first seen mined.
     sent: Mutex<BTreeMap<u64, (Bid, Option<u64>)>>,
     /// With the end of their validity.
@@ -71,35 +72,27 @@ pub struct Backlog {
 impl Backlog {
     /// The chain at this head.
     pub(super) async fn view(&self, rpc: &Rpc, account: &Account, head: Head) -> Result<Arc<ChainView>, RpcError> {
-        // A new head does not wait for the previous one's requests.
-        let cell = {
-            let mut cached = self.view.lock();
-            if cached.0 != head.hash {
-                *cached = (head.hash, Arc::default());
-            }
-            cached.1.clone()
-        };
         let read = async {
             let space = BlockSpace::read(rpc, BlockNumHash::new(head.number, head.hash));
-            let (space, mined) = tokio::try_join!(space, account.mined(rpc))?;
+            let (space, sender) = tokio::try_join!(space, SenderState::read(rpc, account.address()))?;
             if account.next_nonce().is_none() {
-                account.taken(mined);
+                account.taken(sender.mined);
             }
             let round_trip = ditto_chain::internal::round_trip(rpc);
-            let view = ChainView { head, space, mined, round_trip, network_gas: OnceCell::new() };
+            let view = ChainView { head, space, sender, round_trip, network_gas: OnceCell::new() };
             self.advance(&view);
             Ok(Arc::new(view))
         };
-        cell.get_or_try_init(|| read).await.cloned()
+        self.view.get(Some(head.hash), read).await
     }
 
     fn advance(&self, view: &ChainView) {
         let oldest = view.space.blocks().first().map_or(0, |block| block.number);
         self.sent.lock().retain(|nonce, (_, mined_at)| {
-            *mined_at = (*nonce < view.mined).then(|| mined_at.unwrap_or(view.head.number));
+            *mined_at = (*nonce < view.sender.mined).then(|| mined_at.unwrap_or(view.head.number));
             mined_at.is_none_or(|block| block >= oldest)
         });
-        self.unmined.forget_below(view.mined);
+        self.unmined.forget_below(view.sender.mined);
         self.held.lock().retain(|_, (_, valid_until)| *valid_until >= view.head.timestamp);
     }
 
@@ -114,9 +107,10 @@ impl Backlog {
         inherited: Option<u64>,
     ) -> bool {
         let (space, sent) = (&view.space, self.sent.lock());
-        let ahead: u64 = sent.range(view.mined..nonce.max(view.mined)).map(|(_, (bid, _))| bid.gas_used).sum();
+        let ahead: u64 =
+            sent.range(view.sender.mined..nonce.max(view.sender.mined)).map(|(_, (bid, _))| bid.gas_used).sum();
         // Gas that this submitter has used is available to it again.
-        let own = sent.range(..view.mined).map(|(_, (own, _))| own);
+        let own = sent.range(..view.sender.mined).map(|(_, (own, _))| own);
         let knows_tips = space.blocks().iter().any(|block| !block.tips.is_empty());
         let own: u64 = own.filter(|own| !knows_tips || own.tip >= bid.tip).map(|own| own.gas_used).sum();
         let with = |tip, gas: u64| space.room(tip).saturating_add(gas / space.blocks().len().max(1) as u64);
@@ -196,6 +190,8 @@ impl ChainView {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::{B256, U256};
+
     use super::*;
     use crate::block_space::tests::space;
 
@@ -203,14 +199,15 @@ mod tests {
 
     fn view(space: BlockSpace, mined: u64) -> ChainView {
         let head = Head { number: 100, hash: B256::ZERO, parent: B256::ZERO, timestamp: 100, base_fee: 1 };
-        ChainView { head, space, mined, round_trip: Duration::ZERO, network_gas: OnceCell::new() }
+        let sender = SenderState { mined, balance: U256::ZERO, is_delegated: false };
+        ChainView { head, space, sender, round_trip: Duration::ZERO, network_gas: OnceCell::new() }
     }
 
     /// The number of transactions that get a nonce with this many seconds of validity.
     fn admitted(backlog: &Backlog, view: &ChainView, seconds: u64) -> usize {
         backlog.advance(view);
-        let nonces =
-            (view.mined..).take_while(|nonce| backlog.has_room(view, *nonce, BID, Duration::from_secs(seconds), None));
+        let nonces = (view.sender.mined..)
+            .take_while(|nonce| backlog.has_room(view, *nonce, BID, Duration::from_secs(seconds), None));
         nonces.fold(0, |count, nonce| {
             backlog.sent(nonce, BID);
             count + 1

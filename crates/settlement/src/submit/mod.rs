@@ -23,6 +23,7 @@ mod replace;
 mod reverting;
 pub(crate) mod right_of_way;
 mod stranded;
+mod terms;
 mod trial;
 mod worth;
 
@@ -31,7 +32,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
-use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
 use ditto_chain::{ContractsConfig, Heads, Request, Rpc, RpcError};
 use ditto_protocol::clock::SlotClock;
 use ditto_protocol::consent::SigningDomain;
@@ -41,7 +41,6 @@ use ditto_tx::{
     Account, Broadcast, Call, NodeReply, NonceGuard, NonceUser, Stage, Store, Submission, TransmitError, Transmitter,
 };
 use metrics::counter;
-use parking_lot::Mutex;
 use serde_json::json;
 use tracing::{Instrument, Span};
 
@@ -54,6 +53,7 @@ pub use right_of_way::{ContractDeadline, NoTurn, RightOfWay};
 use backlog::{Bid, ChainView};
 use preflight::Preflight;
 use pricing::Offer;
+use terms::Terms;
 
 use crate::batch::{Certified, PartId};
 use crate::block_times::BlockTimes;
@@ -88,8 +88,8 @@ pub struct Submit {
     pub capped: AtomicBool,
     /// The priority fee that the nodes suggest, in wei per gas.
     pub offered: AtHead<U256>,
-    /// The contract's gas terms at the last simulation.
-    pub gas_terms: Mutex<Option<GasTerms>>,
+    /// The contract's gas terms.
+    pub gas_terms: Terms,
     /// Holds certificates back while the chain is full.
     pub backlog: Backlog,
     /// Records the submissions.
@@ -169,7 +169,8 @@ impl Submit {
         for _ in 0..NONCE_TRIES {
             // Repeated for every nonce: one of our transactions may have been mined although its answer was lost.
             let checked = Instant::now();
-            let Preflight { view, trial, tip, sender, next_block } = self.preflight(certified, &data).await?;
+            let Preflight { view, trial, tip, next_block } = self.preflight(certified, &data).await?;
+            let sender = view.sender;
             let gas = trial.gas;
             let fees = self.first_fees(certified, &trial, &view.space, tip)?;
             self.covers_base_fee(certified, &trial)?;
@@ -259,7 +260,7 @@ impl Submit {
         inherited: Option<u64>,
     ) -> Result<(), SubmitError> {
         let left = certified.batch.valid_until().saturating_mul(1000).saturating_sub(self.clock.now_ms());
-        let fits = nonce.saturating_sub(view.mined) < self.config.max_in_flight
+        let fits = nonce.saturating_sub(view.sender.mined) < self.config.max_in_flight
             && self.backlog.has_room(view, nonce, bid, Duration::from_millis(left), inherited);
         if fits { Ok(()) } else { Err(self.backlog.hold(certified, bid, view.head.number)) }
     }

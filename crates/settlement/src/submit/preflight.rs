@@ -1,14 +1,14 @@
-//! Reads everything that a submission depends on, in one round trip.
+//! Reads everything that a submission depends on, in one round trip. Submissions at one head share what is not their own.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::Bytes;
-use ditto_tx::internal::{NextBlock, Private, SenderState, decode};
+use ditto_tx::internal::{NextBlock, Private, decode};
 
 use super::backlog::ChainView;
 use super::trial::Trial;
-use super::{Submit, SubmitError, pin, pricing, reverting};
+use super::{Submit, SubmitError, pin, reverting};
 use crate::batch::Certified;
 use crate::block_times::BlockTimes;
 
@@ -20,7 +20,6 @@ pub(super) struct Preflight {
     pub trial: Trial,
     /// The tip that the endpoint suggests, in wei per gas.
     pub tip: u64,
-    pub sender: SenderState,
     /// `None` without builders.
     pub next_block: Option<NextBlock>,
 }
@@ -46,23 +45,21 @@ impl Submit {
 
     async fn read_all(&self, certified: &Certified, data: &Bytes) -> Result<Preflight, SubmitError> {
         let has_builders = self.broadcast.has_builders();
-        let mut requests = vec![reverting::request(certified, self.contracts.entry_point), pricing::tip_request()];
-        requests.extend(SenderState::requests(self.account.address()));
+        let mut requests = vec![reverting::request(certified, self.contracts.entry_point)];
         if has_builders {
             requests.extend(NextBlock::requests(&self.account));
         }
-        let (view, attempt) = tokio::join!(self.view(), self.attempt(certified, data, requests));
+        let (attempt, view, tip) =
+            tokio::join!(self.attempt(certified, data, requests), self.view(), self.suggested_tip());
         let view = view?;
         let (trial, answers) = attempt?;
         let mut answers = answers.into_iter();
         self.backlog.reverting.check(certified, decode(&self.rpc, answers.next()))?;
-        let tip = pricing::suggested_tip(decode(&self.rpc, answers.next()));
-        let sender = SenderState::decode(&self.rpc, &mut answers)?;
         let mut next_block = has_builders.then(|| NextBlock::decode(&self.rpc, answers)).transpose()?;
         if let Some(next) = &mut next_block {
             let now = self.clock.now_ms() / 1000;
             next.is_last_chance = BlockTimes::of(&self.heads).remaining(certified.batch.valid_until(), now) <= 1;
         }
-        Ok(Preflight { view, trial, tip, sender, next_block })
+        Ok(Preflight { view, trial, tip, next_block })
     }
 }

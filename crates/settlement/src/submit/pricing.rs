@@ -1,9 +1,10 @@
 //! The fees that a submission offers, and whether the submitter can afford them.
 
+use std::convert::Infallible;
 use std::sync::atomic::Ordering;
 
 use alloy::primitives::U256;
-use ditto_chain::{Request, RpcError};
+use ditto_chain::Request;
 use ditto_protocol::terms::DataPrice;
 use ditto_tx::internal::Pool;
 use ditto_tx::{FeeRule, Fees, Submission};
@@ -19,15 +20,6 @@ use crate::block_space::BlockSpace;
 const BUMPS: usize = 7;
 /// The share of its surplus that a submitter bids in crowded blocks, in percent. The rest pays for cancellations.
 const BID_PERCENT: u64 = 75;
-
-pub(super) fn tip_request() -> Request {
-    Request::new("eth_maxPriorityFeePerGas", &json!([]))
-}
-
-/// Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
-pub(super) fn suggested_tip(answer: Result<U256, RpcError>) -> u64 {
-    answer.map_or(0, |tip| tip.saturating_to())
-}
 
 /// A transaction's fees, and the highest total fee to which they may be raised.
 #[derive(Clone, Copy, Debug)]
@@ -108,8 +100,17 @@ impl Submit {
 
     /// The present fees for a transaction with this much gas, with at least this tip.
     pub(super) async fn fees(&self, gas: u64, least_tip: u64, ceiling: u64) -> Result<Fees, SubmitError> {
-        let offered = self.offered.get(self.head(), self.rpc.ask_for(tip_request())).await;
-        self.fees_with(gas, suggested_tip(offered).max(least_tip), ceiling)
+        self.fees_with(gas, self.suggested_tip().await.max(least_tip), ceiling)
+    }
+
+    /// Without the method, the lowest configured fee applies. An endpoint that is down is noticed when sending.
+    pub(super) async fn suggested_tip(&self) -> u64 {
+        let asked = async {
+            let answer = self.rpc.ask_for(Request::new("eth_maxPriorityFeePerGas", &json!([]))).await;
+            Ok::<U256, Infallible>(answer.unwrap_or_default())
+        };
+        let Ok(tip) = self.offered.get(self.head(), asked).await;
+        tip.saturating_to()
     }
 
     fn fees_with(&self, gas: u64, tip: u64, ceiling: u64) -> Result<Fees, SubmitError> {

@@ -13,7 +13,7 @@ use std::sync::Once;
 
 use alloy::primitives::{Address, Bytes, U64, U256, address};
 use alloy::sol_types::{SolCall, SolStruct};
-use ditto_chain::bindings::attestation_center::AttestationCenter::{GasTerms, gasTermsCall};
+use ditto_chain::bindings::attestation_center::AttestationCenter::GasTerms;
 use ditto_chain::bindings::dry_run::DryRun;
 use ditto_chain::{Answer, Request, RpcError};
 use ditto_protocol::verdict::Verdict;
@@ -21,6 +21,7 @@ use ditto_tx::internal::decode;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
+use super::terms::view_call;
 use super::{Submit, SubmitError, call, gas, pin};
 use crate::batch::Certified;
 
@@ -45,9 +46,6 @@ const AROUND: u64 = 500_000;
 const MORE_GAS: usize = 3;
 /// JSON-RPC error code for parameters that a method does not accept.
 const INVALID_PARAMS: i64 = -32_602;
-/// The contract's default, which is also its minimum. Assumed until its terms have been read.
-const LEAST_TERMS: GasTerms =
-    GasTerms { reserveBase: 60_000, reservePerOperation: 8_000, alone: 120_000, perOperation: 40_000, base: 150_000 };
 
 /// The probe's report. `None`: the endpoint supports no state overrides.
 type Probed = Result<Option<SubmitProbe::Outcome>, SubmitError>;
@@ -74,29 +72,27 @@ impl Submit {
         data: &Bytes,
         others: Vec<Request>,
     ) -> Result<(Trial, Vec<Answer>), SubmitError> {
-        let given = measuring_gas(certified, data, self.gas_terms.lock().as_ref().unwrap_or(&LEAST_TERMS));
+        let center = self.contracts.attestation_center;
+        let given = measuring_gas(certified, data, &self.gas_terms.assumed());
         let own = [
-            self.read_center(&call::required_gas(certified)),
-            self.read_center(&gasTermsCall {}.abi_encode().into()),
+            view_call(center, &call::required_gas(certified)),
             self.probe_request(certified, data, (given, probe_gas(data, given))),
         ];
-        let mut answers = self.ask_checked(certified, own.into_iter().chain(others).collect()).await?.into_iter();
+        let (answers, terms) = tokio::join!(
+            self.ask_checked(certified, own.into_iter().chain(others).collect()),
+            self.gas_terms.read(&self.rpc, center, self.head()),
+        );
+        let mut answers = answers?.into_iter();
         let required = match decode::<U256>(&self.rpc, answers.next()) {
             Err(RpcError::Reverted(data)) => return Err(SubmitError::WouldRevert(call::reason(&data))),
             required => required?.saturating_to(),
         };
-        let terms = match decode::<Bytes>(&self.rpc, answers.next()) {
-            // The first deployment has fixed terms.
-            Err(RpcError::Reverted(_)) => None,
-            returned => gasTermsCall::abi_decode_returns(&returned?).ok(),
-        };
-        self.gas_terms.lock().clone_from(&terms);
         let mut outcome = self.read_probe(certified, data, given, answers.next()).await?;
         let with_margin = |percent| call::gas_limit(certified, data, required, percent);
         // The margin must not lift the transaction above the cap on fees.
         let gas =
             with_margin(self.config.gas_margin_percent).min(self.gas_within_fee_cap(certified).max(with_margin(0)));
-        if let Some(terms) = terms {
+        if let Some(terms) = terms? {
             // The assumed terms may be out of date. What works with less gas works with more.
             let right = measuring_gas(certified, data, &terms);
             if given > right || (given < right && measured(certified, data, outcome.as_ref(), &terms).is_none()) {
@@ -184,11 +180,6 @@ impl Submit {
 
     async fn ask_checked(&self, certified: &Certified, requests: Vec<Request>) -> Result<Vec<Answer>, SubmitError> {
         pin::ask_checked(&self.rpc, certified, self.has_fresh_pin(certified), requests).await
-    }
-
-    /// Names no block, because running the call in this process could take round trips to load its state.
-    fn read_center(&self, data: &Bytes) -> Request {
-        Request::new("eth_call", &json!([{ "to": self.contracts.attestation_center, "data": data }, "latest"]))
     }
 
     /// Lets the probe make the call.

@@ -74,8 +74,9 @@ fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
 }
 
 #[test]
-fn a_burst_completes_within_a_provider_s_rate() {
+fn a_burst_uses_a_provider_s_rate_without_exceeding_it() {
     let figures = burst(&["1000", "--rate", "50"]);
-    assert!(figures["slots"].as_u64().unwrap() <= 16, "{figures}");
+    assert!(figures["slots"].as_u64().unwrap() <= 6, "{figures}");
+    assert!(figures["requests_per_second"].as_u64().unwrap() >= 40, "{figures}");
     assert_eq!(figures["failed_requests"], serde_json::json!({}), "{figures}");
 }

@@ -1,0 +1,50 @@
+//! The AttestationCenter's gas terms, read once for each head.
+
+use alloy::primitives::{Address, B256, Bytes};
+use alloy::sol_types::SolCall;
+use ditto_chain::bindings::attestation_center::AttestationCenter::{GasTerms, gasTermsCall};
+use ditto_chain::{Request, Rpc, RpcError};
+use parking_lot::Mutex;
+use serde_json::json;
+
+use super::AtHead;
+
+/// The contract's default, which is also its minimum.
+const LEAST: GasTerms =
+    GasTerms { reserveBase: 60_000, reservePerOperation: 8_000, alone: 120_000, perOperation: 40_000, base: 150_000 };
+
+#[derive(Debug, Default)]
+pub struct Terms {
+    at_head: AtHead<Option<GasTerms>>,
+    last: Mutex<Option<GasTerms>>,
+}
+
+impl Terms {
+    /// The terms for a request that cannot wait for [`Self::read`].
+    pub(super) fn assumed(&self) -> GasTerms {
+        self.last.lock().clone().unwrap_or(LEAST)
+    }
+
+    /// `None` for the first deployment, which has fixed terms.
+    pub(super) async fn read(
+        &self,
+        rpc: &Rpc,
+        center: Address,
+        head: Option<B256>,
+    ) -> Result<Option<GasTerms>, RpcError> {
+        let read = async {
+            let terms = match rpc.ask_for::<Bytes>(view_call(center, &gasTermsCall {}.abi_encode().into())).await {
+                Err(RpcError::Reverted(_)) => None,
+                returned => gasTermsCall::abi_decode_returns(&returned?).ok(),
+            };
+            self.last.lock().clone_from(&terms);
+            Ok(terms)
+        };
+        self.at_head.get(head, read).await
+    }
+}
+
+/// Names no block, because running the call in this process could take round trips to load its state.
+pub(super) fn view_call(center: Address, data: &Bytes) -> Request {
+    Request::new("eth_call", &json!([{ "to": center, "data": data }, "latest"]))
+}
