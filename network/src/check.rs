@@ -41,7 +41,7 @@ fn code(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings)
     for contract in deployment.all() {
         let Contract { kind, chain, address } = contract;
         if kind == Kind::Registry && is_inherited(planner, deployment, contract)? {
-            findings.ok("code", kind.name(), format!("{address} is a release's, and serves the preceding network too"));
+            findings.ok("code", kind.name(), format!("{address} is unmodified, and serves the preceding network too"));
         } else if deployment.is_earlier_entry_point(planner, contract)? {
             let detail =
                 format!("{address} is of release 0.4: under Glamsterdam, a vault can revert an executor's transaction");

@@ -146,7 +146,7 @@ fn a_foreign_power_source_is_reported_whatever_it_answers() {
     founder.chain.control("anvil_setCode", json!([source, "0x63ffffffff5f5260205ff3"]));
     founder.send(&format!("call OBLS.setPowerSource {source}"));
     founder.chain.control("anvil_setCode", json!([source, "0x5b5f56"]));
-    assert!(founder.run("pending").to_string().contains("NOT a release's handler"));
+    assert!(founder.run("pending").to_string().contains("NOT an unmodified handler"));
 }
 
 #[test]

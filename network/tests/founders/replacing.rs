@@ -47,7 +47,7 @@ fn a_slasher_and_a_manager_with_other_terms_wait_and_are_reported() {
     founder.edit("slasher = 1\nchallenge_manager = 1", "slasher = 2\nchallenge_manager = 2");
     founder.send("apply");
     founder.assert_converged();
-    assert!(pending(&founder, "L1.AvsGovernance.slasher").contains("a release's Slasher: it takes 20% of the stake"));
+    assert!(pending(&founder, "L1.AvsGovernance.slasher").contains("an unmodified Slasher: it takes 20% of the stake"));
     assert!(pending(&founder, "InternalTaskHandler.challenges").contains("double signing costs 20%"));
     assert_eq!(founder.chain.read(handler, challengesCall {}), old);
     founder.run("check");

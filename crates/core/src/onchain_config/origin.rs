@@ -119,7 +119,9 @@ impl Deployer {
         }
         let Some(terms) = self.decoded::<newSlasherCall>(l1, "Slasher", at, block).await? else {
             let why = unrecorded(l1, "Slasher", at, block).await?;
-            return Ok(Review::doubted(format!("{at} slashes, which is NOT a release's Slasher ({why}), and {RISK}")));
+            return Ok(Review::doubted(format!(
+                "{at} slashes, which is NOT an unmodified Slasher ({why}), and {RISK}"
+            )));
         };
         if terms.governance != governance || optional(l1, governance, oblsCall {}, block).await? != Some(terms.keys) {
             let wiring = format!("it serves {}, and takes operators' keys from {}", terms.governance, terms.keys);
@@ -132,7 +134,7 @@ impl Deployer {
             targets.push(format!("{} more", terms.targets.len() - SHOWN_TARGETS));
         }
         Ok(Review::verified(format!(
-            "{at} slashes, a release's Slasher: it takes {} of the stake for double signing and up to {} for other faults, \
+            "{at} slashes, an unmodified Slasher: it takes {} of the stake for double signing and up to {} for other faults, \
              and was created for {}",
             percent(terms.wad),
             percent(terms.penaltyCap),
@@ -144,12 +146,12 @@ impl Deployer {
     pub(super) async fn handler(self, rpc: &Rpc, obls: Address, at: Address, block: B256) -> Result<Review, RpcError> {
         const NAME: &str = "InternalTaskHandler";
         let why = match self.decoded::<newHandlerCall>(rpc, NAME, at, block).await? {
-            Some(terms) if terms.keys == obls => return Ok(Review::verified("it is a release's handler".to_owned())),
+            Some(terms) if terms.keys == obls => return Ok(Review::verified("it is an unmodified handler".to_owned())),
             Some(_) => "it serves another OBLS",
             None => unrecorded(rpc, NAME, at, block).await?,
         };
         let detail =
-            format!("the power source is NOT a release's handler ({why}), and its sets do not wait seven days");
+            format!("the power source is NOT an unmodified handler ({why}), and its sets do not wait seven days");
         Ok(Review::doubted(detail))
     }
 
@@ -171,7 +173,7 @@ impl Deployer {
         let why = match self.decoded::<newManagerCall>(rpc, NAME, at, block).await? {
             Some(terms) if terms.center == center && terms.handler == handler => {
                 return Ok(Review::verified(format!(
-                    "{at} jails operators, a release's ChallengeManager: it accepts proofs for {} seconds, governance can \
+                    "{at} jails operators, an unmodified ChallengeManager: it accepts proofs for {} seconds, governance can \
                      refuse them for {} seconds, and double signing costs {}",
                     terms.challengeable,
                     terms.refusable,
