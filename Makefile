@@ -59,7 +59,8 @@ demo:
 	@echo "The demo compiles its programs first. A first build takes about 14 minutes on two 2.0 GHz cores; the demo itself takes one."
 	@scripts/setup.sh
 	cargo build --workspace --bin ditto-devnet --bin ditto-operator --bin ditto-aggregator
-	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots
+	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots $(if $(DETAILS),,--brief)
+	$(if $(DETAILS),,@echo "'make demo DETAILS=1' also shows where the time, the gas and the payments go.")
 
 .PHONY: check
 check: lint unit-tests

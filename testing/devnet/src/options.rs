@@ -140,6 +140,9 @@ pub struct Options {
     /// Print only errors.
     #[arg(long)]
     pub quiet: bool,
+    /// End with a summary that fits one screen, without the tables of time, gas and payments.
+    #[arg(long)]
+    pub brief: bool,
     /// Log filter of the nodes, as in `telemetry.log.filter`. The default includes the outcome of each task and
     /// batch, for the analysis of failed runs.
     #[arg(long, value_name = "FILTER", default_value = "info,ditto_operator=debug,ditto_aggregator=debug")]

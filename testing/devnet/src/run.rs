@@ -189,7 +189,7 @@ async fn drive(
     report.aggregator = watch.audit(children, &nodes::bin_dir(options)?, dir)?;
     report.ok &= report.aggregator.as_ref().is_none_or(|audit| audit.decided_twice == 0);
     write(options, &report)?;
-    say.line(&summary::table(&report));
+    say.line(&if options.brief { summary::brief(&report) } else { summary::table(&report) });
     let outcome = Outcome::Report(report.into());
     let _second_targets = if options.second_target {
         let (report, targets) = crate::second_target::run(children, options, dir, &network).await?;

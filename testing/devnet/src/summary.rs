@@ -14,6 +14,28 @@ const STAGES: usize = 8;
 #[must_use]
 pub fn table(report: &Report) -> String {
     let mut table = Table::default();
+    outcomes(&mut table, report);
+    pipeline(&mut table, report);
+    time(&mut table, &report.time);
+    resources(&mut table, report);
+    costs(&mut table, report);
+    scenarios(&mut table, report);
+    table.with_verdict(report)
+}
+
+/// The outcomes, and one row each for latency and cost.
+pub(crate) fn brief(report: &Report) -> String {
+    let mut table = Table::default();
+    outcomes(&mut table, report);
+    table.section("Latency and cost");
+    let latency = percentiles(report.latency_ms.due_to_executed);
+    table.row("due to executed", latency, "from the slot's start to its block: median / 99th percentile");
+    table.row("gas per operation", thousands(report.gas.per_operation), "the workflow's own calls included");
+    scenarios(&mut table, report);
+    table.with_verdict(report)
+}
+
+fn outcomes(table: &mut Table, report: &Report) {
     table.section("Due and executed");
     table.row("due", report.due_expected, "occurrences (a workflow in a slot) that had to execute");
     table.row("executed", report.executed, "seen in the EntryPoint's events and counted by the target contract");
@@ -47,7 +69,9 @@ pub fn table(report: &Report) -> String {
             }
         }
     }
+}
 
+fn pipeline(table: &mut Table, report: &Report) {
     table.section("Pipeline");
     table.row("simulated", report.simulated, "sandboxed runs of the published TypeScript, on one operator");
     table.row("proposed", report.proposed, "operations that elected performers put forward");
@@ -69,8 +93,9 @@ pub fn table(report: &Report) -> String {
         percentiles(report.latency_ms.proposed_to_quorum),
         "from the proposal to enough votes, at the aggregator",
     );
+}
 
-    time(&mut table, &report.time);
+fn resources(table: &mut Table, report: &Report) {
     if let Some(load) = &report.load {
         table.section("Resource usage while workflows are due");
         table.row(
@@ -89,11 +114,6 @@ pub fn table(report: &Report) -> String {
         table.row("requests to the node", format!("{:.0}", load.requests_per_slot), &each);
         table.row("traffic with the node", format!("{:.2} MB", load.megabytes_per_slot), "of one operator in a slot");
     }
-
-    costs(&mut table, report);
-    scenarios(&mut table, report);
-    let Report { ok, too_slow, chain_full, slot_seconds, .. } = *report;
-    format!("{}\n{}\n", table.0, verdict(ok, too_slow, chain_full, slot_seconds))
 }
 
 fn costs(table: &mut Table, report: &Report) {
@@ -235,6 +255,11 @@ fn time(table: &mut Table, time: &Time) {
 struct Table(String);
 
 impl Table {
+    fn with_verdict(self, report: &Report) -> String {
+        let Report { ok, too_slow, chain_full, slot_seconds, .. } = *report;
+        format!("{}\n{}\n", self.0, verdict(ok, too_slow, chain_full, slot_seconds))
+    }
+
     fn section(&mut self, title: &str) {
         // Writing to a string never fails.
         writeln!(self.0, "\n{title}").ok();
