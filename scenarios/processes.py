@@ -3,6 +3,7 @@
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import threading
@@ -55,6 +56,13 @@ def status(pid: int) -> dict[str, str]:
 def children(parent: int) -> list[int]:
     pids = (int(path.name) for path in Path("/proc").glob("[0-9]*"))
     return [pid for pid in pids if status(pid).get("PPid") == str(parent)]
+
+
+def node_program() -> Path:
+    found = shutil.which("node")
+    if not found:
+        raise Failure("`node` is not in PATH")
+    return Path(found)
 
 
 def processor_seconds(pid: int) -> float:

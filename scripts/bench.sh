@@ -15,44 +15,53 @@ benches=(
   "eth_call workspace eth_call"
 )
 
+areas=$*
+bin=target/maxperf
+python=target/scenarios/bin/python
+
+# Prints an area's heading, or fails if it was not asked for.
+wanted() {
+  [[ -z $areas || " $areas " == *" $1 "* ]] && echo "== $1"
+}
+
+# The packaged programs. The devnet only founds and observes the network, so its debug build will do.
+programs() {
+  make --silent setup-scenarios programs
+  scripts/programs.sh --quiet
+  cp target/debug/ditto-devnet $bin
+}
+
 rm -rf target/bench
 mkdir -p target/bench
 for bench in "${benches[@]}"; do
   read -r area place target <<<"$bench"
-  [ $# -eq 0 ] || [[ " $* " == *" $area "* ]] || continue
-  echo "== $area"
+  wanted "$area" || continue
   case "$place" in
     *.toml) cargo bench --quiet --manifest-path "$place" --target-dir target --bench "$target" ;;
     # Compiles the whole workspace, so that the benchmarks use the same features as the binaries.
     *) cargo bench --quiet --workspace --bench "$target" ;;
   esac
 done
-if [ $# -eq 0 ] || [[ " $* " == *" watchers "* ]]; then
-  echo "== watchers"
-  cargo build --quiet --profile maxperf --workspace --bins
+if wanted watchers; then
+  programs
   scripts/chaos/build-release.sh eb6ccadc --release
-  node benches/watchers/main.mjs --bin target/maxperf --released target/chaos/eb6ccadc--release
+  node benches/watchers/main.mjs --bin $bin --released target/chaos/eb6ccadc--release
 fi
-if [ $# -eq 0 ] || [[ " $* " == *" runs "* ]]; then
-  echo "== runs"
-  cargo build --quiet --profile maxperf --workspace --bins
-  # That commit's `release` profile is today's `maxperf`.
-  scripts/chaos/build-release.sh f9175a91 --release
-  node benches/runs/main.mjs --bin target/maxperf --released target/chaos/f9175a91--release
+if wanted runs; then
+  programs
+  node benches/runs/main.mjs --bin $bin
+  $python -m scenarios.jobs.runs_bench --bin $bin --report target/bench/runs-examples.json
 fi
-if [ $# -eq 0 ] || [[ " $* " == *" burst "* ]]; then
-  echo "== burst"
-  cargo build --quiet --profile maxperf --workspace --bins
-  make --silent setup-scenarios
-  burst=(target/scenarios/bin/python -m scenarios.jobs.burst_bench --bin target/maxperf)
+if wanted burst; then
+  programs
+  burst=("$python" -m scenarios.jobs.burst_bench --bin "$bin")
   "${burst[@]}" --report target/bench/burst-1.json
   "${burst[@]}" --operators 4 --report target/bench/burst-4.json
   "${burst[@]}" --calls-at-node --report target/bench/burst-node.json
 fi
-if [ $# -eq 0 ] || [[ " $* " == *" reaction "* ]]; then
-  echo "== reaction"
-  cargo build --quiet --profile maxperf --workspace --bins
-  reaction=(target/maxperf/ditto-devnet --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
+if wanted reaction; then
+  programs
+  reaction=("$bin/ditto-devnet" --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
   "${reaction[@]}" --reaction 100 --report target/bench/reaction-1000.json
   "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 --report target/bench/reaction-200.json
   remote=(--endpoint-ms 100 --block-delay-ms 300)

@@ -5,7 +5,7 @@
 # PROFILE=release builds them faster, for trials. Published packages have the default, maxperf.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-# The oldest C library that the binaries support: Debian 12 has 2.36, Ubuntu 24.04 has 2.39. docs/operators-guide.md
+# The oldest C library that the binaries support: Debian 12 has 2.36, Ubuntu 24.04 has 2.39. docs/installation.md
 # promises it.
 glibc=2.36
 target=x86_64-unknown-linux-gnu
@@ -13,7 +13,7 @@ profile=${PROFILE:-maxperf}
 
 scripts/tools.sh cargo-deb cargo-about cargo-cyclonedx
 tools=target/tools/bin
-# For `workflow new`. The flags below would replace those of the module.
+# For `workflow new`.
 scripts/pack.sh >/dev/null
 # The allocator's C code and the bill of materials would otherwise contain the time of the build.
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct 2>/dev/null || echo 0)
@@ -23,13 +23,7 @@ if commit=$(git describe --always --dirty --abbrev=12 --exclude '*' 2>/dev/null)
   package_id=$(cargo pkgid --locked --package ditto-operator)
   export VERSION_WITH_COMMIT="${package_id##*[@#]} ($commit)"
 fi
-# Generated sources and dependencies are compiled by absolute paths, which panic messages and assertions contain.
-cargo_home=${CARGO_HOME:-$HOME/.cargo}
-export CARGO_ENCODED_RUSTFLAGS="--remap-path-prefix=$PWD=."$'\x1f'"--remap-path-prefix=$cargo_home=cargo"
-export CFLAGS="-ffile-prefix-map=$PWD=. -ffile-prefix-map=$cargo_home=cargo"
-# Not the whole workspace: with it, the features that only other crates need would be in these binaries.
-cargo build --profile $profile --locked --package ditto-operator --package ditto-aggregator --package ditto-network \
-  --bin ditto-operator --bin ditto-aggregator --bin ditto-network
+scripts/programs.sh
 rm -rf target/package target/debian
 mkdir -p target/package/man target/package/contracts target/debian
 # cargo-deb's postinst refers to this file by the name of its source, which must therefore be the installed one.

@@ -1,6 +1,6 @@
-// Measures the processor time of an executed run, beside a release and a keeper bot. Writes target/bench/runs.json.
+// Measures the processor time of an executed script, beside a keeper bot and release 1.0.0-rc.1. Writes target/bench/runs.json.
 //
-//   node benches/runs/main.mjs --bin DIR --released DIR [--workflows 1000] [--rounds 3]
+//   node benches/runs/main.mjs --bin DIR [--released DIR] [--workflows 1000] [--rounds 3]
 //
 // Build the nodes of both with the same profile. The ditto-devnet of --bin runs both.
 
@@ -28,8 +28,8 @@ const { values } = parseArgs({
 });
 const workflows = Number(values.workflows);
 const rounds = Number(values.rounds);
-if (!values.bin || !values.released || ![workflows, rounds].every((count) => Number.isInteger(count) && count > 0)) {
-  console.error("usage: --bin DIR --released DIR [--workflows 1000] [--rounds 3]");
+if (!values.bin || ![workflows, rounds].every((count) => Number.isInteger(count) && count > 0)) {
+  console.error("usage: --bin DIR [--released DIR] [--workflows 1000] [--rounds 3]");
   process.exit(2);
 }
 const devnetProgram = join(values.bin, "ditto-devnet");
@@ -54,7 +54,7 @@ async function measureNetwork(binaries, ...flags) {
 const samples = [];
 for (let round = 0; round < rounds; round++) {
   const today = await measureNetwork(values.bin);
-  const released = await measureNetwork(values.released, "--edition-5-from=never");
+  const released = values.released ? await measureNetwork(values.released, "--edition-6-from=never") : {};
   const keeper = await measureKeeper(workflows, KEEPER_SLOTS, join(directory, "anvil.log"));
   samples.push({ today, released, keeper });
   console.table(samples.at(-1));
@@ -68,13 +68,21 @@ function mean(subject, ...names) {
   return Number((total / rounds).toFixed(2));
 }
 
+const besideRelease = {
+  name: "processor_time_per_run",
+  value: mean("today", "operator", "aggregator"),
+  peer: "1.0.0-rc.1",
+  peer_value: mean("released", "operator", "aggregator"),
+  note: "one operator with its sandbox, and the aggregator; lower is better",
+};
 const comparisons = [
+  ...(values.released ? [besideRelease] : []),
   {
-    name: "processor_time_per_run",
-    value: mean("today", "operator", "aggregator"),
-    peer: "0.4",
-    peer_value: mean("released", "operator", "aggregator"),
-    note: "one operator with its sandbox, and the aggregator; lower is better",
+    name: "operator_time_per_run_script",
+    value: mean("today", "operator"),
+    peer: "viem keeper bot",
+    peer_value: mean("keeper", "bot"),
+    note: "one operator with its sandbox, without the chain's node; lower is better",
   },
   {
     name: "processor_time_per_run_with_node",

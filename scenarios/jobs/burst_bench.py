@@ -3,7 +3,6 @@
 import argparse
 import json
 import math
-import shutil
 from pathlib import Path
 
 from scenarios.abi import calldata, topic
@@ -13,7 +12,7 @@ from scenarios.jobs.contracts import addresses, chunks
 from scenarios.jobs.job import DOLLAR, FEED_DOLLAR, Size
 from scenarios.jobs.network import JobNetwork
 from scenarios.jobs.stop_loss import CRASH_PRICE, HOLDING, StopLoss
-from scenarios.processes import ROOT, Failure
+from scenarios.processes import ROOT, node_program
 
 LATENCY_MS = 100
 # As in the example.
@@ -34,10 +33,7 @@ def bot_seconds(job: StopLoss) -> int:
     contracts = {"feed": job.feed, "token": job.weth.address, "keeper": keeper}
     access = {"url": network.proxies[CHAIN_ID].url, "keyFile": str(job.new_key("bot"))}
     plan.write_text(json.dumps({**contracts, **access, "stop": stop, "holders": holders}))
-    node = shutil.which("node")
-    if not node:
-        raise Failure("the bot needs `node` in PATH")
-    network.start_with_answer("bot", Path(node), ROOT / "benches/runs/stop-losses.mjs", plan)
+    network.start_with_answer("bot", node_program(), ROOT / "benches/runs/stop-losses.mjs", plan)
     crash = job.sender.transact(job.feed, calldata("set(int256)", CRASH_PRICE * FEED_DOLLAR))
     job.expect(job.usdc, dict.fromkeys(holders, CRASH_PRICE * DOLLAR), "after the bot's sales")
     search = {"address": job.usdc.address, "topics": [topic("Transfer(address,address,uint256)")]}
