@@ -112,6 +112,8 @@ class Steps(Measured):
             target = "{self.token.address}"
             abi = "transfer(address,uint256)"
             args = ["{self.recipients[index]}", "{AMOUNT}"]
+            [policy]
+            max_fee_per_gas = "100 gwei"
             [[policy.allow]]
             target = "{self.token.address}"
             call = "transfer(address to, uint256 amount)"
