@@ -63,10 +63,12 @@ fn burst(arguments: &[&str]) -> serde_json::Value {
 
 #[test]
 fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
-    for operators in ["1", "4"] {
+    // Several operators stop at different places. A task between them misses its quorum, and waits for its three slots to end.
+    for (operators, most_slots) in [("1", 6), ("4", 6 + 3)] {
         let figures = burst(&["1000", "--operators", operators]);
-        assert!(figures["slots"].as_u64().unwrap() <= 6, "{figures}");
-        assert!(figures["by_slot"][0].as_u64().unwrap() >= 350, "{figures}");
+        assert!(figures["slots"].as_u64().unwrap() <= most_slots, "{figures}");
+        let by_slot: Vec<u64> = serde_json::from_value(figures["by_slot"].clone()).unwrap();
+        assert!(by_slot[0] >= 350 && by_slot.iter().take(3).sum::<u64>() >= 990, "{figures}");
         // An operation of the list shows at a pin after two slots, or three behind the sales.
         let list: Vec<i64> = serde_json::from_value(figures["list_slots"].clone()).unwrap();
         assert!(list.len() >= 3 && list.windows(2).all(|two| two[1] - two[0] <= 3), "{figures}");
