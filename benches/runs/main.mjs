@@ -40,7 +40,9 @@ async function measureNetwork(binaries, ...flags) {
   const report = join(directory, "report.json");
   const size = ["--operators=1", `--workflows=${workflows}`, "--watchers=0", "--block-gas=400000000"];
   const timing = [`--slots=${SLOTS}`, `--slot-seconds=${SLOT_SECONDS}`, "--ready-seconds=300"];
-  const args = [...size, ...timing, ...flags, `--bin-dir=${binaries}`, `--seed=${process.pid}`, `--report=${report}`];
+  // The nodes' default. The devnet's own also logs every task.
+  const log = "--log=info";
+  const args = [...size, ...timing, log, ...flags, `--bin-dir=${binaries}`, `--seed=${process.pid}`, `--report=${report}`];
   const devnet = new Process(devnetProgram, args, join(directory, "devnet.log"));
   await devnet.ended;
   if (devnet.child.exitCode !== 0) throw new Error(`the devnet of ${binaries} failed:\n${devnet.output()}`);
