@@ -36,25 +36,39 @@ pub async fn certificates_beyond_the_pools_limit_wait_without_a_nonce(fixture: &
     fixture.executes(&rig, &second).await;
 }
 
+/// Such rigs offer the same fees, however many empty blocks lie between them.
+async fn rig_at_a_fixed_base_fee(fixture: &Fixture) -> Rig {
+    fixture.chain.ask("anvil_setNextBlockBaseFeePerGas", json!([U256::from(1_000_000)])).await;
+    fixture.mine(1).await;
+    Rig::start(&fixture.chain, &Setting::of(&fixture.chain))
+}
+
 pub async fn certificates_wait_without_a_nonce_for_the_balance_and_for_a_delegated_key(fixture: &mut Fixture) {
     for is_delegated in [false, true] {
-        let rig = Rig::start(&fixture.chain, &Setting::of(&fixture.chain));
-        let [first, second] = [fixture.certificate(), fixture.certificate()];
-        rig.submit(&first).await;
-        until_sent(&rig, &first).await;
-        let sent = rig.submission(&first).unwrap();
+        let rig = rig_at_a_fixed_base_fee(fixture).await;
+        let measured = fixture.certificate();
+        rig.submit(&measured).await;
+        until_sent(&rig, &measured).await;
+        let sent = rig.submission(&measured).unwrap();
+        fixture.executes(&rig, &measured).await;
+        rig.crash().await;
         let for_one = U256::from(sent.gas) * U256::from(sent.signed[0].max_fee / 4 * 5);
         let (method, limiting, usual) = match is_delegated {
             true => ("anvil_setCode", json!(format!("0xef0100{}", "ab".repeat(20))), json!("0x")),
             false => ("anvil_setBalance", json!(for_one), json!(U256::from(10_u128.pow(21)))),
         };
         fixture.chain.ask(method, json!([fixture.chain.submitter.address(), limiting])).await;
+        // A submitter reads its account once for each head, so the change needs a block.
+        let rig = rig_at_a_fixed_base_fee(fixture).await;
+        let [first, second] = [fixture.certificate(), fixture.certificate()];
+        rig.submit(&first).await;
+        until_sent(&rig, &first).await;
         rig.submit(&second).await;
         rig.until("the reason is noted", || notes(&rig, &second).contains("the pool holds no further")).await;
         assert!(rig.submission(&second).is_none());
         fixture.executed += 1;
         fixture.executes(&rig, &second).await;
-        assert_eq!(fixture.nonce().await, sent.nonce + 2);
+        assert_eq!(fixture.nonce().await, sent.nonce + 3);
         fixture.chain.ask(method, json!([fixture.chain.submitter.address(), usual])).await;
     }
 }
