@@ -41,7 +41,7 @@ help:
 	@echo "make client     a network on geth, across Glamsterdam, judged by the reference model"
 	@echo "make access-lists    the same on ethrex, whose block access lists the operators must follow"
 	@echo "make geth-network    the test network on geth, until Ctrl-C; FLAGS=--help lists its flags"
-	@echo "make bench      what is fast and what it is compared with, into target/bench.json"
+	@echo "make bench      bursts, processor time and latency, beside a keeper bot and other peers, into target/bench.json"
 	@echo "make coverage   the lines of the contracts that their tests reach"
 	@echo "make slither    static analysis of the contracts (needs slither-analyzer from PyPI)"
 	@echo "make prove      symbolic proofs of the validator module's bytecode, with halmos"

@@ -1,4 +1,4 @@
-"""Measures an operator's processor time per run of declared steps and of a swap on Uniswap, beside a keeper bot: docs/scale.md."""
+"""Measures an operator's processor time for declared steps and for swaps on Uniswap, beside a keeper bot: docs/scale.md."""
 
 import argparse
 import json

@@ -63,12 +63,12 @@ impl<'a> Shell<'a> {
         account
     }
 
-    /// Runs the README's first commands for the account that [`Self::publish`] created.
+    /// Runs the README's commands for a workflow, with the account that [`Self::publish`] created.
     fn publish_as_in_readme(&mut self) {
         self.run("cp nodes/operator.toml .");
         self.set("RECIPIENT", Address::repeat_byte(0x78));
         self.set("KEY_FILE", self.founder.path("founder.json").display());
-        self.run(blocks(README)[0]);
+        self.run(blocks(README).into_iter().find(|block| block.contains("workflow new")).unwrap());
         let listed = self.run("ditto-operator workflow list --network operator.toml --account $ACCOUNT --json");
         let listed: Value = serde_json::from_str(&listed).unwrap();
         assert_eq!(listed["workflows"].as_array().unwrap().len(), 2, "{listed}");
