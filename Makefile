@@ -56,7 +56,7 @@ help:
 
 .PHONY: demo
 demo:
-	@echo "The demo compiles its programs first. A first build takes about 14 minutes on two 2.0 GHz cores; the demo itself takes one."
+	@echo "The demo compiles its programs first. A first build takes about 16 minutes on two 2.0 GHz cores; the demo itself takes one."
 	@scripts/setup.sh
 	cargo build --workspace --bin ditto-devnet --bin ditto-operator --bin ditto-aggregator
 	target/debug/ditto-devnet --operators 4 --workflows 24 --watchers 300 --vaults 8 --slots 10 --slot-seconds $(or $(SLOT_SECONDS),2) --fit-slots $(if $(DETAILS),,--brief)
