@@ -83,7 +83,7 @@ impl Backlog {
             self.advance(&view);
             Ok(Arc::new(view))
         };
-        self.view.get(Some(head.hash), read).await
+        self.view.cloned(Some(head.hash), read).await
     }
 
     fn advance(&self, view: &ChainView) {

@@ -40,7 +40,7 @@ impl Terms {
             self.last.lock().clone_from(&terms);
             Ok(terms)
         };
-        self.at_head.get(head, read).await
+        self.at_head.cloned(head, read).await
     }
 }
 
