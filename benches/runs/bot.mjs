@@ -11,9 +11,9 @@ import { foundry } from "viem/chains";
 /** @typedef {(job: number) => Promise<{ to: Hex, data: Hex }>} CallOf A job's call, once its condition is checked. */
 
 /** A usual limit of providers. */
-const REQUESTS_PER_BATCH = 100;
+export const REQUESTS_PER_BATCH = 100;
 /** Jobs that share a contract's storage can cost more in a block than alone. */
-const SPARE_GAS = 50_000n;
+export const SPARE_GAS = 50_000n;
 
 /** @param {string} url @param {Hex} key */
 export function connect(url, key) {

@@ -1,4 +1,5 @@
 // The peer in a burst: a keeper bot on viem that polls a price, and then sends one plain transaction for each holder.
+// Each batch of requests is sent as soon as it is signed.
 //
 //   node benches/runs/stop-losses.mjs PLAN.json
 //
@@ -9,17 +10,14 @@ import { setTimeout } from "node:timers/promises";
 import { createClient, encodeFunctionData, erc20Abi, http, parseAbi, publicActions } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { foundry } from "viem/chains";
+import { REQUESTS_PER_BATCH, SPARE_GAS } from "./bot.mjs";
 
 /** @typedef {`0x${string}`} Hex */
 /** @type {{ url: string, keyFile: string, feed: Hex, token: Hex, keeper: Hex, stop: number, holders: Hex[] }} */
 const plan = JSON.parse(readFileSync(process.argv[2] ?? "", "utf8"));
 
-/** A usual limit of providers. Each batch is sent as soon as it is signed. */
-const REQUESTS_PER_BATCH = 100;
 /** As operators poll. */
 const POLL_MS = 250;
-/** Sales that share a contract's storage can cost more in a block than alone. */
-const SPARE_GAS = 50_000n;
 /** Full blocks raise the base fee by an eighth each. */
 const FEE_FACTOR = 4n;
 
