@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use alloy::eips::BlockNumHash;
+use alloy::primitives::map::HashSet;
 use alloy::primitives::{Bloom, BloomInput, U64};
 use alloy::rpc::types::Log;
 use backon::{BackoffBuilder, ExponentialBuilder};
@@ -184,8 +185,12 @@ fn covers(logs: &[Log], bloom: &Bloom) -> bool {
 }
 
 fn bloom_of(logs: &[Log]) -> Bloom {
+    // Most addresses and topics recur within a block, and each costs a hash.
+    let addresses = logs.iter().map(|log| log.inner.address.as_slice());
+    let topics = logs.iter().flat_map(Log::topics).map(|topic| topic.as_slice());
+    let values: HashSet<&[u8]> = addresses.chain(topics).collect();
     let mut bloom = Bloom::ZERO;
-    logs.iter().for_each(|log| bloom.accrue_log(&log.inner));
+    values.into_iter().for_each(|value| bloom.accrue(BloomInput::Raw(value)));
     bloom
 }
 
