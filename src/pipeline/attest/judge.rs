@@ -6,17 +6,20 @@
 //! proposals per member. (A second proposal is a fault, but its batches may be honest work.) Everything beyond is
 //! dropped and counted, and displaces nobody else's batches.
 
+mod requests;
+mod screening;
+
 use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256};
 use ditto_core::telemetry::spans;
-use ditto_p2p::{Acceptance, MessageToken, PeerId, Transport};
+use ditto_p2p::{Acceptance, MessageToken, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
-use ditto_protocol::internal::{BatchSize, EDITIONS};
+use ditto_protocol::internal::BatchSize;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::operators::OperatorSet;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
@@ -24,12 +27,13 @@ use ditto_protocol::task::{Occurrence, Task, TaskHashes};
 use ditto_protocol::verdict::{Verdict, VerdictVector};
 use ditto_protocol::wire::Split;
 use ditto_runtime::stage::{Actor, Deadline, Outbox, Outcome};
-use ditto_settlement::evidence::{Evidence, SignedProposal, Store};
+use ditto_settlement::evidence::Store;
 use tracing::Instrument;
 
+use self::screening::ReceivedProposal;
 use super::cast::missed;
 use super::compare;
-use super::partial_votes::{AGGREGATOR, Voted};
+use super::partial_votes::Voted;
 use super::reruns::Reruns;
 use super::splits::Splits;
 use crate::load::control::LoadControl;
@@ -37,19 +41,12 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{
-    FIRST_STANDBYS, JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, Unplanned, ValueInput,
+    JudgeInput, Judged, LocalResult, Note, ProposeInput, SlotContext, Trouble, ValueInput,
 };
-use crate::pipeline::seen_task::SeenTask;
 
 /// Open slots besides those with valid operations: one that other clocks reach earlier, and some in case a clock is
 /// set back.
 const EXTRA_SLOTS: usize = 5;
-/// Proposals accepted per performer and slot: the regular one, and one more in case it equivocates.
-const PROPOSALS: usize = 2;
-/// Most requests for votes in parts that wait for their batch.
-const MAX_WAITING_REQUESTS: usize = 64;
-/// How early a rank's proposal may arrive: the tolerated difference between clocks.
-const SKEW_MS: u64 = 200;
 /// How often open slots are checked, so that they are closed.
 const TICK_INTERVAL: Duration = Duration::from_millis(250);
 
@@ -114,56 +111,6 @@ struct Checked {
     id: BatchId,
     /// The hashes of its tasks, computed from them.
     hashes: Vec<TaskHashes>,
-}
-
-/// A proposal, and the indices of its accepted batches.
-struct ReceivedProposal {
-    signed: SignedProposal,
-    batches: HashSet<u16>,
-}
-
-impl OpenSlot {
-    /// Records a batch, if there is room for it. Returns the performer's other proposal when this is its second one.
-    fn hear(&mut self, batch: &ProposedBatch, id: BatchId) -> Result<Option<SignedProposal>, Outcome> {
-        let proposals = self.heard.entry(batch.proposal.performer).or_default();
-        let others = if proposals.contains_key(&id.proposal) { 0 } else { proposals.len() };
-        if others >= PROPOSALS {
-            return Err("too_many");
-        }
-        let other = proposals.values().next().filter(|_| others > 0).map(|heard| heard.signed.clone());
-        let heard = proposals.entry(id.proposal);
-        let heard =
-            heard.or_insert_with(|| ReceivedProposal { signed: SignedProposal::from(batch), batches: HashSet::new() });
-        // A proposal has at most [`MAX_BATCHES`](ditto_protocol::proposal::MAX_BATCHES) batches: their indices are
-        // already checked.
-        if heard.batches.insert(id.index) { Ok(other) } else { Err("duplicate") }
-    }
-
-    /// Has the plan evaluate the batch's occurrences that it left out. Without a result, this operator abstains.
-    fn request_unplanned(&mut self, batch: &ProposedBatch) {
-        let Some(context) = &self.context else { return };
-        let Some(plan) = &context.unplanned else { return };
-        let unplanned = batch.tasks.iter().filter(|task| self.due.insert(task.occurrence));
-        let occurrences: Vec<_> = unplanned.map(|task| (task.occurrence, task.inputs.clone())).collect();
-        if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
-            tracing::warn!("no room to evaluate a batch's unplanned occurrences; abstaining from them");
-        }
-    }
-
-    /// The parts of a request that this operator signs.
-    fn parts(&mut self, split: &Split, asker: usize) -> Vec<Judged> {
-        let (Some(context), Some(voted)) = (&self.context, self.voted.get_mut(&split.batch)) else { return Vec::new() };
-        let parts = voted.parts(split, asker);
-        let judged = |verdicts| Judged {
-            context: context.clone(),
-            batch: voted.batch.clone(),
-            id: split.batch,
-            hashes: voted.hashes.clone(),
-            verdicts,
-            part: true,
-        };
-        parts.into_iter().map(judged).collect()
-    }
 }
 
 impl Actor for Judge {
@@ -263,227 +210,6 @@ impl Judge {
         }
     }
 
-    fn proposed(&mut self, batch: ProposedBatch, from: Option<(PeerId, MessageToken)>) -> Outcome {
-        let (peer, token) = from.unzip();
-        let (id, hashes) = match batch.check_and_hash(&self.domain) {
-            Ok(checked) => checked,
-            Err(error) => {
-                tracing::info!(slot = batch.proposal.slot, %error, ?peer, "refused a malformed proposal");
-                self.answer(token, Acceptance::Reject);
-                return "malformed";
-            }
-        };
-        let now = self.clock.current().unwrap_or_default();
-        let slot = batch.proposal.slot;
-        let _batch = spans::batch(slot, id).entered();
-        if slot > now + 1 || self.network.expiry(slot) <= now {
-            self.answer(token, Acceptance::Ignore);
-            return "out_of_time";
-        }
-        let Some(open) = self.slot(slot) else {
-            self.answer(token, Acceptance::Ignore);
-            return "out_of_time";
-        };
-        if let Some(context) = open.context.clone() {
-            return self.screen(&context, Checked { batch, id, hashes }, token, false);
-        }
-        // The performers are known once the slot is planned; until then, only members' proposals may wait.
-        let performer = batch.proposal.performer;
-        let member = self.last_set.as_ref().is_some_and(|set| set.members.iter().any(|m| m.signer == performer));
-        let heard = if !member {
-            Err("not_elected")
-        } else if self.is_of_other_engine(&batch) {
-            Err("other_engine")
-        } else {
-            self.hear(&batch, id)
-        };
-        match heard {
-            Ok(()) => {
-                if let Some(open) = self.open.get_mut(&slot) {
-                    open.unplanned.push((Checked { batch, id, hashes }, token));
-                }
-                "taken"
-            }
-            Err(outcome) => {
-                self.answer(token, Acceptance::Ignore);
-                outcome
-            }
-        }
-    }
-
-    /// Checks a batch against the slot's plan, and records the outcome of other operators' proposals.
-    fn screen(
-        &mut self,
-        context: &SlotContext,
-        checked: Checked,
-        token: Option<MessageToken>,
-        parked: bool,
-    ) -> Outcome {
-        let (performer, is_others) = (checked.batch.proposal.performer, token.is_some());
-        let outcome = self.screened(context, checked, token, parked);
-        // Proposals of non-members are not counted.
-        if is_others && context.set.members.iter().any(|member| member.signer == performer) {
-            self.stats.agreement.proposal(context.slot, performer, outcome);
-            self.stats.participation.proposal(context.slot, outcome);
-        }
-        outcome
-    }
-
-    /// Checks a batch against the slot's plan: performer, time, pins and engine.
-    fn screened(
-        &mut self,
-        context: &SlotContext,
-        checked: Checked,
-        token: Option<MessageToken>,
-        parked: bool,
-    ) -> Outcome {
-        let batch = &checked.batch;
-        let (proposal, slot) = (&batch.proposal, context.slot);
-        let rank = context.ranks.iter().position(|index| context.set.members[*index].signer == proposal.performer);
-        let right_header = proposal.setId == context.set.id
-            && proposal.taskDefinitionId == self.network.task_definition
-            && proposal.aggregator == self.network.at(slot).aggregator;
-        let Some(rank) = rank.filter(|_| right_header) else {
-            tracing::info!(performer = %proposal.performer, "ignored a proposal: its performer is not elected");
-            // Sets change and members are jailed, which nodes do not see at the same moment: do not blame the
-            // forwarder.
-            let member = context.set.members.iter().any(|member| member.signer == proposal.performer);
-            let blame = !member && proposal.setId == context.set.id;
-            self.answer(token, if blame { Acceptance::Reject } else { Acceptance::Ignore });
-            return "not_elected";
-        };
-        let opens = (rank as u64).saturating_mul(self.network.at(slot).fallback_delay_ms);
-        if self.clock.since_ms(slot) + SKEW_MS < opens {
-            self.answer(token, Acceptance::Ignore);
-            return "too_early";
-        }
-        if proposal.pins != context.signed_pins(self.network.target_chain) {
-            tracing::warn!(performer = %proposal.performer, "the proposal was simulated at other blocks than ours");
-            self.answer(token, Acceptance::Ignore);
-            return "wrong_pin";
-        }
-        if self.is_of_other_engine(batch) {
-            self.answer(token, Acceptance::Ignore);
-            return "other_engine";
-        }
-        let heard = if parked { Ok(()) } else { self.hear(batch, checked.id) };
-        if let Err(outcome) = heard {
-            self.answer(token, Acceptance::Ignore);
-            return outcome;
-        }
-        if !self.network.at(slot).fits(&batch.tasks) || !batch.is_known_in(context.edition) {
-            tracing::info!(performer = %batch.proposal.performer, "refused a batch that exceeds the network's limits");
-            self.answer(token, Acceptance::Reject);
-            return "too_large";
-        }
-        self.answer(token, Acceptance::Accept);
-        self.take(context, checked);
-        "taken"
-    }
-
-    /// Lets an accepted batch, and those that waited for it, wait for their results if they are cut correctly.
-    fn take(&mut self, context: &SlotContext, checked: Checked) {
-        let Some(mut open) = self.open.remove(&context.slot) else { return };
-        open.splits.add(&self.network.at(context.slot), context, checked.id, &checked.batch);
-        for checked in std::mem::take(&mut open.incomplete).into_iter().chain([checked]) {
-            match open.splits.is_sound(checked.id) {
-                None => open.incomplete.push(checked),
-                Some(true) => {
-                    self.cover(context, &checked);
-                    open.request_unplanned(&checked.batch);
-                    open.waiting.push(checked);
-                }
-                Some(false) => {
-                    let performer = checked.batch.proposal.performer;
-                    tracing::warn!(%performer, "abstaining from a batch that is split needlessly, or mixes tips");
-                    metrics::counter!("ditto_operator_split_abstentions_total").increment(1);
-                }
-            }
-        }
-        self.open.insert(context.slot, open);
-    }
-
-    /// Whether the batch names another engine. The performer does not sign its engine's id, so any forwarder can
-    /// change it: such a copy must not displace the original, and is not forwarded.
-    fn is_of_other_engine(&self, batch: &ProposedBatch) -> bool {
-        let ours = self.engines.of(self.network.edition(batch.proposal.slot));
-        let other = batch.engine_id != ours;
-        if other && EDITIONS.iter().any(|edition| self.engines.of(*edition) == batch.engine_id) {
-            tracing::warn!(
-                "a proposal by another edition of the protocol: `network.edition_2_from`, or that of a later edition, is not what the \
-                 network announced, here or there. `ditto-operator doctor` compares"
-            );
-        } else if other {
-            tracing::warn!(
-                theirs = %batch.engine_id, %ours,
-                "a proposal of another engine; if all of a performer's are, one of us must upgrade"
-            );
-        }
-        other
-    }
-
-    /// Handles a request for votes in parts, from the aggregator or one of the first standbys: signs the parts that
-    /// match this operator's verdicts, now or once the batch is judged.
-    async fn asked(&mut self, split: Split, token: Option<MessageToken>) -> Outcome {
-        let id = split.batch;
-        let of_batch =
-            |open: &OpenSlot| open.voted.contains_key(&id) || open.waiting.iter().any(|waiting| waiting.id == id);
-        let open = self.open.iter().find(|(_, open)| of_batch(open)).map(|(slot, open)| (*slot, &open.context));
-        let signer = split.signer(&self.domain);
-        let aggregators = match open {
-            Some((slot, _)) => vec![self.network.at(slot).aggregator],
-            None => self.network.aggregators(self.clock.current().unwrap_or_default()),
-        };
-        let asker = if signer.is_some_and(|signer| aggregators.contains(&signer)) {
-            AGGREGATOR
-        } else {
-            let member = |set: &Arc<OperatorSet>| set.members.iter().any(|member| Some(member.signer) == signer);
-            let rank = |slot, set: &OperatorSet| set.standby_rank(slot, signer?).filter(|rank| *rank < FIRST_STANDBYS);
-            match open {
-                Some((slot, Some(context))) if let Some(rank) = rank(slot, &context.set) => AGGREGATOR + 1 + rank,
-                _ if self.last_set.as_ref().is_some_and(member) => {
-                    self.answer(token, Acceptance::Ignore);
-                    return "asked_out_of_turn";
-                }
-                _ => {
-                    // An unknown requester may be known to nodes with another operator set.
-                    self.answer(token, if signer.is_none() { Acceptance::Reject } else { Acceptance::Ignore });
-                    return "forged";
-                }
-            }
-        };
-        let slot = open.map(|(slot, _)| slot);
-        self.answer(token, Acceptance::Accept);
-        let Some(open) = slot.and_then(|slot| self.open.get_mut(&slot)) else { return "asked_in_vain" };
-        if !open.voted.contains_key(&id) {
-            if open.asked.len() >= MAX_WAITING_REQUESTS {
-                return "asked_in_vain";
-            }
-            open.asked.push((split, asker));
-            return "asked_early";
-        }
-        let parts = open.parts(&split, asker);
-        let signed = !parts.is_empty();
-        for judged in parts {
-            self.send_to_sign(judged).await;
-        }
-        if signed { "asked" } else { "asked_in_vain" }
-    }
-
-    fn hear(&mut self, batch: &ProposedBatch, id: BatchId) -> Result<(), Outcome> {
-        let open = self.open.get_mut(&batch.proposal.slot).ok_or("out_of_time")?;
-        let Some(other) = open.hear(batch, id)? else { return Ok(()) };
-        tracing::warn!(performer = %batch.proposal.performer, "the performer signed a second proposal for one slot");
-        metrics::counter!("ditto_operator_equivocations_total").increment(1);
-        let set = open.context.as_ref().map(|context| &context.set).or(self.last_set.as_ref());
-        if let (Some(evidence), Some(set)) = (self.evidence.clone(), set) {
-            let found = Evidence::of_proposals(&self.domain, set, other, batch, self.clock.now_ms());
-            // Durable writes take long on some disks, and votes do not wait for them.
-            tokio::task::spawn_blocking(move || evidence.keep(&found));
-        }
-        Ok(())
-    }
-
     /// Judges every batch that is ready, and closes slots whose time is over.
     async fn settle(&mut self) {
         let mut judged = Vec::new();
@@ -566,18 +292,6 @@ impl Judge {
     async fn send_to_sign(&self, judged: Judged) {
         let (until, batch) = (judged.context.votes_until, spans::batch(judged.context.slot, judged.id));
         self.sign.offer(judged, until).instrument(batch).await;
-    }
-
-    /// Notifies the proposer of the tasks that are already proposed. Does not wait for it, because it may be waiting
-    /// for this stage.
-    fn cover(&self, context: &SlotContext, checked: &Checked) {
-        self.load.proposed(context.slot, checked.batch.tasks.iter().map(|task| task.occurrence));
-        let batch = BatchSize::of(&checked.batch);
-        let seen = |(task, hashes): (&Task, &TaskHashes)| {
-            (task.occurrence, SeenTask { id: hashes.id(), pre_verification_gas: task.op.pre_verification_gas, batch })
-        };
-        let covered = checked.batch.tasks.iter().zip(&checked.hashes).map(seen).collect();
-        self.propose.offer_now(ProposeInput::Seen { slot: context.slot, covered }, context.results_until);
     }
 
     /// The slot's state; opens the slot if there is room.

@@ -21,10 +21,12 @@ use ditto_settlement::config::EvidenceConfig;
 use ditto_settlement::evidence;
 use ditto_testing::{ManualClock, PATIENCE};
 
+use super::screening::PROPOSALS;
 use super::*;
 use crate::observe::history::History;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::attest::Sign;
+use crate::pipeline::seen_task::SeenTask;
 use crate::slashing_protection::Journal;
 use ditto_workflow::reads::SlotReads;
 

@@ -1,6 +1,7 @@
 //! Requests for votes in parts: the permitted requesters, the parts that are signed, and the gossip verdicts.
 
 use super::*;
+use crate::pipeline::messages::FIRST_STANDBYS;
 
 fn aggregator() -> PrivateKeySigner {
     PrivateKeySigner::from_bytes(&B256::repeat_byte(0xa9)).unwrap()
