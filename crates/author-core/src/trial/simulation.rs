@@ -1,29 +1,27 @@
 //! One run of a workflow's script, with real chains.
 
 pub mod actual;
+mod sandboxed;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::Address;
 use anyhow::bail;
 use clap::Args;
 use ditto_chain::Rpc;
-use ditto_evaluator::internal::{
-    Code, Diagnostic, LONGEST_WAIT_DAYS, List, MAX_ITEMS, Progress, Ran, Script, rendered, waits_long,
-};
+use ditto_evaluator::internal::{Code, Diagnostic, LONGEST_WAIT_DAYS, List, rendered, waits_long};
 use ditto_protocol::clock::SlotSchedule;
 use ditto_protocol::network::Edition;
-use ditto_protocol::proposal::{Pin, hash_pins};
-use ditto_protocol::task::{Occurrence, WorkflowId};
-use ditto_sandbox_api::job::{Input, Job};
+use ditto_protocol::proposal::Pin;
+use ditto_protocol::task::WorkflowId;
 use ditto_sandbox_api::limits::Limits;
 use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Edition as Sdk, Event};
 use ditto_workflow::registry::triggers::Trigger;
-use ditto_workflow::slot;
 
+use self::sandboxed::Sandboxed;
 use crate::chain::block::Block;
 use crate::chain::feeds::FeedFlags;
 use crate::chain::nodes::{self, At, BlockFlag, RpcFlag};
@@ -41,7 +39,7 @@ use crate::trial::evaluation::{self, Case, Subject};
 use crate::trial::explain::{Facts, explain};
 use crate::trial::notes::Notes;
 use crate::trial::recorder::RecordedRun;
-use crate::trial::report::{self, ChainBlock, EventReport, Problem, RunReport, Used};
+use crate::trial::report::{self, ChainBlock, Problem, RunReport, Used};
 use crate::trial::runner::Runner;
 use crate::trial::{hazards, in_progress};
 
@@ -395,106 +393,6 @@ async fn learn_units(
         let read = made.reads.iter().filter(|noted| noted.request.chain_id == *chain).filter_map(report::target);
         let here = limited.iter().chain(&called).copied().filter(|_| *chain == manifest.target_chain);
         units.learn(rpc, blocks[chain].hash, read.chain(here).chain(compared)).await;
-    }
-}
-
-/// A project's script, with the input of one run.
-struct Sandboxed<'a, R> {
-    project: &'a Project,
-    options: &'a RunOptions,
-    pinned: &'a Pinned,
-    pins: &'a [Pin],
-    runner: &'a R,
-    /// The addition that names the items of a list that are handled.
-    handled: Option<(String, Vec<String>)>,
-}
-
-impl<R: Runner> Script for Sandboxed<'_, R> {
-    async fn run(&self, events: &[Event], more: bool) -> Ran {
-        let made = self.record((events.to_vec(), more)).await;
-        Ran { outcome: made.map_or(Outcome::Crashed, |made| made.report.outcome), reads: B256::ZERO }
-    }
-
-    async fn run_after(&self, events: &[Event], more: bool, progress: &Progress) -> Ran {
-        Self { handled: progress.handled_keys(), ..*self }.run(events, more).await
-    }
-}
-
-impl<R: Runner> Sandboxed<'_, R> {
-    /// Whether the script returns calls for the events that its own run emits. It may filter them out.
-    async fn reacts_to(&self, own: &[EventReport], block: &Block) -> anyhow::Result<bool> {
-        let chain = self.project.manifest.target_chain;
-        let events = own.iter().zip(0..).map(|(event, index)| event.as_event(chain, block, index));
-        let next = self.record(ditto_sandbox_api::event::first_events(events)).await?;
-        Ok(matches!(next.report.outcome, Outcome::Calls(calls) if !calls.is_empty()))
-    }
-
-    /// Runs the script. The SDK returns only a list's first open items, so it runs again for the others, as operators do.
-    async fn with_whole_list(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
-        let mut made = self.record(events.clone()).await?;
-        let store = self.project.manifest.store();
-        let split = |outcome: &Outcome| {
-            let Outcome::Calls(calls) = outcome else { return None };
-            let own = store.map_or(&calls[..], |store| store.split(calls).0);
-            Some((List::read(own)?, calls[own.len()..].to_vec()))
-        };
-        let Some((mut whole, mut saves)) = split(&made.report.outcome) else { return Ok(made) };
-        while whole.further > 0 && whole.items.len() < MAX_ITEMS {
-            let mut progress = Progress::default();
-            progress.handled.extend(whole.items.iter().map(|item| item.key.clone()));
-            let mut handled = progress.handled_keys();
-            handled
-                .iter_mut()
-                .for_each(|(_, keys)| keys.extend(self.handled.iter().flat_map(|(_, keys)| keys.clone())));
-            let rest = Self { handled, ..*self };
-            let next = split(&rest.record(events.clone()).await?.report.outcome);
-            let Some((next, state)) = next.filter(|(next, _)| next.further < whole.further) else { break };
-            whole.items.extend(next.items.into_iter().filter(|item| !progress.handled.contains(&item.key)));
-            whole.further = next.further;
-            saves = state;
-        }
-        made.report.outcome = Outcome::Calls([whole.calls(), saves].concat());
-        Ok(made)
-    }
-
-    /// Runs the script once.
-    async fn record(&self, events: (Vec<Event>, bool)) -> anyhow::Result<RecordedRun> {
-        let Self { project, options, pinned, pins, .. } = *self;
-        let manifest = &project.manifest;
-        let target = pinned.blocks.iter().find(|of| of.chain == manifest.target_chain);
-        let sdk = pinned.sdk.unwrap_or(EDITION);
-        let rules = target.map_or_else(crate::chain::block::Rules::default, |of| of.block.rules);
-        // The first edition passes the published arguments unchanged, and no events.
-        let (args_json, events) = match rules.edition.rules().second_sdk {
-            true => (publication::args(manifest)?, events),
-            false => (publication::published_args(manifest, publication::Beside::default())?, (Vec::new(), false)),
-        };
-        let mut job = Job {
-            code: project.code.as_bytes().into(),
-            input: Input {
-                workflow: options.id.to_string(),
-                occurrence: Occurrence { workflow: options.id, slot: pinned.slot }.number().to_string(),
-                account: manifest.account.unwrap_or_default().to_string(),
-                slot: pinned.slot,
-                timestamp_ms: pinned.seconds.saturating_mul(1_000),
-                seed: slot::seed(pinned.slot, options.id, hash_pins(pins)).0,
-                args_json,
-                chains: pins.iter().map(|pin| pin.chain_id).collect(),
-                edition: sdk,
-                events: events.0,
-                more_events: events.1,
-                priority_fee_wei: rules.terms.priority_fee_wei,
-                additions: saved_state::additions(
-                    manifest,
-                    options.state.as_deref().map(saved_state::parse).transpose()?,
-                ),
-            },
-            limits: Limits::default(),
-            until: None,
-        };
-        job.input.additions.extend(options.feeds.for_script::<R>(manifest, pinned.seconds).await?);
-        job.input.additions.extend(self.handled.clone().map(|(name, keys)| (name, keys.into())));
-        self.runner.run(job).await
     }
 }
 

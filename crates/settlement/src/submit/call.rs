@@ -1,7 +1,8 @@
 //! Encodes the call that submits a certificate, and explains its failures.
 
-use alloy::primitives::{Bytes, FixedBytes};
+use alloy::primitives::{Address, Bytes, FixedBytes};
 use alloy::sol_types::{SolCall, SolError, SolInterface};
+use ditto_chain::Request;
 use ditto_chain::bindings::EntryPoint::{self, FailedOpWithRevert};
 use ditto_chain::bindings::attestation_center::AttestationCenter as Center;
 use ditto_chain::bindings::hook::DittoHook;
@@ -9,6 +10,7 @@ use ditto_chain::bindings::obls::OBLS;
 use ditto_protocol::operators::signer_bitmap;
 use ditto_protocol::task::Task;
 use ditto_protocol::verdict::Verdict;
+use serde_json::json;
 
 use super::gas;
 pub use super::gas::{GAS_CAP, intrinsic as intrinsic_gas};
@@ -65,6 +67,11 @@ pub fn submit(certified: &Certified) -> Bytes {
 #[must_use]
 pub fn required_gas(certified: &Certified) -> Bytes {
     Center::requiredGasCall { operations: approved(certified) }.abi_encode().into()
+}
+
+/// Names no block, because running the call in this process could take round trips to load its state.
+pub(super) fn view_call(center: Address, data: &Bytes) -> Request {
+    Request::new("eth_call", &json!([{ "to": center, "data": data }, "latest"]))
 }
 
 /// The gas limit for submitting a certificate, given the `required` gas of the contract.

@@ -3,11 +3,11 @@
 use alloy::primitives::{Address, B256, Bytes};
 use alloy::sol_types::SolCall;
 use ditto_chain::bindings::attestation_center::AttestationCenter::{GasTerms, gasTermsCall};
-use ditto_chain::{Request, Rpc, RpcError};
+use ditto_chain::{Rpc, RpcError};
 use parking_lot::Mutex;
-use serde_json::json;
 
 use super::AtHead;
+use super::call::view_call;
 
 /// The contract's default, which is also its minimum.
 const LEAST: GasTerms =
@@ -42,9 +42,4 @@ impl Terms {
         };
         self.at_head.cloned(head, read).await
     }
-}
-
-/// Names no block, because running the call in this process could take round trips to load its state.
-pub(super) fn view_call(center: Address, data: &Bytes) -> Request {
-    Request::new("eth_call", &json!([{ "to": center, "data": data }, "latest"]))
 }

@@ -21,7 +21,6 @@ use ditto_tx::internal::decode;
 use serde_json::json;
 
 use self::probe::SubmitProbe;
-use super::terms::view_call;
 use super::{Submit, SubmitError, call, gas, pin};
 use crate::batch::Certified;
 
@@ -75,7 +74,7 @@ impl Submit {
         let center = self.contracts.attestation_center;
         let given = measuring_gas(certified, data, &self.gas_terms.assumed());
         let own = [
-            view_call(center, &call::required_gas(certified)),
+            call::view_call(center, &call::required_gas(certified)),
             self.probe_request(certified, data, (given, probe_gas(data, given))),
         ];
         let (answers, terms) = tokio::join!(

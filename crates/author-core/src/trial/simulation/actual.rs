@@ -17,7 +17,8 @@ use ditto_sandbox_api::outcome::Outcome;
 use ditto_sandbox_api::{Call, ReadAnswer};
 use serde_json::json;
 
-use super::{Pinned, RunOptions, Sandboxed};
+use super::sandboxed::Sandboxed;
+use super::{Pinned, RunOptions};
 use crate::chain::feeds::FeedFlags;
 use crate::chain::history::Chains;
 use crate::chain::network::Network;
