@@ -1,8 +1,6 @@
-// Measures the processor time of an executed script, beside a keeper bot and release 1.0.0-rc.1. Writes target/bench/runs.json.
+// Measures the processor time of an executed script, beside a keeper bot. Writes target/bench/runs.json.
 //
-//   node benches/runs/main.mjs --bin DIR [--released DIR] [--workflows 1000] [--rounds 3]
-//
-// Build the nodes of both with the same profile. The ditto-devnet of --bin runs both.
+//   node benches/runs/main.mjs --bin DIR [--workflows 1000] [--rounds 3]
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +19,6 @@ const SLOT_SECONDS = 3;
 const { values } = parseArgs({
   options: {
     bin: { type: "string" },
-    released: { type: "string" },
     workflows: { type: "string", default: "1000" },
     rounds: { type: "string", default: "3" },
   },
@@ -29,20 +26,20 @@ const { values } = parseArgs({
 const workflows = Number(values.workflows);
 const rounds = Number(values.rounds);
 if (!values.bin || ![workflows, rounds].every((count) => Number.isInteger(count) && count > 0)) {
-  console.error("usage: --bin DIR [--released DIR] [--workflows 1000] [--rounds 3]");
+  console.error("usage: --bin DIR [--workflows 1000] [--rounds 3]");
   process.exit(2);
 }
 const devnetProgram = join(values.bin, "ditto-devnet");
 const directory = mkdtempSync(join(tmpdir(), "ditto-runs-"));
 
-/** Milliseconds of processor time for each executed run, by process. @param {string} binaries @param {string[]} flags */
-async function measureNetwork(binaries, ...flags) {
+/** Milliseconds of processor time for each executed run, by process. @param {string} binaries */
+async function measureNetwork(binaries) {
   const report = join(directory, "report.json");
   const size = ["--operators=1", `--workflows=${workflows}`, "--watchers=0", "--block-gas=400000000"];
   const timing = [`--slots=${SLOTS}`, `--slot-seconds=${SLOT_SECONDS}`, "--ready-seconds=300"];
   // The nodes' default. The devnet's own also logs every task.
   const log = "--log=info";
-  const args = [...size, ...timing, log, ...flags, `--bin-dir=${binaries}`, `--seed=${process.pid}`, `--report=${report}`];
+  const args = [...size, ...timing, log, `--bin-dir=${binaries}`, `--seed=${process.pid}`, `--report=${report}`];
   const devnet = new Process(devnetProgram, args, join(directory, "devnet.log"));
   await devnet.ended;
   if (devnet.child.exitCode !== 0) throw new Error(`the devnet of ${binaries} failed:\n${devnet.output()}`);
@@ -52,33 +49,24 @@ async function measureNetwork(binaries, ...flags) {
   return { operator: perRun("operator-0"), aggregator: perRun("aggregator"), node: perRun("anvil") };
 }
 
-/** @type {Record<"today" | "released" | "keeper", Record<string, number>>[]} */
+/** @type {Record<"today" | "keeper", Record<string, number>>[]} */
 const samples = [];
 for (let round = 0; round < rounds; round++) {
   const today = await measureNetwork(values.bin);
-  const released = values.released ? await measureNetwork(values.released, "--edition-6-from=never") : {};
   const keeper = await measureKeeper(workflows, KEEPER_SLOTS, join(directory, "anvil.log"));
-  samples.push({ today, released, keeper });
+  samples.push({ today, keeper });
   console.table(samples.at(-1));
 }
 rmSync(directory, { recursive: true });
 
-/** The mean time of these processes together. @param {"today" | "released" | "keeper"} subject @param {string[]} names */
+/** The mean time of these processes together. @param {"today" | "keeper"} subject @param {string[]} names */
 function mean(subject, ...names) {
   const times = samples.flatMap((sample) => names.map((name) => sample[subject][name]));
   const total = times.reduce((sum, time) => sum + time, 0);
   return Number((total / rounds).toFixed(2));
 }
 
-const besideRelease = {
-  name: "processor_time_per_run",
-  value: mean("today", "operator", "aggregator"),
-  peer: "1.0.0-rc.1",
-  peer_value: mean("released", "operator", "aggregator"),
-  note: "one operator with its sandbox, and the aggregator; lower is better",
-};
 const comparisons = [
-  ...(values.released ? [besideRelease] : []),
   {
     name: "operator_time_per_run_script",
     value: mean("today", "operator"),

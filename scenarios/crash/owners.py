@@ -8,7 +8,7 @@ from datetime import datetime
 
 from scenarios.chain import CHAIN_ID, ETHER
 from scenarios.crash.market import CRASH_PRICE, FIRST_PRICE, SLIPPAGE, Aave, Uniswap
-from scenarios.jobs.job import CONTRACT, DOLLAR, ETHER_FEED, FEED_DOLLAR, USDC, Job, Owner, Size, monthly
+from scenarios.jobs.job import CONTRACT, DOLLAR, ETHER_FEED, FEED_DOLLAR, USDC, Job, Owner, Size, monthly, publish_each
 from scenarios.jobs.network import JobNetwork
 from scenarios.jobs.stop_loss import HOLDING, ROUTER, WETH
 from scenarios.processes import Failure
@@ -55,10 +55,7 @@ class Owners(Job):
     def publish_for(self, owners: Sequence[Owner], replacements: Mapping[str, str]) -> None:
         chain = {f"= {CHAIN_ID}\n": f"= {int(self.network.chain.ask('eth_chainId'), 16)}\n"}
         projects = [self.copy_example(owner, {**chain, **replacements}) for owner in owners]
-        # The first author publishes the code that all share.
-        self.publish_project(owners[0], projects[0])
-        with ThreadPoolExecutor(AUTHORS_AT_ONCE) as pool:
-            list(pool.map(self.publish_project, owners[1:], projects[1:]))
+        publish_each(lambda index: self.publish_project(owners[index], projects[index]), len(owners), AUTHORS_AT_ONCE)
 
     def unserved_account(self) -> str | None:
         return next((account for account in self.workflows if not self.is_served(account)), None)

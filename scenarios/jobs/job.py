@@ -6,6 +6,7 @@ import shutil
 import time
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
@@ -34,6 +35,8 @@ PATIENCE_SLOTS = 45
 QUIET_SLOTS = 12
 LONGEST_WAIT_SECONDS = 3600
 POLL_SECONDS = 0.5
+# Commands mostly wait for blocks.
+AUTHORS_AT_ONCE = 24
 # How far a price that `publish` showed may be from the one that is paid.
 PRICE_TOLERANCE = 0.1
 
@@ -191,6 +194,13 @@ def compare(balances: Balances, expected: Balances, when: str) -> None:
             lines += [f"  {holder} has {balances[holder]} instead of {expected[holder]}" for holder in holders[:3]]
     if lines:
         raise Failure("\n".join(lines))
+
+
+def publish_each(publish: Callable[[int], None], count: int, at_once: int = AUTHORS_AT_ONCE) -> None:
+    """Calls it for every author's index. The first one is alone, because it publishes the code that all share."""
+    publish(0)
+    with ThreadPoolExecutor(at_once) as pool:
+        list(pool.map(publish, range(1, count)))
 
 
 def is_near_price(paid: int, least: int, most: int) -> bool:

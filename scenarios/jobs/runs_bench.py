@@ -11,9 +11,9 @@ from scenarios.abi import calldata, read
 from scenarios.chain import CHAIN_ID
 from scenarios.crash.market import FIRST_PRICE, POOL_FEE, Market, Uniswap
 from scenarios.jobs.contracts import Token, addresses
-from scenarios.jobs.job import DOLLAR, ETHER_FEED, USDC, Job, Owner, Size
+from scenarios.jobs.job import AUTHORS_AT_ONCE, DOLLAR, ETHER_FEED, USDC, Job, Owner, Size, publish_each
 from scenarios.jobs.network import JobNetwork
-from scenarios.jobs.stop_loss import AUTHORS_AT_ONCE, ROUTER, WETH
+from scenarios.jobs.stop_loss import ROUTER, WETH
 from scenarios.processes import ROOT, node_program, processor_seconds
 
 # The measured rounds follow one that fills the caches, for both sides.
@@ -59,13 +59,7 @@ class Measured(Job):
         return f'{event}\nevent.contractAddress = "{self.shop}"\nevent.chainId = {CHAIN_ID}'
 
     def prepare(self) -> None:
-        def publish(index: int) -> None:
-            self.publish_project(self.owners[index], self.project(index))
-
-        # The first author publishes the code that all share.
-        publish(0)
-        with ThreadPoolExecutor(AUTHORS_AT_ONCE) as pool:
-            list(pool.map(publish, range(1, self.items)))
+        publish_each(lambda index: self.publish_project(self.owners[index], self.project(index)), self.items)
 
     def run(self) -> None:
         expected = self.paid() + self.items * AMOUNT

@@ -1,20 +1,16 @@
 """One price wakes the stop-losses of many accounts, and each sells once."""
 
-from concurrent.futures import ThreadPoolExecutor
-
 from scenarios.abi import calldata
 from scenarios.chain import ETHER
 from scenarios.jobs.burst import Burst
 from scenarios.jobs.contracts import Token
-from scenarios.jobs.job import DOLLAR, ETHER_FEED, FEED_DOLLAR, USDC, Job, compare
+from scenarios.jobs.job import DOLLAR, ETHER_FEED, FEED_DOLLAR, USDC, Job, compare, publish_each
 
 WETH = "0xC02aaA39b223FE8D0A0e5C4F27eAD9083C756Cc2"
 ROUTER = "0xE592427A0AEce92De3Edee1F18E0157C05861564"
 CRASH_PRICE = 2400
 # The example sells one ether, so this covers a second sale.
 HOLDING = 3 * ETHER
-# Commands mostly wait for blocks.
-AUTHORS_AT_ONCE = 24
 
 
 class StopLoss(Job):
@@ -27,10 +23,7 @@ class StopLoss(Job):
         self.feed = self.sender.deploy("Feed")
         self.router = self.sender.deploy("Router", self.feed)
         self.sender.send(self.feed, "set(int256)", 3000 * FEED_DOLLAR)
-        # The first author publishes the code that all share.
-        self.add_author(0)
-        with ThreadPoolExecutor(AUTHORS_AT_ONCE) as pool:
-            list(pool.map(self.add_author, range(1, self.items)))
+        publish_each(self.add_author, self.items)
         self.proceeds = self.items * CRASH_PRICE * DOLLAR
         self.weth.mint(list(self.workflows), HOLDING)
         self.usdc.mint([self.router], 3 * self.proceeds)
