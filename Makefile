@@ -51,7 +51,7 @@ help:
 	@echo
 	@echo "make deb        Debian packages of the three binaries, in target/debian"
 	@echo "make packages-test   runs these packages under systemd in a clean Debian, upgrades from 0.4, and builds the image"
-	@echo "make release    every test of a release, then its files in target/release-candidate; resumes if interrupted"
+	@echo "make release    builds the packages and the book, tests the packages, and assembles target/release-candidate"
 	@echo "make book       the manual as a web site, in target/book"
 
 .PHONY: demo
@@ -206,10 +206,10 @@ alerts: programs
 clippy-wasm: setup-lint
 	scripts/module.sh --lint
 
-# Leaves the tested tarball in target/npm.
+# Packs a tarball into target/npm and tests it. TARBALL names a finished one.
 .PHONY: npm
-npm: setup-browser module programs
-	workflows/package-tests/run.sh --packed
+npm: setup-browser programs
+	workflows/package-tests/run.sh
 
 # The npm package, with its WebAssembly module and that module's fallback.
 .PHONY: module
@@ -271,9 +271,8 @@ MINUTES ?= 20
 chaos:
 	@scripts/setup.sh chaos
 	$(PYTHON) -m unittest --quiet scenarios.chaos.test_audit
-	$(if $(OLD),,scripts/chaos/build-release.sh f9175a91)
 	cargo build --workspace --bins
-	$(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$(or $(OLD),target/chaos/f9175a91)"
+	old="$(or $(OLD),$$(scripts/earlier-release.sh 5a7c8152))" && $(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$$old"
 
 .PHONY: client
 client: setup-geth programs
@@ -322,11 +321,11 @@ deb: setup
 	scripts/deb.sh
 
 # In no tier, because it needs release builds, which take longer than all tests, root, and on the first run
-# a Debian mirror. Run it before a release; after the builds it takes a quarter of an hour.
+# a Debian mirror. PACKAGES names a directory with finished packages.
 .PHONY: packages-test
-packages-test: setup
+packages-test: programs
 	packaging/test.sh
-	packaging/image.sh
+	packaging/image.sh $(PACKAGES)
 
 # docs/releasing.md.
 .PHONY: release

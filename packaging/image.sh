@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
 # Builds the image of packaging/Dockerfile without Docker's daemon, and runs the documented commands in it. buildah
 # executes the same instructions, with two replacements for what only a registry has: `debian:bookworm-slim` is the
-# clean root that packaging/test.sh created, and the build stage is target/maxperf, which `make deb` built from the
-# same sources. Installs buildah if it is missing, becomes root by sudo, and needs a network for the image's own apt-get.
+# clean root that packaging/test.sh created, and the build stage is the binary in the operator's package.
+# Installs buildah if it is missing, becomes root by sudo, and needs a network for the image's own apt-get.
 #
-#   packaging/test.sh && packaging/image.sh [DIRECTORY OF THE BINARY]        default: target/maxperf
+#   packaging/test.sh && packaging/image.sh [DIRECTORY OF THE PACKAGES]        default: target/debian
 set -euo pipefail
 cd "$(dirname "$0")/.."
-bin=${1:-target/${PROFILE:-maxperf}}
+packages=${1:-target/debian}
 say() { echo "packaging/image.sh: $*" >&2; exit 1; }
 [ "$(id -u)" = 0 ] || exec sudo "$PWD/packaging/image.sh" "$@"
 packaging/tools.sh buildah
-[ -x "$bin/ditto-operator" ] || say "there is no $bin/ditto-operator; run \`make deb\` first"
+package=$(compgen -G "$packages/ditto-operator_*.deb") || say "there is no operator's package in $packages; run \`make deb\` first"
 base=$(compgen -G "target/debian-root-bookworm-*.tar" | head -1) || say "there is no clean Debian yet; run packaging/test.sh first"
 
 work=$(mktemp -d)
@@ -31,7 +31,8 @@ root=$(buildah from scratch)
 quietly buildah add "$root" "$base" / || fail "the clean Debian"
 quietly buildah commit --rm "$root" docker.io/library/debian:bookworm-slim || fail "the clean Debian"
 mkdir -p "$work/build/source/target/maxperf"
-cp "$bin/ditto-operator" "$work/build/source/target/maxperf/"
+dpkg-deb --extract "$package" "$work/package"
+cp "$work/package/usr/bin/ditto-operator" "$work/build/source/target/maxperf/"
 sed -n '/^FROM debian:bookworm-slim/,$p' packaging/Dockerfile >"$work/Dockerfile"
 quietly buildah build --pull-never --network host --ignorefile .dockerignore --build-context "build=$work/build" \
   --file "$work/Dockerfile" --tag localhost/ditto-operator . || fail "the image is not built"

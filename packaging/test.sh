@@ -16,8 +16,8 @@ base=target/debian-root-$suite-${include//,/-}.tar
 say() { echo "packaging/test.sh: $*" >&2; exit 1; }
 if [ -z "${DITTO_PACKAGES_INSIDE:-}" ]; then
   [ -n "${PACKAGES:-}" ] || scripts/deb.sh
-  [ -n "${OLD_PACKAGES:-}" ] || packaging/build-release.sh $release
-  export PACKAGES=${PACKAGES:-target/debian} OLD_PACKAGES=${OLD_PACKAGES:-target/debian-$release}
+  [ -n "${OLD_PACKAGES:-}" ] || OLD_PACKAGES=$(scripts/earlier-release.sh $release packages)
+  export PACKAGES=${PACKAGES:-target/debian} OLD_PACKAGES
   # The devnet is not in a package.
   [ -x target/debug/ditto-devnet ] || cargo build --workspace --bin ditto-devnet
   # It makes a root file system, and changes into it.

@@ -44,8 +44,8 @@ for bench in "${benches[@]}"; do
 done
 if wanted watchers; then
   programs
-  scripts/chaos/build-release.sh eb6ccadc --release
-  node benches/watchers/main.mjs --bin $bin --released target/chaos/eb6ccadc--release
+  released=$(scripts/earlier-release.sh eb6ccadc optimised)
+  node benches/watchers/main.mjs --bin $bin --released "$released"
 fi
 if wanted runs; then
   programs

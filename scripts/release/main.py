@@ -1,20 +1,24 @@
 #!/usr/bin/env python3
-"""Runs the release steps that this commit has not passed yet, and assembles the candidate: docs/releasing.md."""
+"""Builds a release's files once, tests those files, and assembles the candidate: docs/releasing.md."""
 
 import argparse
 import fcntl
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass, field
 from datetime import timedelta
 from pathlib import Path
 
-from candidate import CANDIDATE, assemble
-from checkout import Checkout, ReleaseError
-from steps import RECORDS, release_steps, remove
+from candidate import CANDIDATE, Candidate, remove
+from checkout import Checkout, ReleaseError, environment
 
 ROOT = Path(__file__).resolve().parents[2]
+LOCK = "target/release.lock"
+PACKAGES = ("ditto-operator", "ditto-aggregator", "ditto-network")
+BOOK = "target/book"
 
 
 @contextmanager
@@ -28,29 +32,61 @@ def locked(path: Path) -> Iterator[int]:
         yield file.fileno()
 
 
-def release() -> None:
-    checkout = Checkout.read(ROOT)
-    steps = release_steps(checkout)
-    with locked(ROOT / RECORDS / "lock") as lock:
-        remove(ROOT / CANDIDATE)
-        for step in steps:
-            record = step.record()
-            if record is None:
-                print(f"{step.name}: started, and writes to {step.log.relative_to(ROOT)}", flush=True)
-                record = step.run(lock)
-            print(f"{step.name}: passed in {timedelta(seconds=record.seconds)}, at {record.finished}", flush=True)
-        assemble(checkout, steps)
-    print(f"{CANDIDATE} contains version {checkout.version}, from commit {checkout.commit}")
+@dataclass
+class Make:
+    """Runs make targets on an unchanged checkout, and times them."""
+
+    checkout: Checkout
+    lock: int
+    seconds: dict[str, int] = field(default_factory=dict)
+
+    def run(self, target: str, *variables: str) -> None:
+        print(f"make release: running `make {target}`", flush=True)
+        started = time.monotonic()
+        result = subprocess.run(
+            ["make", target, *variables],
+            check=False,
+            cwd=self.checkout.root,
+            env=environment(),
+            stdin=subprocess.DEVNULL,
+            # If only this process is killed, make holds the lock until it ends.
+            pass_fds=[self.lock],
+        )
+        if result.returncode != 0:
+            raise ReleaseError(f"`make {target}` failed")
+        self.checkout.require_unchanged()
+        self.seconds[target] = round(time.monotonic() - started)
+        print(f"make release: `make {target}` took {timedelta(seconds=self.seconds[target])}", flush=True)
+
+
+def release(checkout: Checkout, make: Make) -> None:
+    candidate = Candidate(checkout)
+    for earlier_output in (BOOK, "target/debian", "target/npm"):
+        remove(checkout.root / earlier_output)
+    # The book is first, because it fails soonest.
+    make.run("book")
+    candidate.add_archive(BOOK, f"ditto-book-{checkout.version}")
+    make.run("deb")
+    for package in PACKAGES:
+        candidate.add(f"target/debian/{package}_*.deb")
+        candidate.add(f"target/debian/{package}_*.cdx.json")
+    tarball = candidate.add(f"target/npm/ditto-workflow-{checkout.version}.tgz")
+    make.run("packages-test", f"PACKAGES={candidate.directory.relative_to(checkout.root)}")
+    make.run("npm", f"TARBALL={tarball.relative_to(checkout.root)}")
+    candidate.finish(make.seconds)
 
 
 def main() -> None:
     argparse.ArgumentParser(description=__doc__).parse_args()
     try:
-        release()
+        checkout = Checkout.read(ROOT)
+        with locked(ROOT / LOCK) as lock:
+            release(checkout, Make(checkout, lock))
     except (ReleaseError, OSError, subprocess.CalledProcessError) as error:
         sys.exit(f"make release: {error}")
     except KeyboardInterrupt:
-        sys.exit("make release: interrupted; run it again to resume")
+        sys.exit("make release: interrupted")
+    print(f"{CANDIDATE} contains version {checkout.version}, from commit {checkout.commit}")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the packed @ditto/workflow in an empty project, and runs its tests and the examples' there. Then repeats every
 # run of the harness in the real sandbox. Needs the debug binaries. Arguments go to vitest: `run.sh harness`.
-# With `--packed` first, it tests the tarball that `make module` has left.
+# TARBALL names a finished tarball.
 set -euo pipefail
 root="$(cd "$(dirname "$0")/../.." && pwd)"
 # Outside the repository, so that no import finds the repository's node_modules.
@@ -12,13 +12,8 @@ export npm_config_prefer_offline=true npm_config_audit=false npm_config_fund=fal
 # With a larger young generation, Node collects garbage less often.
 export NODE_OPTIONS="--max-semi-space-size=64 ${NODE_OPTIONS:-}"
 
-if [ "${1:-}" = --packed ]; then
-  shift
-else
-  "$root/scripts/pack.sh" >/dev/null
-fi
-version="$(node --print 'require(process.argv[1]).version' "$root/workflows/sdk/package.json")"
-tarball="$root/target/npm/ditto-workflow-$version.tgz"
+tarball="${TARBALL:-$("$root/scripts/pack.sh")}"
+tarball="$(realpath --canonicalize-existing "$tarball")"
 cp -r "$root/workflows/package-tests/." "$root/workflows/examples" "$root/workflows/dapp" "$project"
 mkdir "$project/released"
 cp -r "$root/tests/released/9e081520/state/workflow/sdk" "$project/released/9e081520"

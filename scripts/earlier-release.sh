@@ -1,0 +1,49 @@
+#!/usr/bin/env bash
+# Builds an earlier release from git history, and prints the directory with the result. Each is built once.
+#
+#   scripts/earlier-release.sh COMMIT              its debug binaries
+#   scripts/earlier-release.sh COMMIT packages     its Debian packages, with debug binaries
+#   scripts/earlier-release.sh COMMIT optimised    its optimised binaries, for benchmarks
+set -euo pipefail
+fail() { echo "scripts/earlier-release.sh: $*" >&2; exit 1; }
+commit="${1:?usage: earlier-release.sh COMMIT [packages|optimised]}"
+kind="${2:-debug}"
+[[ $kind =~ ^(debug|packages|optimised)$ ]] || fail "the second argument must be 'packages' or 'optimised', not '$kind'"
+root="$(cd "$(dirname "$0")/.." && pwd)"
+result="$root/target/earlier/$commit-$kind"
+tree="$result.source"
+
+# Uses that release's own script, in the debug profile and with little compression.
+build_packages() {
+  mkdir -p "$root/target/tools"
+  ln -sfn "$root/target/tools" target/tools
+  ln -sfn debug target/release
+  sed --in-place --expression 's/^cargo build --release /cargo build /' --expression 's/cargo-deb --no-build /&--fast /' scripts/deb.sh
+  grep -q '^cargo build --locked ' scripts/deb.sh || fail "the scripts/deb.sh of $commit differs from that of 0.4"
+  scripts/deb.sh
+  mv target/debian "$result"
+}
+
+# build_binaries PROFILE
+build_binaries() {
+  cargo build --locked --workspace --bins --profile "$1"
+  mkdir -p binaries
+  find target -maxdepth 2 -type f -executable -name 'ditto-*' -exec cp {} binaries \;
+  mv binaries "$result"
+}
+
+if [ ! -d "$result" ]; then
+  git -C "$root" cat-file -e "$commit^{commit}" 2>/dev/null || fail "this checkout lacks commit $commit; run 'git fetch --unshallow'"
+  mkdir -p "$tree/target"
+  git -C "$root" archive "$commit" | tar --extract --directory "$tree"
+  ln -sfn "$root/node_modules" "$tree/node_modules"
+  cd "$tree"
+  unset CARGO_TARGET_DIR
+  case $kind in
+    debug) build_binaries dev ;;
+    optimised) build_binaries release ;;
+    packages) build_packages ;;
+  esac >&2
+  rm -rf "$tree"
+fi
+echo "$result"
