@@ -87,7 +87,7 @@ pub struct Options {
     /// Measure this machine first, and lengthen the slots if it is too slow or too busy for a network of the demo's size.
     #[arg(long, conflicts_with_all = ["find_limit", "overload", "measure_workers", "pin_lag_seconds"])]
     pub fit_slots: bool,
-    /// The gas limit of the chain's one-second blocks. The default fits about 370 operations.
+    /// The gas limit of the chain's one-second blocks.
     #[arg(long, default_value_t = BLOCK_GAS, value_name = "GAS")]
     #[arg(value_parser = clap::value_parser!(u64).range(30_000_000..=1_000_000_000))]
     pub block_gas: u64,
