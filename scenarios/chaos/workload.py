@@ -53,6 +53,8 @@ class Workload:
         self.founding = founding
         self.account = founding.account
         self.token = founding.token
+        # Strangers used the token before it.
+        self.first_block = chain.block().number
         self.is_hostile = False
         for holder in Holder:
             chain.ask("anvil_impersonateAccount", address(holder))
@@ -132,5 +134,5 @@ class Workload:
             return int(read(self.chain, self.token, "balanceOf(address) returns uint256", address(holder)))
 
     def transfers(self) -> list[Transfer]:
-        logs = self.chain.ask("eth_getLogs", {"address": self.token, "fromBlock": "0x0"})
+        logs = self.chain.ask("eth_getLogs", {"address": self.token, "fromBlock": hex(self.first_block)})
         return [Transfer(int(log["topics"][2], 16), int(log["data"], 16), int(log["blockTimestamp"], 16)) for log in logs]
