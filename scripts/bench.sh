@@ -61,15 +61,16 @@ if wanted burst; then
 fi
 if wanted reaction; then
   programs
-  reaction=("$bin/ditto-devnet" --link-ms 50 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300)
-  "${reaction[@]}" --reaction 100 --report target/bench/reaction-1000.json
-  "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 --report target/bench/reaction-200.json
+  reaction=("$bin/ditto-devnet" --link-ms 50)
+  "${reaction[@]}" --reaction 100 --watchers 10000 --still-watchers --block-gas 400000000 --ready-seconds 300 \
+    --report target/bench/reaction-1000.json
+  "${reaction[@]}" --reaction 30 --slot-seconds 1 --block-ms 200 --report target/bench/reaction-200.json
   remote=(--endpoint-ms 100 --block-delay-ms 300)
-  "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 200 "${remote[@]}" --report target/bench/reaction-200-remote.json
+  "${reaction[@]}" --reaction 30 --slot-seconds 1 --block-ms 200 "${remote[@]}" --report target/bench/reaction-200-remote.json
   # As on Arbitrum, whose node runs the calls.
   DITTO_CHAINS__31337__EVM__CALLS=node \
-    "${reaction[@]}" --reaction 100 --slot-seconds 1 --block-ms 250 "${remote[@]}" --report target/bench/reaction-250-remote.json
-  "${reaction[@]}" --reaction 20 --slot-seconds 12 --block-seconds 12 --endpoint-ms 250 --block-delay-ms 6000 \
+    "${reaction[@]}" --reaction 30 --slot-seconds 1 --block-ms 250 "${remote[@]}" --report target/bench/reaction-250-remote.json
+  "${reaction[@]}" --reaction 10 --slot-seconds 12 --block-seconds 12 --endpoint-ms 250 --block-delay-ms 6000 \
     --report target/bench/reaction-12000-remote.json
 fi
 node -e '
