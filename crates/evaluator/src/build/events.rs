@@ -241,15 +241,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Work { calls: calls.to_vec(), events: passed.count + count, skipped, spent, reads, ..self.no_work() };
         let is_tried = count > 1 || self.skips_failures() || own.iter().any(may_return_false);
         let each: Vec<&[Call]> = own.iter().filter(|_| is_tried).map(std::slice::from_ref).collect();
-        // Only a call that returns `false` can fail an operation that was built. The later calls show the cause of a refusal.
-        // Several events often do not fit, so their calls are all tried at once, which saves a round trip.
-        let may_be_false = own.iter().rposition(may_return_false).map_or(0, |last| last + 1);
-        let first = if count > 1 { each.len() } else { may_be_false };
-        let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, &each[..first]));
-        let mut outcomes = outcomes?;
-        if first < each.len() && matches!(&built, Err(Failed::Refused(refusal)) if refusal.depends_on_calls()) {
-            outcomes = self.try_items(session, &each).await?;
-        }
+        let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, &each));
+        let outcomes = outcomes?;
         let mut gas = 0;
         let mut fitting = 0;
         for outcome in outcomes.iter().take_while(|outcome| outcome.ok) {

@@ -58,20 +58,6 @@ fn the_next_trial_has_the_share_of_the_events_that_the_good_calls_have() {
 }
 
 #[test]
-fn a_lone_events_calls_after_its_last_transfer_are_tried_only_after_a_refusal() {
-    let mut run = Run::of_events(vec![vec![work(1), pay(person(0), 1), work(1)]]);
-    assert_eq!(run.built().calls.len(), 3);
-    assert_eq!(run.ledger.tried_items.take(), [2]);
-    run.ledger.declined.insert(person(0));
-    assert!(matches!(run.refusal().cause(), Refusal::ReturnsFalse { .. }));
-    assert_eq!(run.ledger.tried_items.take(), [2]);
-
-    let run = Run::of_events(vec![vec![pay(person(0), 1), call(VAULT, 1, Behaviour::Reverts)]]);
-    assert!(matches!(run.refusal().cause(), Refusal::Reverts { .. }));
-    assert_eq!(run.ledger.tried_items.take(), [1, 2]);
-}
-
-#[test]
 fn a_first_call_that_fails_leads_to_one_event_unless_it_may_stand_for_many() {
     let run = Run::of_events(vec![vec![forbidden()]; 8]);
     run.refusal();

@@ -94,8 +94,6 @@ pub struct Ledger {
     pub answers_dry_runs: bool,
     /// The operations that were passed to the EntryPoint.
     pub dry_runs: RefCell<Vec<UserOperation>>,
-    /// The number of items in each call of `ItemMeter`.
-    pub tried_items: RefCell<Vec<usize>>,
 }
 
 pub fn person(index: u64) -> Address {
@@ -192,7 +190,6 @@ impl Default for Ledger {
             most_outcomes: usize::MAX,
             answers_dry_runs: true,
             dry_runs: RefCell::default(),
-            tried_items: RefCell::default(),
         }
     }
 }
@@ -343,7 +340,6 @@ impl Simulator for Ledger {
     }
 
     async fn try_items(&self, _: Address, asked: &tryItemsCall) -> Result<Vec<Outcome>, RpcError> {
-        self.tried_items.borrow_mut().push(asked.items.len());
         let mut funds = self.funds();
         let mut left: u64 = asked.gasCap.to();
         let mut outcomes = Vec::new();
