@@ -11,6 +11,7 @@ use alloy::primitives::{Address, U256};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
 use parking_lot::Mutex;
+use tokio_util::task::AbortOnDropHandle;
 
 /// The values of many storage slots; `None` if the endpoint does not deliver them.
 type Loading = Shared<BoxFuture<'static, Option<Arc<[U256]>>>>;
@@ -30,7 +31,10 @@ impl CheckedNonces {
     where
         F: Future<Output = Option<Vec<U256>>> + Send + 'static,
     {
-        let loading: Loading = read(slots.clone()).map(|values| values.map(Arc::from)).boxed().shared();
+        let reading = read(slots.clone());
+        // In a task, because the request would otherwise keep its permit after all checks have given up.
+        let loading = async move { AbortOnDropHandle::new(tokio::spawn(reading)).await.ok()?.map(Arc::from) };
+        let loading: Loading = loading.boxed().shared();
         self.loaded.lock().extend(slots.into_iter().enumerate().map(|(index, slot)| (slot, (loading.clone(), index))));
     }
 
@@ -58,6 +62,10 @@ impl CheckedNonces {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
+    use tokio::time::timeout;
+
     use super::*;
 
     #[test]
@@ -81,5 +89,17 @@ mod tests {
         assert_eq!(checked.loaded(&[two, one]).await, Some(vec![four, three]));
         assert_eq!(checked.loaded(&[one, three]).await, None);
         assert_eq!(checked.loaded(&[four]).await, None);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_load_ends_although_its_checks_have_given_up() {
+        let checked = CheckedNonces::default();
+        let (ended, end) = tokio::sync::oneshot::channel();
+        checked.load(vec![U256::ONE], |slots| async move {
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            ended.send(()).ok().map(|()| slots)
+        });
+        assert!(timeout(Duration::from_secs(1), checked.loaded(&[U256::ONE])).await.is_err());
+        assert_eq!(timeout(Duration::from_secs(2), end).await, Ok(Ok(())));
     }
 }

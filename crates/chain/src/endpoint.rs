@@ -4,6 +4,7 @@ mod fault;
 mod kept_logs;
 mod merging;
 mod pace;
+mod pacer;
 mod quoting;
 mod round_trips;
 mod selection;
@@ -23,7 +24,7 @@ pub(super) use self::fault::Fault;
 use self::kept_logs::KeptLogs;
 pub(super) use self::kept_logs::excluded;
 use self::merging::Queue;
-use self::pace::Pace;
+use self::pacer::Pacer;
 use self::quoting::{quote, without_credentials};
 use self::round_trips::RoundTrips;
 pub(super) use self::selection::{batches, next};
@@ -91,11 +92,7 @@ pub(super) struct Endpoint {
     /// The batches that wait for one of those, and may share it.
     queue: Queue,
     round_trips: RoundTrips,
-    pace: Mutex<Pace>,
-    /// Held by the batch that waits for the pace.
-    turn: tokio::sync::Mutex<()>,
-    /// When a batch last waited for it.
-    paced: Mutex<Option<tokio::time::Instant>>,
+    pacer: Arc<Pacer>,
     pub(super) page_size: Learned,
     pub(super) kept_logs: Mutex<KeptLogs>,
     health: Mutex<Health>,
@@ -190,11 +187,9 @@ impl Endpoint {
             of_blocks: Semaphore::new(limits.concurrency.saturating_sub(1).max(1)),
             queue: Queue::new(limits.batch_bytes),
             round_trips: RoundTrips::default(),
-            pace: Mutex::new(Pace::new(NonZeroU32::new(limits.requests_per_second), waiting::now())),
-            turn: tokio::sync::Mutex::default(),
+            pacer: Pacer::new(NonZeroU32::new(limits.requests_per_second), meters.paced.clone()),
             page_size: Learned::default(),
             kept_logs: Mutex::default(),
-            paced: Mutex::default(),
             health: Mutex::new(Health::new(limits)),
             trouble: Mutex::default(),
             most: AtomicUsize::new(batch),
@@ -312,7 +307,7 @@ impl Endpoint {
         if beside {
             asked.push(&chain_id);
         }
-        self.keep_pace(asked.len() + usize::from(check && !beside)).await;
+        self.pacer.wait(asked.len() + usize::from(check && !beside)).await;
         let began = Instant::now();
         let first = if check && !beside {
             self.exchange(&[&chain_id]).await.and_then(|mut replies| self.check_chain(replies.pop()))
@@ -337,7 +332,7 @@ impl Endpoint {
                 self.round_trips.record(began.elapsed(), Instant::now());
                 self.answered();
                 let served = replies.iter().filter(|reply| !reply.is_rate_limit()).count();
-                self.pace.lock().answered(served, waiting::now());
+                self.pacer.answered(served);
                 if served < replies.len() {
                     self.fault(&Fault::Limited(None));
                 }
@@ -383,7 +378,7 @@ impl Endpoint {
         let balance = Request::new("eth_getBalance", &serde_json::json!([PROBE_ADDRESS, at(block)]));
         loop {
             tokio::time::sleep(OPEN_LONG + self.round_trip()).await;
-            self.keep_pace(1).await;
+            self.pacer.wait(1).await;
             let answer = tokio::time::timeout(PROMPT, self.exchange(&[&balance])).await;
             if answer.is_ok_and(|answer| answer.is_ok_and(|replies| matches!(replies.as_slice(), [Reply::Result(_)]))) {
                 return;
@@ -410,7 +405,7 @@ impl Endpoint {
         }
         let was_healthy = self.health().failed(reason, asked, Instant::now());
         if reason == PauseReason::Limited {
-            if self.pace.lock().refused(waiting::now()) {
+            if self.pacer.refused() {
                 tracing::warn!(chain = self.chain, endpoint = self.name, %fault, "slowing down requests to an endpoint");
             }
             return;

@@ -140,8 +140,10 @@ impl Plan {
 
     /// Opens the slot's budget. Ends and returns the checks that come too late in the order to be worth evaluating.
     async fn limit(&self, checks: &mut Vec<TriggerCheck>, context: &SlotContext, rule: &TaskRule) -> Arc<[Occurrence]> {
-        // Event triggers are always checked, because only that shows whether they can sleep.
-        let may_wait = |check: &TriggerCheck| !sleeps_on_events(&check.workflow, context.edition, &context.pins);
+        // The scheduler has already limited the event triggers that must search their past.
+        let may_wait = |TriggerCheck { workflow, .. }: &TriggerCheck| {
+            !sleeps_on_events(workflow, context.edition, &context.pins) || self.occurrences.follows_events(workflow)
+        };
         // Those that have just had their turn are rarely due, so they take no other check's place.
         let counts = |check: &TriggerCheck| !self.finish.in_flight.is_recent(check.workflow.id, context.slot);
         let count = checks.iter().filter(|check| may_wait(check) && counts(check)).count();

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use ditto_model::{Condition, Schedule};
+use ditto_model::{Condition, Filter, Schedule};
 use ditto_support::proxy::provider::Provider;
 
 use crate::age::FIRST_SLOT;
@@ -14,7 +14,7 @@ use crate::chain::{Executed, TARGET};
 use crate::link::Distance;
 use crate::os::{BEGINNING, MS, SECOND};
 use crate::plan::{Burst, Setting};
-use crate::story::{Act, EARLY, FIRST_NAME, Step};
+use crate::story::{Act, EARLY, FIRST_NAME, Step, TOPICS};
 use crate::workflows::{self, Script, Spec};
 use crate::world::World;
 
@@ -28,11 +28,15 @@ const IDLE_SLOTS: u64 = 10;
 const STARTING_REQUESTS: u64 = 8;
 /// Only a steady gauge reaches this value.
 const STOP: u64 = 200;
+/// No other events have this topic.
+const TOPIC: u64 = TOPICS;
 const LIST: u64 = FIRST_NAME;
 /// The list outlasts a burst of a thousand.
 const PAYEES: u64 = 120;
 /// A run gets this many slots for each thousand stop-losses, and four times as many at a provider's rate.
 const SLOTS_PER_THOUSAND: u64 = 6;
+/// A deferred event waits for its retry, which takes up to two periods of five slots.
+const RETRY_SLOTS: u64 = 10;
 
 impl Burst {
     /// The first slot whose pin has the new price.
@@ -49,9 +53,19 @@ impl Burst {
         let mut acts = vec![Act::Token(LIST, Change::List((1..=PAYEES).collect())), Act::Publish(LIST, list.into())];
         for name in (LIST + 1..).take(self.stop_losses as usize) {
             let mut spec = Spec { script: Script::Pays, ..Spec::new(name) };
-            spec.version.condition = Some(Condition { chain: TARGET, at_least: STOP, once_per_crossing: false });
+            if self.by_event {
+                spec.version.filters.push(Filter { chain: TARGET, topics: vec![TOPIC] });
+            } else {
+                spec.version.condition = Some(Condition { chain: TARGET, at_least: STOP, once_per_crossing: false });
+            }
             spec.version.interval = 86_400;
             acts.push(Act::Publish(name, spec.into()));
+        }
+        let mut story: Vec<Step> = acts.into_iter().map(|act| Step { second: EARLY, act }).collect();
+        if self.by_event {
+            // The block of the next second has it.
+            let second = (self.crash() * SLOT_SECONDS - 2).cast_signed();
+            story.push(Step { second, act: Act::Emit(TARGET, TOPIC, 1) });
         }
         let periods = self.stop_losses.div_ceil(1_000) * if self.rate.is_some() { 4 } else { 1 };
         let provider = |rate: u32| Provider { rate: Some(rate.into()), burst_seconds: Some(1), ..Provider::default() };
@@ -61,11 +75,11 @@ impl Burst {
             members: self.operators,
             slower: vec![1; self.operators],
             workflows: 0,
-            slots: self.crash() + SLOTS_PER_THOUSAND * periods,
+            slots: self.crash() + SLOTS_PER_THOUSAND * periods + if self.by_event { RETRY_SLOTS } else { 0 },
             slot_seconds: SLOT_SECONDS,
             distance: Distance { round_trip_ms: ROUND_TRIP_MS, late_blocks: 0 },
             provider: self.rate.map(provider),
-            story: acts.into_iter().map(|act| Step { second: EARLY, act }).collect(),
+            story,
             ..Setting::calm(seed)
         }
     }

@@ -104,6 +104,9 @@ struct Options {
     /// Wake this many stop-losses at once, behind remote endpoints, and print how many slots they took.
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "count_round_trips", "shrink"])]
     burst: Option<u64>,
+    /// With `--burst`, wake them by an event instead of a condition.
+    #[arg(long, requires = "burst")]
+    by_event: bool,
     /// With `--burst`, the number of operators.
     #[arg(long, requires = "burst", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
     operators: u8,
@@ -206,7 +209,8 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
             (Some(scenario), ..) => scenario.setting(seed),
             (_, Some(cause), _) => cause.setting(seed),
             (.., Some(stop_losses)) => {
-                plan::Burst { stop_losses, operators: options.operators.into(), rate: options.rate }.setting(seed)
+                let operators = options.operators.into();
+                plan::Burst { stop_losses, by_event: options.by_event, operators, rate: options.rate }.setting(seed)
             }
             (None, None, None) => options.setting(seed).without(&options.omit),
         },

@@ -10,15 +10,8 @@ use crate::Request;
 use crate::health::PauseReason;
 use crate::jsonrpc::Reply;
 
-/// For this long, a wait for the rate may explain a delay: about a slot on Ethereum.
-const THROTTLED: Duration = Duration::from_secs(12);
 /// Answers that take this much longer than the quickest ones have queued at the node.
 const QUEUEING: Duration = Duration::from_millis(50);
-
-/// The time of the timers that enforce the pace.
-pub(super) fn now() -> std::time::Instant {
-    Instant::now().into_std()
-}
 
 impl Endpoint {
     /// Sends a batch until each request has a reply other than a rate limit. It keeps its permit meanwhile, so later batches
@@ -35,7 +28,7 @@ impl Endpoint {
         let mut deadline = Instant::now() + patience;
         while !open.is_empty() {
             self.wait_out_pause(deadline).await?;
-            let per_second = self.pace.lock().rate(now()).map_or(usize::MAX, |rate| rate as usize);
+            let per_second = self.pacer.rate().map_or(usize::MAX, |rate| rate as usize);
             let count = open.len().min(most).min(per_second.max(guards(requests) + 1));
             let part: Vec<&Request> = open[..count].iter().map(|index| requests[*index]).collect();
             let mut answers = match self.attempt(&part, sending.yields).await {
@@ -83,27 +76,14 @@ impl Endpoint {
         Ok(())
     }
 
-    /// Returns when this many requests may be sent. Batches take turns, so small ones cannot starve a large one.
-    pub(super) async fn keep_pace(&self, requests: usize) {
-        let _turn = self.turn.lock().await;
-        let mut has_waited = false;
-        loop {
-            let Err(wait) = self.pace.lock().take(requests, now()) else { return };
-            self.meters.paced.increment(u64::from(!has_waited));
-            has_waited = true;
-            *self.paced.lock() = Some(Instant::now());
-            tokio::time::sleep(wait).await;
-        }
-    }
-
     /// Whether batches have recently waited for the rate.
     pub(crate) fn is_throttled(&self) -> bool {
-        self.paced.lock().is_some_and(|paced| paced.elapsed() < THROTTLED)
+        self.pacer.has_throttled()
     }
 
     /// Whether a batch is waiting for the rate now.
     pub(crate) fn is_waiting_for_rate(&self) -> bool {
-        self.turn.try_lock().is_err()
+        self.pacer.is_waiting()
     }
 
     /// Whether recent batches have waited for the rate, or queued at the node.
@@ -118,6 +98,6 @@ impl Endpoint {
 
     /// Whether a further batch would delay no other one.
     pub(crate) fn has_spare_rate(&self) -> bool {
-        self.turn.try_lock().is_ok() && self.pace.lock().has_spare(now())
+        self.pacer.has_spare()
     }
 }

@@ -193,8 +193,9 @@ impl Agenda {
                 self.backlog.push_new(id);
                 continue;
             }
-            // Others would miss a due time or a retry.
-            let may_wait = depends_only_on_reads(workflow, now.edition) && now.rules.is_continuous(workflow);
+            // Others would miss a due time or a feed's value. Events wait until they expire.
+            let may_wait =
+                workflow.is_serial(now.edition) && !workflow.uses_feeds() && now.rules.is_continuous(workflow);
             if may_wait { self.rotation.push(workflow) } else { self.woken.push(id) }
         }
         self.woken.extend(self.rotation.take(now.slot, most));

@@ -117,6 +117,8 @@ pub enum Scenario {
 #[derive(Clone, Copy, Debug)]
 pub struct Burst {
     pub stop_losses: u64,
+    /// Whether an event wakes them, instead of a condition.
+    pub by_event: bool,
     pub operators: usize,
     /// The requests per second that each node's provider allows. The nodes are configured with it.
     pub rate: Option<u32>,

@@ -75,6 +75,13 @@ fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
     }
 }
 
+/// The runs that the first slot defers are retried in the five slots after the first period of five.
+#[test]
+fn a_burst_of_events_ends_with_its_first_retries() {
+    let figures = burst(&["1000", "--by-event"]);
+    assert!(figures["by_slot"].as_array().unwrap().len() <= 10, "{figures}");
+}
+
 #[test]
 fn a_burst_uses_a_provider_s_rate_without_exceeding_it() {
     let figures = burst(&["1000", "--rate", "50"]);

@@ -443,6 +443,18 @@ fn only_workflows_that_lose_nothing_wait_for_their_turn() {
 }
 
 #[test]
+fn new_events_wake_all_their_workflows_but_those_that_stay_awake_take_turns() {
+    let mut bench = Bench { most: (2, 100, 0), ..Bench::new() };
+    bench.world.input = 0;
+    (1..=4).for_each(|id| bench.publish(id, vec![event()], 0));
+    assert_eq!(bench.evaluated_in(2), [vec![1, 2, 3, 4], vec![]]);
+    bench.world.events.extend(1..=4);
+    bench.rung.extend(1..=4);
+    let counts: Vec<usize> = bench.evaluated_in(4).iter().map(Vec::len).collect();
+    assert_eq!(counts, [4, 2, 2, 0]);
+}
+
+#[test]
 fn rechecks_reach_every_sleeper_and_eventually_its_funds() {
     let mut bench = Bench { most: (100, 100, 2), ..Bench::new() };
     (1..=3).for_each(|id| bench.publish(id, vec![above(5)], 0));
