@@ -23,6 +23,8 @@ FEE_TOLERANCE = 0.05
 POOL_SECONDS = 10
 # A search for logs can fail while geth updates its log index, especially after a rewind.
 SEARCH_RETRIES = 10
+# Glamsterdam makes new storage about five times as expensive, and may begin between an estimate and its block.
+FORK_GAS_FACTOR = 6
 
 
 class Geth(Chain):
@@ -83,6 +85,9 @@ class Geth(Chain):
         self.receipt(self.send({"to": holder, "value": hex(wei)}))
 
     def send(self, transaction: Mapping[str, object]) -> str:
+        if self.fork_time and "gas" not in transaction and self.block().timestamp < self.fork_time:
+            estimate = int(self.ask("eth_estimateGas", {**transaction, "from": DEVELOPER}), 16)
+            transaction = {**transaction, "gas": hex(FORK_GAS_FACTOR * estimate)}
         return self.enqueue([transaction])[0]
 
     def send_all(self, transactions: Sequence[Mapping[str, object]], gas: int) -> list[Any]:
