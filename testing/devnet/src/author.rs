@@ -26,7 +26,7 @@ pub fn configuration(network: &Network, path: &Path) -> anyhow::Result<()> {
     let chain = toml::Value::try_from(network.chain_config()?)?;
     let chains = toml::Table::from_iter([(CHAIN_ID.to_string(), chain)]);
     table.insert("chains".into(), toml::Value::Table(chains));
-    std::fs::write(path, toml::to_string(&table)?).with_context(|| format!("cannot write {}", path.display()))
+    crate::config_file::write(path, table)
 }
 
 /// A funded account, and its owner's files.

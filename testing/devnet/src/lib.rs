@@ -26,6 +26,7 @@ pub mod audit;
 pub mod author;
 pub mod bindings;
 pub mod blocks;
+mod config_file;
 pub mod congestion;
 pub mod convictions;
 pub mod delegator;

@@ -388,8 +388,7 @@ impl Writer<'_> {
         if let Some(sandbox) = config.get_mut("sandbox").and_then(toml::Value::as_table_mut) {
             sandbox.extend(self.sandbox.clone());
         }
-        let text = toml::to_string(&config).context("cannot serialise the configuration as TOML")?;
-        std::fs::write(&path, text).with_context(|| format!("cannot write {}", path.display()))?;
+        crate::config_file::write(&path, config)?;
         let url = |port| format!("http://127.0.0.1:{port}");
         let node = Node { name: name.to_owned(), http: url(http), authors: authors.map(url), byzantine: false };
         Ok(Files { node, config_file: path, state_dir, key_files, p2p_port: p2p })

@@ -82,6 +82,13 @@ fn a_burst_of_events_ends_with_its_first_retries() {
     assert!(figures["by_slot"].as_array().unwrap().len() <= 10, "{figures}");
 }
 
+/// Many of the first checks end with their slots, while their requests wait for the rate.
+#[test]
+fn an_operator_that_starts_at_a_provider_s_rate_catches_up_on_a_burst_of_events() {
+    let figures = burst(&["2000", "--by-event", "--rate", "50"]);
+    assert_eq!(figures["failed_requests"], serde_json::json!({}), "{figures}");
+}
+
 #[test]
 fn a_burst_uses_a_provider_s_rate_without_exceeding_it() {
     let figures = burst(&["1000", "--rate", "50"]);
