@@ -48,17 +48,19 @@ if (!values.keep) process.on("exit", () => rmSync(directory, { recursive: true, 
 const chosen = Object.entries(LOADS).filter(([name]) => positionals.length === 0 || positionals.includes(name));
 
 /**
- * Measures loads on one network. The cost of the load `none`, if it is among them, is subtracted from that per watcher.
+ * Measures each load on a new network, because anvil answers more slowly as its state grows.
+ * The cost of the load `none`, if it is among them, is subtracted from that per watcher.
  * @param {string} operator the directory of its binary
  * @param {[string, Load][]} loads
  * @param {boolean} released
  */
 async function measureAll(operator, loads, released) {
   const flags = released ? ["--edition-3-from", "never"] : [];
-  const network = await Network.start(binaries ?? "", join(directory, released ? "released" : "current"), flags);
   const results = new Map();
   for (const [name, load] of loads) {
+    const network = await Network.start(binaries ?? "", join(directory, released ? "released" : "current", name), flags);
     const result = await measure(network, operator, { ...load, released });
+    await network.stop();
     console.log(released ? "eb6ccadc" : "current", name, load.count, JSON.stringify(result));
     const none = results.get("none") ?? { ms: 0, bytes: 0 };
     results.set(name, {
@@ -67,7 +69,6 @@ async function measureAll(operator, loads, released) {
       B: (result.bytes - none.bytes) / load.count,
     });
   }
-  await network.stop();
   return results;
 }
 

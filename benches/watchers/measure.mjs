@@ -1,6 +1,6 @@
 // Runs one operator under one load.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { id as hashOf, parseEther } from "ethers";
@@ -32,14 +32,12 @@ const STILL_AWAKE = 3;
 const WARM_SLOTS = 5;
 /** Changes per slot that no workflow watches. */
 const OTHER_CHANGES = 300;
-/** Keys of a load. Each load has its own. */
-const KEYS = 10_000_000;
+/** The first watched key. The other changes use lower ones. */
+const FIRST_KEY = 1000;
+/** More entries than any load watches. */
+const NEVER_TRACE = 10_000_000;
 /** The kinds of the workflows that act, one in each measured slot. @type {Kind[]} */
 const ACTORS = ["condition", "event", "script"];
-
-/** @type {Map<string, string[]>} */
-const payers = new Map();
-let loads = 0;
 
 /**
  * @template T
@@ -52,20 +50,18 @@ const inTurn = (items, index) => /** @type {T} */ (items[index % items.length]);
  * The watchers of a load, followed by those that act.
  * @param {Network} network
  * @param {Load} load
- * @param {number} base the first key
  */
-async function watchersOf(network, load, base) {
+async function watchersOf(network, load) {
   const codes = load.hostile
     ? [HEAVY_SCRIPT]
     : Array.from({ length: load.distinct ? load.count : 1 }, (_, index) => script(index));
   await network.publishCodes([script(0), ...codes]);
-  const [hashes, group] = [codes.map(hashOf), `${network.url} ${load.hostile} ${load.burst}`];
-  const accounts = payers.get(group) ?? (await network.accounts(PAYERS, parseEther(load.hostile ? "0.01" : "10")));
-  payers.set(group, accounts);
+  const hashes = codes.map(hashOf);
+  const accounts = await network.accounts(PAYERS, parseEther(load.hostile ? "0.01" : "10"));
   const watchers = Array.from({ length: load.count }, (_, index) => {
     return {
       kind: inTurn(load.kinds, index),
-      key: base + (load.burst ? 0 : index),
+      key: FIRST_KEY + (load.burst ? 0 : index),
       account: inTurn(accounts, index),
       code: inTurn(hashes, index),
     };
@@ -74,7 +70,7 @@ async function watchersOf(network, load, base) {
   return watchers.concat(
     actors.map((account, index) => ({
       kind: inTurn(ACTORS, index),
-      key: base + load.count + index,
+      key: FIRST_KEY + load.count + index,
       account,
       code: hashOf(script(0)),
     })),
@@ -116,13 +112,11 @@ async function times(network, event, keys, fromBlock) {
  * @param {Load} load
  */
 export async function measure(network, binaries, load) {
-  const base = KEYS * ++loads;
-  const watchers = await watchersOf(network, load, base);
+  const watchers = await watchersOf(network, load);
   const { server, url } = await serve(network, watchers, load.released ? 7200 : 30 * 86_400);
   const endpoint = await network.startProxy({ no_subscriptions: true, more_logs: { topic: PUBLISHED, url } });
-  for (const file of ["index.redb", "moments.redb"]) rmSync(join(network.operator.state_dir, file), { force: true });
   const config = join(network.directory, "measured.toml");
-  const tracing = load.released ? "" : `\n[watchers]\ntrace_from = ${load.reloads ? KEYS : 0}\n`;
+  const tracing = load.released ? "" : `\n[watchers]\ntrace_from = ${load.reloads ? NEVER_TRACE : 0}\n`;
   const settings = load.atNode ? network.config.replace('calls = "auto"', 'calls = "node"') : network.config;
   writeFileSync(config, settings.replace(network.url, endpoint.url) + tracing);
   // The pin has to reach the new count of workflows.
@@ -131,7 +125,7 @@ export async function measure(network, binaries, load) {
   const operator = new Process(
     join(binaries, "ditto-operator"),
     ["run", "--config", config],
-    join(network.directory, `load-${loads}.log`),
+    join(network.directory, "operator.log"),
   );
   // A released operator searches the last 64 blocks for events in every slot, so it has to see them first.
   const isSettled = async () => {
@@ -157,10 +151,10 @@ export async function measure(network, binaries, load) {
     if (step === 0) before = await sample();
     const round = step + WARM_SLOTS + 1;
     const changes = [
-      [base + ((round * touched) % Math.max(load.count, 1)), touched, round],
+      [FIRST_KEY + ((round * touched) % Math.max(load.count, 1)), touched, round],
       [0, OTHER_CHANGES, round],
-      [base + load.count + step, Number(step >= 0), BOUND],
-      [base, Number(step === 0 && load.burst === true), BOUND],
+      [FIRST_KEY + load.count + step, Number(step >= 0), BOUND],
+      [FIRST_KEY, Number(step === 0 && load.burst === true), BOUND],
     ];
     sent.push(
       network.callAll(
