@@ -36,7 +36,8 @@ struct Bill {
 fn bills(recorded: &Recorded, (name, call_data): (&str, usize), has_fee: bool, fork: SpecId) -> Vec<Bill> {
     let storage = StoragePrice(recorded.run(&PROBE, PROBE_GAS, fork).to());
     let terms = Terms { pre_verification_gas: 80_000, ..Terms::default() };
-    let cost = CertificateCost::new(1, Edition::Five, &terms, 1, MEMBERS, storage.validation_gas(0, false));
+    let storage_gas = storage.validation_gas(0, false);
+    let cost = CertificateCost::new(1, Edition::Six, &terms, 1, MEMBERS, storage_gas).binding();
     let usual = terms.pre_verification(&vec![0; call_data], 1);
     let event = keccak256("UserOperationEvent(bytes32,address,address,uint256,bool,uint256,uint256)");
     let mut transaction = Transaction::read(&format!("{name}{}", if has_fee { "-fee" } else { "" }));
