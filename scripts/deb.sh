@@ -41,7 +41,7 @@ for name in ditto-operator ditto-aggregator ditto-network; do
   directory=.
   [ $name = ditto-operator ] || directory=${name#ditto-}
   sed "s|file://$PWD|file://|g" $directory/bill.ditto-sbom.json >target/package/$name.cdx.json
-  # Comparing the texts takes a minute, so the result is kept until the crates change. Offline, so that it uses what
+  # Comparing the texts takes minutes, so the result is kept until the crates change. Offline, so that it uses what
   # the crates contain and not what a web service says about them.
   notices=target/notices/$(cat Cargo.lock packaging/about.toml packaging/third-party.hbs | sha256sum | cut -c1-16)-$name.txt
   if ! [ -s "$notices" ]; then
