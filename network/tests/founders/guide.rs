@@ -368,9 +368,9 @@ fn the_guide_leads_from_an_empty_chain_to_a_rotated_aggregator() {
     await_execution(&founder.chain, &mut nodes, account, old);
     await_execution(&founder.chain, &mut nodes, account, new);
     // Each of two operators can halt the network, and the Safe's notice as power source runs for a week.
+    // On Ethereum, the default gas terms must also rise before Glamsterdam.
     let report = shell.run(check);
-    assert!(
-        ["it can run; 2 to look at", "can halt", "power_source"].iter().all(|text| report.contains(text)),
-        "{report}"
-    );
+    for expected in ["it can run; 3 to look at", "can halt", "power_source", "gas terms"] {
+        assert!(report.contains(expected), "{report}");
+    }
 }
