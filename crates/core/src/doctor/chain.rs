@@ -25,7 +25,7 @@ pub type StalledChains = BTreeSet<u64>;
 const BEHIND: u64 = 3;
 /// A run may last a second and needs several reads in that time.
 const GOOD_LATENCY: Duration = Duration::from_millis(250);
-/// Blocks per request for events, as the operator uses.
+/// The range of logs that the check tries. Searches adapt to smaller limits, but then take many more requests.
 const LOG_RANGE: u64 = 2_000;
 /// Returns the number 42: PUSH1 42, PUSH1 0, MSTORE, PUSH1 32, PUSH1 0, RETURN.
 const ANSWERS_42: Bytes = bytes!("602a60005260206000f3");
