@@ -20,8 +20,6 @@ build_packages() {
   ln -sfn debug target/release
   sed --in-place --expression 's/^cargo build --release /cargo build /' --expression 's/cargo-deb --no-build /&--fast /' scripts/deb.sh
   grep -q '^cargo build --locked ' scripts/deb.sh || fail "the scripts/deb.sh of $commit differs from that of 0.4"
-  # These packages are only for tests. Collecting their dependencies' licences would take eight minutes.
-  sed --in-place 's|^  notices=.*|  notices=packaging/copyright|' scripts/deb.sh
   scripts/deb.sh
   mv target/debian "$result"
 }
