@@ -34,7 +34,7 @@ pub fn note_moves(planner: &mut Planner, old: &Announced, new: &Announced, now: 
         }
         let start = |slot| date(old.network.schedule().start_seconds(slot));
         let change = after.map_or_else(|| "is withdrawn".to_owned(), |after| format!("moves to {}", start(after)));
-        // These keep the slots that were announced when they started. No released node knows a later edition.
+        // These keep the slots that were announced when they started. Later releases follow a move.
         let released = match number {
             ..=4 => ". Also restart every node of release 0.4 or older, and every aggregator of 1.0.0-rc.1",
             5 => ". Also restart every aggregator of release 1.0.0-rc.1",

@@ -98,6 +98,9 @@ fn the_schemas_accept_the_examples_and_refuse_mistakes() {
         ("operator", "tests/released/5a7c8152/state/operator-0.toml"),
         ("aggregator", "tests/released/5a7c8152/state/aggregator.toml"),
         ("workflow", "tests/released/5a7c8152/state/workflow/workflow.toml"),
+        ("operator", "tests/released/9974996a/state/operator-0.toml"),
+        ("aggregator", "tests/released/9974996a/state/aggregator.toml"),
+        ("workflow", "tests/released/9974996a/state/workflow/workflow.toml"),
     ];
     let files: Vec<_> = manifests.chain(others.map(|(name, file)| (name, path(file)))).collect();
     assert!(files.len() > 10, "{files:?}");

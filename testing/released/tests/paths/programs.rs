@@ -6,6 +6,7 @@ use std::path::Path;
 use ditto_author::workflow::manifest::Manifest;
 use ditto_operator::pipeline::engines::Engines;
 use ditto_protocol::edition::Edition;
+use ditto_protocol::internal::EDITIONS;
 use ditto_sandbox::Limits;
 
 #[test]
@@ -25,9 +26,9 @@ fn the_array_of_editions_has_the_first_five() {
 /// Operators refuse each other's proposals if these differ.
 #[test]
 fn the_released_editions_keep_their_engine_ids() {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/5a7c8152/engine-ids.txt");
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/released/9974996a/engine-ids.txt");
     let released = fs::read_to_string(file).unwrap();
     let engines = Engines::with(&Limits::default());
-    let current = Edition::ALL.map(|edition| format!("{edition:?} {}\n", engines.of(edition)));
-    assert_eq!(current.concat(), released);
+    let current: String = EDITIONS.iter().map(|edition| format!("{edition:?} {}\n", engines.of(*edition))).collect();
+    assert!(current.starts_with(&released), "{current}");
 }

@@ -91,8 +91,10 @@ mod items {
     use ditto_author::workflow::feeds::{FeedFlags as _, FeedStatus as _, command as _};
     use ditto_author::workflow::feeds::command::{FeedOptions as _, run as _};
     use ditto_author::workflow::import::{ImportOptions as _, run as _};
-    use ditto_author::workflow::manifest::{AllowTable as _, BudgetTable as _, EarlierTable as _, FollowTable as _, Form as _, Instant as _, Manifest as _, PolicyTable as _, TriggerTable as _, session_of as _};
+    use ditto_author::workflow::manifest::{AfterReverts as _, AllowTable as _, BudgetTable as _, EarlierTable as _, FollowTable as _, Form as _, Instant as _, Manifest as _, OnFailure as _, PaymentsTable as _, PolicyTable as _, TriggerTable as _, session_of as _};
+    use ditto_author::workflow::manifest::AfterReverts::{Pause as _, Suspend as _};
     use ditto_author::workflow::manifest::Form::{Compiled as _, Source as _};
+    use ditto_author::workflow::manifest::OnFailure::{Skip as _, Wait as _};
     use ditto_author::workflow::nodes::{At as _, Block as _, BlockFlag as _, DEVNET as _, RpcFlag as _, apply as _, blocks as _, connect as _, contracts as _, url_for as _};
     use ditto_author::workflow::nodes::At::{Hash as _, Latest as _, Number as _, Time as _};
     use ditto_author::workflow::project::{Declared as _, MANIFEST as _, Project as _};
@@ -307,7 +309,7 @@ mod items {
     use ditto_core::keystore::command::KeystoreCommand::{Export as _, Generate as _, Import as _, Password as _, Show as _};
     use ditto_core::keystore::command::Kind::{Bls as _, Ecdsa as _};
     use ditto_core::network::{Adopted as _, ChainChange as _, Change as _, Changes as _, Edition as _, Later as _, NetworkConfig as _, PinTimes as _};
-    use ditto_core::network::Edition::{Five as _, Four as _, One as _, Three as _, Two as _};
+    use ditto_core::network::Edition::{Five as _, Four as _, One as _, Six as _, Three as _, Two as _};
     use ditto_core::onchain_config::{Addresses as _, Announced as _, Announcement as _, AnnouncementError as _, ContractFlags as _, Follower as _, NOTICE_SLOTS as _, beyond_defaults as _, change_settings as _, check_rules as _, extension_lines as _, parse_with_contract as _, validate as _};
     use ditto_core::onchain_config::AnnouncementError::{Contract as _, Node as _, Url as _};
     use ditto_core::operators::{Member as _, OperatorSet as _, Settling as _, signer_bitmap as _};
@@ -594,7 +596,7 @@ mod items {
     use ditto_harness::operator::{Fixture as _, Stage as _};
     use ditto_harness::proxy::{Anvil as _, CHAIN as _, GENESIS as _, Mischief as _, Proxy as _};
     use ditto_harness::proxy::Mischief::{ChainId as _, Garbage as _, Held as _, HeldWith as _, Instead as _, None as _, Null as _, Padded as _, Refuses as _, Reversed as _, ShortRanges as _, Silent as _, Status as _, Twice as _};
-    use ditto_harness::sandbox::{Answers as _, CHAIN as _, Held as _, always as _, body as _, config as _, input as _, job as _, measured as _, none as _, sandbox as _, shared as _, threw as _, wait_until as _, word as _};
+    use ditto_harness::sandbox::{Answers as _, CHAIN as _, Held as _, Sdk as _, TIMEOUT as _, always as _, body as _, config as _, editions as _, input as _, job as _, measured as _, none as _, sandbox as _, shared as _, threw as _, wait_until as _, word as _};
     use ditto_harness::settlement::{Anvil as _, CHAIN as _, Chain as _, Operator as _, Rules as _, SLOT_SECONDS as _, Session as _, accountOfCall as _, accountOfReturn as _, bytecode as _, createAccountCall as _, createAccountReturn as _, depositToCall as _, depositToReturn as _, executeCall as _, executeReturn as _, failCall as _, failReturn as _, free_port as _, now_ms as _, recordCall as _, recordReturn as _, session_key as _, totalCall as _, totalReturn as _};
     use ditto_network::{Deployment as _, ENTRY_POINT as _, Endpoints as _, Error as _, Kind as _, Layout as _, Plan as _, Planner as _, Result as _, Spec as _, Step as _, Wallet as _, check as _, govern as _, operators as _, pending as _, safe_files as _, setup as _, sources as _, spec as _, spec_file as _, units as _};
     use ditto_network::Error::{Config as _, File as _, Funds as _, Interface as _, Invalid as _, Refused as _, Rpc as _, Send as _, Simulation as _};
@@ -662,8 +664,10 @@ mod items {
     use ditto_operator::authors::workflow::feeds::{FeedFlags as _, FeedStatus as _, command as _};
     use ditto_operator::authors::workflow::feeds::command::{FeedOptions as _, run as _};
     use ditto_operator::authors::workflow::import::{ImportOptions as _, run as _};
-    use ditto_operator::authors::workflow::manifest::{AllowTable as _, BudgetTable as _, EarlierTable as _, FollowTable as _, Form as _, Instant as _, Manifest as _, PolicyTable as _, TriggerTable as _, session_of as _};
+    use ditto_operator::authors::workflow::manifest::{AfterReverts as _, AllowTable as _, BudgetTable as _, EarlierTable as _, FollowTable as _, Form as _, Instant as _, Manifest as _, OnFailure as _, PaymentsTable as _, PolicyTable as _, TriggerTable as _, session_of as _};
+    use ditto_operator::authors::workflow::manifest::AfterReverts::{Pause as _, Suspend as _};
     use ditto_operator::authors::workflow::manifest::Form::{Compiled as _, Source as _};
+    use ditto_operator::authors::workflow::manifest::OnFailure::{Skip as _, Wait as _};
     use ditto_operator::authors::workflow::nodes::{At as _, Block as _, BlockFlag as _, DEVNET as _, RpcFlag as _, apply as _, blocks as _, connect as _, contracts as _, url_for as _};
     use ditto_operator::authors::workflow::nodes::At::{Hash as _, Latest as _, Number as _, Time as _};
     use ditto_operator::authors::workflow::project::{Declared as _, MANIFEST as _, Project as _};
@@ -954,8 +958,10 @@ mod items {
     use ditto_operator::workflow::feeds::{FeedFlags as _, FeedStatus as _, command as _};
     use ditto_operator::workflow::feeds::command::{FeedOptions as _, run as _};
     use ditto_operator::workflow::import::{ImportOptions as _, run as _};
-    use ditto_operator::workflow::manifest::{AllowTable as _, BudgetTable as _, EarlierTable as _, FollowTable as _, Form as _, Instant as _, Manifest as _, PolicyTable as _, TriggerTable as _, session_of as _};
+    use ditto_operator::workflow::manifest::{AfterReverts as _, AllowTable as _, BudgetTable as _, EarlierTable as _, FollowTable as _, Form as _, Instant as _, Manifest as _, OnFailure as _, PaymentsTable as _, PolicyTable as _, TriggerTable as _, session_of as _};
+    use ditto_operator::workflow::manifest::AfterReverts::{Pause as _, Suspend as _};
     use ditto_operator::workflow::manifest::Form::{Compiled as _, Source as _};
+    use ditto_operator::workflow::manifest::OnFailure::{Skip as _, Wait as _};
     use ditto_operator::workflow::nodes::{At as _, Block as _, BlockFlag as _, DEVNET as _, RpcFlag as _, apply as _, blocks as _, connect as _, contracts as _, url_for as _};
     use ditto_operator::workflow::nodes::At::{Hash as _, Latest as _, Number as _, Time as _};
     use ditto_operator::workflow::project::{Declared as _, MANIFEST as _, Project as _};
@@ -1033,12 +1039,12 @@ mod items {
     use ditto_protocol::consent::{Proposal as _, SigningDomain as _, UserOpConsent as _, UserOpRejection as _, VerdictBatch as _};
     use ditto_protocol::contracts::{ContractsConfig as _, TargetChain as _};
     use ditto_protocol::edition::{Edition as _, Rules as _};
-    use ditto_protocol::edition::Edition::{Five as _, Four as _, One as _, Three as _, Two as _};
+    use ditto_protocol::edition::Edition::{Five as _, Four as _, One as _, Six as _, Three as _, Two as _};
     use ditto_protocol::election::{candidates as _, performers as _};
     use ditto_protocol::evidence::{MAX_OBSERVATIONS as _, Observation as _, Observed as _, PER_TRIGGER as _, hash_evidence as _, log_digest as _};
     use ditto_protocol::evidence::Observed::{Answer as _, Log as _};
     use ditto_protocol::network::{Adopted as _, ChainChange as _, Change as _, Changes as _, Edition as _, Later as _, NetworkConfig as _, PinTimes as _};
-    use ditto_protocol::network::Edition::{Five as _, Four as _, One as _, Three as _, Two as _};
+    use ditto_protocol::network::Edition::{Five as _, Four as _, One as _, Six as _, Three as _, Two as _};
     use ditto_protocol::occurrence::{Occurrence as _, Region as _, Share as _, WorkflowId as _};
     use ditto_protocol::occurrence::Region::{Discards as _, Parts as _, Whole as _};
     use ditto_protocol::occurrence::Share::{Discarded as _, Idle as _, Part as _, Whole as _};
@@ -1212,7 +1218,8 @@ mod items {
     use ditto_stake::rewards::{Books as _, Certifiable as _, CertificateLocation as _, Certified as _, Earned as _, Epoch as _, Epochs as _, Exposure as _, Place as _, Rates as _, RewardsReader as _, RewardsState as _, Standing as _, Submission as _, Sums as _, Tree as _, attention as _};
     use ditto_stake::rewards::attention::{RUN_BYTES as _, is_silent as _, secret as _, secret_of as _, shown as _};
     use ditto_stake::stakers::{Funds as _, StakerPay as _};
-    use ditto_testing::{ManualClock as _, SLOT as _, address as _, controller as _, domain as _, entry_point as _, middle_of as _, network as _, npm as _, operator_set as _, propose as _, pyth as _, released as _, secret as _, sign as _, signer as _, signer_key as _, task as _, web3signer as _};
+    use ditto_system::{print_error_line as _, print_line as _};
+    use ditto_testing::{ManualClock as _, PATIENCE as _, PATIENCE_MS as _, SLOT as _, address as _, controller as _, domain as _, entry_point as _, middle_of as _, network as _, npm as _, operator_set as _, propose as _, pyth as _, released as _, secret as _, sign as _, signer as _, signer_key as _, task as _, web3signer as _};
     use ditto_testing::entry_point::{REWARD as _, RUN_GAS as _, RecurringCall as _, Terms as _, callsCall as _, callsReturn as _, cancelCall as _, cancelReturn as _, earlier_entry_point as _, entry_point as _, initialize as _, initializeCall as _, initializeReturn as _, obls_restaking as _, protocol_fees as _, schedule as _, scheduleCall as _, scheduleReturn as _, start as _, startParamsInitCall as _, startParamsInitReturn as _, vault as _};
     use ditto_testing::npm::{Error as _, account_abstraction as _, find as _, foundry as _};
     use ditto_testing::npm::Error::{Format as _, Missing as _, Read as _};
@@ -1292,8 +1299,8 @@ fn associated_items() {
     { use ditto_aggregator::collect::ProposalRejection as T; let _ = T::acceptance; let _ = T::label; }
     { use ditto_aggregator::collect::Screening as T; let _ = T::contradictions; let _ = T::forget; let _ = T::knows; let _ = T::new; let _ = T::open; let _ = T::other_proposal; let _ = T::room_for; let _ = T::screen; }
     { use ditto_aggregator::collect::Unwanted as T; let _ = T::ALL; let _ = T::label; let _ = T::refusal; }
-    { use ditto_aggregator::config::AggregatorConfig as T; let _ = T::adopt_announcement; let _ = T::announced_submitter; let _ = T::domain; let _ = T::load; let _ = T::loaded; let _ = T::loaded_with; let _ = T::signer; let _ = T::submitter; let _ = T::target; let _ = T::tuning; }
-    { use ditto_aggregator::config::SubmissionConfig as T; let _ = T::check; }
+    { use ditto_aggregator::config::AggregatorConfig as T; let _ = T::adopt_announcement; let _ = T::announced_submitter; let _ = T::domain; let _ = T::find_state_dir; let _ = T::load; let _ = T::loaded; let _ = T::loaded_with; let _ = T::signer; let _ = T::submitter; let _ = T::target; let _ = T::tuning; }
+    { use ditto_aggregator::config::SubmissionConfig as T; let _ = T::check; let _ = T::resolve; }
     { use ditto_aggregator::evidence::Consent as T; let _ = T::occurrence; }
     { use ditto_aggregator::evidence::Evidence as T; let _ = T::label; let _ = T::of_votes; let _ = T::verify; }
     // use ditto_aggregator::evidence::Evidence::{of_proposals};
@@ -1324,7 +1331,7 @@ fn associated_items() {
     { use ditto_author::workflow::curators::following::Following as T; let _ = T::changes; let _ = T::doubts; let _ = T::in_words; let _ = T::of_workflow; let _ = T::read; let _ = T::withdrawal; }
     { use ditto_author::workflow::manifest::Manifest as T; let _ = T::allowed; let _ = T::args_json; let _ = T::chain_ids; let _ = T::code; let _ = T::contracts; let _ = T::granted; let _ = T::layers; let _ = T::load; let _ = T::session_key; }
     { use ditto_author::workflow::nodes::RpcFlag as T; let _ = T::url_of; }
-    { use ditto_author::workflow::project::Project as T; let _ = T::code_bytes; let _ = T::code_hash; let _ = T::code_name; let _ = T::excerpt; let _ = T::has_own_code; let _ = T::open; let _ = T::place; }
+    { use ditto_author::workflow::project::Project as T; let _ = T::code_bytes; let _ = T::code_hash; let _ = T::code_name; let _ = T::excerpt; let _ = T::has_own_code; let _ = T::open; let _ = T::place; let _ = T::set_account; }
     { use ditto_author::workflow::report::EventReport as T; let _ = T::as_event; }
     { use ditto_author::workflow::report::RunReport as T; let _ = T::good; }
     { use ditto_author::workflow::watch::attempt::Attempt as T; let _ = T::in_words; }
@@ -1332,14 +1339,14 @@ fn associated_items() {
     { use ditto_author::workflow::watch::closing::Closing as T; let _ = T::in_words; let _ = T::of; }
     { use ditto_author::workflow::watch::executions::Operations as T; let _ = T::ending; let _ = T::since; }
     { use ditto_author::workflow::watch::inspect::Next as T; let _ = T::in_words; let _ = T::with_slot; }
-    { use ditto_author::workflow::watch::inspect::Standing as T; let _ = T::counted; let _ = T::is_armed; let _ = T::is_failing; let _ = T::last_success; let _ = T::latest; let _ = T::next; let _ = T::runs_left; let _ = T::waits_for_another_day; }
+    { use ditto_author::workflow::watch::inspect::Standing as T; let _ = T::counted; let _ = T::ends_within; let _ = T::headroom; let _ = T::is_armed; let _ = T::is_failing; let _ = T::last_operation; let _ = T::last_success; let _ = T::latest; let _ = T::next; let _ = T::runs_left; let _ = T::waits_for_another_day; }
     // use ditto_author::workflow::watch::inspect::Standing::{add_hindrances};
     { use ditto_author::workflow::watch::list::Listed as T; let _ = T::as_json; let _ = T::is_empty; let _ = T::read; let _ = T::show; }
     { use ditto_author::workflow::watch::nearby::Nearby as T; let _ = T::around; let _ = T::name; let _ = T::nothing; let _ = T::of; }
     { use ditto_author::workflow::watch::network::Network as T; let _ = T::is_in_second_edition; let _ = T::pace; let _ = T::under_way_seconds; }
     { use ditto_author::workflow::watch::network::NetworkFlags as T; let _ = T::connect; let _ = T::contract; let _ = T::entry_point; let _ = T::open; }
     { use ditto_author::workflow::watch::overdue::Memory as T; let _ = T::missed; }
-    { use ditto_author::workflow::watch::published::Found as T; let _ = T::due_dates; let _ = T::for_operators; let _ = T::funds; let _ = T::hindrances; let _ = T::lacks_prefund; let _ = T::limit; let _ = T::opening; let _ = T::options; let _ = T::state; let _ = T::triggers; let _ = T::window; }
+    { use ditto_author::workflow::watch::published::Found as T; let _ = T::due_dates; let _ = T::for_dry_run; let _ = T::for_operators; let _ = T::funds; let _ = T::hindrances; let _ = T::lacks_prefund; let _ = T::limit; let _ = T::opening; let _ = T::options; let _ = T::prefund; let _ = T::state; let _ = T::triggers; let _ = T::window; }
     { use ditto_author::workflow::watch::session::Opening as T; let _ = T::goes_on; let _ = T::of; let _ = T::outlasts; }
     { use ditto_author::workflow::watch::state::State as T; let _ = T::goes_on; let _ = T::is_over; let _ = T::label; let _ = T::word; }
     { use ditto_author::workflow::watch::trouble::Open as T; let _ = T::curated; let _ = T::keep; let _ = T::update; let _ = T::update_vault; }
@@ -1405,7 +1412,7 @@ fn associated_items() {
     { use ditto_core::admission::SubmitterIdentity as T; let _ = T::new; }
     { use ditto_core::announcement::Announced as T; let _ = T::check_replaces; }
     { use ditto_core::announcement::Announcement as T; let _ = T::addresses; let _ = T::adopt; let _ = T::at; let _ = T::broken; let _ = T::differing; let _ = T::later; let _ = T::lay; let _ = T::read; let _ = T::schedule; let _ = T::text; let _ = T::unannounced; }
-    { use ditto_core::announcement::ContractFlags as T; let _ = T::read; let _ = T::read_with_state; }
+    { use ditto_core::announcement::ContractFlags as T; let _ = T::only_for_show; let _ = T::read; let _ = T::read_with_state; let _ = T::render; }
     // use ditto_core::announcement::Follower::{start};
     { use ditto_core::bls::KeySum as T; let _ = T::without; }
     // use ditto_core::bls::KeySum::{of};
@@ -1479,10 +1486,10 @@ fn associated_items() {
     { use ditto_core::task::Task as T; let _ = T::evidence_hash; let _ = T::is_of_its_occurrence; let _ = T::packed; let _ = T::proof; }
     // use ditto_core::task::Task::{packed_for_trial};
     { use ditto_core::task::TaskHashes as T; let _ = T::id; }
-    { use ditto_core::telemetry::Check as T; let _ = T::failure; let _ = T::ready; let _ = T::set; }
+    { use ditto_core::telemetry::Check as T; let _ = T::change; let _ = T::failure; let _ = T::ready; let _ = T::set; }
     // use ditto_core::telemetry::Check::{not_ready, warn};
     { use ditto_core::telemetry::Metrics as T; let _ = T::install; let _ = T::render; let _ = T::set_network; }
-    { use ditto_core::telemetry::Readiness as T; let _ = T::check; let _ = T::fails; let _ = T::is_ready; let _ = T::line; let _ = T::new; let _ = T::report; }
+    { use ditto_core::telemetry::Readiness as T; let _ = T::check; let _ = T::fails; let _ = T::is_ready; let _ = T::line; let _ = T::new; let _ = T::report; let _ = T::waits; }
     { use ditto_core::telemetry::Serving as T; let _ = T::address; let _ = T::shutdown; }
     { use ditto_core::telemetry::kernel_clock::KernelClock as T; let _ = T::read; }
     { use ditto_core::telemetry::log::Log as T; let _ = T::set_filter; }
@@ -1495,8 +1502,8 @@ fn associated_items() {
     { use ditto_core::top::draw::Sample as T; let _ = T::now; }
     { use ditto_core::userop::UserOperation as T; let _ = T::gas; let _ = T::hash; let _ = T::packed; let _ = T::payer; let _ = T::paymaster_and_data; let _ = T::signed; }
     { use ditto_core::verdict::Reason as T; let _ = T::label; }
-    { use ditto_core::verdict::Verdict as T; let _ = T::byte; let _ = T::from_byte; }
-    { use ditto_core::verdict::VerdictVector as T; let _ = T::abstains_wholly; let _ = T::approves_any; let _ = T::bytes; let _ = T::from_bytes; }
+    { use ditto_core::verdict::Verdict as T; let _ = T::byte; let _ = T::from_byte; let _ = T::opposes; }
+    { use ditto_core::verdict::VerdictVector as T; let _ = T::abstains_wholly; let _ = T::approves_any; let _ = T::bytes; let _ = T::from_bytes; let _ = T::opposes; }
     { use ditto_core::wire::Offer as T; let _ = T::UNLIMITED; let _ = T::decode; let _ = T::encode; }
     { use ditto_core::wire::Split as T; let _ = T::decode; let _ = T::digest; let _ = T::encode; let _ = T::is_signed_by; let _ = T::message; let _ = T::signer; }
     { use ditto_core::wire::Vote as T; let _ = T::decode; let _ = T::encode; }
@@ -1650,6 +1657,7 @@ fn associated_items() {
     { use ditto_harness::operator::Stage as T; let _ = T::abstain; let _ = T::build; }
     { use ditto_harness::proxy::Anvil as T; let _ = T::ask; let _ = T::block; let _ = T::emit; let _ = T::mine; let _ = T::set_block_number; let _ = T::set_number; let _ = T::start; let _ = T::start_as; let _ = T::start_on; }
     { use ditto_harness::proxy::Proxy as T; let _ = T::asked; let _ = T::batches; let _ = T::be; let _ = T::be_for; let _ = T::forget; let _ = T::held; let _ = T::most_in_flight; let _ = T::release; let _ = T::requests; let _ = T::start; let _ = T::start_at; }
+    { use ditto_harness::sandbox::Sdk as T; let _ = T::all; let _ = T::input; }
     { use ditto_harness::settlement::Anvil as T; let _ = T::start; }
     { use ditto_harness::settlement::Chain as T; let _ = T::ask; let _ = T::cap_attesters; let _ = T::commit_set; let _ = T::create; let _ = T::deposit; let _ = T::domain; let _ = T::end_grace; let _ = T::executions; let _ = T::fund; let _ = T::jail; let _ = T::propose; let _ = T::record; let _ = T::revert; let _ = T::send; let _ = T::slot; let _ = T::start; let _ = T::start_with; let _ = T::task; }
     { use ditto_network::Deployment as T; let _ = T::address; let _ = T::find; let _ = T::of; }
@@ -1675,7 +1683,8 @@ fn associated_items() {
     { use ditto_operator::board::Board as T; let _ = T::begin; let _ = T::certified; let _ = T::chain_backlog; let _ = T::due; let _ = T::follow; let _ = T::forget; let _ = T::last_certificate; let _ = T::last_vote; let _ = T::late; let _ = T::new; let _ = T::of; let _ = T::overload; let _ = T::prepare; let _ = T::recent; let _ = T::voted; }
     // use ditto_operator::board::Board::{deferred, no_room, note, put_off, record, tell};
     { use ditto_operator::build::Finding as T; let _ = T::event; let _ = T::label; }
-    { use ditto_operator::challenges::Challenger as T; let _ = T::ask; let _ = T::find; let _ = T::rank; }
+    { use ditto_operator::challenges::Challenger as T; let _ = T::accused; let _ = T::ask; let _ = T::find; let _ = T::judge; let _ = T::rank; let _ = T::simulate; }
+    { use ditto_operator::challenges::SlasherClient as T; let _ = T::simulate; }
     { use ditto_operator::challenges::Watcher as T; let _ = T::follow; }
     { use ditto_operator::commands::executor::ExecutorTarget as T; let _ = T::connect; let _ = T::follow; let _ = T::of; }
     // use ditto_operator::commands::leaving::Former::{find};
@@ -1736,14 +1745,14 @@ fn associated_items() {
     { use ditto_operator::pipeline::values::Deliveries as T; let _ = T::routes; }
     { use ditto_operator::policy::Policy as T; let _ = T::allows_calls; let _ = T::check; let _ = T::check_paymaster; let _ = T::within; }
     { use ditto_operator::quota::Quota as T; let _ = T::admit; let _ = T::begin; let _ = T::capacity; let _ = T::has_deferred; let _ = T::has_lately_put_off; let _ = T::has_put_off; let _ = T::has_recently_deferred; let _ = T::is_overloaded; let _ = T::new; let _ = T::offer; let _ = T::open; let _ = T::planning; let _ = T::used_up; }
-    { use ditto_operator::reads::ReadCache as T; let _ = T::at; let _ = T::chains; let _ = T::new; let _ = T::prefetch; let _ = T::slot; }
-    { use ditto_operator::reads::SlotReads as T; let _ = T::chain_ids; let _ = T::configured_chains; let _ = T::new; let _ = T::read; }
+    { use ditto_operator::reads::ReadCache as T; let _ = T::at; let _ = T::chains; let _ = T::new; let _ = T::prefetch; let _ = T::slot; let _ = T::try_at; }
+    { use ditto_operator::reads::SlotReads as T; let _ = T::chain_ids; let _ = T::configured_chains; let _ = T::new; let _ = T::read; let _ = T::try_read; }
     { use ditto_operator::registry::crossing::CrossingOption as T; let _ = T::resolve; }
     { use ditto_operator::registry::due_slots::Pace as T; let _ = T::slot_from; }
     { use ditto_operator::rules::Rules as T; let _ = T::adopt; }
     // use ditto_operator::simulate::Runs::{limits_of, submit, submit_observed};
     { use ditto_operator::slot::Engines as T; let _ = T::of; let _ = T::with; }
-    { use ditto_operator::source::Source as T; let _ = T::entry_point; let _ = T::executor; let _ = T::listens; let _ = T::load; let _ = T::loaded; let _ = T::overrides; }
+    { use ditto_operator::source::Source as T; let _ = T::entry_point; let _ = T::executor; let _ = T::listens; let _ = T::load; let _ = T::loaded; let _ = T::overrides; let _ = T::show; }
     { use ditto_operator::stake::Abstention as T; let _ = T::LABELS; let _ = T::label; let _ = T::may_pass; }
     { use ditto_operator::stake::Certify as T; let _ = T::new; }
     { use ditto_operator::stake::Commit as T; let _ = T::new; }
@@ -1848,7 +1857,8 @@ fn associated_items() {
     { use ditto_stake::convictions::Court as T; let _ = T::clearing; let _ = T::find; let _ = T::is_delivered; let _ = T::operator; let _ = T::set_in_force; let _ = T::settles_slowly; let _ = T::slashing; let _ = T::step; let _ = T::sync; }
     { use ditto_stake::convictions::Progress as T; let _ = T::of; }
     { use ditto_stake::proofs::ProofReader as T; let _ = T::verify; }
-    { use ditto_stake::rewards::Books as T; let _ = T::due; let _ = T::epochs; let _ = T::next; let _ = T::standing; let _ = T::standing_at; }
+    { use ditto_stake::rewards::Books as T; let _ = T::complete_epoch; let _ = T::due; let _ = T::epochs; let _ = T::next; let _ = T::standing; let _ = T::standing_at; }
+    // use ditto_stake::rewards::Books::{roots};
     { use ditto_stake::rewards::CertificateLocation as T; let _ = T::of; }
     { use ditto_stake::rewards::Certified as T; let _ = T::signers; }
     { use ditto_stake::rewards::Earned as T; let _ = T::leaf; let _ = T::total; }
@@ -1884,7 +1894,7 @@ fn associated_items() {
     // use ditto_tx::Transmitter::{send};
     { use ditto_tx::safe::Batch as T; let _ = T::to_json; let _ = T::write; }
     { use ditto_tx::sender::Payer as T; let _ = T::address; let _ = T::balance; let _ = T::estimate; let _ = T::fees; let _ = T::new; }
-    { use ditto_tx::sender::Sender as T; let _ = T::address; let _ = T::balance; let _ = T::delegating; let _ = T::estimate; let _ = T::fees; let _ = T::new; let _ = T::payer; let _ = T::send; let _ = T::sharing; let _ = T::submit; let _ = T::with_signer; }
+    { use ditto_tx::sender::Sender as T; let _ = T::address; let _ = T::balance; let _ = T::delegating; let _ = T::estimate; let _ = T::fees; let _ = T::for_command; let _ = T::new; let _ = T::payer; let _ = T::send; let _ = T::sharing; let _ = T::submit; let _ = T::with_signer; }
     { use ditto_tx::web3signer::Web3Signer as T; let _ = T::address; let _ = T::is_unencrypted; let _ = T::monitor; let _ = T::new; let _ = T::probe; let _ = T::sign; }
     { use ditto_workflow::feeds::Feed as T; let _ = T::id; let _ = T::verify; }
     { use ditto_workflow::feeds::Value as T; let _ = T::covers; let _ = T::for_script; let _ = T::is_copy_of; }
