@@ -3,7 +3,8 @@
 use ditto_core::internal::{FOUNDER_PREFIX, needs_notice, settled_text};
 use ditto_core::onchain_config::{Addresses, Announced, extension_lines, validate};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::network::Later;
+use ditto_protocol::internal::EditionStarts;
+use ditto_protocol::network::{Edition, Later};
 use serde_json::json;
 
 use crate::bindings::{AttestationCenter, OBLS};
@@ -126,8 +127,9 @@ pub fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     if announced.p2p.bootstrap.is_empty() {
         planner.note("`p2p.bootstrap` is empty, so each node must name its peers itself; add the aggregator's address");
     }
-    if spec.network.edition_6_from.is_none() {
-        planner.note("without `network.edition_6_from`, the network runs an old edition of the protocol");
+    if EditionStarts::configured(&spec.network).get(Edition::NEWEST).is_none() {
+        let key = EditionStarts::key(Edition::NEWEST);
+        planner.note(format!("without `network.{key}`, the network runs an old edition of the protocol"));
     }
     if !current.is_empty() {
         for (verb, one, other) in [("loses", &current, &text), ("gains", &text, &current)] {

@@ -4,6 +4,8 @@ use alloy::primitives::Address;
 use ditto_chain::internal::released;
 use ditto_core::doctor::{Finding, Findings};
 use ditto_core::onchain_config::Announced;
+use ditto_protocol::internal::EditionStarts;
+use ditto_protocol::network::Edition;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
@@ -157,8 +159,9 @@ fn settings(planner: &mut Planner, deployment: &Deployment, findings: &mut Findi
         "announcement",
         format!("network {:?} in slot {slot}, with the aggregator {aggregator}", network.name),
     );
-    if network.later().edition_6_from.is_none() {
-        findings.warn(SETTINGS, "edition", "`network.edition_6_from` is not announced", CORRECT_FILE);
+    if EditionStarts::new(network).get(Edition::NEWEST).is_none() {
+        let key = EditionStarts::key(Edition::NEWEST);
+        findings.warn(SETTINGS, "edition", format!("`network.{key}` is not announced"), CORRECT_FILE);
     }
     if let Some(warning) = gas_terms::warning(planner, center)? {
         findings.warn(SETTINGS, "gas terms", warning, format!("governance must {}", gas_terms::remedy()));

@@ -2,25 +2,25 @@
 
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::{EditionStarts, edition_number};
 
 use crate::planner::Planner;
 use crate::units::date;
 
 /// An edition whose first slot differs between two announcements.
 pub struct EditionChange {
-    number: u8,
+    number: usize,
     pub before: Option<Slot>,
     pub after: Option<Slot>,
 }
 
-fn first_slots(announced: &Announced) -> [Option<Slot>; 5] {
-    let later = announced.network.later();
-    [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from, later.edition_6_from]
-}
-
 pub fn changes(old: &Announced, new: &Announced) -> impl Iterator<Item = EditionChange> {
-    let slots = first_slots(old).into_iter().zip(first_slots(new));
-    let editions = (2..).zip(slots).map(|(number, (before, after))| EditionChange { number, before, after });
+    let new = EditionStarts::new(&new.network);
+    let editions = EditionStarts::new(&old.network).iter().map(move |(edition, before)| EditionChange {
+        number: edition_number(edition),
+        before,
+        after: new.get(edition),
+    });
     editions.filter(|edition| edition.before != edition.after)
 }
 

@@ -399,7 +399,8 @@ mod tests {
     fn every_preset_announces_the_newest_edition() {
         for preset in CHAINS.map(|chain| Preset::named(chain.name).unwrap()) {
             let (_, announced) = announcement::render(&parse(Path::new("file"), &text(preset)).unwrap()).unwrap();
-            assert_eq!((announced.network.later().edition_6_from, announced.first_block), (Some(0), Some(7)));
+            assert_eq!(announced.network.edition(0), ditto_protocol::network::Edition::NEWEST);
+            assert_eq!(announced.first_block, Some(7));
             assert!(announced.addresses.account_factory.is_some() && announced.addresses.ditto_entry_point.is_some());
         }
     }

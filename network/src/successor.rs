@@ -6,7 +6,8 @@
 use alloy::primitives::Address;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
-use ditto_protocol::network::{Change, Changes, NetworkConfig};
+use ditto_protocol::internal::EditionStarts;
+use ditto_protocol::network::{Change, Changes, Edition, NetworkConfig};
 use serde_json::json;
 
 use crate::bindings::{AttestationCenter, DittoValidatorModule};
@@ -34,16 +35,13 @@ pub fn init_successor(planner: &mut Planner, new: &Founding, center: Address) ->
     let text = crate::spec_file::adapt_to_node(planner, template(new, old.first_block.unwrap_or_default(), 0))?;
     let now = planner.head(old.network.target_chain)?.timestamp.saturating_mul(1_000);
     let slot = deployment.slots.slot_at_ms(now).unwrap_or_default();
-    let begun = |from: Option<u64>| Some(from.map_or(slot, |from| from.min(slot)));
-    let network = NetworkConfig {
-        name: new.name.clone(),
-        aggregator: new.aggregator,
-        edition_3_from: begun(old.network.edition_3_from),
-        edition_4_from: begun(old.network.edition_4_from),
-        edition_5_from: begun(old.network.edition_5_from),
-        edition_6_from: begun(old.network.edition_6_from),
-        ..old.network.clone()
-    };
+    let mut network = NetworkConfig { name: new.name.clone(), aggregator: new.aggregator, ..old.network.clone() };
+    let old_starts = EditionStarts::configured(&old.network);
+    let starts = EditionStarts::from_fn(|edition| match edition {
+        Edition::Two => old_starts.get(edition),
+        _ => Some(old_starts.get(edition).map_or(slot, |from| from.min(slot))),
+    });
+    starts.configure(&mut network);
     let unwritable = |error| Error::invalid(KEY, error);
     let chains = old.pin_lags.iter().map(|(id, lag)| (id.to_string(), json!({ "pin_lag_seconds": lag })));
     let mut tables =
@@ -82,10 +80,13 @@ pub(crate) fn plan(planner: &mut Planner, spec: &Spec) -> Result<()> {
     require!(predecessor.registry == old.registry, "predecessor.registry", "that network announces {}", old.registry);
     let (network, lags) = (&spec.network, spec.chains.iter().map(|(id, chain)| (*id, chain.pin_lag_seconds)));
     let timing = |of: &NetworkConfig| (of.schedule(), of.edition_2_from, of.validity_slots, of.attempts);
+    let starts = EditionStarts::configured(network);
+    let starts_no_later = EditionStarts::configured(&old.network)
+        .iter()
+        .filter(|(edition, _)| *edition != Edition::Four)
+        .all(|(edition, from)| from.is_none_or(|from| starts.get(edition).is_some_and(|own| own <= from)));
     let is_same = timing(network) == timing(&old.network)
-        && old.network.edition_3_from.is_none_or(|from| network.edition_3_from.is_some_and(|own| own <= from))
-        && old.network.edition_5_from.is_none_or(|from| network.edition_5_from.is_some_and(|own| own <= from))
-        && old.network.edition_6_from.is_none_or(|from| network.edition_6_from.is_some_and(|own| own <= from))
+        && starts_no_later
         && old.pin_lags.iter().all(|(id, lag)| lags.clone().any(|own| own == (*id, *lag)))
         && without_aggregators(&old.changes).iter().all(|(slot, change)| spec.changes.get(slot) == Some(change));
     require!(is_same, KEY, "keep its slots, editions, pin lags and changes, as `init --succeeds` writes them");

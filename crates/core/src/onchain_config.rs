@@ -45,7 +45,7 @@ use ditto_chain::bindings::hook::DittoHook;
 use ditto_chain::internal::released;
 use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::{adopt_founding_chains, adopt_route, announced_route};
+use ditto_protocol::internal::{EditionStarts, adopt_founding_chains, adopt_route, announced_route};
 use ditto_protocol::network::{Changes, Later, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -380,10 +380,10 @@ impl Announcement {
     /// The announced values that apply.
     fn announced(&self) -> Result<Layers, ConfigError> {
         let (mut layers, mut current, mut settled) = (Layers::new(), Layers::new(), Layers::new());
-        for (edition, from) in (2..).zip(past::editions(&self.texts())) {
-            from.iter().try_for_each(|from| {
-                layers.suggest(self.contract, &format!("network.edition_{edition}_from"), json!(from))
-            })?;
+        for (edition, from) in past::editions(&self.texts()).iter() {
+            if let Some(from) = from {
+                layers.suggest(self.contract, &format!("network.{}", EditionStarts::key(edition)), json!(from))?;
+            }
         }
         current.announced(self.contract, self.text())?;
         // A chain that is new to the network has no earlier lag.

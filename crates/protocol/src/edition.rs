@@ -30,6 +30,12 @@ pub(crate) mod list {
         &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five, Edition::Six];
 
     const _: () = assert!(EDITIONS.len() == Edition::NEWEST as usize + 1, "add the newest edition to `EDITIONS`");
+
+    /// The number of an edition in keys and messages, from 1.
+    #[must_use]
+    pub fn edition_number(edition: Edition) -> usize {
+        edition as usize + 1
+    }
 }
 
 /// The rules that differ between editions.

@@ -70,7 +70,7 @@ pub mod wire;
 pub mod internal {
     pub use crate::certificate_cost::{BatchSize, CertificateCost, DEFAULT_SERVICE_GAS};
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
-    pub use crate::edition::list::EDITIONS;
+    pub use crate::edition::list::{EDITIONS, edition_number};
     pub use crate::fee_cap::FeeCap;
     pub use crate::network::batch_bytes::largest_transaction;
     pub use crate::network::batch_gas::{batched_gas, gas_excess};
@@ -78,6 +78,7 @@ pub mod internal {
         added_chains, adopt_founding_chains, announced_chains, knows_rules, reads_chain, set_rules_unknown_from,
     };
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
+    pub use crate::network::starts::EditionStarts;
     pub use crate::proposal::checked_pins;
     pub use crate::proposed_pins::proposed_pins;
     pub use crate::target_pin::pinned_number;

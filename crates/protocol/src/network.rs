@@ -8,6 +8,7 @@ pub(crate) mod batch_bytes;
 pub(crate) mod batch_gas;
 pub(crate) mod changes;
 pub(crate) mod route;
+pub(crate) mod starts;
 mod timing;
 
 use std::collections::BTreeSet;
@@ -18,11 +19,11 @@ use parking_lot::RwLock;
 use serde::{Deserialize, Serialize};
 
 pub use self::changes::{ChainChange, Change, Changes};
+use self::starts::EditionStarts;
 pub use self::timing::PinTimes;
 use crate::clock::{Slot, SlotSchedule};
 use crate::contracts::TargetChain;
 pub use crate::edition::Edition;
-use crate::edition::list::EDITIONS;
 #[cfg(not(target_family = "wasm"))]
 use crate::operators::Settling;
 use crate::task::Task;
@@ -145,10 +146,7 @@ impl Later {
     /// The edition of the protocol for a slot.
     #[must_use]
     pub fn edition(&self, slot: Slot) -> Edition {
-        let starts =
-            [self.edition_2_from, self.edition_3_from, self.edition_4_from, self.edition_5_from, self.edition_6_from];
-        let begun = starts.into_iter().take_while(|from| from.is_some_and(|from| slot >= from));
-        EDITIONS[begun.count()]
+        EditionStarts::from(*self).edition(slot)
     }
 }
 
@@ -241,19 +239,16 @@ impl NetworkConfig {
     #[must_use]
     pub fn later(&self) -> Later {
         let adopted = *self.adopted.0.read();
-        Later {
-            edition_2_from: self.edition_2_from.or(adopted.edition_2_from),
-            edition_3_from: self.edition_3_from.or(adopted.edition_3_from),
-            edition_4_from: self.edition_4_from.or(adopted.edition_4_from),
-            edition_5_from: self.edition_5_from.or(adopted.edition_5_from),
-            edition_6_from: self.edition_6_from.or(adopted.edition_6_from),
+        let starts = EditionStarts::configured(self).or(adopted.into());
+        starts.replace_in(Later {
             set_settles_seconds: self.set_settles_seconds.or(adopted.set_settles_seconds),
             edition_2_verification_gas: self.edition_2_verification_gas.or(adopted.edition_2_verification_gas),
             edition_2_pre_verification_gas: self
                 .edition_2_pre_verification_gas
                 .or(adopted.edition_2_pre_verification_gas),
             edition_2_priority_fee_wei: self.edition_2_priority_fee_wei.or(adopted.edition_2_priority_fee_wei),
-        }
+            ..adopted
+        })
     }
 
     /// The edition of the protocol for a slot.
@@ -265,14 +260,9 @@ impl NetworkConfig {
     /// Whether the configured edition for a slot differs from the announced one, so that this node's votes do not count.
     #[must_use]
     pub fn contradicts(&self, slot: Slot) -> bool {
-        let (announced, own) = (*self.adopted.0.read(), self.later());
-        let edition_2_from = announced.edition_2_from.or(own.edition_2_from);
-        let edition_3_from = announced.edition_3_from.or(own.edition_3_from);
-        let edition_4_from = announced.edition_4_from.or(own.edition_4_from);
-        let edition_5_from = announced.edition_5_from.or(own.edition_5_from);
-        let edition_6_from = announced.edition_6_from.or(own.edition_6_from);
-        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from, ..own }.edition(slot)
-            != own.edition(slot)
+        let announced = EditionStarts::from(*self.adopted.0.read());
+        let own = EditionStarts::new(self);
+        announced.or(own).edition(slot) != own.edition(slot)
     }
 
     /// The time for which operator sets settle.
@@ -292,18 +282,14 @@ impl NetworkConfig {
     #[must_use]
     pub fn id(&self, target: impl Into<TargetChain>) -> B256 {
         let target = target.into();
-        let first_release = Self {
-            edition_2_from: None,
-            edition_3_from: None,
-            edition_4_from: None,
-            edition_5_from: None,
-            edition_6_from: None,
+        let mut first_release = Self {
             edition_2_verification_gas: None,
             edition_2_pre_verification_gas: None,
             edition_2_priority_fee_wei: None,
             set_settles_seconds: None,
             ..self.clone()
         };
+        EditionStarts::default().configure(&mut first_release);
         // Numbers, strings and addresses always serialize.
         keccak256(serde_json::to_vec(&(first_release, target.contracts, target.pin_lag_seconds)).unwrap_or_default())
     }
@@ -387,6 +373,7 @@ mod tests {
     use alloy_core::primitives::b256;
 
     use super::*;
+    use crate::edition::list::EDITIONS;
 
     pub(super) fn network() -> NetworkConfig {
         serde_json::from_value(serde_json::json!({

@@ -13,6 +13,7 @@ use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::{LogConfig, LogFormat, TelemetryConfig};
 use ditto_operator::config::StakeConfig;
 use ditto_p2p::P2pConfig;
+use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::ports::free_port;
 use serde::Serialize;
@@ -337,11 +338,7 @@ impl Writer<'_> {
         let http = free_port()?;
         let mut network = self.network.config.clone();
         if release == Release::First {
-            network.edition_2_from = None;
-            network.edition_3_from = None;
-            network.edition_4_from = None;
-            network.edition_5_from = None;
-            network.edition_6_from = None;
+            EditionStarts::default().configure(&mut network);
         }
         let mut chain = self.network.chain_config()?;
         if let Some(node) = self.network.wrong_node.as_ref().filter(|_| name == WITH_WRONG_NODE) {

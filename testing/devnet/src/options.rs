@@ -7,6 +7,7 @@ use std::str::FromStr;
 use clap::Parser;
 use clap::builder::ArgPredicate;
 use ditto_protocol::clock::Slot;
+use ditto_protocol::network::Edition;
 
 use crate::anvil::BLOCK_GAS;
 
@@ -251,7 +252,7 @@ impl Options {
     pub fn pin_lag(&self) -> u64 {
         let is_regular = !self.late_blocks && self.slot_seconds.is_multiple_of(self.block_seconds);
         let is_prompt = self.endpoint == crate::endpoint::Faults::default();
-        let may_be_short = is_regular && is_prompt && self.fourth_edition() == Some(0) && self.older == 0;
+        let may_be_short = is_regular && is_prompt && self.edition_start(Edition::Four) == Some(0) && self.older == 0;
         // A pin among several blocks of one second needs a successor.
         let shortest = u64::from(self.block_seconds > 1 || self.block_ms.is_some());
         self.pin_lag_seconds.unwrap_or(if may_be_short { shortest } else { self.slot_seconds + 1 })
@@ -267,20 +268,18 @@ impl Options {
         }
     }
 
-    pub(crate) fn third_edition(&self) -> Option<Slot> {
-        self.edition_3_from.map_or(self.edition_2_from.0.filter(|_| self.older == 0), |from| from.0)
-    }
-
-    pub(crate) fn fourth_edition(&self) -> Option<Slot> {
-        self.edition_4_from.map_or(self.third_edition(), |from| from.0)
-    }
-
-    pub(crate) fn sixth_edition(&self) -> Option<Slot> {
-        self.edition_6_from.map_or(self.fifth_edition(), |from| from.0)
-    }
-
-    pub(crate) fn fifth_edition(&self) -> Option<Slot> {
-        self.edition_5_from.map_or(self.fourth_edition(), |from| from.0)
+    /// An edition's first slot. Without its flag, it begins with the previous edition.
+    pub(crate) fn edition_start(&self, edition: Edition) -> Option<Slot> {
+        let (flag, previous) = match edition {
+            Edition::One => return Some(0),
+            Edition::Two => return self.edition_2_from.0,
+            Edition::Three if self.older > 0 => return self.edition_3_from?.0,
+            Edition::Three => (self.edition_3_from, Edition::Two),
+            Edition::Four => (self.edition_4_from, Edition::Three),
+            Edition::Five => (self.edition_5_from, Edition::Four),
+            Edition::Six => (self.edition_6_from, Edition::Five),
+        };
+        flag.map_or_else(|| self.edition_start(previous), |from| from.0)
     }
 }
 

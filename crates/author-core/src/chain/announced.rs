@@ -7,6 +7,7 @@ use ditto_chain::{ChainConfig, Rpc};
 use ditto_core::config;
 use ditto_core::onchain_config::{Announcement, AnnouncementError};
 use ditto_protocol::clock::SlotSchedule;
+use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use serde_json::{Value, json};
 
@@ -14,12 +15,9 @@ impl Rules {
     /// The rules for a chain whose network is not known: the newest edition's, whose operations cost more.
     #[must_use]
     pub fn usual(chain: u64) -> Self {
-        let network = config::rules(
-            chain,
-            "#: network.edition_2_from = 0\n#: network.edition_3_from = 0\n#: network.edition_4_from = 0\n\
-             #: network.edition_5_from = 0\n#: network.edition_6_from = 0",
-        );
-        network.map_or(Self::without_terms(chain), |network| Self::at(&network, None, 1))
+        let Some(mut network) = config::rules(chain, "") else { return Self::without_terms(chain) };
+        EditionStarts::from_fn(|_| Some(0)).configure(&mut network);
+        Self::at(&network, None, 1)
     }
 
     /// The network's rules at this block. A file's `[network]` table takes precedence over the announced rules.

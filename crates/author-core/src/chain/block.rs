@@ -3,7 +3,7 @@
 use alloy::primitives::{Address, B256, Bytes};
 use ditto_chain::{Request, Rpc, RpcError, StoragePrice};
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::internal::Chain;
+use ditto_protocol::internal::{Chain, EditionStarts};
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
@@ -50,8 +50,8 @@ pub struct Rules {
     pub(crate) chain: u64,
     /// The most gas of a batch.
     pub(crate) batch_gas: u64,
-    /// The announced editions, each with its start in Unix seconds: zero if that is unknown, or the first slot.
-    pub(crate) starts: [Option<(Edition, u64)>; 5],
+    /// The starts of the announced editions, converted to Unix seconds: zero if that is unknown, or the first slot.
+    pub(crate) starts: EditionStarts,
 }
 
 impl Default for Rules {
@@ -65,7 +65,7 @@ impl Rules {
     pub(crate) fn without_terms(chain: u64) -> Self {
         Self {
             edition: Edition::NEWEST,
-            starts: [Some((Edition::NEWEST, 0)), None, None, None, None],
+            starts: EditionStarts::from_fn(|_| Some(0)),
             terms: Terms::default(),
             attempt_every: 5,
             pin_lag: 1,
@@ -80,20 +80,13 @@ impl Rules {
     #[must_use]
     pub fn at(network: &NetworkConfig, slot: Option<Slot>, pin_lag: u64) -> Self {
         let edition = network.edition(slot.unwrap_or(Slot::MAX));
-        let later = network.later();
+        let announced = EditionStarts::new(network);
         let start = |from| if slot.is_none() || from == 0 { 0 } else { network.schedule().start_seconds(from) };
-        let announced = [
-            (Edition::Two, later.edition_2_from),
-            (Edition::Three, later.edition_3_from),
-            (Edition::Four, later.edition_4_from),
-            (Edition::Five, later.edition_5_from),
-            (Edition::Six, later.edition_6_from),
-        ];
         Self {
             edition,
             chain: network.target_chain,
             batch_gas: network.at(slot.unwrap_or(Slot::MAX)).batch_gas,
-            starts: announced.map(|(edition, from)| Some((edition, start(from?)))),
+            starts: EditionStarts::from_fn(|edition| announced.get(edition).map(start)),
             terms: network.at(slot.unwrap_or(Slot::MAX)).terms(edition),
             attempt_every: network.attempt_every_in(slot.unwrap_or(Slot::MAX / 2)),
             pin_lag: network.pin_times(network.target_chain, pin_lag).announced_lag(slot.unwrap_or(Slot::MAX)),
@@ -104,10 +97,10 @@ impl Rules {
 
     /// A network with these rules, for the evaluator. It lacks the announced changes, so earlier slots get today's times.
     pub(crate) fn network(&self, schedule: SlotSchedule) -> Option<NetworkConfig> {
-        let from = |edition: Edition| {
-            let start = self.starts.into_iter().flatten().find(|(of, _)| *of == edition).map_or(0, |(_, start)| start);
+        let starts = EditionStarts::from_fn(|edition| {
+            let start = self.starts.get(edition).unwrap_or_default();
             (edition <= self.edition).then(|| schedule.slot_at_ms(start.saturating_mul(1_000)).unwrap_or_default())
-        };
+        });
         let network = json!({
             "name": "",
             "target_chain": self.chain,
@@ -115,23 +108,29 @@ impl Rules {
             "genesis_seconds": schedule.genesis_seconds,
             "slot_seconds": schedule.slot_seconds,
             "batch_gas": self.batch_gas,
-            "edition_2_from": from(Edition::Two),
-            "edition_3_from": from(Edition::Three),
-            "edition_4_from": from(Edition::Four),
-            "edition_5_from": from(Edition::Five),
-            "edition_6_from": from(Edition::Six),
         });
-        let usual: NetworkConfig = serde_json::from_value(network).ok()?;
+        let mut usual: NetworkConfig = serde_json::from_value(network).ok()?;
+        starts.configure(&mut usual);
         let pause = usual.attempt_every() - usual.validity_slots;
         Some(NetworkConfig { validity_slots: self.attempt_every.saturating_sub(pause).max(1), ..usual })
     }
 
-    /// The start of the sixth edition, if it is in force. Earlier publications keep their prices.
+    /// The start of an edition in Unix seconds, if it has begun.
+    pub(crate) fn edition_since(&self, edition: Edition) -> Option<u64> {
+        if edition <= self.edition { self.starts.get(edition) } else { None }
+    }
+
+    /// Since when new publications pay their share of every certificate, if they do. Earlier ones keep their prices.
+    pub(crate) fn binding_prices_since(&self) -> Option<u64> {
+        let (first, _) = self.starts.iter().find(|(edition, _)| edition.rules().binding_prices)?;
+        self.edition_since(first)
+    }
+
+    /// The start of the sixth edition, if it has begun.
     #[doc(hidden)]
     #[must_use]
     pub fn sixth_edition_since(&self) -> Option<u64> {
-        let (_, start) = self.starts.into_iter().flatten().find(|(edition, _)| *edition == Edition::Six)?;
-        (self.edition >= Edition::Six).then_some(start)
+        self.edition_since(Edition::Six)
     }
 
     /// The gas that an operation has for its validation. From the fifth edition on, it gets what it needs.
@@ -149,7 +148,7 @@ impl Rules {
     /// The edition that was in force at an earlier time, in Unix seconds.
     #[must_use]
     pub fn edition_at(&self, time: u64) -> Edition {
-        let begun = self.starts.into_iter().flatten().filter(|(_, start)| *start <= time);
+        let begun = self.starts.iter().filter(|(_, start)| start.is_some_and(|start| start <= time));
         begun.map(|(edition, _)| edition).max().unwrap_or(Edition::One).min(self.edition)
     }
 

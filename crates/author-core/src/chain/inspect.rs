@@ -269,7 +269,7 @@ pub async fn all(
         let Publication { id, workflow, block, cancelled } = publication;
         let mut published_at = recent::block(network, block).await;
         // On a network that has switched editions, the funds that a run needs depend on that time.
-        if published_at.is_none() && !cancelled && network.block.rules.sixth_edition_since() > Some(0) {
+        if published_at.is_none() && !cancelled && network.block.rules.binding_prices_since() > Some(0) {
             published_at = publication_time::exact(network, id).await;
         }
         let found = published::surrounded(network, id, workflow, cancelled, published_at).await?;
@@ -364,12 +364,12 @@ impl ExecutionHistory {
             return Ok(Self::default());
         }
         let options = found.options();
-        // In the first edition, versions do not continue each other.
-        let mut versions = if network.is_in_second_edition() { options.replaces } else { Vec::new() };
         let rules = network.block.rules.edition.rules();
+        // Before this rule, versions do not continue each other.
+        let mut versions = if rules.one_in_flight { options.replaces } else { Vec::new() };
         versions.push(found.id);
         let all = spent::of_versions(network, found.workflow.account, &versions).await?;
-        let elsewhere = if network.is_in_second_edition() { options.earlier.count } else { 0 };
+        let elsewhere = if rules.one_in_flight { options.earlier.count } else { 0 };
         let mut history = Self { elsewhere, ..Self::default() };
         let mut continues_run = false;
         for (occurrence, share) in &all {
@@ -410,7 +410,9 @@ impl ExecutionHistory {
     ) -> Reverts {
         let in_a_row = match &self.settled {
             Some(settled) => settled.reverted,
-            None if network.is_in_second_edition() => reverts_in_a_row(found.id, runs, self.uncounted.last),
+            None if network.block.rules.edition.rules().suspends_after_reverts => {
+                reverts_in_a_row(found.id, runs, self.uncounted.last)
+            }
             None => 0,
         };
         let reverted = runs.iter().chain(continued.values().flatten()).filter(|one| one.ended == Ended::Reverted);
@@ -423,7 +425,7 @@ impl ExecutionHistory {
 
     /// The latest executions, whose results are read.
     fn last(&self, network: &Network, found: &Found, shown: usize) -> &[Occurrence] {
-        let counts = network.is_in_second_edition() && found.limit().count > 0;
+        let counts = network.block.rules.edition.rules().one_in_flight && found.limit().count > 0;
         let looked_into = shown.max(suspending_reverts(&found.for_operators())).max(if counts { COUNTED } else { 0 });
         &self.occurrences[self.occurrences.len().saturating_sub(looked_into)..]
     }
@@ -477,7 +479,8 @@ fn evaluate(
     let own = |execution: &Execution| execution.workflow == found.id;
     let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
     let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;
-    let mut past = past(found.id, (executed, executed_earlier), &looked_into, network.is_in_second_edition());
+    let retries_reverts = network.block.rules.edition.rules().one_in_flight;
+    let mut past = past(found.id, (executed, executed_earlier), &looked_into, retries_reverts);
     let reverts = acted.reverts(network, &found, &looked_into, &continued);
     past.rests = reverts.in_a_row >= suspending_reverts(&found.for_operators());
     let (mut executions, mut earlier): (Vec<Execution>, Vec<Execution>) = looked_into.into_iter().partition(own);
@@ -525,9 +528,9 @@ fn reverts_in_a_row(id: WorkflowId, executions: &[Execution], uncounted: Option<
     own.take_while(|one| one.ended == Ended::Reverted && uncounted < Some(one.slot)).count()
 }
 
-/// The executions that decide whether a workflow continues. In the second edition, only successful ones count.
-fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], second_edition: bool) -> Past {
-    let reverted = |execution: &&Execution| second_edition && execution.ended == Ended::Reverted;
+/// The executions that decide whether a workflow continues. If reverts are retried, only successful ones count.
+fn past(id: WorkflowId, (own, earlier): (u64, u64), executions: &[Execution], retries_reverts: bool) -> Past {
+    let reverted = |execution: &&Execution| retries_reverts && execution.ended == Ended::Reverted;
     let is_own = |execution: &&Execution| execution.workflow == id;
     let failed = |of: bool| executions.iter().filter(|one| is_own(one) == of).filter(reverted).count() as u64;
     let earlier = earlier.saturating_sub(failed(false));

@@ -142,8 +142,9 @@ pub async fn surrounded(
     let (deposit, balance) = cost::funds(rpc, contracts.entry_point, block.hash, account).await?;
     let published_at = published_at.unwrap_or_default();
     let mut found = Found { id, workflow, cancelled, published_at, session, policy, deposit, balance, paymaster: None };
-    // In the first edition, accounts pay.
-    if let Some(named) = found.options().paymaster.filter(|_| network.is_in_second_edition()) {
+    if network.block.rules.edition.rules().paymasters
+        && let Some(named) = found.options().paymaster
+    {
         found.paymaster = Some(Sponsor::read(rpc, contracts.entry_point, block.hash, named.address).await?);
     }
     Ok(found)
@@ -245,9 +246,9 @@ impl Found {
         Workflow::new(self.id, self.workflow.clone(), self.published_at)
     }
 
-    /// The start of the sixth edition, unless it is known to be published since. It then keeps the earlier prices.
+    /// The start of binding prices, unless it is known to be published since. It then keeps the earlier prices.
     fn predates_binding_prices(&self, block: &Block) -> Option<u64> {
-        let start = block.rules.sixth_edition_since()?;
+        let start = block.rules.binding_prices_since()?;
         let is_earlier = self.published_at < start && !RunOptions::of(&self.for_operators()).has_urgency();
         is_earlier.then_some(start)
     }

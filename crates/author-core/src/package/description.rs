@@ -7,7 +7,7 @@ use anyhow::{Context, ensure};
 use ditto_chain::ContractsConfig;
 use ditto_chain::internal::{Host, hosted};
 use ditto_protocol::clock::SlotSchedule;
-use ditto_protocol::internal::{Chain, EDITIONS};
+use ditto_protocol::internal::{Chain, EDITIONS, EditionStarts, edition_number};
 use ditto_protocol::network::Edition;
 use ditto_protocol::terms::Terms;
 use serde::{Deserialize, Serialize};
@@ -56,17 +56,20 @@ impl Description {
     }
 
     pub(crate) fn of(network: &Network, account_factory: Option<Address>, chains: Vec<u64>) -> anyhow::Result<Self> {
-        ensure!(network.is_in_second_edition(), "the npm package does not support networks of the first edition");
+        ensure!(
+            network.block.rules.edition.rules().second_sdk,
+            "the npm package does not support networks of the first edition"
+        );
         let (schedule, in_flight_seconds) = (network.schedule.zip(network.under_way_seconds()))
             .context("the network's slots are unknown: use `--node-url URL --contract-addr ADDRESS`")?;
         let contracts = network.contracts;
         let Rules { edition, terms, pin_lag, .. } = network.block.rules;
         Ok(Self {
             chain_id: network.rpc.chain(),
-            edition: edition.min(Edition::Three) as usize + 1,
-            protocol_edition: Some(edition.min(Edition::Four) as usize + 1),
-            newest_edition: Some(edition.min(Edition::Five) as usize + 1),
-            sixth_edition_since: network.block.rules.sixth_edition_since(),
+            edition: edition_number(edition.min(Edition::Three)),
+            protocol_edition: Some(edition_number(edition.min(Edition::Four))),
+            newest_edition: Some(edition_number(edition.min(Edition::Five))),
+            sixth_edition_since: network.block.rules.edition_since(Edition::Six),
             account_factory,
             registry: contracts.registry,
             validator_module: contracts.validator_module,
@@ -84,15 +87,23 @@ impl Description {
         })
     }
 
+    /// The starts of the editions that have begun, in Unix seconds. They are zero up to the edition that has a number.
+    fn starts(&self) -> Result<EditionStarts, ManifestError> {
+        let number = self.newest_edition.or(self.protocol_edition).unwrap_or(self.edition);
+        if !(2..=EDITIONS.len()).contains(&number) {
+            return Err(ManifestError::new("network.edition", "this package does not support it"));
+        }
+        Ok(EditionStarts::from_fn(|edition| match edition {
+            _ if edition_number(edition) <= number => Some(0),
+            Edition::Six => self.sixth_edition_since,
+            _ => None,
+        }))
+    }
+
     /// The network at this block. Only a caller that computes costs needs `prices`.
     pub(super) async fn open(&self, block: Block, prices: bool, host: Arc<dyn Host>) -> anyhow::Result<Network> {
-        let number = self.newest_edition.or(self.protocol_edition).unwrap_or(self.edition);
-        let edition = EDITIONS.iter().copied().skip(1).find(|edition| *edition as usize + 1 == number);
-        let edition =
-            edition.ok_or_else(|| ManifestError::new("network.edition", "this package does not support it"))?;
-        let sixth = self.sixth_edition_since.filter(|_| edition == Edition::Five).map(|since| (Edition::Six, since));
-        let starts = [Some((edition, 0)), sixth, None, None, None];
-        let edition = if sixth.is_some() { Edition::Six } else { edition };
+        let starts = self.starts()?;
+        let edition = starts.edition(u64::MAX);
         let rpc = Arc::new(hosted(self.chain_id, host)?);
         let usual = Chain::for_terms(self.chain_id, edition);
         let rules = Rules {

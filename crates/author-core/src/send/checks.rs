@@ -61,12 +61,12 @@ pub async fn existing(
         }
     }
     ensure!(
-        manifest.paymaster.is_none() || network.is_in_second_edition(),
+        manifest.paymaster.is_none() || network.block.rules.edition.rules().paymasters,
         "`paymaster`: accounts pay for their operations on this network, which follows the first edition of the protocol. \
          Remove the table, or publish when the network has switched to the second one"
     );
     ensure!(
-        wanted.follows.is_none() || network.is_in_second_edition(),
+        wanted.follows.is_none() || network.block.rules.edition.rules().curators,
         "`follow`: this network follows the first edition of the protocol, in which operators know no curators"
     );
     let resting = suspended::among(network, &found, wanted, known).await;

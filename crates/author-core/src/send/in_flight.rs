@@ -14,6 +14,7 @@ use crate::send::plan::Plan;
 
 /// Reports the earlier versions that may act once more.
 pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) -> Vec<String> {
+    let waits = network.block.rules.edition.rules().one_in_flight;
     let mut messages = Vec::new();
     for Earlier { id, workflow } in &plan.replaced {
         let found = published::surrounded(network, *id, workflow.clone(), false, None).await;
@@ -27,14 +28,14 @@ pub(crate) async fn warnings(network: &Network, plan: &Plan, known: &Decoder) ->
                 || "for a few slots after this change".to_owned(),
                 |seconds| format!("for about {seconds} seconds after this change"),
             );
-            messages.push(words(*id, &until, network.is_in_second_edition()));
+            messages.push(words(*id, &until, waits));
         }
     }
     if let (Some(Earlier { id, .. }), Some(seconds)) = (&plan.resumed, network.under_way_seconds()) {
         let cancelled = recent::event(network, WorkflowCancelled::SIGNATURE_HASH, *id).await;
         let until = cancelled.map(|cancelled| cancelled.saturating_add(seconds));
         if let Some(until) = until.filter(|until| *until > network.block.timestamp) {
-            messages.push(words(*id, &format!("until {}", date(until)), network.is_in_second_edition()));
+            messages.push(words(*id, &format!("until {}", date(until)), waits));
         }
     }
     messages

@@ -183,8 +183,9 @@ impl Prepared {
             expected.units = rehearsal::units(rpc, block.hash, &limits.tokens()).await;
         }
         let manifest = &project.manifest;
-        // In the second edition, a missed run is retried, and a reverted run counts as missed.
-        let repeats = network.is_in_second_edition() && !manifest.overlap && manifest.late_hours != Some(0);
+        // With one operation in flight, a missed run is retried, and a reverted run counts as missed.
+        let repeats =
+            network.block.rules.edition.rules().one_in_flight && !manifest.overlap && manifest.late_hours != Some(0);
         let session = (plan.wanted.account, plan.session_until);
         let mut permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
         let deposit = found.deposit.saturating_add(options.added_deposit(found.deposit));

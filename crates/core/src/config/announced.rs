@@ -130,21 +130,9 @@ fn source(contract: Address) -> PathBuf {
     if contract.is_zero() { "the announcement".into() } else { format!("the announcement of {contract}").into() }
 }
 
-/// The rules that were added after the first release.
-const LATER_RULES: [&str; 9] = [
-    "network.set_settles_seconds",
-    "network.edition_2_from",
-    "network.edition_3_from",
-    "network.edition_4_from",
-    "network.edition_5_from",
-    "network.edition_6_from",
-    "network.edition_2_verification_gas",
-    "network.edition_2_pre_verification_gas",
-    "network.edition_2_priority_fee_wei",
-];
-
+/// Whether a key is that of a rule that was added after the first release.
 fn is_later(key: &str) -> bool {
-    LATER_RULES.contains(&key)
+    key.strip_prefix("network.").is_some_and(|name| json!(Later::default()).get(name).is_some())
 }
 
 /// The announced rules for a network on this chain, with defaults for missing ones; `None` if the announcement cannot

@@ -14,7 +14,9 @@ use alloy::primitives::Address;
 use ditto_chain::internal::next_opened;
 use ditto_chain::{Head, Heads, Rpc};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::internal::{adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from};
+use ditto_protocol::internal::{
+    EditionStarts, adopt_route, announced_route, await_route, knows_rules, set_rules_unknown_from,
+};
 use ditto_protocol::network::{Later, NetworkConfig};
 use ditto_runtime::health::Check;
 use tokio_util::sync::CancellationToken;
@@ -118,19 +120,15 @@ pub fn follow_for_submitting(follower: Follower, state_dir: &Path, stop: Cancell
 /// Turns the editions that a configuration took from the announcement into adopted ones. As configured values, they
 /// would override what a [`Follower`] establishes later.
 pub fn follow_announced_editions(network: &mut NetworkConfig, origins: &BTreeMap<String, Origin>) {
-    let mut later = Later::default();
-    for (number, configured, adopted) in [
-        (2, &mut network.edition_2_from, &mut later.edition_2_from),
-        (3, &mut network.edition_3_from, &mut later.edition_3_from),
-        (4, &mut network.edition_4_from, &mut later.edition_4_from),
-        (5, &mut network.edition_5_from, &mut later.edition_5_from),
-        (6, &mut network.edition_6_from, &mut later.edition_6_from),
-    ] {
-        if matches!(origins.get(&format!("network.edition_{number}_from")), Some(Origin::Contract(_))) {
-            *adopted = configured.take();
-        }
-    }
-    network.adopted.replace(later);
+    let starts = EditionStarts::configured(network);
+    let is_announced = |edition| {
+        let origin = origins.get(&format!("network.{}", EditionStarts::key(edition)));
+        matches!(origin, Some(Origin::Contract(_)))
+    };
+    let announced = EditionStarts::from_fn(|edition| if is_announced(edition) { starts.get(edition) } else { None });
+    let own = EditionStarts::from_fn(|edition| if is_announced(edition) { None } else { starts.get(edition) });
+    own.configure(network);
+    network.adopted.replace(announced.replace_in(Later::default()));
 }
 
 impl Follower {

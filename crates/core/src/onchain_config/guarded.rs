@@ -3,11 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::{Change, Changes, Later, NetworkConfig};
 use serde_json::{Value, json};
 
 use super::extensions::Addresses;
-use super::validation::Announced;
+use super::validation::{Announced, FIRST_MOVABLE_EDITION};
 
 /// As `NOTICE` in the contracts.
 pub const NOTICE_SECONDS: u64 = 7 * 86_400;
@@ -30,7 +31,10 @@ pub(super) fn is_guarded(key: &str, target: u64) -> bool {
 pub(super) fn of(announced: &Announced) -> Value {
     let network = &announced.network;
     let Addresses { l1_chain, avs_governance, l1_obls, .. } = announced.addresses;
-    let later = Later { edition_5_from: None, edition_6_from: None, ..network.later() };
+    let starts = EditionStarts::new(network);
+    let fixed =
+        EditionStarts::from_fn(|edition| if edition < FIRST_MOVABLE_EDITION { starts.get(edition) } else { None });
+    let later = fixed.replace_in(network.later());
     let mut lags = announced.pin_lags.clone();
     lags.remove(&network.target_chain);
     let changes = announced.changes.iter().map(|(slot, change)| (slot, guarded_part(change, network.target_chain)));

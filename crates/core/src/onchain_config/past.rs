@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use ditto_protocol::clock::Slot;
+use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::{ChainChange, Change, Changes, Later, NetworkConfig};
 use serde_json::json;
 
@@ -17,9 +18,6 @@ use super::validation::NOTICE_SLOTS;
 /// A text applies this many slots after its block, when running nodes have polled it. An ordinary change is announced
 /// twice as far ahead, so it is not moved.
 pub(super) const DELAY_SLOTS: u64 = NOTICE_SLOTS / 2;
-
-/// The first slots of editions 2 to 6.
-pub(super) type Editions = [Option<Slot>; 5];
 
 impl Text<'_> {
     fn slot_at(&self, time: u64) -> Slot {
@@ -34,22 +32,24 @@ impl Text<'_> {
     fn later(&self) -> Later {
         self.content.announced.network.later()
     }
-}
 
-fn starts(later: Later) -> Editions {
-    [later.edition_2_from, later.edition_3_from, later.edition_4_from, later.edition_5_from, later.edition_6_from]
+    fn starts(&self) -> EditionStarts {
+        self.later().into()
+    }
 }
 
 /// An edition that has begun stays, and another one begins no sooner than its text applies.
-pub(super) fn editions(texts: &[Text]) -> Editions {
+pub(super) fn editions(texts: &[Text]) -> EditionStarts {
     // The first text states the editions that nodes had in their files until then.
     let mut texts = texts.iter().skip_while(|text| text.entry.text.is_empty());
-    let mut editions = texts.next().map(|first| starts(first.later())).unwrap_or_default();
+    let mut editions = texts.next().map(Text::starts).unwrap_or_default();
     for text in texts {
         let first = text.first_slot();
-        for (kept, announced) in editions.iter_mut().zip(starts(text.later())) {
-            *kept = kept.filter(|from| *from < first).or(announced.map(|from| from.max(first)));
-        }
+        let announced = text.starts();
+        editions = EditionStarts::from_fn(|edition| {
+            let begun = editions.get(edition).filter(|from| *from < first);
+            begun.or(announced.get(edition).map(|from| from.max(first)))
+        });
     }
     editions
 }
@@ -57,7 +57,7 @@ pub(super) fn editions(texts: &[Text]) -> Editions {
 /// Whether a text contradicts the one before it about a past slot. Past fees harm nobody, and do not count.
 pub(super) fn rewrites(earlier: Text, text: Text) -> bool {
     let first = text.first_slot();
-    let begun = |of: Text| starts(of.later()).map(|from| from.filter(|from| *from < first));
+    let begun = |text: Text| EditionStarts::from_fn(|edition| text.starts().get(edition).filter(|from| *from < first));
     let pair = [earlier, text];
     let timeline = Timeline::new(&text.content.announced.network, &pair);
     let old = timeline.as_written(&earlier);
@@ -76,7 +76,7 @@ pub(super) struct Timeline<'a> {
     /// The node's configuration.
     own: &'a NetworkConfig,
     texts: &'a [Text<'a>],
-    editions: Editions,
+    editions: EditionStarts,
     /// The founding rules on which the texts differ. A node has one of their values, whichever it started with.
     edited_rules: BTreeSet<String>,
     /// The chains on whose founding pin lag they differ.
@@ -144,8 +144,7 @@ impl<'a> Timeline<'a> {
     }
 
     fn later(&self, text: &Text) -> Later {
-        let [edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from] = self.editions;
-        Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from, ..text.later() }
+        self.editions.replace_in(text.later())
     }
 
     fn as_written(&self, text: &Text) -> Rules {
@@ -186,7 +185,8 @@ impl<'a> Timeline<'a> {
 
 /// The slots in which a value can differ from the slot before.
 fn turning_points(rules: &Rules) -> impl Iterator<Item = Slot> {
-    rules.changes.keys().copied().chain(starts(rules.network.later()).into_iter().flatten()).chain([0])
+    let starts = EditionStarts::new(&rules.network).iter().filter_map(|(_, from)| from);
+    rules.changes.keys().copied().chain(starts).chain([0])
 }
 
 /// A line that sets the validity interrupts the periods of overlapping workflows, even if its value is the old one.

@@ -8,7 +8,8 @@ use ditto_chain::ChainConfig;
 #[cfg(not(target_family = "wasm"))]
 use ditto_p2p::P2pConfig;
 use ditto_protocol::clock::{Slot, SlotSchedule};
-use ditto_protocol::network::{Change, Changes, Later, NetworkConfig};
+use ditto_protocol::internal::{EDITIONS, EditionStarts};
+use ditto_protocol::network::{Change, Changes, Edition, Later, NetworkConfig};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -25,9 +26,9 @@ const MAX_CATCH_UP: u64 = 7_200;
 /// every attempt in every slot.
 const MAX_CHANGED_COUNT: u64 = 60;
 
-/// The editions whose first slot can still change once it is announced. An operator of release 0.4 or older keeps the slots
-/// that were announced when it started, but it knows only the earlier editions.
-const MOVABLE_EDITIONS: [&str; 2] = ["edition_5_from", "edition_6_from"];
+/// From this edition on, a first slot can still change once it is announced. An operator of release 0.4 or older keeps the
+/// slots that were announced when it started, but it knows only the earlier editions.
+pub(super) const FIRST_MOVABLE_EDITION: Edition = Edition::Five;
 
 /// WebAssembly has no peers and submits nothing, so it checks neither this table nor the builders.
 #[cfg(target_family = "wasm")]
@@ -76,18 +77,11 @@ pub fn validate(text: &str, chain: u64, schedule: SlotSchedule) -> Result<Announ
         return Err(error);
     }
     Extensions::lint(text)?;
-    let Later { edition_2_from, edition_3_from, edition_4_from, edition_5_from, edition_6_from, .. } =
-        announced.network.later();
-    let starts = [
-        (3, edition_2_from, edition_3_from),
-        (4, edition_3_from, edition_4_from),
-        (5, edition_4_from, edition_5_from),
-        (6, edition_5_from, edition_6_from),
-    ];
-    for (number, before, from) in starts {
-        if from.is_some_and(|from| before.is_none_or(|before| before > from)) {
-            let cause = format!("it needs an `edition_{}_from` at or before it", number - 1);
-            return Err(refuse(format!("network.edition_{number}_from"), &cause));
+    let starts = EditionStarts::new(&announced.network);
+    for (&previous, (edition, from)) in EDITIONS.iter().zip(starts.iter()) {
+        if from.is_some_and(|from| starts.get(previous).is_none_or(|before| before > from)) {
+            let cause = format!("it needs an `{}` at or before it", EditionStarts::key(previous));
+            return Err(refuse(format!("network.{}", EditionStarts::key(edition)), &cause));
         }
     }
     for (table, slot) in tables(&announced.changes) {
@@ -274,9 +268,11 @@ impl Announced {
 
 /// Why the edition with this key must keep its announced first slot, if it must.
 fn refusal_to_move(name: &str, from: Slot, now: Slot) -> Option<String> {
+    let is_movable =
+        EDITIONS.iter().any(|&edition| edition >= FIRST_MOVABLE_EDITION && EditionStarts::key(edition) == name);
     let cause = if from <= now {
         "this edition has begun, and nodes stay in it".to_owned()
-    } else if !MOVABLE_EDITIONS.contains(&name) {
+    } else if !is_movable {
         "only editions from the fifth on can be postponed or withdrawn: operators of release 0.4 or older keep the slot \
          that was announced when they started, so another value would split the nodes"
             .to_owned()

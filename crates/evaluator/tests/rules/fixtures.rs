@@ -2,6 +2,7 @@
 
 use alloy::primitives::Address;
 use ditto_evaluator::internal::{Cursor, Key, Position};
+use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_workflow::registry::options::Options;
 use ditto_workflow::registry::{Trigger, Workflow};
@@ -14,14 +15,12 @@ pub const SESSION_KEY: Address = Address::repeat_byte(0x5e);
 
 /// A network with slots of ten seconds, which has had this edition from the start.
 pub fn network(edition: Edition) -> NetworkConfig {
-    let from = |first| (edition >= first).then_some(0);
-    serde_json::from_value(json!({
+    let mut network = serde_json::from_value(json!({
         "name": "test", "target_chain": TARGET, "genesis_seconds": 0, "slot_seconds": 10, "aggregator": Address::ZERO,
-        "edition_2_from": from(Edition::Two), "edition_3_from": from(Edition::Three),
-        "edition_4_from": from(Edition::Four), "edition_5_from": from(Edition::Five),
-        "edition_6_from": from(Edition::Six),
     }))
-    .unwrap()
+    .unwrap();
+    EditionStarts::from_fn(|announced| (announced <= edition).then_some(0)).configure(&mut network);
+    network
 }
 
 pub fn workflow(triggers: &[Trigger], options: &Value) -> Workflow {

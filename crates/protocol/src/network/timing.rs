@@ -6,7 +6,8 @@
 use std::iter::{once, successors};
 use std::ops::RangeInclusive;
 
-use super::{Change, NetworkConfig};
+use super::starts::EditionStarts;
+use super::{Change, Edition, NetworkConfig};
 use crate::chains::Chain;
 use crate::clock::Slot;
 use crate::task::{Occurrence, WorkflowId};
@@ -84,10 +85,9 @@ impl NetworkConfig {
     /// The fifth edition's first slot, and the slots for which operations are at least valid from then on.
     fn least_validity(&self) -> Option<(Slot, u64)> {
         let seconds = Some(Chain::of(self.target_chain)?.least_validity_seconds).filter(|seconds| *seconds > 0)?;
-        let later = self.later();
         // No edition begins before the previous one.
-        let from =
-            later.edition_5_from?.max(later.edition_4_from?).max(later.edition_3_from?).max(later.edition_2_from?);
+        let mut starts = EditionStarts::new(self).iter().take_while(|(edition, _)| *edition <= Edition::Five);
+        let from = starts.try_fold(0, |latest, (_, from)| Some(from?.max(latest)))?;
         Some((from, seconds.div_ceil(self.slot_seconds.max(1))))
     }
 

@@ -15,6 +15,7 @@ use anyhow::Context;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_network::Kind;
 use ditto_operator::config::StakeConfig;
+use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::NetworkConfig;
 use ditto_runtime::ports::free_port;
 use serde_json::json;
@@ -175,15 +176,12 @@ fn rules(options: &Options, aggregator: Address, now: u64) -> anyhow::Result<Net
         "aggregator": aggregator,
         // An elected operator that shares its cores with all others may just be slow.
         "fallback_delay_ms": options.slot_seconds * 375,
-        "edition_2_from": options.edition_2_from.0,
-        "edition_3_from": options.third_edition(),
-        "edition_4_from": options.fourth_edition(),
-        "edition_5_from": options.fifth_edition(),
-        "edition_6_from": options.sixth_edition(),
         // The tip that anvil suggests, and so the one that submitters pay.
         "priority_fee_wei": 1_000_000_000,
         // Anvil finalizes two blocks behind its head.
         "set_settles_blocks": 4,
     });
-    serde_json::from_value(rules).context("the network's rules")
+    let mut network = serde_json::from_value(rules).context("the network's rules")?;
+    EditionStarts::from_fn(|edition| options.edition_start(edition)).configure(&mut network);
+    Ok(network)
 }

@@ -172,8 +172,8 @@ impl Plan {
     ) -> anyhow::Result<WorkflowRegistry::Workflow> {
         let Inputs { network, manifest, known, .. } = inputs;
         let unlisted = replaces.get(MAX_REPLACES).copied();
-        let args =
-            publication::published_args(manifest, Beside { replaces, counted, named: network.is_in_second_edition() })?;
+        let named = network.block.rules.edition.rules().second_sdk;
+        let args = publication::published_args(manifest, Beside { replaces, counted, named })?;
         let mut options = options(args.as_bytes());
         let mut of_runs = RunOptions::read(&args);
         if let Some(id) = unlisted {

@@ -134,7 +134,7 @@ pub async fn run(options: PublishOptions) -> anyhow::Result<()> {
 /// Whether the plan adds a workflow instead of only editing one. Always false in the first edition, for compatibility
 /// with existing scripts.
 fn adds_workflow(network: &Network, plan: &Plan, found: &OnChain) -> bool {
-    network.is_in_second_edition() && plan.publishes.is_some() && found.earlier.is_empty()
+    network.block.rules.edition.rules().second_sdk && plan.publishes.is_some() && found.earlier.is_empty()
 }
 
 /// Prints when the workflow is due next, or why it is not, and how to watch and stop it.
