@@ -448,8 +448,8 @@ mod tests {
             ("set_settles_blocks = 128", "set_settles_blocks = 8", "network.set_settles_blocks"),
             ("grace_seconds = 3072", "grace_seconds = 600", "sets.grace_seconds"),
             (
-                "4_from = 0\nedition_5_from = 0\nedition_6_from = 0",
-                "4_from = 9\nedition_5_from = 9\nedition_6_from = 9",
+                "4_from = 0\nedition_5_from = 0\nedition_6_from = 0\nedition_7_from = 0",
+                "4_from = 9\nedition_5_from = 9\nedition_6_from = 9\nedition_7_from = 9",
                 "pin_lag_seconds",
             ),
             ("pin_lag_seconds = 1", "pin_lag_seconds = 99", "pin_lag_seconds"),

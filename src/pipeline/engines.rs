@@ -40,6 +40,7 @@ impl Engines {
             Edition::Four => keccak256(self.of(Edition::Three)),
             Edition::Five => keccak256(self.of(Edition::Four)),
             Edition::Six => keccak256(self.of(Edition::Five)),
+            Edition::Seven => keccak256(self.of(Edition::Six)),
         }
     }
 }

@@ -128,6 +128,7 @@ enum EditionDef {
     Four,
     Five,
     Six,
+    Seven,
 }
 
 #[derive(Serialize, Deserialize)]

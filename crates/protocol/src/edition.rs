@@ -19,6 +19,8 @@ pub enum Edition {
     Five,
     /// Runs keep executing at high fees, and in competition with each other.
     Six,
+    /// A run without a result is attempted in every slot.
+    Seven,
 }
 
 /// A module of its own, so that other crates reach the list only through `internal`.
@@ -27,7 +29,7 @@ pub(crate) mod list {
 
     /// Every edition, in order. Use this instead of [`Edition::ALL`], which ends with the fifth.
     pub const EDITIONS: &[Edition] =
-        &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five, Edition::Six];
+        &[Edition::One, Edition::Two, Edition::Three, Edition::Four, Edition::Five, Edition::Six, Edition::Seven];
 
     const _: () = assert!(EDITIONS.len() == Edition::NEWEST as usize + 1, "add the newest edition to `EDITIONS`");
 
@@ -133,11 +135,13 @@ pub struct Rules {
     pub partial_rewards: bool,
     /// Governance can choose that an executor loses its earnings of an epoch in which it is certified idle.
     pub idle_forfeits: bool,
+    /// A run without a result is attempted in every slot.
+    pub attempts_every_slot: bool,
 }
 
 impl Edition {
     /// The edition that new networks and tools without a network assume.
-    pub const NEWEST: Self = Self::Six;
+    pub const NEWEST: Self = Self::Seven;
     /// The first five editions, in order.
     ///
     /// The length is part of this constant's released type, so later editions are not added. [`Self::NEWEST`] names the
@@ -152,6 +156,7 @@ impl Edition {
         let fourth = self >= Self::Four;
         let fifth = self >= Self::Five;
         let sixth = self >= Self::Six;
+        let seventh = self >= Self::Seven;
         Rules {
             one_in_flight: second,
             empty_run_is_final: second,
@@ -198,6 +203,7 @@ impl Edition {
             draining: sixth,
             partial_rewards: sixth,
             idle_forfeits: sixth,
+            attempts_every_slot: seventh,
         }
     }
 }

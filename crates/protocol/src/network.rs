@@ -99,6 +99,9 @@ pub struct NetworkConfig {
     /// The first slot under the sixth edition; unset: none. It never begins before the fifth.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition_6_from: Option<Slot>,
+    /// The first slot under the seventh edition; unset: none. It never begins before the sixth.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edition_7_from: Option<Slot>,
     /// Seconds after which a new operator set takes over. They replace [`Self::set_settles_blocks`] for sets that are
     /// committed during the second edition, so that a chain with a new time between blocks changes nothing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -132,6 +135,8 @@ pub struct Later {
     pub edition_5_from: Option<Slot>,
     /// [`NetworkConfig::edition_6_from`].
     pub edition_6_from: Option<Slot>,
+    /// [`NetworkConfig::edition_7_from`].
+    pub edition_7_from: Option<Slot>,
     /// [`NetworkConfig::set_settles_seconds`].
     pub set_settles_seconds: Option<u64>,
     /// [`NetworkConfig::edition_2_verification_gas`].
@@ -400,11 +405,12 @@ mod tests {
         let third = |from| NetworkConfig { edition_3_from: Some(from), ..announced.clone() };
         let fourth = |from| NetworkConfig { edition_4_from: Some(from), ..third(12) };
         let sixth = NetworkConfig { edition_5_from: Some(16), edition_6_from: Some(18), ..fourth(14) };
-        assert_eq!([8, 11, 12, 14, 16, 18].map(|slot| sixth.edition(slot)), EDITIONS);
+        let seventh = NetworkConfig { edition_7_from: Some(20), ..sixth };
+        assert_eq!([8, 11, 12, 14, 16, 18, 20].map(|slot| seventh.edition(slot)), EDITIONS);
         assert_eq!([11, 12].map(|slot| fourth(0).edition(slot)), [Edition::Two, Edition::Four]);
         assert_eq!([8, 9].map(|slot| third(0).edition(slot)), [Edition::One, Edition::Three]);
         let target = TargetChain { contracts: None, pin_lag_seconds: 1 };
-        assert_eq!(third(12).id(target), network().id(target));
+        assert_eq!(seventh.id(target), network().id(target));
     }
 
     #[test]

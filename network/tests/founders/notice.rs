@@ -81,6 +81,7 @@ fn a_registry_and_a_fee_wait_seven_days_and_an_edition_stays() {
     let hostile = network
         .with_registry(registry)
         .replace("#: network.edition_4_from = 0\n#: network.edition_5_from = 0\n#: network.edition_6_from = 0\n", "")
+        .replace("#: network.edition_7_from = 0\n", "")
         + "#: changes.0.priority_fee_wei = 45000000000\n";
     let is_reported = |name: &str| network.founder.pending().contains(&format!("AttestationCenter.{name}"));
 
@@ -205,7 +206,7 @@ fn the_contracts_tests_try_every_power_in_the_manuals_table() {
 fn an_edition_is_postponed_and_withdrawn_until_it_is_too_late() {
     let founder = Founder::new(1);
     founder.init("ethereum", founder.address);
-    founder.edit("edition_5_from = 0\nedition_6_from = 0\n", "");
+    founder.edit("edition_5_from = 0\nedition_6_from = 0\nedition_7_from = 0\n", "");
     founder.send("apply");
     founder.send(&format!("power {}=1", founder.register(1)));
     let center = founder.contract("AttestationCenter");

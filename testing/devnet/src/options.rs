@@ -112,6 +112,9 @@ pub struct Options {
     /// The same for the sixth edition. Default: with the fifth one.
     #[arg(long, value_name = "SLOT")]
     pub edition_6_from: Option<Edition2From>,
+    /// The same for the seventh edition. Default: with the sixth one.
+    #[arg(long, value_name = "SLOT")]
+    pub edition_7_from: Option<Edition2From>,
     /// Start this many of the operators, the last honest ones, without the second edition in their configuration,
     /// like an earlier release.
     #[arg(long, default_value_t = 0, value_name = "N")]
@@ -278,6 +281,7 @@ impl Options {
             Edition::Four => (self.edition_4_from, Edition::Three),
             Edition::Five => (self.edition_5_from, Edition::Four),
             Edition::Six => (self.edition_6_from, Edition::Five),
+            Edition::Seven => (self.edition_7_from, Edition::Six),
         };
         flag.map_or_else(|| self.edition_start(previous), |from| from.0)
     }
@@ -313,6 +317,15 @@ mod tests {
         let most = |arguments: &[&str]| Options::parse_from([&["ditto-devnet"], arguments].concat()).workflows;
         assert_eq!((most(&[]), most(&["--find-limit"])), (24, 1_024));
         assert_eq!(most(&["--find-limit", "--workflows", "64"]), 64);
+    }
+
+    #[test]
+    fn an_edition_without_a_flag_begins_with_the_previous_one() {
+        let newest = |flag| Options::parse_from(["ditto-devnet", flag]).edition_start(Edition::NEWEST);
+        assert_eq!(newest("--edition-4-from=9"), Some(9));
+        assert_eq!(newest("--edition-6-from=never"), None);
+        assert_eq!(newest("--edition-7-from=never"), None);
+        assert_eq!(newest("--older=1"), None);
     }
 
     #[test]

@@ -109,9 +109,9 @@ test("a contract's wallet without batches gets single transactions, unless it is
 });
 
 test("the network file of an earlier release gives the same transactions", async () => {
-  const { protocolEdition, newestEdition, sixthEditionSince, accountFactory, preVerificationGas, priorityFeeWei, chains, ...released } = network;
+  const { protocolEdition, newestEdition, sixthEditionSince, seventhEditionSince, accountFactory, preVerificationGas, priorityFeeWei, chains, ...released } = network;
   // The package of 1.0.0-rc.1 refuses a higher edition.
-  expect([newestEdition, sixthEditionSince]).toEqual([5, 0]);
+  expect([newestEdition, sixthEditionSince, seventhEditionSince]).toEqual([5, 0, 0]);
   expect([protocolEdition, newestEdition, accountFactory, preVerificationGas, priorityFeeWei, chains]).not.toContain(undefined);
   expect((await actions.preparePublish(user.client, { network: released, manifest: manifestOf() })).transactions).toEqual((await prepare({})).transactions);
 });

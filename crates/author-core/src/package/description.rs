@@ -32,6 +32,9 @@ pub struct Description {
     /// Since when the network follows the sixth edition, in Unix seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     sixth_edition_since: Option<u64>,
+    /// The same for the seventh edition. The package of 1.0.0-rc.2 ignores it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seventh_edition_since: Option<u64>,
     pub account_factory: Option<Address>,
     registry: Address,
     validator_module: Address,
@@ -70,6 +73,7 @@ impl Description {
             protocol_edition: Some(edition_number(edition.min(Edition::Four))),
             newest_edition: Some(edition_number(edition.min(Edition::Five))),
             sixth_edition_since: network.block.rules.edition_since(Edition::Six),
+            seventh_edition_since: network.block.rules.edition_since(Edition::Seven),
             account_factory,
             registry: contracts.registry,
             validator_module: contracts.validator_module,
@@ -96,6 +100,7 @@ impl Description {
         Ok(EditionStarts::from_fn(|edition| match edition {
             _ if edition_number(edition) <= number => Some(0),
             Edition::Six => self.sixth_edition_since,
+            Edition::Seven => self.seventh_edition_since,
             _ => None,
         }))
     }

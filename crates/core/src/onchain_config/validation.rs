@@ -337,6 +337,7 @@ mod tests {
             ("#: network.edition_4_from = 0", "needs an `edition_3_from`"),
             ("#: network.edition_5_from = 0", "needs an `edition_4_from`"),
             ("#: network.edition_6_from = 0", "needs an `edition_5_from`"),
+            ("#: network.edition_7_from = 0", "needs an `edition_6_from`"),
             ("#: not toml", "line 4"),
         ] {
             let error = with(line).unwrap_err().to_string();
@@ -387,11 +388,13 @@ mod tests {
 
     #[test]
     fn only_a_future_edition_that_no_old_operator_knows_can_move() {
-        let cases: [(&[Slot], &[Slot], Option<&str>); 11] = [
+        let cases: [(&[Slot], &[Slot], Option<&str>); 13] = [
             (&[0, 0, 0, 110], &[0, 0, 0, 9_000], None),
             (&[0, 0, 0, 110], &[0, 0, 0], None),
             (&[0, 0, 0, 0, 9_000], &[0, 0, 0, 0, 110], None),
             (&[0, 0, 0, 110, 110], &[0, 0, 0, 500], None),
+            (&[0, 0, 0, 0, 0, 110], &[0, 0, 0, 0, 0, 9_000], None),
+            (&[0, 0, 0, 0, 0, 110], &[0, 0, 0, 0, 0], None),
             (&[0, 0, 0, 0, 9_000], &[0, 0, 0, 0, 109], Some("before slot 110")),
             (
                 &[0, 0, 0, 109],

@@ -17,6 +17,7 @@ macro_rules! fields {
             $rules.edition_4_from,
             $rules.edition_5_from,
             $rules.edition_6_from,
+            $rules.edition_7_from,
         ]
     };
 }
