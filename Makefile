@@ -272,7 +272,7 @@ chaos:
 	@scripts/setup.sh chaos
 	$(PYTHON) -m unittest --quiet scenarios.chaos.test_audit
 	cargo build --workspace --bins
-	old="$(or $(OLD),$$(scripts/earlier-release.sh 5a7c8152))" && $(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$$old"
+	old="$(or $(OLD),$$(scripts/earlier-release.sh 9974996a))" && $(PYTHON) -m scenarios.chaos --seed $(SEED) --minutes $(MINUTES) --old "$$old"
 
 .PHONY: client
 client: setup-geth programs

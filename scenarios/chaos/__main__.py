@@ -40,7 +40,7 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m scenarios.chaos", description=__doc__)
     parser.add_argument("--seed", type=int, default=1, help="determines the faults (default: 1)")
     parser.add_argument("--minutes", type=int, default=20, help="without the setup (default: 20)")
-    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release 1.0.0-rc.1 (5a7c8152)")
+    parser.add_argument("--old", type=Path, required=True, help="folder with the binaries of release 1.0.0-rc.2 (9974996a)")
     parser.add_argument("--new", type=Path, default=ROOT / "target/debug", help="folder with the binaries under test")
     parser.add_argument("--dir", type=Path, help="new folder for logs and report.json (default: below target/chaos)")
     parser.add_argument("--only", nargs="+", choices=faults.KINDS, default=faults.KINDS, help="the kinds of faults")
@@ -62,7 +62,7 @@ class Soak:
     def __init__(self, options: argparse.Namespace, network: Network) -> None:
         self.options = options
         # The earlier release makes the journals, and its nodes refuse an edition that they do not know.
-        earlier = ("--bin-dir", options.old, "--edition-6-from", "never")
+        earlier = ("--bin-dir", options.old, "--edition-7-from", "never")
         age = ("--age-days", AGE_DAYS, "--past-block-ms", BLOCK_MS, "--watchers", 0)
         timing = ("--slot-seconds", SLOT_SECONDS, "--pin-lag-seconds", 0)
         founding = network.start_devnet("--operators", len(OPERATORS), *timing, *age, *earlier)

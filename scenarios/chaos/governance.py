@@ -3,7 +3,7 @@
 from scenarios.abi import announcement, calldata, read
 from scenarios.chaos.chain import MinedChain
 
-EDITION_KEY = "edition_6_from"
+EDITION_KEY = "edition_7_from"
 # Nodes need ten slots of notice, and the transaction may land in the next slot.
 NOTICE_SLOTS = 11
 
