@@ -18,6 +18,8 @@ pub struct History {
     pub fifth: Option<Fifth>,
     /// The first slot of the sixth edition.
     pub sixth: Option<u64>,
+    /// The first slot of the seventh.
+    pub seventh: Option<u64>,
     /// The seconds after which a block is final.
     pub finality: u64,
     pub curator: Curator,

@@ -48,6 +48,9 @@ impl History {
             }
             let run = self.owed(workflow, &ledger, slot, Some(execution));
             let run = run.map_err(|reason| Violation::NotOwed { slot, reason })?;
+            if self.is_retried_early(workflow, &run, &ledger, slot) {
+                return Err(Violation::RetriedEarly { slot });
+            }
             self.check(workflow, execution, &run, &ledger)?;
             *ledger.charged.entry(self.pin_time(slot) / DAY).or_default() += run.paid_by(execution).len() as u64;
             if execution.effect == Effect::Reverted {

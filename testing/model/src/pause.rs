@@ -1,8 +1,9 @@
 //! What follows consecutive reverts.
 
 use crate::expiry::DAY;
-use crate::history::{History, Urgency};
-use crate::ledger::REVERTS;
+use crate::history::{Effect, Execution, History, Urgency, Workflow};
+use crate::ledger::{Ledger, REVERTS};
+use crate::run::Run;
 
 /// Consecutive reverts that suspend even a version that pauses.
 const MOST_REVERTS: usize = 128;
@@ -17,5 +18,23 @@ impl History {
         }
         let doubled = |pause: u64, _| (2 * pause).min(DAY / self.slot_seconds);
         (urgency.pauses && reverts < MOST_REVERTS).then(|| (REVERTS..reverts).fold(self.period(), doubled))
+    }
+
+    /// Whether an execution in this slot costs the owner more than one revert for each period since the run became due.
+    ///
+    /// The seventh edition attempts a run in every slot, but only until it has a result. Any slot may be the first in which
+    /// a condition holds or a block is final, and a run in several operations has its own pace.
+    pub(crate) fn is_retried_early(&self, workflow: &Workflow, run: &Run, ledger: &Ledger, slot: u64) -> bool {
+        let version = &run.version;
+        let is_polled = version.schedule.is_none() && (version.condition.is_some() || version.waits_for_finality);
+        let has_own_pace = is_polled || version.follows_feed || run.rearms || ledger.busy_until.is_some();
+        if has_own_pace || self.seventh.is_none_or(|from| run.due < from) {
+            return false;
+        }
+        let is_earlier_revert = |execution: &&Execution| {
+            execution.id == run.id && execution.effect == Effect::Reverted && (run.due..slot).contains(&execution.slot)
+        };
+        let reverts = workflow.executions.iter().filter(is_earlier_revert).count() as u64;
+        slot < run.due + reverts * self.period()
     }
 }

@@ -9,6 +9,10 @@ pub enum Violation {
         slot: u64,
         reason: Reason,
     },
+    /// The run had reverted, and was attempted again before its back-off had ended.
+    RetriedEarly {
+        slot: u64,
+    },
     /// The operation belongs to a version that had been replaced.
     OtherVersion {
         slot: u64,

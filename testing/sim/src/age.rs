@@ -27,6 +27,8 @@ pub struct Age {
     pub fifth_edition_after: Option<u64>,
     /// The same for the sixth.
     pub sixth_edition_after: Option<u64>,
+    /// The same for the seventh.
+    pub seventh_edition_after: Option<u64>,
     /// Whether the module is from a release without cursors.
     pub has_old_module: bool,
 }

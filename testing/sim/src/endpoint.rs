@@ -54,7 +54,8 @@ impl World {
             Some(machine) => machine.ask(os::now(), &body) - os::now(),
             None => 0,
         };
-        let one_way = MS * self.distance.round_trip_ms / 2;
+        let further = self.remote_operator.filter(|(at, _)| *at == from).map_or(0, |(_, round_trip_ms)| round_trip_ms);
+        let one_way = MS * (self.distance.round_trip_ms + further) / 2;
         let there = waits + one_way + MS * self.random.within(1, 4);
         self.after(there, move |world| {
             let Some(response) = world.ask_provider(endpoint, &body) else { return };
@@ -70,7 +71,11 @@ impl World {
 
     /// The answer within the provider's limits. This transport has no HTTP statuses, so a refusal is only its body.
     fn ask_provider(&mut self, endpoint: Endpoint, body: &str) -> Option<Vec<u8>> {
-        let Some(provider) = self.provider else { return self.ask_chain(endpoint, body) };
+        let is_limited = self.remote_operator.is_none_or(|(at, _)| at == endpoint.node);
+        let provider = match self.provider {
+            Some(provider) if is_limited => provider,
+            _ => return self.ask_chain(endpoint, body),
+        };
         let budget = self.nodes[endpoint.node].budgets.entry(endpoint.chain).or_default();
         let mut screening = Screening::admit(&provider, budget, body.as_bytes())?;
         // The chain searches only between numbers.

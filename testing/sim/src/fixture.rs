@@ -116,6 +116,8 @@ pub struct Fixture {
     has_announcements: bool,
     full_chain: Option<Scenario>,
     is_burst: bool,
+    /// The only node that is configured with the provider's rate.
+    limited: Option<usize>,
     triggers: Triggers,
     source_pin_lag: u64,
     /// The operator with an abstain list, and the account on it.
@@ -159,6 +161,7 @@ impl Fixture {
             "edition_4_from": age.fourth_edition_after.map_or(0, |after| first_slot + after),
             "edition_5_from": age.fifth_edition_after.map_or(0, |after| first_slot + after),
             "edition_6_from": age.sixth_edition_after.map_or(0, |after| first_slot + after),
+            "edition_7_from": age.seventh_edition_after.map_or(0, |after| first_slot + after),
         }))?;
         announce_source(
             &network,
@@ -196,6 +199,7 @@ impl Fixture {
             has_announcements: setting.has_announcements,
             full_chain: setting.full_chain,
             is_burst: setting.burst.is_some(),
+            limited: setting.remote_operator.map(|(at, _)| at),
             triggers,
             source_pin_lag: setting.source_pin_lag(),
             abstainer: setting.abstainer.map(|(at, name)| (at, workflows::account(name))),
@@ -231,15 +235,24 @@ impl Fixture {
         }
     }
 
+    fn target_config(&self, at: usize) -> ChainConfig {
+        let mut chain = self.chain.clone();
+        if self.limited.is_some_and(|limited| limited != at) {
+            chain.limits.requests_per_second = Default::default();
+        }
+        chain
+    }
+
     fn config(&self, at: usize) -> anyhow::Result<OperatorConfig> {
         let mut config: OperatorConfig = serde_json::from_value(json!({
             "state_dir": self.directory.join(at.to_string()), "network": self.network, "chains": {},
             "history": { "max_bytes": 0 }, "sandbox": { "workers": 2 },
             "standby": { "enabled": self.standby },
         }))?;
-        config.chains = BTreeMap::from([(TARGET, self.chain.clone())]);
+        config.chains = BTreeMap::from([(TARGET, self.target_config(at))]);
         if self.has_announcements {
             config.network.edition_6_from = None;
+            config.network.edition_7_from = None;
         } else {
             let added = self.triggers.source_after.map(|after| self.first_slot + after);
             announce_source(&config.network, added, self.source_pin_lag)?;
@@ -387,7 +400,6 @@ impl Fixture {
         };
         let (consensus, signer) = self.keys[at].clone();
         let lie = setting.liars.iter().find(|(liar, _)| *liar == at).map(|(_, lie)| *lie);
-        let speed = if self.is_burst { Speed::FAST } else { Speed::SLOW };
         Ok(Node {
             peer,
             role,
@@ -408,7 +420,7 @@ impl Fixture {
             power: NEVER,
             view: View::default(),
             budgets: BTreeMap::new(),
-            machine: setting.slower.get(at.wrapping_sub(1)).map(|slower| Machine::new(speed, *slower)),
+            machine: machine(at, setting),
             liar: lie.map(|lie| Liar { lie, consensus, signer, members: setting.members, domain: self.domain }),
             misled: false,
             was_suspended: false,
@@ -442,7 +454,7 @@ impl Fixture {
                 directory,
                 network: self.aggregators_rules(),
                 has_announcements,
-                chain: self.chain.clone(),
+                chain: self.target_config(at),
                 contracts: self.contracts,
                 domain: self.domain,
                 tuning: Tuning { submission: self.aggregators_submission(), ..Tuning::default() },
@@ -474,6 +486,16 @@ impl Fixture {
         }
         Ok(Process { runtime, program })
     }
+}
+
+/// An operator's machine, if its capacity is limited.
+fn machine(at: usize, setting: &Setting) -> Option<Machine> {
+    let index = at.checked_sub(1)?;
+    if let Some(runs) = setting.speeds.get(index) {
+        return Some(Machine::new(Speed::per_slot(*runs, setting.slot_seconds, setting.check_percent), 1));
+    }
+    let speed = if setting.burst.is_some() { Speed::FAST } else { Speed::SLOW };
+    setting.slower.get(index).map(|slower| Machine::new(speed, *slower))
 }
 
 /// Some seeds get a nonce from the next block: in the plan, or in the build stage and its dry run.

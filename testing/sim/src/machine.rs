@@ -1,12 +1,13 @@
 //! The capacity of a simulated machine: its processors, and the chain node that it asks.
 //!
-//! Runs of scripts occupy a processor each, and the chain node answers one request after the other. So a machine with
-//! too much to do gets slower in the way that a real one does. Everything else takes no time.
+//! Runs of scripts and checks of triggers occupy a processor each, and the chain node answers one request after the
+//! other. So a machine with too much to do gets slower in the way that a real one does. Everything else takes no time.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use alloy::sol_types::SolCall;
+use ditto_chain::bindings::EntryPoint::getNonceCall;
 use ditto_chain::bindings::call_meter::CallMeter;
 use ditto_chain::bindings::dry_run::DryRun;
 use serde::Deserialize;
@@ -14,11 +15,19 @@ use serde_json::value::RawValue;
 
 use crate::os::{MS, SECOND};
 
+const PROCESSORS: usize = 2;
+/// A check reads its workflow's nonce in each of the accounts' layouts.
+const NONCES_PER_CHECK: u64 = 3;
+/// The address of the operators' loader of storage slots, as requests spell it.
+const LOADER: &str = "\"to\":\"0xd177000000000000000000000000000000000003\"";
+
 /// The times that work takes, in nanoseconds.
 #[derive(Clone, Copy, Debug)]
 pub struct Speed {
     /// A script's run, on a processor.
     script: u64,
+    /// A check of a workflow's triggers, on a processor.
+    check: u64,
     /// One dry run, at the chain node. Each operation has three: with the gas that its policy allows, with its own
     /// limit, and as a whole.
     dry_run: u64,
@@ -28,9 +37,16 @@ pub struct Speed {
 
 impl Speed {
     /// A few hundred workflows overload its chain node.
-    pub const SLOW: Self = Self { script: 20 * MS, dry_run: 8 * MS, request: MS / 2 };
+    pub const SLOW: Self = Self { script: 20 * MS, check: 0, dry_run: 8 * MS, request: MS / 2 };
     /// A script takes as long as a release build needs for a whole swap, and the chain node is a provider's.
-    pub const FAST: Self = Self { script: 8 * MS, dry_run: MS / 5, request: MS / 50 };
+    pub const FAST: Self = Self { script: 8 * MS, check: 0, dry_run: MS / 5, request: MS / 50 };
+
+    /// A machine whose processors finish this many scripts in a slot. A check takes `check_percent` of a script's time.
+    #[must_use]
+    pub fn per_slot(runs: u64, slot_seconds: u64, check_percent: u64) -> Self {
+        let script = PROCESSORS as u64 * slot_seconds * SECOND / runs.max(1);
+        Self { script, check: script * check_percent / 100, ..Self::FAST }
+    }
 }
 
 /// A machine with a chain node of its own.
@@ -51,17 +67,19 @@ impl Machine {
     /// A machine with two processors.
     #[must_use]
     pub fn new(speed: Speed, slower: u64) -> Self {
-        Self { processors: vec![0; 2], node: 0, speed, slower, requests: BTreeMap::new() }
+        Self { processors: vec![0; PROCESSORS], node: 0, speed, slower, requests: BTreeMap::new() }
     }
 
-    /// Schedules a script's run, and returns when it ends.
-    pub fn run(&mut self, now: u64) -> u64 {
-        let takes = self.speed.script * self.slower;
-        let free = self.processors.iter_mut().min();
-        free.map_or(now, |free| {
-            *free = now.max(*free) + takes;
-            *free
-        })
+    /// Schedules a script's run, and returns when it ends. As in the sandbox, it ends at `until` at the latest.
+    pub fn run(&mut self, now: u64, until: u64) -> u64 {
+        self.compute(now, self.speed.script * self.slower, until)
+    }
+
+    fn compute(&mut self, now: u64, takes: u64, until: u64) -> u64 {
+        let Some(free) = self.processors.iter_mut().min() else { return now };
+        let end = (now.max(*free) + takes).min(until.max(now));
+        *free = end.max(*free);
+        end
     }
 
     /// Schedules a request to the chain node, and returns when it is answered.
@@ -71,6 +89,11 @@ impl Machine {
         let work = requests.iter().map(|asked| request + dry_run * dry_runs(asked.params.get()).unwrap_or(0));
         self.node = now.max(self.node) + work.sum::<u64>() * self.slower;
         *self.requests.entry(now / SECOND).or_default() += requests.len() as u64;
+        // The simulator sees a check only by its requests. Its time delays later scripts.
+        let nonces: u64 = requests.iter().map(|asked| nonces(asked.params.get()).unwrap_or(0)).sum();
+        if nonces > 0 && self.speed.check > 0 {
+            self.compute(now, self.speed.check * nonces / NONCES_PER_CHECK, u64::MAX);
+        }
         self.node
     }
 
@@ -88,13 +111,28 @@ struct RpcRequest<'a> {
     params: &'a RawValue,
 }
 
+/// The hexadecimal digits of a call's data, and its selector.
+fn call_data(params: &str) -> Option<(&str, [u8; 4])> {
+    const NAME: &str = "\"data\":\"0x";
+    let data = params.get(params.find(NAME)? + NAME.len()..)?;
+    Some((data, u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes()))
+}
+
+/// The number of nonces that a request reads: one with `getNonce`, or one in each word of the loader's input.
+fn nonces(params: &str) -> Option<u64> {
+    let (data, selector) = call_data(params)?;
+    if params.contains(LOADER) {
+        return Some(data.find('"')? as u64 / 64);
+    }
+    Some(u64::from(selector == getNonceCall::SELECTOR))
+}
+
 /// The number of operations that a request dry-runs. It is read from the text, because decoding thousands of operations
 /// would take a twentieth of a run.
 fn dry_runs(params: &str) -> Option<u64> {
-    const NAME: &str = "\"data\":\"0x";
-    let data = params.get(params.find(NAME)? + NAME.len()..)?;
+    let (data, selector) = call_data(params)?;
     // The position of the operations among the call's arguments.
-    let index = match u32::from_str_radix(data.get(..8)?, 16).ok()?.to_be_bytes() {
+    let index = match selector {
         DryRun::dryRunCall::SELECTOR => 2,
         CallMeter::meterCall::SELECTOR => 0,
         _ => return None,
@@ -113,6 +151,16 @@ mod tests {
 
     fn of(data: &[u8]) -> Option<u64> {
         dry_runs(&Request::call(Address::ZERO, data, B256::ZERO).params)
+    }
+
+    #[test]
+    fn checks_delay_scripts_and_a_deadline_frees_the_processor() {
+        let mut machine = Machine::new(Speed::per_slot(20, 2, 30), 1);
+        let call = getNonceCall { sender: Address::ZERO, key: Default::default() }.abi_encode();
+        let params = Request::call(Address::ZERO, &call, B256::ZERO).params;
+        machine.ask(0, &format!("[{}]", vec![format!("{{\"params\":{params}}}"); 3].join(",")));
+        assert_eq!([u64::MAX; 2].map(|until| machine.run(0, until)), [200 * MS, 260 * MS]);
+        assert_eq!([210 * MS, u64::MAX].map(|until| machine.run(0, until)), [210 * MS, 410 * MS]);
     }
 
     #[test]

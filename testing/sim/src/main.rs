@@ -104,15 +104,36 @@ struct Options {
     /// Wake this many stop-losses at once, behind remote endpoints, and print how many slots they took.
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "count_round_trips", "shrink"])]
     burst: Option<u64>,
-    /// With `--burst`, wake them by an event instead of a condition.
-    #[arg(long, requires = "burst")]
+    /// With `--burst`, what wakes them.
+    #[arg(long, requires = "burst", default_value = "condition")]
+    trigger: plan::Trigger,
+    /// The same as `--trigger event`.
+    #[arg(long, requires = "burst", conflicts_with = "trigger")]
     by_event: bool,
-    /// With `--burst`, the number of operators.
+    /// With `--burst`, make them due again in each of this many slots.
+    #[arg(long, requires = "burst")]
+    steady: Option<u64>,
+    /// With `--burst`, the number of equal operators.
     #[arg(long, requires = "burst", default_value_t = 1, value_parser = clap::value_parser!(u8).range(1..=8))]
     operators: u8,
+    /// With `--burst`, the runs that each operator makes in a slot, such as 20,60,60,0. With 0, it is down.
+    #[arg(long, requires = "burst", conflicts_with = "operators", value_delimiter = ',', num_args = 1..=8)]
+    speeds: Vec<u64>,
+    /// With `--speeds`, the time of a check of triggers, in percent of that of a run.
+    #[arg(long, requires = "speeds", default_value_t = 1)]
+    check_percent: u64,
+    /// With `--burst`, the length of a slot. From 12 on, it has one block.
+    #[arg(long, requires = "burst", default_value_t = 2, value_parser = clap::value_parser!(u64).range(1..=60))]
+    slot_seconds: u64,
+    /// With `--burst`, the slots for which operations are valid.
+    #[arg(long, requires = "burst", default_value_t = plan::VALIDITY_SLOTS)]
+    validity: u64,
     /// With `--burst`, the requests per second that each node's provider allows.
     #[arg(long, requires = "burst", value_parser = clap::value_parser!(u32).range(1..))]
     rate: Option<u32>,
+    /// With `--burst`, add this many milliseconds to the first operator's round trips. `--rate` then limits it alone.
+    #[arg(long, requires = "burst")]
+    first_remote: Option<u64>,
     /// Run one workflow behind remote endpoints, and print the consecutive round trips that each of its batches took.
     #[arg(long, requires = "seed", conflicts_with_all = ["workflows", "scenario", "shrink"])]
     count_round_trips: Option<round_trips::Cause>,
@@ -131,6 +152,9 @@ struct Options {
     /// Never begin the fifth edition, and draw none of its jobs and faults.
     #[arg(long, conflicts_with = "third_edition")]
     fourth_edition: bool,
+    /// Never begin the seventh edition, and draw neither speeds nor a longer validity.
+    #[arg(long, conflicts_with_all = ["third_edition", "fourth_edition"])]
+    sixth_edition: bool,
 }
 
 impl Options {
@@ -138,9 +162,30 @@ impl Options {
     fn setting(&self, seed: u64) -> plan::Setting {
         if self.third_edition || self.fourth_edition {
             plan::Setting::before_fifth(seed)
+        } else if self.sixth_edition {
+            plan::Setting::before_seventh(seed)
         } else {
             plan::Setting::of(seed)
         }
+    }
+
+    fn burst(&self, seed: u64, stop_losses: u64) -> plan::Setting {
+        let network = plan::Setting {
+            operators: self.speeds.len().max(self.operators.into()),
+            speeds: self.speeds.clone(),
+            check_percent: self.check_percent,
+            validity_slots: self.validity,
+            remote_operator: self.first_remote.map(|round_trip_ms| (1, round_trip_ms)),
+            ..plan::Setting::calm(seed)
+        };
+        let burst = plan::Burst {
+            stop_losses,
+            trigger: if self.by_event { plan::Trigger::Event } else { self.trigger },
+            steady_slots: self.steady,
+            slot_seconds: self.slot_seconds,
+            rate: self.rate,
+        };
+        burst.setting(network)
     }
 }
 
@@ -155,7 +200,11 @@ impl FormatTime for SimTimer {
 
 fn main() -> anyhow::Result<ExitCode> {
     let options = Options::parse();
-    let editions = [("--third-edition", options.third_edition), ("--fourth-edition", options.fourth_edition)];
+    let editions = [
+        ("--third-edition", options.third_edition),
+        ("--fourth-edition", options.fourth_edition),
+        ("--sixth-edition", options.sixth_edition),
+    ];
     let arguments: Vec<String> =
         editions.iter().filter(|(_, is_set)| *is_set).map(|(flag, _)| (*flag).to_owned()).collect();
     if options.overload {
@@ -208,10 +257,7 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
         None => match (options.scenario, options.count_round_trips, options.burst) {
             (Some(scenario), ..) => scenario.setting(seed),
             (_, Some(cause), _) => cause.setting(seed),
-            (.., Some(stop_losses)) => {
-                let operators = options.operators.into();
-                plan::Burst { stop_losses, by_event: options.by_event, operators, rate: options.rate }.setting(seed)
-            }
+            (.., Some(stop_losses)) => options.burst(seed, stop_losses),
             (None, None, None) => options.setting(seed).without(&options.omit),
         },
     };
@@ -220,6 +266,9 @@ fn one(seed: u64, options: &Options) -> anyhow::Result<ExitCode> {
     }
     if options.fourth_edition {
         setting.age.fifth_edition_after = Some(age::NEVER);
+    }
+    if options.sixth_edition {
+        setting.age.seventh_edition_after = Some(age::NEVER);
     }
     if log {
         println!("{setting:?}");

@@ -1,7 +1,8 @@
 //! Checks what accounts paid and submitters earned, by translating each executed batch for the [model](ditto_model).
 
-use alloy::sol_types::SolEvent;
+use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
+use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
 use ditto_model::{Batch, History, Operation, Pin, Shape};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
@@ -40,11 +41,25 @@ impl World {
         wrong
     }
 
+    /// The wei that the submitters paid for their transactions, and those that operations paid them.
+    pub fn submitters_balance(&self) -> (u128, u128) {
+        let receipts = || self.chain.blocks.iter().flat_map(|block| &block.receipts);
+        let paid = receipts().map(|receipt| u128::from(receipt.gas_used) * receipt.gas_price).sum();
+        (paid, receipts().map(|receipt| receipt.earned).sum())
+    }
+
+    /// The approved operations in the chain's certificates that did not execute there, as when their nonce was used.
+    pub fn submitted_duplicates(&self) -> usize {
+        let receipts = self.chain.blocks.iter().flat_map(|block| &block.receipts);
+        let calls = receipts.filter_map(|receipt| submitCall::abi_decode(&receipt.transaction.data).ok());
+        let approved: usize =
+            calls.map(|call| call.batch.verdicts.iter().filter(|verdict| **verdict == 0).count()).sum();
+        approved.saturating_sub(self.chain.latest().state.executed.len())
+    }
+
     /// What went wrong for the submitters of a network without faults.
     pub fn submitters_losses(&self) -> Vec<String> {
-        let receipts = || self.chain.blocks.iter().flat_map(|block| &block.receipts);
-        let paid: u128 = receipts().map(|receipt| u128::from(receipt.gas_used) * receipt.gas_price).sum();
-        let earned: u128 = receipts().map(|receipt| receipt.earned).sum();
+        let (paid, earned) = self.submitters_balance();
         let refused = self.chain.market.refused;
         let loss = (earned <= paid).then(|| format!("NoGain: submitters paid {paid} wei, and earned {earned}"));
         let refusals = (refused > 0).then(|| format!("OverPoolLimit: the pool refused {refused} transactions"));

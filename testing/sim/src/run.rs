@@ -213,6 +213,7 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     world.link_quality = setting.link_quality;
     world.distance = setting.distance;
     world.provider = setting.provider;
+    world.remote_operator = setting.remote_operator;
     world.one_node = setting.one_node;
     if let Some(scenario) = setting.full_chain {
         scenario.plan(world);
@@ -220,12 +221,12 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
     if let Some(burst) = setting.burst {
         burst.plan(world);
     }
-    for node in &mut world.nodes {
-        node.wanted = true;
+    for (at, node) in world.nodes.iter_mut().enumerate() {
+        node.wanted = at == 0 || setting.speeds.get(at - 1) != Some(&0);
     }
     world.orders.push(Order::Look);
     let block = setting.block_seconds;
-    if setting.is_healthy && block == setting.slot_seconds && block > setting.pin_lag {
+    if (setting.is_healthy || setting.burst.is_some()) && block == setting.slot_seconds && block > setting.pin_lag {
         // As a network is founded on Ethereum: a slot begins one pin lag after a block.
         world.after((block - setting.pin_lag) * SECOND, move |world| {
             world.mine();

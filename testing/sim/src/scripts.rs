@@ -1,7 +1,7 @@
 //! Runs the workflows' scripts, in place of the sandbox.
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use alloy::primitives::{Address, B256, Bytes, U256, keccak256};
 use alloy::sol_types::SolCall;
@@ -39,12 +39,20 @@ impl Runs for Scripts {
     fn submit_observed(&self, job: Job, reads: Arc<dyn Reads>, done: Done) -> Result<(), Busy> {
         let (node, id) = (self.node, job.input.workflow.parse().unwrap_or_default());
         let (_, spec) = with(|world| world.authors.get(id).cloned()).ok_or(Busy)?;
-        let takes = with(|world| match &mut world.nodes[node].machine {
-            Some(machine) => Duration::from_nanos(machine.run(os::now()) - os::now()),
-            None => Duration::from_millis(world.random.within(1, 40)),
+        let left = job.until.map_or(Duration::MAX, |until| until.saturating_duration_since(Instant::now()));
+        let until = os::now().saturating_add(left.as_nanos().try_into().unwrap_or(u64::MAX));
+        let (takes, is_cut_short) = with(|world| match &mut world.nodes[node].machine {
+            Some(machine) => {
+                let end = machine.run(os::now(), until);
+                (Duration::from_nanos(end - os::now()), end == until)
+            }
+            None => (Duration::from_millis(world.random.within(1, 40)), false),
         });
         tokio::spawn(async move {
             tokio::time::sleep(takes).await;
+            if is_cut_short {
+                return done(Report::without_run(Outcome::TimedOut), Observed::Slot);
+            }
             let amount = sessions::release_of(&job.code).unwrap_or(1);
             let mut run = Run { node, id, spec, amount, input: job.input, reads, answers: Vec::new() };
             let (outcome, observed) = run.outcome().await.unwrap_or((Outcome::ReadFailed, Observed::Slot));

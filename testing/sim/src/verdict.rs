@@ -81,6 +81,7 @@ impl World {
             // An edit waits for the old version's operations to expire.
             let edit_slots = if versions.clone().count() > 1 { self.chain.terms.network.attempt_every() } else { 0 };
             let urgent_slots = script.and_then(|script| setting.urgent_slots(script)).map(|slots| slots + edit_slots);
+            let rush_slots = workflow.name.parse().ok().and_then(Setting::rush_slots);
             let reads_source = versions.any(|(_, spec)| spec.reads(SOURCE));
             let is_listed = setting.abstainer.is_some_and(|(_, name)| name.to_string() == workflow.name);
             let lacks_operator = is_listed || (has_any_outage && reads_source);
@@ -95,7 +96,7 @@ impl World {
             };
             let patience = Patience {
                 healthy: since..self.healthy.end,
-                slots: urgent_slots.unwrap_or(self.scaled(PATIENCE_SLOTS)),
+                slots: urgent_slots.or(rush_slots).unwrap_or(self.scaled(PATIENCE_SLOTS)),
                 max_age: RETRIED_SLOTS,
             };
             match history.judge(workflow, &patience) {
@@ -173,6 +174,7 @@ impl World {
                 has_parts: self.chain.terms.logs_cursors,
             }),
             sixth: network.edition_6_from.max(network.edition_5_from).max(network.edition_4_from),
+            seventh: network.edition_7_from.max(network.edition_6_from),
             finality: self.chain.terms.finality,
             curator: Curator {
                 chain: TARGET,

@@ -114,6 +114,8 @@ pub struct World {
     pub distance: Distance,
     /// The limits of all endpoints.
     pub provider: Option<Provider>,
+    /// As [`Setting::remote_operator`](crate::plan::Setting::remote_operator).
+    pub remote_operator: Option<(usize, u64)>,
     /// Whether all operators ask the first one's chain node.
     pub one_node: bool,
     /// The source of random numbers.
@@ -186,6 +188,7 @@ impl World {
             link_quality,
             distance: Distance::default(),
             provider: None,
+            remote_operator: None,
             one_node: false,
             random,
             checker,

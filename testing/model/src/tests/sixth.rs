@@ -1,4 +1,4 @@
-//! The sixth edition's rules about reverts.
+//! The rules about reverts, from the sixth edition on.
 
 use super::*;
 
@@ -45,4 +45,14 @@ fn an_operation_that_competes_with_others_waits_instead_of_reverting() {
         |slots| judge_sixth(0, &Workflow { has_foreseeable_reverts: true, ..attempts(Urgency::default(), slots) });
     assert_eq!(with(&[5]), Ok(()));
     assert_eq!(with(&[2, 5]), Err(Violation::ForeseeableRevert { slot: 2 }));
+}
+
+#[test]
+fn in_the_seventh_edition_each_revert_costs_a_period() {
+    let history = History { sixth: Some(0), seventh: Some(0), ..fifth(0, &[2]) };
+    let with = |slots| history.judge(&attempts(Urgency::default(), slots), &PATIENCE);
+    assert_eq!(with(&[3]), Ok(()));
+    assert_eq!(with(&[5, 6, 10]), Ok(()));
+    assert_eq!(with(&[2, 5]), Err(Violation::RetriedEarly { slot: 5 }));
+    assert_eq!(with(&[2, 6, 9]), Err(Violation::RetriedEarly { slot: 9 }));
 }

@@ -5,6 +5,7 @@ mod catching_up;
 mod faults;
 mod fifth;
 mod options;
+mod seventh;
 mod sixth;
 mod upgrade;
 mod urgent;
@@ -113,14 +114,23 @@ pub enum Scenario {
     BusyMachines,
 }
 
+/// What wakes the workflows of a [`Burst`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum Trigger {
+    Condition,
+    Event,
+    Schedule,
+}
+
 /// A [burst](crate::burst) of stop-losses.
 #[derive(Clone, Copy, Debug)]
 pub struct Burst {
     pub stop_losses: u64,
-    /// Whether an event wakes them, instead of a condition.
-    pub by_event: bool,
-    pub operators: usize,
-    /// The requests per second that each node's provider allows. The nodes are configured with it.
+    pub trigger: Trigger,
+    /// With this, they are due again in each of this many slots.
+    pub steady_slots: Option<u64>,
+    pub slot_seconds: u64,
+    /// The requests per second that a provider allows. The nodes behind it are configured with it.
     pub rate: Option<u32>,
 }
 
@@ -165,6 +175,12 @@ pub struct Setting {
     pub is_healthy: bool,
     /// How many times slower each operator's machine is than the fastest. Empty: unlimited capacity.
     pub slower: Vec<u64>,
+    /// The runs that each operator's machine makes in a slot, instead. With 0, the operator is down.
+    pub speeds: Vec<u64>,
+    /// With [`Self::speeds`], the time of a check, in percent of that of a run.
+    pub check_percent: u64,
+    /// The only operator that has [`Self::provider`]'s limits, and that is this many milliseconds further from its endpoint.
+    pub remote_operator: Option<(usize, u64)>,
     /// Whether all operators ask the first one's chain node, as in the devnet.
     pub one_node: bool,
     /// Makes the chain the limit.
@@ -212,12 +228,21 @@ impl Setting {
     /// The settings for a seed.
     #[must_use]
     pub fn of(seed: u64) -> Self {
+        let mut setting = Self::before_seventh(seed);
+        setting.add_seventh_edition(&mut Random::new(seed, 70));
+        setting
+    }
+
+    /// The settings for a seed, in a network of equal operators that never begins the seventh edition.
+    #[must_use]
+    pub fn before_seventh(seed: u64) -> Self {
         let mut setting = Self::before_fifth(seed);
         setting.add_fifth_edition(&mut Random::new(seed, 27));
         setting.add_upgrade(&mut Random::new(seed, 31));
         setting.add_catching_up(&mut Random::new(seed, 37));
         setting.add_sixth_edition(&mut Random::new(seed, 40));
         setting.add_postponement(&mut Random::new(seed, 61));
+        setting.age.seventh_edition_after = Some(NEVER);
         setting
     }
 
@@ -250,6 +275,9 @@ impl Setting {
             finality: FINALITY,
             is_healthy: false,
             slower: Vec::new(),
+            speeds: Vec::new(),
+            check_percent: 0,
+            remote_operator: None,
             one_node: false,
             full_chain: None,
             burst: None,
@@ -312,6 +340,7 @@ impl Setting {
         setting.happenings.sort_by_key(|(time, _)| *time);
         setting.age.fifth_edition_after = Some(NEVER);
         setting.age.sixth_edition_after = Some(NEVER);
+        setting.age.seventh_edition_after = Some(NEVER);
         setting
     }
 
@@ -338,6 +367,9 @@ impl Setting {
             finality: FINALITY,
             is_healthy: false,
             slower: vec![1; 4],
+            speeds: Vec::new(),
+            check_percent: 0,
+            remote_operator: None,
             one_node: false,
             full_chain: None,
             burst: None,

@@ -1,0 +1,104 @@
+//! Adds the seventh edition to a seed's network: its first slot, unequal operators, a rollup's validity, and more work in
+//! one slot than a quorum can do.
+//!
+//! All of it is drawn last and from its own random numbers, so `--sixth-edition` replays a seed as it was without.
+
+use ditto_model::{Filter, Schedule};
+
+use super::{DETECTION_SLOTS, Setting, VALIDITY_SLOTS};
+use crate::age::{FIRST_SLOT, NEVER};
+use crate::chain::TARGET;
+use crate::link::Distance;
+use crate::random::Random;
+use crate::story::{Act, EARLY, FIRST_NAME, Step, TOPICS};
+use crate::workflows::{Script, Spec};
+
+/// Runs in a slot. Even the slowest machine carries a seed's usual work, in which a job may run its script many times.
+const SPEEDS: [u64; 4] = [30, 45, 90, 300];
+/// That of a rollup with slots of two seconds.
+const LONG_VALIDITY: u64 = 7;
+/// The workflows that become due together. They take the slowest machine two slots.
+const RUSH: u64 = 2 * SPEEDS[0];
+/// Their names follow those of all other stories.
+const FIRST_IN_RUSH: u64 = FIRST_NAME + 100;
+/// No other events have this topic.
+const RUSH_TOPIC: u64 = TOPICS + 1;
+/// The slot in which they are due, after a crash's sales have ended.
+const RUSH_SLOT: u64 = 18;
+/// The slots for which one of them may stay owed: two of work, one beside other work, and two after a missed quorum or
+/// block. In the sixth edition, a deferred run waits for up to ten.
+const RUSH_PATIENCE: u64 = 5;
+
+impl Setting {
+    pub(super) fn add_seventh_edition(&mut self, random: &mut Random) {
+        self.age.seventh_edition_after = match (self.age.sixth_edition_after, random.within(0, 19)) {
+            (Some(NEVER), _) | (_, 0..4) => Some(NEVER),
+            (Some(sixth), _) => Some(sixth + random.within(0, 2)),
+            // The announcement has the editions of a new network.
+            (None, 4..8) if !self.has_announcements => Some(random.within(1, 5)),
+            (None, _) => None,
+        };
+        if self.slots == DETECTION_SLOTS {
+            return;
+        }
+        if random.happens(500) {
+            self.speeds = (0..self.operators).map(|_| random.pick(&SPEEDS)).collect();
+            self.check_percent = random.within(0, 3);
+        }
+        if self.slot_seconds < 12 && self.validity_slots == VALIDITY_SLOTS && random.happens(150) {
+            self.validity_slots = LONG_VALIDITY;
+        }
+        let has_room = self.is_healthy && self.slots > RUSH_SLOT + RUSH_PATIENCE && !self.has_limited_aggregator();
+        let is_prompt = self.distance == Distance::default() && self.age.seventh_edition_after.is_none();
+        if has_room && is_prompt && !self.speeds.is_empty() {
+            self.add_rush(random);
+        }
+    }
+
+    /// The slots for which a workflow of the rush may stay owed.
+    #[must_use]
+    pub fn rush_slots(name: u64) -> Option<u64> {
+        (FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH).contains(&name).then_some(RUSH_PATIENCE)
+    }
+
+    /// Makes many workflows due once, by a schedule or an event.
+    fn add_rush(&mut self, random: &mut Random) {
+        let due = FIRST_SLOT + self.age.seconds / self.slot_seconds + RUSH_SLOT;
+        for name in FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH {
+            let mut spec = Spec { script: Script::Pays, ..Spec::new(name) };
+            if random.happens(500) {
+                spec.version.filters.push(Filter { chain: TARGET, topics: vec![RUSH_TOPIC] });
+            } else {
+                spec.version.schedule = Some(Schedule::Every { slots: FIRST_SLOT, phase: due % FIRST_SLOT });
+            }
+            self.story.push(Step { second: EARLY, act: Act::Publish(name, spec.into()) });
+        }
+        let emitted = RUSH_SLOT * self.slot_seconds - self.pin_lag - self.block_seconds;
+        self.story.push(Step { second: emitted.cast_signed(), act: Act::Emit(TARGET, RUSH_TOPIC, 1) });
+        self.story.sort_by_key(|step| step.second);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_seeds_of_a_test_have_the_seventh_edition_and_unequal_operators() {
+        let all: Vec<Setting> = (1..=200).map(Setting::of).collect();
+        let count = |has: fn(&Setting) -> bool| all.iter().filter(|setting| has(setting)).count();
+        let is_unequal = |setting: &Setting| setting.speeds.iter().min() != setting.speeds.iter().max();
+        let has_rush =
+            |setting: &Setting| setting.story.iter().any(|step| matches!(step.act, Act::Emit(_, RUSH_TOPIC, _)));
+        for (what, count) in [
+            ("it from the start", count(|setting| setting.age.seventh_edition_after.is_none())),
+            ("a change to it", count(|setting| setting.age.seventh_edition_after.is_some_and(|after| after < NEVER))),
+            ("unequal operators", count(is_unequal)),
+            ("checks that take time", count(|setting| setting.check_percent > 0)),
+            ("a long validity", count(|setting| setting.validity_slots == LONG_VALIDITY)),
+            ("a rush", count(has_rush)),
+        ] {
+            assert!(count >= 3, "{count} of 200 have {what}");
+        }
+    }
+}
