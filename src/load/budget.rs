@@ -1,22 +1,20 @@
 //! The budget: the only authority that defers a run. The other modules of [`crate::load`] are its parts.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use alloy::primitives::Address;
 use ditto_chain::Batcher;
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
-use ditto_protocol::quorum::TaskRule;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::internal::RunOptions;
+use ditto_workflow::registry::Workflow;
 
 use crate::load::backlog::Backlog;
 use crate::load::control::{Deferral, LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
-use crate::load::offers::Offers;
-use crate::load::quota::Timing;
 use crate::load::sponsors::Sponsors;
 use crate::load::visits::Visits;
 use crate::pipeline::in_flight::InFlight;
@@ -35,7 +33,6 @@ pub(crate) struct Budget {
     /// The target chain, and the contract whose transactions fill it.
     pub chain: (Batcher, Address),
     pub control: Arc<LoadControl>,
-    pub offers: Arc<Offers>,
     pub costs: Arc<Costs>,
     pub sponsors: Arc<Sponsors>,
     pub visits: Visits,
@@ -44,28 +41,23 @@ pub(crate) struct Budget {
 }
 
 impl Budget {
-    /// Takes stock of the slot before this one. If that had to defer runs, this one leaves out those that it began: their
-    /// operations may not even be proposed yet.
-    pub(crate) fn follow(&self, slot: Slot) {
-        let previous = slot.saturating_sub(1);
-        if let Some(resource) = self.control.bottleneck(previous) {
-            resource.count(1);
+    /// Opens a slot: reads the chain's room, and sets the time until which its runs may begin.
+    pub(crate) fn open(&self, context: &SlotContext) {
+        if context.edition.rules().quotas {
+            self.measure_room(context);
+            self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
         }
-        if let Some(begun) = self.control.served_first(previous) {
-            self.in_flight.attempts(previous, begun);
+        // Operations queue at the submitter for some slots more.
+        if context.room.is_scarce() {
+            self.in_flight.overloaded(context.slot);
         }
     }
 
-    /// Sets a slot's quota, and returns how many of its checks are worth evaluating. `ahead` is how long before their
-    /// starts slots can be planned.
-    pub(crate) fn open(&self, context: &SlotContext, rule: &TaskRule, checks: usize, ahead: Duration) -> usize {
-        if !context.edition.rules().quotas {
-            return checks;
-        }
-        self.measure_room(context);
-        self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
-        let timing = Timing { now: Instant::now(), until_start: self.clock.until(context.slot, 0), ahead };
-        self.control.quota.open(context.slot, timing, checks, self.offers.agreed(context.slot, &context.set, rule))
+    /// Records that a slot has runs for which it lacks time or room. The next slot leaves out those that it began,
+    /// because their operations may not be proposed yet.
+    pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
+        self.control.note_shortage(slot, deferral);
+        self.in_flight.overloaded(slot);
     }
 
     /// The latest time at which a run can begin under load. It must reach the first performer's proposal, or a later one
@@ -94,44 +86,34 @@ impl Budget {
         });
     }
 
-    /// How many of these further due runs the quota admits.
-    pub(crate) fn admit(&self, context: &SlotContext, due: usize) -> usize {
-        self.control.quota.admit(context.slot, due)
-    }
-
-    /// Why runs are beyond the quota. If the quota fills the chain, a faster machine would not help them.
-    pub(crate) fn shortage(context: &SlotContext) -> Deferral {
-        if context.room.is_scarce() { Deferral::NoRoom } else { Deferral::NoTime }
-    }
-
-    /// Whether this machine is what limits a slot.
-    pub(crate) fn is_overloaded(&self, context: &SlotContext) -> bool {
-        self.control.quota.has_deferred(context.slot) && Self::shortage(context) == Deferral::NoTime
-    }
-
-    /// Whether an admitted run starts after the others. On a full chain, a slow one would never get room there.
+    /// Whether a run starts after the others of its part. On a full chain, a slow one would never get room there.
     pub(crate) fn goes_last(&self, workflow: WorkflowId, context: &SlotContext) -> bool {
-        Self::shortage(context) == Deferral::NoTime && self.costs.are_high(workflow)
+        !context.room.is_scarce() && self.costs.are_high(workflow)
     }
 
-    /// Announces to the other operators how much this one can do in the next slot.
-    pub(crate) async fn offer(&self, context: &SlotContext) {
-        if let Some(own) = context.own_index {
-            self.offers.make(context.slot + 1, &context.set, own, self.control.quota.offer(context.slot)).await;
-        }
-    }
-
-    /// Waits until a run may begin. It keeps the first permit until its operation is built, and the second while its
-    /// script runs.
-    pub(crate) async fn take(&self, due: &Due) -> Result<(Permit, CostPermit<'_>), Deferral> {
+    /// Waits until a run of the operator's own list may begin. It keeps the permit until its operation is built.
+    pub(crate) async fn take(&self, due: &Due) -> Result<Permit, Deferral> {
         let context = &due.context;
-        let name = (context.slot, due.occurrence);
-        // A tip buys other room, which the performer divides.
-        if RunOptions::of(&due.workflow).tip_wei.is_some() {
+        if !needs_room(&due.workflow) {
             self.control.exempt_from_room(context.slot, due.occurrence);
         }
-        let permit = self.control.acquire(name, context.proposed_until, context.results_until).await?;
-        let _suspended = self.control.suspend();
-        Ok((permit, self.costs.acquire(due.workflow.id, context.end).await.ok_or(Deferral::NoTime)?))
+        self.control.acquire((context.slot, due.occurrence), context.proposed_until, context.results_until).await
     }
+
+    /// The same for a proposed run, which needs no room, and may begin while its result can still get a vote.
+    pub(crate) async fn take_proposed(&self, due: &Due) -> Result<Permit, Deferral> {
+        self.control.proposed(due.context.slot, std::iter::once(due.occurrence));
+        self.take(due).await
+    }
+
+    /// Waits until an expensive script may run. It keeps this permit while it does.
+    pub(crate) async fn take_processor(&self, due: &Due) -> Result<CostPermit<'_>, Deferral> {
+        let _suspended = self.control.suspend();
+        self.costs.acquire(due.workflow.id, due.context.end).await.ok_or(Deferral::NoTime)
+    }
+}
+
+/// Whether a workflow's runs wait while the chain is full. A tip buys other room, which the performer divides.
+pub(crate) fn needs_room(workflow: &Workflow) -> bool {
+    RunOptions::of(workflow).tip_wei.is_none()
 }

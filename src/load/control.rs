@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use ditto_chain::Rpc;
 use ditto_chain::internal::{is_congested, is_waiting_for_rate, round_trip};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::Occurrence;
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot, watch};
@@ -28,8 +28,10 @@ pub const CHAIN_FULL: &str = "chain_full";
 /// A run may queue for one of this many parts of a slot. Longer queues would lose work at the slot's end, and shorter
 /// ones would share fewer requests.
 const PARTS: u32 = 6;
-/// The same for an operator that works ahead, and so is far from the slot's end.
-const EARLY_PARTS: u32 = 3;
+/// The fewest runs that are checked before their turn. With fewer, their checks would not share requests.
+const LEAST_LOOKAHEAD: usize = 128;
+/// An operator counts as overloaded for this many slots after one that deferred runs.
+const OVERLOADED_SLOTS: Slot = 8;
 /// The consecutive requests of an ordinary run: a script's reads, its session, its policy and its dry runs.
 const ROUND_TRIPS: u32 = 8;
 /// Pause between two looks at whether requests still wait for the endpoint's rate.
@@ -50,7 +52,7 @@ pub enum Deferral {
 /// Decides when occurrences begin.
 #[derive(Debug)]
 pub struct LoadControl {
-    /// How many occurrences of a slot are attempted.
+    /// Counts the runs that begin, for programs that use this library. It limits none.
     pub quota: Arc<Quota>,
     machine: Machine,
     /// The target chain's endpoints.
@@ -67,6 +69,10 @@ pub struct LoadControl {
 
 #[derive(Debug, Default)]
 struct State {
+    /// The runs in progress.
+    runs: usize,
+    /// Those that are younger than their requests' round trips.
+    travelling: usize,
     /// The runs in progress whose scripts have not ended.
     scripts: usize,
     /// Those of them that need no processor for now.
@@ -75,6 +81,8 @@ struct State {
     done: [usize; 2],
     /// When the newest slot's runs arrived.
     since: Option<Instant>,
+    /// The last slot that deferred runs.
+    overloaded: Option<Slot>,
     slots: BTreeMap<Slot, SlotState>,
 }
 
@@ -88,7 +96,8 @@ struct SlotState {
     overlap: Slot,
     /// A run that is still waiting then would miss the last performer's proposal.
     last_start: Option<Deadline>,
-    begun: Vec<WorkflowId>,
+    begun: usize,
+    has_deferred: bool,
     ended: usize,
     /// How long its runs have waited for each resource.
     waited: BTreeMap<Resource, Duration>,
@@ -195,6 +204,8 @@ impl LoadControl {
             let mut state = self.state.lock();
             state.done = [0, state.done[0]];
             state.since = Some(Instant::now());
+            let is_overloaded = state.overloaded.is_some_and(|last| last + 2 >= slot);
+            metrics::gauge!("ditto_operator_quota").set(if is_overloaded { state.done[1] as f64 } else { 0.0 });
         }
     }
 
@@ -203,28 +214,37 @@ impl LoadControl {
         self.state.lock().slot(slot).proposed.extend(occurrences);
     }
 
-    /// The workflows whose runs have begun in a slot, if others had to wait in it or in the slot before.
-    pub(super) fn served_first(&self, slot: Slot) -> Option<Vec<WorkflowId>> {
-        let has_deferred =
-            (slot.saturating_sub(1)..=slot).any(|slot| self.quota.is_overloaded(slot) || self.quota.has_skipped(slot));
-        let state = self.state.lock();
-        let of_slot = state.slots.get(&slot).filter(|of_slot| !of_slot.begun.is_empty())?;
-        (has_deferred || of_slot.room.is_scarce()).then(|| of_slot.begun.clone())
-    }
-
-    /// The resource for lack of which a slot has deferred runs, if it has.
-    pub(super) fn bottleneck(&self, slot: Slot) -> Option<Resource> {
-        let is_overloaded = self.quota.is_overloaded(slot);
-        let has_skipped = self.quota.has_skipped(slot);
-        let state = self.state.lock();
-        let of_slot = state.slots.get(&slot)?;
-        if has_skipped || of_slot.room.is_full() {
-            return Some(Resource::BlockSpace);
+    /// Records that a slot defers runs, and counts it once with the resource that was short.
+    pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
+        let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
+        let mut state = self.state.lock();
+        state.overloaded = Some(slot);
+        let of_slot = state.slot(slot);
+        if std::mem::replace(&mut of_slot.has_deferred, true) {
+            return;
         }
         let longest = of_slot.waited.iter().max_by_key(|(_, time)| **time).map(|(resource, _)| *resource);
-        // If only the quota has deferred runs, none has waited.
-        let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
-        is_overloaded.then_some(longest.unwrap_or(if is_congested { Resource::Endpoint } else { Resource::Processor }))
+        let resource = match longest {
+            _ if deferral == Deferral::NoRoom || of_slot.room.is_full() => Resource::BlockSpace,
+            Some(resource) => resource,
+            // Its checks took the time.
+            None if is_congested => Resource::Endpoint,
+            None => Resource::Processor,
+        };
+        resource.count(1);
+    }
+
+    /// Whether a recent slot deferred runs, for lack of time or of room on the chain.
+    pub(crate) fn has_recently_deferred(&self) -> bool {
+        let newest = *self.newest.borrow();
+        self.state.lock().overloaded.is_some_and(|last| last.abs_diff(newest) <= OVERLOADED_SLOTS)
+    }
+
+    /// How many runs should be checked before their turn, so that the gate never waits for a check.
+    pub(crate) fn lookahead(&self) -> usize {
+        let travelling = self.machine.most_travelling(self.travel());
+        let half_a_slot = self.state.lock().draining(self.slot / 2, self.slot);
+        LEAST_LOOKAHEAD.max(travelling).max(half_a_slot)
     }
 
     /// Waits until an occurrence may begin. `useful` is the time until which a performer may still propose its
@@ -250,7 +270,7 @@ impl LoadControl {
         tokio::select! {
             biased;
             () = too_late => Err(Deferral::NoTime),
-            entered = self.enter(slot, occurrence, until) => entered.inspect_err(|_| self.quota.skip(slot)),
+            entered = self.enter(slot, occurrence, until) => entered,
             () = overtaken => Err(Deferral::NoTime),
         }
     }
@@ -265,17 +285,18 @@ impl LoadControl {
     async fn enter(self: &Arc<Self>, slot: Slot, occurrence: Occurrence, until: Deadline) -> Result<Permit, Deferral> {
         let _first = self.queue.lock().await;
         while let Some(resource) = self.machine.lacks(self.usage(slot, occurrence)?) {
-            let _busy = (resource != Resource::BlockSpace).then(|| self.quota.planning());
             let began = Instant::now();
             let pause = if resource == Resource::Endpoint { RATE_POLL } else { self.slot };
             drop(tokio::time::timeout(pause, self.released.notified()).await);
             *self.state.lock().slot(slot).waited.entry(resource).or_default() += began.elapsed();
         }
         let travel = self.travel();
-        let work = self.quota.begin_run(slot, !travel.is_zero());
+        let work = self.quota.begin(slot);
         let mut state = self.state.lock();
+        state.runs += 1;
+        state.travelling += usize::from(!travel.is_zero());
         state.scripts += 1;
-        state.slot(slot).begun.push(occurrence.workflow);
+        state.slot(slot).begun += 1;
         let (held, ended) = oneshot::channel();
         tokio::spawn(self.clone().follow(slot, work, travel, ended, until));
         Ok(Permit { _held: held, in_sandbox: Some(self.clone()) })
@@ -288,10 +309,7 @@ impl LoadControl {
 
     /// The resources' use, as it concerns this occurrence. Fails if the chain has no room for it.
     fn usage(&self, slot: Slot, occurrence: Occurrence) -> Result<Usage, Deferral> {
-        let parts = if self.quota.works_ahead(slot) { EARLY_PARTS } else { PARTS };
-        let in_progress = self.quota.in_progress();
         let travel = self.travel();
-        let returning = self.quota.capacity().map(|capacity| (capacity * travel.div_duration_f64(self.slot)) as usize);
         let state = self.state.lock();
         let needs_room = |of: &&SlotState| !of.proposed.contains(&occurrence) && !of.tipped.contains(&occurrence);
         let limited = state.slots.get(&slot).filter(needs_room);
@@ -300,16 +318,15 @@ impl LoadControl {
             return Err(Deferral::NoRoom);
         }
         Ok(Usage {
-            runs: in_progress.runs,
+            runs: state.runs,
             scripts: state.scripts,
             computing: state.scripts.saturating_sub(state.suspended),
-            travelling: in_progress.travelling,
+            travelling: state.travelling,
             travel,
-            returning,
-            draining: state.draining(self.slot / parts, self.slot),
+            draining: state.draining(self.slot / PARTS, self.slot),
             is_waiting_for_rate: self.endpoint.as_deref().is_some_and(is_waiting_for_rate),
             is_congested: self.endpoint.as_deref().is_some_and(is_congested),
-            operations: limited.map_or(0, |of_slot| of_slot.begun.len().saturating_sub(of_slot.ended)),
+            operations: limited.map_or(0, |of_slot| of_slot.begun.saturating_sub(of_slot.ended)),
             room,
         })
     }
@@ -318,22 +335,20 @@ impl LoadControl {
     async fn follow(
         self: Arc<Self>,
         slot: Slot,
-        mut work: Work,
+        work: Work,
         travel: Duration,
         mut ended: oneshot::Receiver<()>,
         until: Deadline,
     ) {
         let has_ended = tokio::time::timeout(travel, &mut ended).await.is_ok();
-        work.end_travel();
+        self.state.lock().travelling -= usize::from(!travel.is_zero());
         // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
         let has_ended = has_ended || tokio::time::timeout(self.slot, ended).await.is_ok();
         // A run that its deadline cut short would otherwise look like a quick one, and make the overload worse.
         let is_late = until.expired();
-        if is_late {
-            work.mark_late();
-        }
         drop(work);
         let mut state = self.state.lock();
+        state.runs -= 1;
         state.slots.entry(slot).and_modify(|of_slot| of_slot.ended += 1);
         state.done[0] += usize::from(has_ended && !is_late);
         self.released.notify_one();

@@ -2,12 +2,12 @@
 //!
 //! - [`control`]: begins runs while each `resource` has room for another one;
 //! - [`room`]: the operations that the chain can include;
-//! - [`quota`]: under lasting overload, the number of runs that a slot attempts, from the `throughput` so far;
-//! - [`offers`]: the quotas of the other operators, so that a quorum attempts the same runs;
 //! - [`costs`]: keeps expensive workflows from occupying all processors;
 //! - `sponsors`: the workflows that their paymasters pay for;
 //! - `visits`: how many unchanged workflows the scheduler visits;
 //! - `backlog`: the slots that are skipped when planning falls behind.
+//!
+//! [`quota`] and [`offers`] remain for programs that use this library. The pipeline predicts no capacity.
 
 pub(crate) mod backlog;
 pub(crate) mod budget;

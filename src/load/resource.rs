@@ -4,13 +4,11 @@ use std::time::Duration;
 
 /// This many runs may be in progress whatever the load, so that a few slow ones do not stop the others.
 pub(super) const BASE: usize = 16;
-/// Under lasting overload, that many would only lengthen the queue.
-const BASE_OVERLOADED: usize = 5;
 /// This many may be in progress even if fewer operations would fill the chain's room, because most runs may have none.
 const BASE_OF_ROOM: usize = 8;
 /// The scripts that compute or are ready to, for each processor. More would only queue in the sandbox.
 const COMPUTING: usize = 4;
-/// The processor time of a typical run in a release build. It stands in for the capacity until that is measured.
+/// The processor time of a typical run in a release build.
 const RUN_TIME: Duration = Duration::from_millis(4);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum::IntoStaticStr)]
@@ -54,9 +52,7 @@ pub(super) struct Usage {
     pub travelling: usize,
     /// The time that a run's requests spend on their way.
     pub travel: Duration,
-    /// The runs that the machine finishes in that time, if its capacity is measured.
-    pub returning: Option<usize>,
-    /// The runs that it finishes in the time for which a run may queue.
+    /// The runs that the machine finishes in the time for which a run may queue.
     pub draining: usize,
     pub is_waiting_for_rate: bool,
     /// Whether recent requests have queued at the endpoint.
@@ -68,18 +64,20 @@ pub(super) struct Usage {
 }
 
 impl Machine {
+    /// The most runs that count as no load while their requests travel: as many as the processors finish in that time.
+    pub(super) fn most_travelling(self, travel: Duration) -> usize {
+        (self.processors as f64 * travel.div_duration_f64(RUN_TIME)) as usize
+    }
+
     /// The resource that has no room for another run.
     pub(super) fn lacks(self, usage: Usage) -> Option<Resource> {
-        // Travelling runs are no load yet, as far as the processors can keep up with their return.
-        let expected = self.processors as f64 * usage.travel.div_duration_f64(RUN_TIME);
-        let queued = usage.runs.saturating_sub(usage.travelling.min(usage.returning.unwrap_or(expected as usize)));
-        let base = if usage.returning.is_some() { BASE_OVERLOADED } else { BASE };
+        let queued = usage.runs.saturating_sub(usage.travelling.min(self.most_travelling(usage.travel)));
         let queued_at = if usage.is_congested { Resource::Endpoint } else { Resource::Processor };
         let limits = [
             (Resource::BlockSpace, usage.operations >= usage.room.max(BASE_OF_ROOM)),
             (Resource::Processor, usage.computing >= self.processors.saturating_mul(COMPUTING)),
             (Resource::Endpoint, usage.is_waiting_for_rate && usage.runs >= BASE),
-            (queued_at, queued >= base + usage.draining),
+            (queued_at, queued >= BASE + usage.draining),
             (Resource::Memory, usage.runs >= self.runs || usage.scripts >= self.scripts),
         ];
         limits.into_iter().find_map(|(resource, is_reached)| is_reached.then_some(resource))
@@ -99,7 +97,6 @@ mod tests {
         assert_eq!(lacks(Usage { travelling: 250, ..waiting }), Some(Resource::Processor));
         assert_eq!(lacks(Usage { travelling: 250, is_congested: true, ..waiting }), Some(Resource::Endpoint));
         assert_eq!(lacks(Usage { scripts: 8, computing: 8, ..waiting }), Some(Resource::Processor));
-        assert_eq!(lacks(Usage { returning: Some(100), ..waiting }), Some(Resource::Processor));
         assert_eq!(lacks(Usage { travelling: 250, draining: 50, ..waiting }), None);
         assert_eq!(lacks(Usage { runs: 450, travelling: 450, ..waiting }), Some(Resource::Processor));
         assert_eq!(lacks(Usage { runs: 512, draining: 500, ..waiting }), Some(Resource::Memory));

@@ -70,7 +70,6 @@ impl Joined {
             // Only operators that certify receive these votes.
             network.subscribe(Topic::Internal);
         }
-        network.subscribe(Topic::Offers);
         network.subscribe(Topic::Feeds);
         Ok(Self { network, events, set_changed })
     }

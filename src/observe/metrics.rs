@@ -158,7 +158,7 @@ fn describe_planning() {
     );
     describe_gauge!(
         "ditto_operator_quota",
-        "Most occurrences that this operator attempts in the slot, while an overload lasts; otherwise 0."
+        "Runs that this operator finished in the last slot, while an overload lasts; otherwise 0."
     );
     describe_counter!(
         "ditto_operator_triggers_unknown_total",

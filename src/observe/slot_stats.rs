@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use serde::Serialize;
 use tokio_util::sync::CancellationToken;
 
-use crate::load::control::{CHAIN_FULL, DEFERRED, count_deferred};
+use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral, count_deferred};
 use crate::observe::agreement::Agreement;
 use crate::observe::failures::Failures;
 use crate::observe::history::{Event, History};
@@ -199,6 +199,23 @@ impl SlotStats {
         let detail = format!("this run waits for its turn among the {due} that were due in its slot");
         let count = self.record_deferrals(slot, occurrences, CHAIN_FULL, &detail);
         self.change(slot, |noted| noted.waiting_for_room += count);
+    }
+
+    /// Counts deferred occurrences, and reports them to their authors.
+    pub(crate) fn defer(&self, slot: Slot, deferral: Deferral, occurrences: impl IntoIterator<Item = Occurrence>) {
+        match deferral {
+            Deferral::NoTime => self.deferred(slot, occurrences),
+            Deferral::NoRoom => self.no_room(slot, occurrences),
+        }
+    }
+
+    /// Counts occurrences that a slot did not reach. They get no history, so that a backlog costs little.
+    pub(crate) fn unreached(&self, slot: Slot, deferral: Deferral, count: usize) {
+        self.due(slot, count);
+        match deferral {
+            Deferral::NoTime => self.count_late(slot, count as u64),
+            Deferral::NoRoom => self.change(slot, |noted| noted.waiting_for_room += count as u64),
+        }
     }
 
     fn record_deferrals(

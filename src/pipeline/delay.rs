@@ -22,6 +22,9 @@ const BURST_ROUND_TRIPS: u32 = 6;
 /// A long slot absorbs a delay as long as it leaves this much for the work itself.
 const WORK: Duration = Duration::from_millis(3_500);
 
+/// After the last vote, a submitter may have to request votes in parts, and then simulates and sends its transaction.
+const SUBMISSION: Duration = Duration::from_millis(1_500);
+
 /// A slot's delay. The default is none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Delay {
@@ -44,6 +47,29 @@ impl Delay {
         // Results usually count for a slot and a half.
         let available = validity(network, slot).saturating_sub(length * 3 / 2 + SUBMISSION_ROUND_TRIPS * round_trip);
         Self { extension: needed.min(available).min(LONGEST), round_trip }
+    }
+
+    /// The time from a slot's start until its last proposal has arrived, and a quick attester has run it.
+    pub(crate) fn last_proposal(self, network: &NetworkConfig) -> Duration {
+        Duration::from_secs(network.slot_seconds) * 3 / 2 + self.extension
+    }
+
+    /// The time from a slot's start until this operator's last result.
+    ///
+    /// A faster performer proposes more than this operator can run in a slot. Where operations stay valid for long, it
+    /// finishes them in the following slots, because they would otherwise wait for their next proposal.
+    pub(crate) fn last_result(self, network: &NetworkConfig, slot: Slot) -> Duration {
+        if !network.edition(slot).rules().late_plans {
+            return self.last_proposal(network);
+        }
+        self.last_proposal(network).max((validity(network, slot) / 2).min(LONGEST))
+    }
+
+    /// The Unix time of a block that should show a slot's operations. Submitters queue them for half of their validity.
+    pub(crate) fn expected_by(self, network: &NetworkConfig, slot: Slot) -> u64 {
+        let submitted = self.last_result(network, slot) + SUBMISSION + SUBMISSION_ROUND_TRIPS * self.round_trip;
+        let validity = validity(network, slot);
+        network.schedule().start_seconds(slot) + submitted.clamp(validity / 2, validity).as_secs_f64().ceil() as u64
     }
 
     /// The time that a run may spend waiting for the endpoint, beyond its usual limits.
@@ -101,6 +127,21 @@ mod tests {
         assert_eq!(extension(&network(1, 1), 10, 2_000, 500), 0);
         assert_eq!(extension(&network(1, 7_200), 10, 9_000, 900), 12_000);
         assert_eq!(last_plan_ms(&network(1, 6), 10), 4_000);
+    }
+
+    #[test]
+    fn results_count_for_half_of_a_long_validity_and_operations_are_expected_soon_after() {
+        let times = |network: NetworkConfig, slot| {
+            let start = network.schedule().start_seconds(slot);
+            (
+                Delay::default().last_result(&network, slot).as_secs(),
+                Delay::default().expected_by(&network, slot) - start,
+            )
+        };
+        assert_eq!(times(network(12, 3), 10), (18, 20));
+        assert_eq!(times(network(1, 14), 10), (7, 9));
+        assert_eq!(times(network(1, 14), 9), (1, 7));
+        assert_eq!(times(network(1, 7_200), 10), (12, 3_600));
     }
 
     #[test]

@@ -34,9 +34,11 @@ pub(crate) struct Derived {
     pub suspended: ByWorkflow<bool>,
     /// The last operations of runs that have several, as checks have found them.
     pub parts: ByWorkflow<Option<LastPart>>,
-    /// The last slot in which this operator found a workflow due or had to defer it, with the slot of its last execution
-    /// at that time.
+    /// Before the seventh edition: the last slot in which this operator found a workflow due, with the slot of its last
+    /// execution at that time.
     pub attempted: ByWorkflow<(Slot, Option<Slot>)>,
+    /// From the seventh edition on: the last slot in which a workflow had a result here that starts a back-off.
+    pub results: ByWorkflow<Slot>,
 }
 
 /// The last successful operation of a run that has several.
@@ -50,6 +52,13 @@ pub(crate) struct LastPart {
 /// A slot's [`Derived`].
 #[derive(Debug, Default)]
 pub struct DerivedCell(OnceLock<Arc<Derived>>);
+
+impl DerivedCell {
+    /// `None` until the slot's plan has begun.
+    pub(crate) fn get(&self) -> Option<Arc<Derived>> {
+        self.0.get().cloned()
+    }
+}
 
 /// Follows the pins of the target chain.
 #[derive(Default)]
@@ -65,7 +74,7 @@ struct State {
 impl Lineage {
     /// That of a slot; the newest one if the slot's plan has not begun.
     pub(crate) fn derived(&self, of_slot: Option<&DerivedCell>) -> Arc<Derived> {
-        of_slot.and_then(|cell| cell.0.get().cloned()).unwrap_or_else(|| self.0.lock().derived.clone())
+        of_slot.and_then(DerivedCell::get).unwrap_or_else(|| self.0.lock().derived.clone())
     }
 
     /// Moves to a slot's pin. Unless that is known to descend from the last one, this drops what was derived, undoes the

@@ -8,6 +8,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_protocol::verdict::Reason;
 use ditto_runtime::stage::Outbox;
+use ditto_sandbox::Outcome;
 use ditto_workflow::registry::Workflow;
 
 use crate::load::control::Deferral;
@@ -25,8 +26,8 @@ pub(crate) enum Ending {
     Unfunded,
     /// Its paymaster refuses, and its account cannot pay.
     Unsponsored,
-    /// The budget has no time or room to check its triggers.
-    Unchecked(Deferral),
+    /// An earlier operation may still execute.
+    InFlight,
     /// It is due, and the budget has no time or room to run it.
     Deferred(Deferral),
     /// This operator has a result, or knows why it has none.
@@ -41,15 +42,13 @@ pub(crate) struct Run {
     pub due_slot: Slot,
     /// Whether the last success left events.
     pub follows_backlog: bool,
-    /// Whether the judge and propose stages wait for its result.
-    pub is_announced: bool,
 }
 
 impl From<&Due> for Run {
     fn from(due: &Due) -> Self {
         let Due { workflow, occurrence, due_slot, events, .. } = due;
         let (workflow, follows_backlog) = (workflow.clone(), events.owed.follows_backlog);
-        Self { workflow, occurrence: *occurrence, due_slot: *due_slot, follows_backlog, is_announced: true }
+        Self { workflow, occurrence: *occurrence, due_slot: *due_slot, follows_backlog }
     }
 }
 
@@ -67,17 +66,19 @@ pub struct Finish {
 impl Finish {
     /// Ends a run.
     pub(crate) async fn run(&self, run: Run, ending: Ending, context: &SlotContext) {
-        remember(&self.in_flight, &run, &ending, context).await;
+        let result = self.record(&run, ending, context).await;
+        self.answer(run.occurrence, result, context).await;
+    }
+
+    /// Records an ending, without telling the judge and propose stages.
+    pub(crate) async fn record(&self, run: &Run, ending: Ending, context: &SlotContext) -> LocalResult {
+        remember(&self.in_flight, run, &ending, context).await;
         let (stats, slot, occurrence) = (&self.stats, context.slot, run.occurrence);
         let refuse = |why: &str| stats.record(occurrence, slot, || Event::Refused { why: why.to_owned() });
-        let defer = |deferral| match deferral {
-            Deferral::NoTime => stats.deferred(slot, [occurrence]),
-            Deferral::NoRoom => stats.no_room(slot, [occurrence]),
-        };
         if !matches!(ending, Ending::Result(_)) {
             tracing::debug!(slot, %occurrence, ?ending, "not run");
         }
-        let result = match ending {
+        match ending {
             Ending::NotDue(_) => LocalResult::Refused(Reason::NotDue),
             Ending::Unfunded => {
                 refuse("its payer's funds do not cover one operation");
@@ -88,16 +89,10 @@ impl Finish {
                 refuse("its paymaster refuses a trial operation, and its account has no funds");
                 LocalResult::Trouble(Trouble::Deferred)
             }
-            Ending::Unchecked(deferral) => {
-                // Those of earlier slots have most likely executed.
-                if occurrence.slot == slot {
-                    stats.due(slot, 1);
-                    defer(deferral);
-                }
-                LocalResult::Trouble(Trouble::Deferred)
-            }
+            // It would fill the history, and the earlier operation's entry says more.
+            Ending::InFlight => LocalResult::Trouble(Trouble::InFlight),
             Ending::Deferred(deferral) => {
-                defer(deferral);
+                stats.defer(slot, deferral, [occurrence]);
                 LocalResult::Trouble(Trouble::Deferred)
             }
             Ending::Result(result) => {
@@ -106,16 +101,11 @@ impl Finish {
                 }
                 self.count(occurrence, slot, result)
             }
-        };
-        if run.is_announced {
-            self.answer(occurrence, result, context).await;
         }
     }
 
     fn count(&self, occurrence: Occurrence, slot: Slot, result: LocalResult) -> LocalResult {
         match result {
-            // It would fill the history, and the earlier operation's entry says more.
-            LocalResult::Trouble(Trouble::InFlight) => return result,
             LocalResult::Trouble(Trouble::Late) => self.stats.late(slot),
             LocalResult::Operation { .. } => self.stats.note(slot, |counts| counts.operations += 1),
             _ => {}
@@ -129,12 +119,36 @@ impl Finish {
         self.note(Note::Found { slot: context.slot, occurrence, result: Arc::new(result) }, context).await;
     }
 
+    /// Tells them that these occurrences get no result, unless a performer proposes them.
+    pub(crate) async fn skip(&self, occurrences: Vec<Occurrence>, context: &SlotContext) {
+        if !occurrences.is_empty() {
+            self.note(Note::Skipped { slot: context.slot, occurrences: occurrences.into() }, context).await;
+        }
+    }
+
     pub(crate) async fn note(&self, note: Note, context: &SlotContext) {
         note.send(context, &self.judge, &self.propose).await;
     }
 }
 
-/// Records what later slots must know of an ending: whether its due time is closed, and whether the workflow may sleep.
+/// Whether an ending pauses a run until its next regular attempt, in the seventh edition. A run that was deferred, cut
+/// short or lacked an answer from the endpoint has no result, and neither has an operation until the chain shows it.
+fn starts_back_off(workflow: &Workflow, ending: &Ending, context: &SlotContext) -> bool {
+    match ending {
+        // This saves a due time's checks. Other workflows are checked in every slot, or can get a new value in any.
+        Ending::NotDue(_) => workflow.is_scheduled() && !workflow.uses_feeds(),
+        Ending::Unfunded | Ending::Unsponsored => true,
+        Ending::Result(LocalResult::Refused(_) | LocalResult::Trouble(Trouble::Listed | Trouble::Crashed)) => true,
+        Ending::Result(LocalResult::Trouble(Trouble::Run(kind))) => {
+            *kind != Outcome::ReadFailed.kind() && !context.results_until.expired()
+        }
+        // An empty run closes its due time.
+        Ending::InFlight | Ending::Deferred(_) | Ending::Result(_) => false,
+    }
+}
+
+/// Records what later slots must know of an ending: whether its due time is closed or has to wait, and whether the
+/// workflow may sleep.
 pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Ending, context: &SlotContext) {
     let Run { workflow, occurrence, due_slot, .. } = run;
     let (is_serial, has_events) = (workflow.is_serial(context.edition), workflow.events().next().is_some());
@@ -148,6 +162,15 @@ pub(crate) async fn remember(in_flight: &Arc<InFlight>, run: &Run, ending: &Endi
         _ => None,
     };
     hint.into_iter().for_each(|hint| context.hints.add(workflow, hint));
+    if context.edition.rules().attempts_every_slot
+        && starts_back_off(workflow, ending, context)
+        && let Some(derived) = context.derived.get()
+    {
+        let id = workflow.id;
+        let slot = context.slot;
+        let record = async move { _ = derived.results.update(id, |last| slot.max(last.copied().unwrap_or(slot))) };
+        context.gate.pass(record).await;
+    }
     match ending {
         // Without a schedule, the next slot is another due time.
         Ending::NotDue(NotDue::Idle | NotDue::NoEvents | NotDue::NoCrossing)

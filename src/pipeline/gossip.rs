@@ -26,7 +26,7 @@ pub(crate) async fn forward(
     collectors: mpsc::Sender<[u8; 20]>,
     standby: Feed,
     internal: stake::Feed,
-    offers: Arc<Offers>,
+    offers: Option<Arc<Offers>>,
     values: Option<(Outbox<ValueInput>, Arc<Feeds>)>,
     stopping: CancellationToken,
 ) {
@@ -81,7 +81,7 @@ pub(crate) async fn forward(
                 internal.gossiped(&bytes, from, token, &*transport);
             }
             Some(Event::Gossip { topic: Topic::Offers, bytes, role, token, .. }) => {
-                transport.report(token, offers.hear(&bytes, role));
+                transport.report(token, offers.as_ref().map_or(Acceptance::Ignore, |offers| offers.hear(&bytes, role)));
             }
             Some(Event::Gossip { topic: Topic::Feeds, bytes, token, .. }) => {
                 if let Some((values, _)) = &values {
@@ -116,7 +116,7 @@ pub async fn listen(
     offers: Arc<Offers>,
     stopping: CancellationToken,
 ) {
-    forward(events, transport, sets, judge, collectors, standby, internal, offers, None, stopping).await;
+    forward(events, transport, sets, judge, collectors, standby, internal, Some(offers), None, stopping).await;
 }
 
 /// Reject undecodable votes, which penalises the sender. Ignore votes of unknown members: another node may know

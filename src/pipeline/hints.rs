@@ -47,6 +47,7 @@ struct State {
     hints: Vec<(Arc<Workflow>, Hint)>,
     sleepers: HashMap<WorkflowId, Sleep>,
     added: HashSet<Occurrence>,
+    listed: HashSet<Occurrence>,
     built: Vec<WorkflowId>,
 }
 
@@ -88,6 +89,15 @@ impl Hints {
     /// Whether an occurrence is added to the slot's plan for the first time.
     pub fn is_new(&self, occurrence: Occurrence) -> bool {
         self.0.lock().added.insert(occurrence)
+    }
+
+    /// Records occurrences of this operator's own list.
+    pub(super) fn list(&self, occurrences: impl IntoIterator<Item = Occurrence>) {
+        self.0.lock().listed.extend(occurrences);
+    }
+
+    pub(super) fn is_listed(&self, occurrence: Occurrence) -> bool {
+        self.0.lock().listed.contains(&occurrence)
     }
 
     /// Records that a workflow has an operation. Unless that is proposed, the next slot attempts it again.

@@ -3,9 +3,10 @@
 //! The chain executes only one of several operations for the same state, because they share a nonce. These records
 //! avoid useless work, and prevent late retries of due times at which there was nothing to do:
 //!
-//! - **in flight**: the slot of the last operation that this operator approved. Until its validity is over, or the
-//!   chain shows its outcome, the chain would refuse another one. An overloaded operator plans a slot before it has
-//!   approved anything in the previous one, so every workflow that it attempted there counts as in flight.
+//! - **in flight**: the slot of the last proposed operation that this operator found correct. It leaves the workflow
+//!   out of its own list until a pin should show that operation. An overloaded operator plans a slot before the
+//!   previous one's last proposals, so every run that it began there counts as in flight. This record never keeps the
+//!   operator from running a proposed task.
 //! - **no operation**: the last due time of a schedule at which there was nothing to do. It is stored on disk, so
 //!   that after a restart "at noon, if the price is below 100" does not execute at one o'clock. With `overlap`,
 //!   each such occurrence is stored while it could be retried.
@@ -14,7 +15,8 @@
 //! a third of the power knows that and prevents a quorum for a late operation; if only the quorum was missing, no
 //! operator objects to a retry.
 
-use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::ops::Range;
 use std::path::Path;
 
 use ditto_protocol::clock::Slot;
@@ -24,6 +26,7 @@ use ditto_runtime::store::{
 };
 use parking_lot::Mutex;
 
+use super::delay::OPEN_SLOTS;
 use super::unexecuted::Unexecuted;
 
 /// Workflow -> the slot of the last due time at which there was nothing to do.
@@ -51,12 +54,13 @@ pub struct InFlight {
 
 #[derive(Default)]
 struct Records {
-    /// The first and last slot with an approved operation since the chain last showed one. All have the same nonce.
-    under_way: HashMap<WorkflowId, (Slot, Slot)>,
+    under_way: HashMap<WorkflowId, UnderWay>,
     /// The last slot in which a workflow had an operation here, unless one was approved since.
     unproposed: HashMap<WorkflowId, Slot>,
-    /// The last overloaded slot, and the workflows that were attempted in it.
-    attempted: (Slot, HashSet<WorkflowId>),
+    /// The last slot in which a workflow's run began, unless the chain shows its operation.
+    begun: HashMap<WorkflowId, Slot>,
+    /// The last slot that had more work than time or room.
+    overloaded: Option<Slot>,
     nothing: HashMap<WorkflowId, Slot>,
     /// The recent changes of `nothing`, in order: the slot whose pin they rest on, the workflow, and its record before.
     undo: VecDeque<(Slot, WorkflowId, Slot)>,
@@ -65,6 +69,15 @@ struct Records {
     /// Occurrences without result, by slot, of workflows with several operations in flight.
     occurrences: BTreeSet<(Slot, WorkflowId)>,
     unsaved_occurrences: BTreeSet<(Slot, WorkflowId)>,
+}
+
+/// A workflow's correct operations in proposals, since the chain last showed one. All have the same nonce.
+#[derive(Clone, Copy)]
+struct UnderWay {
+    first: Slot,
+    last: Slot,
+    /// A block of this Unix time should show the last one.
+    expected_by: u64,
 }
 
 impl InFlight {
@@ -109,16 +122,31 @@ impl InFlight {
 
     /// Records that this operator approved an operation of a workflow in a slot.
     pub fn approved(&self, workflow: WorkflowId, slot: Slot) {
+        self.expect(workflow, slot, u64::MAX);
+    }
+
+    /// Records a correct operation in a slot's proposal, which a block of the Unix time `expected_by` should show.
+    pub(super) fn expect(&self, workflow: WorkflowId, slot: Slot, expected_by: u64) {
         let mut known = self.known();
         known.unproposed.remove(&workflow);
-        let (first, last) = known.under_way.entry(workflow).or_insert((slot, slot));
-        (*first, *last) = (slot.min(*first), slot.max(*last));
+        let record = known.under_way.entry(workflow).or_insert(UnderWay { first: slot, last: slot, expected_by });
+        record.first = record.first.min(slot);
+        if slot > record.last {
+            record.last = slot;
+            record.expected_by = expected_by;
+        }
+    }
+
+    /// Whether an operation of one of these slots may still be on its way at a pin of this Unix time.
+    pub(super) fn is_awaited(&self, workflow: WorkflowId, slots: Range<Slot>, pin_time: u64) -> bool {
+        let record = self.known().under_way.get(&workflow).copied();
+        record.is_some_and(|record| slots.contains(&record.last) && pin_time < record.expected_by)
     }
 
     /// Records that a workflow had an operation in a slot. Returns whether none has been approved since.
     pub(super) fn built(&self, workflow: WorkflowId, slot: Slot) -> bool {
         let mut known = self.known();
-        let is_unproposed = known.under_way.get(&workflow).is_none_or(|(_, approved)| *approved < slot);
+        let is_unproposed = known.under_way.get(&workflow).is_none_or(|record| record.last < slot);
         known.unproposed.extend(is_unproposed.then_some((workflow, slot)));
         is_unproposed
     }
@@ -130,53 +158,59 @@ impl InFlight {
 
     /// Records the workflows that this operator attempts in an overloaded slot.
     pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
-        let attempted = &mut self.known().attempted;
-        // A late result of an earlier slot.
-        if (slot + 1..slot + super::delay::OPEN_SLOTS as Slot).contains(&attempted.0) {
-            return;
-        }
-        if attempted.0 != slot {
-            *attempted = (slot, HashSet::new());
-        }
-        attempted.1.extend(workflows);
+        self.overloaded(slot);
+        workflows.into_iter().for_each(|workflow| self.began(workflow, slot));
+    }
+
+    /// Records that a workflow's run of a slot began.
+    pub(super) fn began(&self, workflow: WorkflowId, slot: Slot) {
+        let mut known = self.known();
+        let last = known.begun.entry(workflow).or_default();
+        *last = newer(*last, slot);
+    }
+
+    /// Records that a slot had more work than time or room.
+    pub(crate) fn overloaded(&self, slot: Slot) {
+        let last = &mut self.known().overloaded;
+        *last = Some(last.map_or(slot, |last| newer(last, slot)));
     }
 
     /// Whether this slot or a later one was overloaded.
     pub(super) fn was_overloaded(&self, since: Slot) -> bool {
-        let (slot, attempted) = &self.known().attempted;
-        *slot >= since && !attempted.is_empty()
+        self.known().overloaded >= Some(since)
     }
 
-    /// Whether the previous slot was overloaded and attempted a workflow. `executed` is the slot of the workflow's last
-    /// operation that the chain shows.
-    pub(super) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot, executed: Option<Slot>) -> bool {
-        let (before, attempted) = &self.known().attempted;
-        before + 1 == slot && executed < Some(*before) && attempted.contains(&workflow)
+    /// Whether the previous slot was overloaded, and began a run of a workflow that the chain does not show yet.
+    pub(super) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot) -> bool {
+        let known = self.known();
+        known.begun.get(&workflow).is_some_and(|begun| begun + 1 == slot && known.overloaded >= Some(*begun))
     }
 
     /// Whether a workflow's check in a slot will probably find an operation that is in flight, or has just executed.
     pub(super) fn is_recent(&self, workflow: WorkflowId, slot: Slot) -> bool {
-        let is_approved = self.known().under_way.get(&workflow).is_some_and(|(_, last)| slot <= last + RECENT_SLOTS);
-        is_approved || self.was_just_attempted(workflow, slot, None)
+        self.last_approved(workflow).is_some_and(|last| slot <= last + RECENT_SLOTS)
+            || self.was_just_attempted(workflow, slot)
     }
 
-    /// The slot of a workflow's last approved operation, unless the chain shows one with its nonce.
-    pub(super) fn last_approved(&self, workflow: WorkflowId, executed: Option<Slot>) -> Option<Slot> {
-        self.executed(workflow, executed);
-        self.known().under_way.get(&workflow).map(|(_, last)| *last)
+    /// The slot of a workflow's last correct operation in a proposal, unless the chain shows one with its nonce.
+    pub(super) fn last_approved(&self, workflow: WorkflowId) -> Option<Slot> {
+        self.known().under_way.get(&workflow).map(|record| record.last)
     }
 
     /// Records the slot of a workflow's operation that the chain shows.
     pub(super) fn executed(&self, workflow: WorkflowId, slot: Option<Slot>) {
-        let under_way = &mut self.known().under_way;
-        if under_way.get(&workflow).is_some_and(|(first, _)| slot >= Some(*first)) {
-            under_way.remove(&workflow);
+        let mut known = self.known();
+        if known.under_way.get(&workflow).is_some_and(|record| slot >= Some(record.first)) {
+            known.under_way.remove(&workflow);
+        }
+        if known.begun.get(&workflow).is_some_and(|begun| slot >= Some(*begun)) {
+            known.begun.remove(&workflow);
         }
     }
 
-    /// The slot of the first approved operation with the same nonce as the [last one](Self::last_approved).
+    /// The slot of the first operation with the same nonce as the [last one](Self::last_approved).
     pub(super) fn first_approved(&self, workflow: WorkflowId) -> Option<Slot> {
-        self.known().under_way.get(&workflow).map(|(first, _)| *first)
+        self.known().under_way.get(&workflow).map(|record| record.first)
     }
 
     /// Whether an operation was approved more than `patience` slots before `slot`, and none is known to have executed since.
@@ -219,7 +253,7 @@ impl InFlight {
             undone.push(workflow);
         }
         known.undo.retain(|(slot, ..)| *slot < first);
-        undone.extend(known.under_way.extract_if(|_, (approved, _)| *approved >= first).map(|(workflow, _)| workflow));
+        undone.extend(known.under_way.extract_if(|_, record| record.first >= first).map(|(workflow, _)| workflow));
         undone.extend(known.occurrences.split_off(&(first, 0)).into_iter().map(|(_, workflow)| workflow));
         known.unsaved_occurrences.retain(|(slot, _)| *slot < first);
         undone
@@ -284,6 +318,11 @@ impl InFlight {
     }
 }
 
+/// The later of two slots whose work overlaps. A much earlier `new` one means that the clock was set back.
+fn newer(known: Slot, new: Slot) -> Slot {
+    if (new..new + OPEN_SLOTS as Slot).contains(&known) { known } else { new }
+}
+
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests {
@@ -326,7 +365,7 @@ mod tests {
         in_flight.approved(6, 100);
         assert_eq!(in_flight.forget_from(100), [8, 7, 6]);
         assert!(in_flight.is_over(7, 90) && in_flight.is_over(9, 99));
-        assert!(!in_flight.is_over(7, 100) && !in_flight.is_over(8, 95) && in_flight.last_approved(6, None).is_none());
+        assert!(!in_flight.is_over(7, 100) && !in_flight.is_over(8, 95) && in_flight.last_approved(6).is_none());
     }
 
     #[test]
@@ -334,19 +373,36 @@ mod tests {
         let in_flight = InFlight::default();
         in_flight.approved(7, 20);
         in_flight.approved(7, 22);
-        assert_eq!([None, Some(19)].map(|executed| in_flight.last_approved(7, executed)), [Some(22); 2]);
-        assert_eq!(in_flight.last_approved(7, Some(20)), None);
+        let after = |executed| {
+            in_flight.executed(7, executed);
+            in_flight.last_approved(7)
+        };
+        assert_eq!([None, Some(19), Some(20)].map(after), [Some(22), Some(22), None]);
         in_flight.approved(7, 23);
-        assert_eq!(in_flight.last_approved(7, Some(20)), Some(23));
+        assert_eq!(after(Some(20)), Some(23));
+    }
+
+    #[test]
+    fn an_operation_is_awaited_until_a_pin_should_show_it() {
+        let in_flight = InFlight::default();
+        in_flight.expect(7, 20, 260);
+        assert_eq!([259, 260].map(|pin_time| in_flight.is_awaited(7, 17..21, pin_time)), [true, false]);
+        assert!(!in_flight.is_awaited(7, 21..25, 259), "it belongs to an earlier run");
+        in_flight.expect(7, 22, 284);
+        in_flight.expect(7, 21, 272);
+        assert!(in_flight.is_awaited(7, 19..23, 283));
     }
 
     #[test]
     fn an_attempt_under_overload_counts_in_the_next_slot_only() {
         let in_flight = InFlight::default();
-        in_flight.attempts(20, [7]);
+        in_flight.began(7, 20);
+        assert!(!in_flight.was_just_attempted(7, 21));
         in_flight.attempts(20, [8]);
-        assert_eq!([7, 8, 9].map(|workflow| in_flight.was_just_attempted(workflow, 21, Some(17))), [true, true, false]);
-        assert!(!in_flight.was_just_attempted(7, 21, Some(20)) && !in_flight.was_just_attempted(7, 22, Some(17)));
+        in_flight.executed(7, Some(17));
+        assert_eq!([7, 8, 9].map(|workflow| in_flight.was_just_attempted(workflow, 21)), [true, true, false]);
+        in_flight.executed(8, Some(20));
+        assert!(!in_flight.was_just_attempted(8, 21) && !in_flight.was_just_attempted(7, 22));
     }
 
     #[test]

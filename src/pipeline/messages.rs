@@ -83,9 +83,11 @@ pub struct SlotContext {
     pub end: Deadline,
     /// Work that begins after this time is too late for the last proposal.
     pub proposed_until: Deadline,
-    /// Half a slot later: work in progress must have its result by then, and the next rank proposes late results.
-    /// Finish late results: without a quorum every operator would have to simulate the occurrence again.
+    /// Runs must have their results by then, and the operator votes on what it has: half a slot after the end, or in the
+    /// middle of a longer validity. Without a quorum, every operator would have to run them again.
     pub results_until: Deadline,
+    /// A block of this Unix time should show the slot's operations. Those that it lacks are attempted again.
+    pub expected_by: u64,
     /// The end of the operations' validity. Votes are useful until then.
     pub votes_until: Deadline,
     /// In a slot that was planned before it began: until then, its work counts as early.
@@ -102,7 +104,7 @@ pub struct SlotContext {
     pub hints: Arc<Hints>,
     /// The paymasters' consent, as far as this operator knows it.
     pub sponsors: Arc<Sponsors>,
-    /// Evaluates proposed occurrences that are not in the plan. `None` if this operator has no part in the slot.
+    /// Runs proposed occurrences that have no result yet. `None` if this operator has no part in the slot.
     pub unplanned: Option<mpsc::Sender<Unplanned>>,
     /// Set when this operator has a result for every due occurrence, and has approved each of its operations. Then the next
     /// slot may be planned.
@@ -175,6 +177,7 @@ impl SlotContext {
             end: Deadline::none(),
             proposed_until: Deadline::none(),
             results_until: Deadline::none(),
+            expected_by: u64::MAX,
             votes_until: Deadline::none(),
             early_until: None,
             is_pin_assumed: false,
@@ -189,7 +192,7 @@ impl SlotContext {
     }
 }
 
-/// Proposed occurrences that are not in their slot's plan.
+/// Proposed occurrences for which this operator has no result yet.
 #[derive(Debug)]
 pub struct Unplanned {
     pub context: Arc<SlotContext>,
@@ -214,6 +217,8 @@ pub struct Due {
     pub evidence: Arc<[Observation]>,
     /// The logs that triggered it.
     pub events: Events,
+    /// Its permit from load control. A run without one waits for it in the simulate stage.
+    pub permit: Option<Arc<Permit>>,
 }
 
 impl Due {
@@ -351,15 +356,15 @@ pub enum Note {
     /// The slot was planned, and these occurrences are due.
     Planned {
         context: Arc<SlotContext>,
-        /// All due occurrences, in the order in which operators work on them.
+        /// The first due occurrences, in the order in which operators work on them.
         due: Arc<[Occurrence]>,
-        /// Occurrences that may be due, and that this operator defers to a later slot.
-        deferred: Arc<[Occurrence]>,
         /// Whether these are all. Otherwise [`Note::Listed`] follows.
         is_listed: bool,
     },
     /// These occurrences may be due, too.
     Added { slot: Slot, due: Arc<[Occurrence]> },
+    /// This operator does not run these occurrences, unless a performer proposes them.
+    Skipped { slot: Slot, occurrences: Arc<[Occurrence]> },
     /// No further occurrences are added.
     Listed { slot: Slot },
     /// An occurrence was simulated and built, or could not be.

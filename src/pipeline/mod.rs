@@ -7,7 +7,7 @@
 //!   │ open ─► wake ─► queue ──┼─► simulate ─► build ──┤      ▲ tasks proposed      ▼
 //!   └──────────▲───────▲──────┘       ▲        ┆ ┆    │      ╰┄┄ by others ┄┄┄┄┄ judge ─► sign ─► cast ─► aggregator
 //!              ┆       ┆              ┆        ┆ ┆    └── results ───────────────► ┆ ┆
-//!              ┆       ┆ quota        ┆ permits┆ ┆                                 ┆ ┆
+//!              ┆       ┆ permits      ┆        ┆ ┆                                 ┆ ┆
 //!              ┆       ╰┄┄┄┄┄┄┄┄┄┄┄┄┄ Budget ◄┄╯ ┆ empty runs                      ┆ ┆
 //!              ┆                      ▲ timings  ▼                                 ┆ ┆
 //!              ╰┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┄┆┄┄┄┄┄ InFlight ◄┄┄┄┄ approvals ┄┄┄┄┄┄┄┄┄┄┄┄┄╯ ┆
@@ -16,8 +16,8 @@
 //!
 //! Solid lines carry work through bounded queues; dotted lines are feedback.
 //!
-//! - **plan** opens the slot at its pins, finds the due occurrences and admits them up to the quota. It also sends their
-//!   list to propose and judge;
+//! - **plan** opens the slot at its pins, finds the due occurrences and begins them in the slot's order, as long as the
+//!   slot has time. It also tells propose and judge which ones it has found;
 //! - **simulate** runs each due workflow's TypeScript in the sandbox;
 //! - **build** converts the calls into the operation that every operator computes, and tries it;
 //! - **propose** signs and gossips the slot's proposal, if this operator is the performer;
@@ -29,12 +29,12 @@
 //! others, the judge sends the occurrence through feeds to simulate again.
 //!
 //! Feedback goes through shared state. [`InFlight`](in_flight::InFlight) keeps plan from repeating a workflow whose operation
-//! the judge has approved, or whose run returned nothing. The [budget](crate::load) sets the quota and the number of permits from the
-//! time that occurrences take, and keeps a proposed occurrence from being deferred. The judge also records each performer's
-//! rejected tasks in [`SlotStats`], from which the stages below certify a suspension.
+//! was proposed, or whose run returned nothing. The [budget](crate::load) sets the number of permits from the time that
+//! occurrences take. The judge also records each performer's rejected tasks in [`SlotStats`], from which the stages below
+//! certify a suspension.
 //!
-//! Plan leaves out sleeping workflows. It learns which ones may sleep from the [`hints`] that each run's `ending` leaves, and the judge
-//! sends it every proposed occurrence that it left out.
+//! Plan leaves out sleeping workflows. It learns which ones may sleep from the [`hints`] that each run's `ending` leaves.
+//! The judge sends it every proposed occurrence without a result, and plan runs it even if its own list left it out.
 //!
 //! The first three stages begin with the next slot as soon as this one is finished and the next pins are known. Their results wait
 //! until that slot starts ([`crate::pipeline::gate`]). Behind a remote endpoint, they work on several slots at once (`delay`).
@@ -141,11 +141,12 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
 
     let reads = parts.prefetching_reads(&mut pipeline);
     let (unplanned, proposed) = mpsc::channel(plan::PROPOSED_QUEUE);
-    let (extended, to_continue) = mpsc::channel(1);
-    let planning = Arc::new(parts.plan((reads, deps.sets, deps.checks), unplanned, extended, simulate, finish.clone()));
+    let (begun, open_slots) = mpsc::channel(1);
+    let planning = Arc::new(parts.plan((reads, deps.sets, deps.checks), unplanned, begun, simulate, finish.clone()));
     pipeline.io(to_plan, planning.clone());
     pipeline.source("unplanned", |stopping| plan::evaluate_proposed(planning.clone(), proposed, stopping));
-    pipeline.source("extended", |stopping| plan::continue_extended(planning.clone(), to_continue, stopping));
+    pipeline.source("find_runs", |stopping| plan::find_runs(planning.clone(), open_slots, stopping));
+    pipeline.source("begin_runs", |stopping| plan::begin_runs(planning.clone(), stopping));
     pipeline.source("ahead", |stopping| plan::plan_ahead(planning, stopping));
     pipeline.io(to_simulate, parts.simulate(deps.sandbox.clone(), finish.clone(), build));
     pipeline.io(to_build, parts.build(deps.sandbox, finish));
@@ -156,13 +157,12 @@ pub fn start(deps: Deps) -> Result<Pipeline, PoolError> {
     let standby = deps.standby.feed.clone();
     pipeline.io(to_cast, Cast { transport: transport.clone(), sent, standby, stats: stats.clone() });
 
-    let offers = parts.budget.offers.clone();
     let internal = deps.stake.map_or_else(stake::Feed::none, |stake| certify_sets(&mut pipeline, &parts, stake));
     let Deps { events, transport, admitted, standby: standby::Ends { feed, questions }, .. } = deps;
     pipeline.source("questions", |stopping| gossip::questions(questions, judge.clone(), stopping));
     let values = Some((values, feeds));
     pipeline.source("gossip", |stopping| {
-        gossip::forward(events, transport, admitted, judge, arrived, feed, internal, offers, values, stopping)
+        gossip::forward(events, transport, admitted, judge, arrived, feed, internal, None, values, stopping)
     });
     Ok(pipeline)
 }

@@ -81,7 +81,7 @@ pub struct Propose {
     /// Our own proposals are judged like others', because gossip does not return them. This queue leads backwards,
     /// so it must not keep the judge stage open.
     pub judge: Outbox<JudgeInput>,
-    /// The operations that this operator has approved.
+    /// The operations that may execute before a proposal.
     pub(super) in_flight: Arc<InFlight>,
     /// `None` without a chain, in tests.
     pub(super) sequencer: Option<Sequencer>,
@@ -94,7 +94,9 @@ pub struct OpenSlot {
     context: Arc<SlotContext>,
     /// The due occurrences, in the order in which operators work on them.
     due: Vec<Occurrence>,
-    /// Those without a result.
+    /// The same, as a set.
+    announced: HashSet<Occurrence>,
+    /// Those that will get a result.
     pending: HashSet<Occurrence>,
     /// Whether no more are added.
     is_listed: bool,
@@ -113,8 +115,8 @@ pub struct OpenSlot {
 struct Simulating {
     passing: JoinHandle<Vec<OwnTask>>,
     candidates: usize,
-    /// The number of occurrences in other proposals when it began.
-    covered: usize,
+    /// When it began: the number of occurrences in this slot's other proposals, and of the operations in all slots'.
+    seen: (usize, u64),
 }
 
 impl OpenSlot {
@@ -131,7 +133,7 @@ impl Actor for Propose {
 
     async fn handle(&mut self, item: ProposeInput, _deadline: Deadline) -> Outcome {
         match item {
-            ProposeInput::Note(Note::Planned { context, due, is_listed, .. }) => {
+            ProposeInput::Note(Note::Planned { context, due, is_listed }) => {
                 let Some(rank) = context.own_rank else { return "not_performer" };
                 let slot = context.slot;
                 self.open.retain(|_, open| open.simulating.is_some() || !open.context.results_until.expired());
@@ -149,6 +151,7 @@ impl Actor for Propose {
                         is_pruned: false,
                         simulating: None,
                         done: due.is_empty() && is_listed,
+                        announced: due.iter().copied().collect(),
                         pending: due.iter().copied().collect(),
                         due: due.to_vec(),
                         is_listed,
@@ -157,19 +160,27 @@ impl Actor for Propose {
             }
             ProposeInput::Note(Note::Found { slot, occurrence, result }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
-                // The plan also evaluates what other performers propose.
-                let is_new = open.results.insert(occurrence, result).is_none();
-                if !open.pending.remove(&occurrence) && is_new {
+                // The plan also runs what other performers propose.
+                if matches!(*result, LocalResult::Operation { .. }) && open.announced.insert(occurrence) {
                     open.due.push(occurrence);
                 }
+                open.pending.remove(&occurrence);
+                open.results.insert(occurrence, result);
+                open.check_completion();
+            }
+            ProposeInput::Note(Note::Skipped { slot, occurrences }) => {
+                let Some(open) = self.open.get_mut(&slot) else { return "closed" };
+                occurrences.iter().for_each(|occurrence| _ = open.pending.remove(occurrence));
                 open.check_completion();
             }
             ProposeInput::Note(Note::Added { slot, due }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
-                let is_new = |occurrence: &Occurrence| {
-                    !open.results.contains_key(occurrence) && open.pending.insert(*occurrence)
-                };
-                open.due.extend(due.iter().copied().filter(is_new));
+                for occurrence in due.iter().copied() {
+                    if !open.results.contains_key(&occurrence) && open.announced.insert(occurrence) {
+                        open.pending.insert(occurrence);
+                        open.due.push(occurrence);
+                    }
+                }
             }
             ProposeInput::Note(Note::Listed { slot }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
@@ -248,8 +259,7 @@ impl Propose {
     fn prune(&mut self) {
         for open in self.open.values_mut().filter(|open| !open.is_pruned && !open.due.is_empty()) {
             open.is_pruned = true;
-            let steps = self.in_flight.unexecuted.steps(open.context.head.timestamp);
-            let steps: Vec<_> = steps.into_iter().map(|earlier| earlier.step).collect();
+            let steps = self.in_flight.unexecuted.verified_steps(open.context.head.timestamp);
             let Some(sequencer) = self.sequencer.clone().filter(|_| !steps.is_empty()) else { continue };
             let context = open.context.clone();
             let in_flight = self.in_flight.clone();
@@ -266,7 +276,8 @@ impl Propose {
     async fn tasks_of(&mut self, slot: Slot) -> Option<Vec<OwnTask>> {
         let open = self.open.get_mut(&slot)?;
         // If another proposal has arrived meanwhile, its operations come first, and the simulation starts again.
-        if let Some(simulated) = open.simulating.take().filter(|simulated| simulated.covered == open.covered.len()) {
+        let seen = (open.covered.len(), self.in_flight.unexecuted.count());
+        if let Some(simulated) = open.simulating.take().filter(|simulated| simulated.seen == seen) {
             let tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
             return Some(tasks);
@@ -296,7 +307,7 @@ impl Propose {
             Deadline::after(Duration::from_secs(self.network.slot_seconds) / SEQUENCE_PARTS + context.extension);
         let passing = async move { sequencer.passing(earlier, tasks, pin, until).await };
         let passing = tokio::spawn(passing.instrument(spans::slot(slot)));
-        open.simulating = Some(Simulating { passing, candidates, covered: open.covered.len() });
+        open.simulating = Some(Simulating { passing, candidates, seen });
         None
     }
 

@@ -12,7 +12,8 @@ use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_sandbox::Observed;
 
 use crate::load::budget::Budget;
-use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral};
+use crate::load::control::{CHAIN_FULL, DEFERRED, Deferral, Permit};
+use crate::load::costs::CostPermit;
 pub use crate::load::costs::Costs;
 use crate::observe::history::Event;
 use crate::observe::slot_stats::SlotStats;
@@ -63,9 +64,10 @@ impl Handler for Simulate {
         "chain_full",
     ];
 
-    async fn handle(&self, due: Due, _deadline: Deadline) -> Outcome {
+    async fn handle(&self, mut due: Due, _deadline: Deadline) -> Outcome {
+        let permit = due.permit.take().and_then(Arc::into_inner);
         let context = &due.context;
-        let (mut permit, costly_permit) = match self.budget.take(&due).await {
+        let (mut permit, costly_permit) = match self.permits(&due, permit).await {
             Ok(permits) => permits,
             Err(deferral) => {
                 self.finish.run((&due).into(), Ending::Deferred(deferral), context).await;
@@ -133,6 +135,15 @@ impl Handler for Simulate {
 }
 
 impl Simulate {
+    /// Completes a run's permits. One that runs again with a proposal's signed values has none yet.
+    async fn permits(&self, due: &Due, permit: Option<Permit>) -> Result<(Permit, CostPermit<'_>), Deferral> {
+        let permit = match permit {
+            Some(permit) => permit,
+            None => self.budget.take_proposed(due).await?,
+        };
+        Ok((permit, self.budget.take_processor(due).await?))
+    }
+
     async fn pass_on(&self, simulated: Simulated) {
         let deadline = simulated.due.context.results_until;
         self.build.offer(simulated, deadline).await;

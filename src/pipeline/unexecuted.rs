@@ -1,14 +1,20 @@
-//! The operations that this operator has approved, and that may still execute. The judge adds them, and the performer
-//! plans around them.
+//! The proposed operations that may still execute. The judge adds them, and the performer plans around them.
+//!
+//! An operation counts from the moment its batch is accepted, because this operator's own result may come after its next
+//! proposal. Anybody elected can propose anything, so until that result an operation counts only if its workflow is in
+//! this operator's own list, and only while the result can still come.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
+use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
 use ditto_chain::internal::CallSequence::Step;
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Task, WorkflowId};
-use ditto_protocol::userop::UserOperation;
+use ditto_protocol::task::{Occurrence, Task, WorkflowId};
+use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
+
+use crate::pipeline::messages::SlotContext;
 
 /// More than a chain executes within a validity. Their call data is shared with the judge's batches.
 const MOST_OPERATIONS: usize = 16_384;
@@ -18,9 +24,12 @@ pub(super) struct Unexecuted(Mutex<State>);
 
 #[derive(Default)]
 struct State {
-    /// The newest operation for each account's nonce.
-    operations: HashMap<(Address, U256), Approved>,
-    approvals: u64,
+    /// The newest correct operation for each account's nonce.
+    verified: HashMap<(Address, U256), Verified>,
+    /// The operations for which this operator has no result yet, by occurrence and the slot of their proposal.
+    unverified: BTreeMap<(Occurrence, Slot), Unverified>,
+    /// The number of operations that were ever added.
+    count: u64,
     /// The time of the pin at which expired operations were last removed.
     pruned_at: u64,
 }
@@ -33,99 +42,225 @@ pub(super) struct Earlier {
     pub step: Step,
 }
 
-impl From<&Task> for Earlier {
-    fn from(task: &Task) -> Self {
-        Self { workflow: task.occurrence.workflow, tip: task.op.max_priority_fee, step: Step::from(&task.op) }
-    }
-}
-
-struct Approved {
+struct Proposed {
     operation: Earlier,
     slot: Slot,
-    /// Its number among the approvals.
+    /// Its number among the added operations.
     order: u64,
-    /// A block of this Unix time should show it. Submitters queue a transaction for half of its validity.
+    /// A block of this Unix time should show it.
     expected_by: u64,
+}
+
+struct Verified {
+    proposed: Proposed,
     valid_until: u64,
     /// The time of the first pin that shows its nonce as used. A fallback may still be working at an older one.
     executed_by: Option<u64>,
 }
 
+struct Unverified {
+    proposed: Proposed,
+    /// Whether its workflow is in this operator's own list of that slot.
+    is_listed: bool,
+    results_until: Deadline,
+}
+
+impl Unverified {
+    fn counts(&self) -> bool {
+        self.is_listed && !self.results_until.expired()
+    }
+}
+
+impl State {
+    /// Numbers a task's operation, and removes those that have had their time. `None` if there are too many.
+    fn admit(&mut self, task: &Task, context: &SlotContext) -> Option<Proposed> {
+        let pin_time = context.head.timestamp;
+        if std::mem::replace(&mut self.pruned_at, pin_time) != pin_time {
+            self.verified.retain(|_, verified| pin_time < verified.valid_until);
+            self.unverified.retain(|_, unverified| pin_time < unverified.proposed.expected_by);
+        }
+        if self.verified.len() + self.unverified.len() >= MOST_OPERATIONS {
+            return None;
+        }
+        self.count += 1;
+        let step = Step::from(&task.op);
+        let operation = Earlier { workflow: task.occurrence.workflow, tip: task.op.max_priority_fee, step };
+        Some(Proposed { operation, slot: context.slot, order: self.count, expected_by: context.expected_by })
+    }
+
+    fn insert(&mut self, proposed: Proposed, valid_until: u64) {
+        let Step { account, nonce, .. } = proposed.operation.step;
+        if self.verified.get(&(account, nonce)).is_none_or(|known| known.proposed.slot < proposed.slot) {
+            self.verified.insert((account, nonce), Verified { proposed, valid_until, executed_by: None });
+        }
+    }
+
+    fn unverified(&self, workflow: WorkflowId) -> impl Iterator<Item = &Unverified> {
+        let first = (Occurrence { workflow, slot: 0 }, 0);
+        let last = (Occurrence { workflow, slot: Slot::MAX }, Slot::MAX);
+        self.unverified.range(first..=last).map(|(_, unverified)| unverified)
+    }
+}
+
 impl Unexecuted {
-    /// Adds a task of the slot that starts at this Unix time.
-    pub fn add(&self, task: &Task, slot: Slot, start: u64) {
+    /// Adds a task of an accepted batch.
+    pub fn proposed(&self, task: &Task, context: &SlotContext) {
         let state = &mut *self.0.lock();
-        let pin_time = task.terms.valid_after;
-        if std::mem::replace(&mut state.pruned_at, pin_time) != pin_time {
-            state.operations.retain(|_, approved| pin_time < approved.valid_until);
+        let Some(proposed) = state.admit(task, context) else { return };
+        let is_listed = context.hints.is_listed(task.occurrence);
+        let unverified = Unverified { proposed, is_listed, results_until: context.results_until };
+        state.unverified.entry((task.occurrence, context.slot)).or_insert(unverified);
+    }
+
+    /// Keeps a proposed operation only if it makes the calls of this operator's `own` one, and returns whether it does.
+    pub fn verify(&self, occurrence: Occurrence, slot: Slot, own: Option<&Task>) -> bool {
+        let state = &mut *self.0.lock();
+        let Some(Unverified { proposed, .. }) = state.unverified.remove(&(occurrence, slot)) else { return false };
+        let Some(own) = own.filter(|own| Step::from(&own.op) == proposed.operation.step) else { return false };
+        state.insert(proposed, own.terms.valid_until);
+        true
+    }
+
+    /// Adds a task that this operator approves, unless it is known.
+    pub fn approved(&self, task: &Task, context: &SlotContext) {
+        let state = &mut *self.0.lock();
+        let known = state.verified.get(&(task.op.sender, task.op.nonce));
+        if known.is_none_or(|known| known.proposed.slot < context.slot)
+            && let Some(proposed) = state.admit(task, context)
+        {
+            state.insert(proposed, task.terms.valid_until);
         }
-        if state.operations.len() >= MOST_OPERATIONS {
-            return;
-        }
-        state.approvals += 1;
-        let valid_until = task.terms.valid_until;
-        let expected_by = start.midpoint(valid_until);
-        let approved = Approved {
-            operation: task.into(),
-            slot,
-            order: state.approvals,
-            expected_by,
-            valid_until,
-            executed_by: None,
+    }
+
+    /// A number that grows with every operation that is added.
+    pub fn count(&self) -> u64 {
+        self.0.lock().count
+    }
+
+    /// Whether an operation of another slot has the same nonce as a task, and has not had its time by this slot's pin.
+    pub fn is_awaited(&self, task: &Task, context: &SlotContext) -> bool {
+        let state = self.0.lock();
+        let is_recent = |proposed: &Proposed| {
+            let Step { account, nonce, .. } = proposed.operation.step;
+            let is_same = account == task.op.sender && nonce == task.op.nonce;
+            is_same && proposed.slot != context.slot && context.head.timestamp < proposed.expected_by
         };
-        state.operations.insert((task.op.sender, task.op.nonce), approved);
+        let verified = state.verified.get(&(task.op.sender, task.op.nonce));
+        let mut unverified = state.unverified(task.occurrence.workflow);
+        verified.is_some_and(|verified| is_recent(&verified.proposed))
+            || unverified.any(|unverified| unverified.counts() && is_recent(&unverified.proposed))
     }
 
-    /// Whether an operation of an earlier slot has the same nonce, and has not had its time by this slot's pin.
-    pub fn is_awaited(&self, op: &UserOperation, slot: Slot, pin_time: u64) -> bool {
-        let is_recent = |earlier: &Approved| earlier.slot < slot && pin_time < earlier.expected_by;
-        self.0.lock().operations.get(&(op.sender, op.nonce)).is_some_and(is_recent)
+    /// If this operator has not run a workflow that an earlier slot has proposed: the time that it still has for that run.
+    pub fn time_to_verify(&self, workflow: WorkflowId, context: &SlotContext) -> Option<Duration> {
+        let state = self.0.lock();
+        let is_recent = |unverified: &&Unverified| {
+            let Proposed { slot, expected_by, .. } = unverified.proposed;
+            unverified.is_listed && slot < context.slot && context.head.timestamp < expected_by
+        };
+        let recent = state.unverified(workflow).filter(is_recent);
+        recent.map(|unverified| unverified.results_until.remaining().unwrap_or_default()).max()
     }
 
-    /// The operations that are valid after a pin, in the order of their approval.
+    /// The correct operations that are valid after a pin.
+    pub fn verified_steps(&self, pin_time: u64) -> Vec<Step> {
+        let state = self.0.lock();
+        in_order(valid(&state, pin_time)).into_iter().map(|earlier| earlier.step).collect()
+    }
+
+    /// The operations that may execute after a pin, in the order of their proposals.
     pub fn steps(&self, pin_time: u64) -> Vec<Earlier> {
         let state = self.0.lock();
-        let mut valid: Vec<_> = state
-            .operations
-            .values()
-            .filter(|approved| pin_time < approved.executed_by.unwrap_or(approved.valid_until))
-            .collect();
-        valid.sort_unstable_by_key(|approved| approved.order);
-        valid.into_iter().map(|approved| approved.operation.clone()).collect()
+        let unverified = state.unverified.values().filter(|unverified| unverified.counts());
+        in_order(valid(&state, pin_time).chain(unverified.map(|unverified| &unverified.proposed)))
     }
 
     /// Records that the pin of this Unix time shows an operation's nonce as used.
     pub fn executed(&self, step: &Step, pin_time: u64) {
-        if let Some(approved) = self.0.lock().operations.get_mut(&(step.account, step.nonce)) {
-            approved.executed_by = Some(approved.executed_by.unwrap_or(approved.valid_until).min(pin_time));
+        if let Some(verified) = self.0.lock().verified.get_mut(&(step.account, step.nonce)) {
+            verified.executed_by = Some(verified.executed_by.unwrap_or(verified.valid_until).min(pin_time));
         }
     }
 
     /// Removes the operations of the slots from `first` on, whose pins were replaced.
     pub fn forget_from(&self, first: Slot) {
-        self.0.lock().operations.retain(|_, approved| approved.slot < first);
+        let mut state = self.0.lock();
+        state.verified.retain(|_, verified| verified.proposed.slot < first);
+        state.unverified.retain(|(_, slot), _| *slot < first);
     }
+}
+
+fn valid(state: &State, pin_time: u64) -> impl Iterator<Item = &Proposed> {
+    let is_valid = move |verified: &&Verified| pin_time < verified.executed_by.unwrap_or(verified.valid_until);
+    state.verified.values().filter(is_valid).map(|verified| &verified.proposed)
+}
+
+fn in_order<'a>(operations: impl Iterator<Item = &'a Proposed>) -> Vec<Earlier> {
+    let mut operations: Vec<&Proposed> = operations.collect();
+    operations.sort_unstable_by_key(|proposed| proposed.order);
+    operations.into_iter().map(|proposed| proposed.operation.clone()).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    #[test]
-    fn an_operation_is_awaited_for_half_of_its_validity_and_simulated_for_all_of_it() {
-        let unexecuted = Unexecuted::default();
-        let mut task = ditto_testing::task(1, 10);
-        task.terms.valid_after = 119;
+    /// A slot of Ethereum, in whose own list workflow 1 is.
+    fn context(slot: Slot) -> SlotContext {
+        let mut context = SlotContext { expected_by: slot * 12 + 20, ..SlotContext::bare(slot) };
+        context.head.timestamp = slot * 12 - 1;
+        context.hints.list([Occurrence { workflow: 1, slot }]);
+        context
+    }
+
+    fn task(workflow: u64) -> Task {
+        let mut task = ditto_testing::task(workflow, 10);
         task.terms.valid_until = 156;
-        unexecuted.add(&task, 10, 120);
-        let is_awaited = |slot: Slot| unexecuted.is_awaited(&task.op, slot, slot * 12 - 1);
-        assert_eq!([10, 11, 12].map(is_awaited), [false, true, false]);
+        task
+    }
+
+    #[test]
+    fn an_operation_is_awaited_until_it_should_show_and_simulated_while_it_is_valid() {
+        let unexecuted = Unexecuted::default();
+        let task = task(1);
+        unexecuted.approved(&task, &context(10));
+        let is_awaited = |slot| unexecuted.is_awaited(&task, &context(slot));
+        assert_eq!([9, 10, 11, 12].map(is_awaited), [true, false, true, false]);
         assert_eq!([155, 156].map(|time| unexecuted.steps(time).len()), [1, 0]);
-        let next = UserOperation { nonce: task.op.nonce + U256::ONE, ..task.op.clone() };
-        assert!(!unexecuted.is_awaited(&next, 11, 131), "the next run does not wait");
+        let mut next = task.clone();
+        next.op.nonce += U256::ONE;
+        assert!(!unexecuted.is_awaited(&next, &context(11)), "the next run does not wait");
         unexecuted.executed(&Step::from(&task.op), 143);
         assert_eq!([131, 143].map(|time| unexecuted.steps(time).len()), [1, 0], "an older pin does not show it");
         unexecuted.forget_from(10);
         assert!(!is_awaited(11), "its pin was replaced");
+    }
+
+    #[test]
+    fn a_proposed_operation_counts_until_a_result_contradicts_it() {
+        let mut other = task(1);
+        other.op.call_gas += 1;
+        for (own, stays) in [(Some(task(1)), true), (Some(other), false), (None, false)] {
+            let unexecuted = Unexecuted::default();
+            let counts = || (unexecuted.is_awaited(&task(1), &context(11)), unexecuted.steps(131).len() == 1);
+            unexecuted.proposed(&task(1), &context(10));
+            assert_eq!(counts(), (true, true));
+            assert!(unexecuted.time_to_verify(1, &context(11)).is_some());
+            assert_eq!(unexecuted.verify(task(1).occurrence, 10, own.as_ref()), stays);
+            assert_eq!(counts(), (stays, stays));
+            assert_eq!(unexecuted.time_to_verify(1, &context(11)), None);
+        }
+    }
+
+    #[test]
+    fn a_performer_cannot_delay_a_workflow_that_is_not_in_the_own_list_or_after_the_time_for_results() {
+        let unexecuted = Unexecuted::default();
+        unexecuted.proposed(&task(2), &context(10));
+        unexecuted.proposed(&task(1), &SlotContext { results_until: Deadline::after(Duration::ZERO), ..context(10) });
+        assert!(unexecuted.steps(131).is_empty());
+        assert!(!unexecuted.is_awaited(&task(1), &context(11)) && !unexecuted.is_awaited(&task(2), &context(11)));
+        assert_eq!([1, 2].map(|id| unexecuted.time_to_verify(id, &context(11))), [Some(Duration::ZERO), None]);
+        assert!(unexecuted.verify(task(2).occurrence, 10, Some(&task(2))));
+        assert_eq!(unexecuted.steps(131).len(), 1);
     }
 }

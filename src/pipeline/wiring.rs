@@ -30,7 +30,6 @@ use crate::load::backlog::Backlog;
 use crate::load::budget::Budget;
 use crate::load::control::LoadControl;
 use crate::load::costs::Costs;
-use crate::load::offers::Offers;
 use crate::load::resource::Machine;
 use crate::load::visits::Visits;
 use crate::messages::ValueInput;
@@ -93,7 +92,6 @@ impl Wiring {
             clock: clock.clone(),
             chain: (target.clone(), deps.contracts.attestation_center),
             control: LoadControl::of(machine, Some(target.rpc().clone()), Duration::from_secs(network.slot_seconds)),
-            offers: Offers::new(transport.clone(), admitted.clone(), clock.clone()),
             costs: Arc::new(Costs::new(config.sandbox.workers)),
             sponsors: Arc::default(),
             visits: Visits::new(config.watchers.awake_per_second.get().saturating_mul(network.slot_seconds as usize)),
@@ -141,7 +139,7 @@ impl Wiring {
             sets: self.admitted.clone(),
             own: self.signer.address(),
             deadline: ContractDeadline::default(),
-            quota: self.budget.control.quota.clone(),
+            load: self.budget.control.clone(),
             stats: self.stats.clone(),
         }
     }
@@ -165,7 +163,7 @@ impl Wiring {
         &self,
         (reads, sets, checks): (Arc<ReadCache>, SetReader, Checks),
         unplanned: mpsc::Sender<Unplanned>,
-        extended: mpsc::Sender<Begun>,
+        begun: mpsc::Sender<Begun>,
         simulate: Outbox<Due>,
         finish: Finish,
     ) -> Plan {
@@ -178,7 +176,7 @@ impl Wiring {
         };
         Plan {
             unplanned,
-            extended,
+            begun,
             codes: Codes::of(&registry),
             workers: self.workers.clone().map(|fleet| Delegation { fleet, in_flight: in_flight.clone() }),
             contracts,
@@ -221,6 +219,7 @@ impl Wiring {
             simulate,
             finish,
             ahead: Ahead::default(),
+            queues: Default::default(),
             network: network.clone(),
             clock: clock.clone(),
             checks,
@@ -287,7 +286,6 @@ impl Wiring {
             engines: self.engines,
             transport: self.transport.clone(),
             in_flight: self.in_flight.clone(),
-            load: self.budget.control.clone(),
             stats: self.stats.clone(),
             evidence,
             sign,

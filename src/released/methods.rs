@@ -21,7 +21,7 @@ use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::ending::{Ending, remember};
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::SlotContext;
-use crate::pipeline::plan::due::{Checked, IndexOptions, Occurrences, TriggerCheck};
+use crate::pipeline::plan::due::{Checked, IndexOptions, Occurrences, Origin, TriggerCheck};
 use crate::slashing_protection::journal::{Journal, JournalError};
 
 #[doc(hidden)]
@@ -119,7 +119,7 @@ impl Occurrences {
         context: &SlotContext,
     ) -> Vec<TriggerCheck> {
         self.follow(context);
-        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot)).collect()
+        workflows.flat_map(|workflow| self.checks_of(workflow, context.slot, Origin::Own)).collect()
     }
 
     /// Checks whether an occurrence is due, and records what later slots must know if it is not.

@@ -28,7 +28,7 @@ use super::compare::difference;
 use crate::config::OperatorConfig;
 use crate::pipeline::at_pin::{AtPin, Reading, terms_at};
 use crate::pipeline::messages::{Due, SlotContext};
-use crate::pipeline::plan::due::{Candidate, IndexOptions, Occurrences};
+use crate::pipeline::plan::due::{Candidate, IndexOptions, Occurrences, Origin};
 use crate::pipeline::script::DueScript;
 
 const NO_VALUES: &str = "its feeds' signed values are not on the chain; everything else matches";
@@ -190,7 +190,7 @@ impl Reruns {
             past.and_then(Result::ok)
                 .ok_or_else(|| Finding::Unknown("the endpoint does not return its past".into()))?;
         }
-        let mut checks = self.occurrences.checks_of(&workflow, context.slot).into_iter();
+        let mut checks = self.occurrences.checks_of(&workflow, context.slot, Origin::Proposed).into_iter();
         let check = checks.find(|check| check.occurrence == operation.occurrence);
         let check = check.ok_or_else(|| different("the workflow was not scheduled in this slot"))?;
         let decided = self.occurrences.decide(&check, context).await;
@@ -205,7 +205,7 @@ impl Reruns {
             .and_then(Result::ok)
             .ok_or_else(|| Finding::Unknown("the endpoint does not return its code".into()))?;
         let (context, workflow) = (context.clone(), workflow.running(code.hash));
-        Ok(Due { context, occurrence, due_slot, workflow, code: code.bytes, evidence, events })
+        Ok(Due { context, occurrence, due_slot, workflow, code: code.bytes, evidence, events, permit: None })
     }
 
     async fn compare(&self, operation: &Approved, due: &Due, batch: BatchSize) -> Result<Finding, Finding> {

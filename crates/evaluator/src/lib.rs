@@ -40,7 +40,8 @@ pub mod internal {
     pub use crate::cursor::{Cursor, Position};
     pub use crate::diagnostic::{Code, Diagnostic, Join, Severity, rendered};
     pub use crate::due::attempts::{
-        MAX_BACKOFF_PERIODS, is_attempt, is_continued, is_prompt_retry, last_chance, last_prompt_slot, open_slots,
+        MAX_BACKOFF_PERIODS, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance,
+        last_prompt_slot, open_slots,
     };
     pub use crate::due::expiry::{LONGEST_WAIT_DAYS, waits_long};
     pub use crate::due::history::{Executed, Execution, History, Unknown, outcome_in};

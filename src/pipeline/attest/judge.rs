@@ -1,6 +1,6 @@
 //! The judge: compares proposals with this operator's own results.
 //!
-//! A batch waits until this operator has a result for every task, or until the slot's time for results is over; it
+//! The plan runs the tasks of an accepted batch that have no result yet. The batch waits until each has one, or until the slot's time for results is over; it
 //! then abstains from tasks without one. Batches whose slot is not planned yet also wait, if a member of the last
 //! known set signed them. All memory is bounded: the number of open slots, and per slot the batches of two
 //! proposals per member. (A second proposal is a fault, but its batches may be honest work.) Everything beyond is
@@ -36,7 +36,6 @@ use super::compare;
 use super::partial_votes::Voted;
 use super::reruns::Reruns;
 use super::splits::Splits;
-use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
@@ -62,8 +61,6 @@ pub struct Judge {
     pub transport: Arc<dyn Transport>,
     /// The workflows with an operation in flight.
     pub in_flight: Arc<InFlight>,
-    /// Is notified of proposed occurrences, because they still need votes when the slot is over.
-    pub load: Arc<LoadControl>,
     /// Records which operators this one agrees and disagrees with.
     pub stats: Arc<SlotStats>,
     /// Stores proofs of performers' faults; `None` when they cannot be stored on disk.
@@ -175,13 +172,11 @@ impl Actor for Judge {
 impl Judge {
     fn note(&mut self, note: Note) {
         match note {
-            Note::Planned { context, due, deferred, is_listed } => {
+            Note::Planned { context, due, is_listed } => {
                 self.stats.performances.follow(&context.set);
                 let Some(open) = self.slot(context.slot) else { return };
-                open.due = due.iter().chain(deferred.iter()).copied().collect();
-                open.unfinished = due.iter().copied().collect();
-                let trouble = Arc::new(LocalResult::Trouble(Trouble::Deferred));
-                open.results.extend(deferred.iter().map(|occurrence| (*occurrence, trouble.clone())));
+                open.due = due.iter().copied().collect();
+                open.unfinished = open.due.clone();
                 (open.context, open.is_listed) = (Some(context.clone()), is_listed);
                 let unplanned = std::mem::take(&mut open.unplanned);
                 self.last_set = Some(context.set.clone());
@@ -197,6 +192,11 @@ impl Judge {
                     open.unfinished.extend(due.iter());
                 }
             }
+            Note::Skipped { slot, occurrences } => {
+                if let Some(open) = self.open.get_mut(&slot) {
+                    occurrences.iter().for_each(|occurrence| _ = open.unfinished.remove(occurrence));
+                }
+            }
             Note::Listed { slot } => self.open.get_mut(&slot).into_iter().for_each(|open| open.is_listed = true),
             Note::Found { slot, occurrence, result } => {
                 if let Some(open) = self.open.get_mut(&slot) {
@@ -204,6 +204,9 @@ impl Judge {
                         open.unfinished.remove(&occurrence);
                     }
                     open.reruns.ended(occurrence);
+                    if let Some(context) = &open.context {
+                        verify(&self.in_flight, occurrence, &result, context);
+                    }
                     open.results.insert(occurrence, result);
                 }
             }
@@ -220,7 +223,7 @@ impl Judge {
             let (ready, waiting) = std::mem::take(&mut open.waiting).into_iter().partition(|checked| {
                 open.reruns.request(&checked.batch, &self.values);
                 over || checked.batch.tasks.iter().all(|Task { occurrence, .. }| {
-                    (open.results.contains_key(occurrence) || !open.due.contains(occurrence))
+                    (open.results.contains_key(occurrence) || (open.is_listed && !open.due.contains(occurrence)))
                         && !open.reruns.is_running(*occurrence)
                 })
             });
@@ -235,7 +238,7 @@ impl Judge {
                         task,
                         *hash,
                         result,
-                        open.due.contains(&task.occurrence),
+                        !open.is_listed || open.due.contains(&task.occurrence),
                     );
                     if matches!(result, Some(LocalResult::Trouble(Trouble::Listed)))
                         && context.own_eligibility == Eligibility::Attests
@@ -247,8 +250,8 @@ impl Judge {
                     let elsewhere = verdict != Verdict::Abstain
                         && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
                     if verdict == Verdict::Approve && !elsewhere {
-                        self.in_flight.approved(task.occurrence.workflow, context.slot);
-                        self.in_flight.unexecuted.add(task, context.slot, context.start_seconds);
+                        self.in_flight.expect(task.occurrence.workflow, context.slot, context.expected_by);
+                        self.in_flight.unexecuted.approved(task, &context);
                         open.unfinished.remove(&task.occurrence);
                         open.reruns.approved(task.occurrence);
                     }
@@ -314,6 +317,20 @@ impl Judge {
         if let Some(token) = token {
             self.transport.report(token, acceptance);
         }
+    }
+}
+
+/// Compares a result with its occurrence's proposed operation, if there is one. The wait for a correct operation begins
+/// here, because the vote on its batch may come after the next plan.
+fn verify(in_flight: &InFlight, occurrence: Occurrence, result: &LocalResult, context: &SlotContext) {
+    let own = match result {
+        LocalResult::Operation { task, .. } => Some(task.as_ref()),
+        LocalResult::Nothing | LocalResult::Refused(_) => None,
+        // The others may approve it.
+        LocalResult::Trouble(_) => return,
+    };
+    if in_flight.unexecuted.verify(occurrence, context.slot, own) {
+        in_flight.expect(occurrence.workflow, context.slot, context.expected_by);
     }
 }
 

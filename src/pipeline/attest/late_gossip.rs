@@ -32,7 +32,7 @@ use tokio_util::sync::CancellationToken;
 use tracing::Instrument;
 
 use super::resend::Sent;
-use crate::load::quota::Quota;
+use crate::load::control::LoadControl;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::delay::REMOTE;
 use crate::pipeline::messages::{Ballot, FIRST_STANDBYS};
@@ -69,7 +69,7 @@ pub struct Reveal {
     /// Records which batches are certified on the chain.
     pub stats: Arc<SlotStats>,
     /// Reports whether the operator is overloaded.
-    pub quota: Arc<Quota>,
+    pub load: Arc<LoadControl>,
 }
 
 /// Checks with every block of the target chain, until `stop`.
@@ -154,7 +154,7 @@ impl Reveal {
 
     /// Publishes a vote to the other operators; `false` when that must be tried again.
     async fn publish_vote(&self, ballot: &Ballot) -> bool {
-        let is_overloaded = self.quota.has_recently_deferred();
+        let is_overloaded = self.load.has_recently_deferred();
         if is_overloaded && ballot.verdicts.0.contains(&Verdict::Abstain) {
             return true;
         }
@@ -308,7 +308,7 @@ mod tests {
             own: Address::ZERO,
             deadline: ContractDeadline::default(),
             stats: Arc::default(),
-            quota: Quota::new(Duration::from_secs(2)),
+            load: LoadControl::new(1, Duration::from_secs(2)),
         }
     }
 
@@ -325,7 +325,7 @@ mod tests {
             let (peers, stop) = (Arc::new(peers), CancellationToken::new());
             let reveal = reveal(peers.clone(), &stop);
             if is_overloaded {
-                reveal.quota.overload(50);
+                reveal.load.note_shortage(0, Deferral::NoTime);
             }
             assert!(reveal.publish_vote(&ballot(7, vec![1])).await);
             assert_eq!(peers.0.lock().unwrap().len(), gossiped);
@@ -340,7 +340,7 @@ mod tests {
             let stop = CancellationToken::new();
             let reveal = reveal(peers.clone(), &stop);
             if is_overloaded {
-                reveal.quota.overload(50);
+                reveal.load.note_shortage(0, Deferral::NoTime);
             }
             let verdicts = VerdictVector(vec![Verdict::Approve, Verdict::Abstain]);
             assert!(reveal.publish_vote(&Ballot { verdicts, ..Arc::into_inner(ballot(7, vec![1])).unwrap() }).await);

@@ -148,7 +148,8 @@ impl Build {
         };
         task.run = run.hash();
         self.remember_call_gas(due, task.op.call_gas);
-        if context.edition.rules().retries_unproposed && workflow.is_serial(context.edition) {
+        let rules = context.edition.rules();
+        if rules.retries_unproposed && !rules.attempts_every_slot && workflow.is_serial(context.edition) {
             context.hints.built(workflow.id);
         }
         if context.is_tipped(&task) {

@@ -3,8 +3,7 @@
 //!
 //! It needs the next slot's pins, and the end of this operator's part in the present slot: a result for every occurrence,
 //! and its approval of every operation. Then the operator knows all that it would know at the slot's start, so the plan is
-//! the same. An overloaded operator has no time to wait for that, and turns to the next slot when all of its
-//! [quota](crate::load::quota) has begun. The effects of an early plan wait at its [`Gate`] until the slot has begun with the same pins.
+//! the same. The effects of an early plan wait at its [`Gate`] until the slot has begun with the same pins.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -19,8 +18,6 @@ pub use crate::pipeline::plan::early::Ahead;
 
 /// The work of an early plan counts as early until this part of the slot, in thousandths. Then it ends before the performer's cut-off.
 const EARLY_PERMILLE: u64 = 500;
-/// The same with a quota. Haste would cost more operations than it saves, and the next ranks propose the last ones.
-const OVERLOADED_PERMILLE: u64 = 850;
 
 /// Plans each slot early whose predecessor is finished early.
 pub async fn plan_ahead(plan: Arc<Plan>, stopping: CancellationToken) {
@@ -41,13 +38,8 @@ pub async fn plan_ahead(plan: Arc<Plan>, stopping: CancellationToken) {
 impl Plan {
     /// The time until which a slot's work counts as early, if it is planned now.
     pub(super) fn early_until(&self, slot: Slot) -> Option<Instant> {
-        let permille = match self.budget.control.quota.is_overloaded(slot.saturating_sub(1)) {
-            // Also when it is behind: that gets it ahead again.
-            true if !self.ahead.time_ahead(slot).is_zero() => OVERLOADED_PERMILLE,
-            false if !self.clock.until(slot, 0).is_zero() => EARLY_PERMILLE,
-            _ => return None,
-        };
-        Some(Instant::now() + self.clock.until(slot, self.network.slot_seconds * permille))
+        let is_early = !self.clock.until(slot, 0).is_zero();
+        is_early.then(|| Instant::now() + self.clock.until(slot, self.network.slot_seconds * EARLY_PERMILLE))
     }
 
     async fn plan_after(&self, last: Slot, finished: CancellationToken) {
@@ -55,8 +47,7 @@ impl Plan {
         let end = Deadline::at(self.clock.end_of(slot));
         let ready = async {
             self.opener.pins(slot, end).await?;
-            self.ahead.note_early_pins(slot, self.clock.until(slot, 0));
-            finished.run_until_cancelled(self.budget.control.quota.used_up(last)).await;
+            finished.cancelled().await;
             self.opener.pins(slot, end).await
         };
         let (head, pins) = tokio::select! {

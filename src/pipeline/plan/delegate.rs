@@ -95,7 +95,7 @@ impl Plan {
             && !workflow.has_crossing()
             && (workflow.paymaster(context.edition).is_none() || context.sponsors.consents(workflow.id))
             && !mix(context.slot, workflow.id).is_multiple_of(LOCAL_ONE_IN)
-            && !in_flight.last_approved(workflow.id, None).is_some_and(has_just_acted)
+            && !in_flight.last_approved(workflow.id).is_some_and(has_just_acted)
             && !context.hints.is_rechecked(workflow.id)
     }
 
@@ -136,7 +136,7 @@ async fn close_due_times(runs: Vec<(Occurrence, Slot)>, in_flight: Arc<InFlight>
     if runs.is_empty() {
         return;
     }
-    tokio::time::sleep(context.results_until.remaining().unwrap_or_default()).await;
+    tokio::time::sleep(context.proposed_until.remaining().unwrap_or_default()).await;
     let unproposed = runs.into_iter().filter(|(occurrence, _)| context.hints.is_new(*occurrence));
     close(&in_flight, unproposed.map(|(occurrence, due_slot)| (occurrence.workflow, due_slot)).collect(), &context)
         .await;

@@ -1,7 +1,6 @@
 //! The plan for a slot that has not begun, until it is confirmed or discarded.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::proposal::Pin;
@@ -11,12 +10,6 @@ use tokio_util::sync::CancellationToken;
 
 use crate::pipeline::gate::Gate;
 use crate::pipeline::messages::SlotContext;
-
-/// Pins count as early if those of a slot were, at most this many slots ago. An operator that is far behind cannot tell.
-const EARLY_PINS: Slot = 8;
-
-/// A busy operator asks for pins late. So at least this part of the time by which they were early still counts in the next slot.
-const STILL_AHEAD: f64 = 0.9;
 
 /// State shared by early plans and the plans at slots' starts.
 #[derive(Default)]
@@ -30,8 +23,6 @@ pub struct Ahead {
 pub(crate) struct State {
     begun: Option<Slot>,
     pub(crate) early: Option<Early>,
-    /// The last slot whose pins were known before it began, and how long before pins have lately been known.
-    early_pins: Option<(Slot, Duration)>,
 }
 
 /// A plan that was begun before its slot. Dropping it discards the effects that wait at its gate.
@@ -79,17 +70,6 @@ impl Ahead {
     /// Notes that the slot that has begun is planned.
     pub(super) fn planned(&self, context: &SlotContext) {
         self.planned.send_replace(Some((context.slot, context.finished.clone())));
-    }
-
-    /// How long before their starts slots can be planned, around this one.
-    pub(super) fn time_ahead(&self, slot: Slot) -> Duration {
-        let lately = self.state().early_pins.filter(|(last, _)| slot.abs_diff(*last) <= EARLY_PINS);
-        lately.map_or(Duration::ZERO, |(_, ahead)| ahead)
-    }
-
-    pub(crate) fn note_early_pins(&self, slot: Slot, ahead: Duration) {
-        let ahead = ahead.max(self.time_ahead(slot).mul_f64(STILL_AHEAD));
-        self.state().early_pins = Some((slot, ahead));
     }
 
     /// The gate of an early plan, and the sender for the finished plan. `None` unless the slot is the next one to begin.

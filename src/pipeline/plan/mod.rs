@@ -3,26 +3,30 @@
 //! [`slots`] is the pipeline's source, and emits every slot at its start. [`Plan`] takes it through these steps:
 //!
 //! ```text
-//!   open ─► scheduler ─► queue of runs ─► check ─► simulate ─► build
-//!              ▲              ▲ budget      │          │          │
-//!              ╰── hints ── finish(run, ending) ◄──────┴──────────╯
+//!                   proposed ─┐
+//!   open ─► scheduler ─► list ─┴► check ─► queue ─► dispatch ─► simulate ─► build
+//!              ▲                    │                  ▲ budget     │         │
+//!              ╰── hints ── finish(run, ending) ◄───────────────────┴─────────╯
 //! ```
 //!
 //! 1. [`Opener`] waits for the slot's pins, reads the operator set there, and elects the performers;
-//! 2. the [`Scheduler`] wakes the workflows for which something has changed;
-//! 3. `queue` checks them by the rules in [`due`], and passes the due ones to simulation as far as the budget allows.
+//! 2. the [`Scheduler`] wakes the workflows for which something has changed, and `list` puts them in the slot's order;
+//! 3. `check` applies the rules in [`due`] to the next ones, whenever the slot's `queue` runs low;
+//! 4. `dispatch` begins the due ones as far as the budget allows, in turn with those that a performer has `proposed`.
 //!
 //! Every run ends in `pipeline::ending`. [`plan_ahead`] does all this before the slot begins, when there is time.
 
 mod ahead;
+mod check;
 mod delegate;
 mod dispatch;
 pub mod due;
 mod early;
-mod extended;
 mod funds;
+mod list;
 mod open;
 mod pins;
+mod prefetch;
 mod proposed;
 mod queue;
 mod sleep;
@@ -36,7 +40,8 @@ use tokio_util::sync::CancellationToken;
 
 pub use self::stage::Delegation;
 pub use ahead::{Ahead, plan_ahead};
-pub(crate) use extended::continue_extended;
+pub(crate) use dispatch::begin_runs;
+pub(crate) use list::find_runs;
 pub use open::Opener;
 pub use proposed::{PROPOSED_QUEUE, evaluate_proposed};
 pub use sleep::Scheduler;

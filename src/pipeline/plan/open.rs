@@ -35,8 +35,6 @@ use crate::slashing_protection::Journal;
 
 /// An operation that begins later than this part of the slot is too late for the last rank's proposal.
 const LAST_START_PERCENT: u64 = 120;
-/// Results count until this part of a slot, in thousandths.
-const RESULTS_PERMILLE: u64 = 1_500;
 
 /// Why a slot has no plan. Its occurrences return with the next attempt.
 #[derive(Debug, thiserror::Error)]
@@ -96,13 +94,6 @@ pub struct Opener {
     pub(crate) assumed_empty: AtomicU64,
 }
 
-/// An open slot.
-pub(super) struct Opened {
-    pub context: SlotContext,
-    /// The attesters and the quorum at the pin.
-    pub rule: TaskRule,
-}
-
 impl Opener {
     /// The delay of a slot whose plan begins now.
     pub(super) fn delay(&self, slot: Slot) -> Delay {
@@ -120,7 +111,7 @@ impl Opener {
         slot: Slot,
         (head, pins): (Head, Vec<Pin>),
         delay: Delay,
-    ) -> Result<Opened, NoPlan> {
+    ) -> Result<SlotContext, NoPlan> {
         let target = &self.chains[&self.network.target_chain];
         if let Some(heads) = self.heads.get(&self.network.target_chain) {
             slot_opens(heads, head);
@@ -133,8 +124,7 @@ impl Opener {
             )
         };
         // Later, the slot's results are not used, and the next slot must not wait for an endpoint's pause.
-        let timeout =
-            self.clock.until(slot, self.network.slot_seconds * RESULTS_PERMILLE + delay.extension.as_millis() as u64);
+        let timeout = self.clock.until(slot, delay.last_proposal(&self.network).as_millis() as u64);
         let read = tokio::time::timeout(timeout, reading).await;
         let ((set, before), rule, terms) = read.unwrap_or_else(|_| Err(NoPlan::NoPin(self.why_no_head())))?;
         // Former members stay admitted as long as their earlier votes count.
@@ -148,7 +138,7 @@ impl Opener {
         }
         let context = SlotContext { terms, ..self.context(slot, head, pins, set, &rule, delay) };
         measure_power(&context.set, context.own_index);
-        Ok(Opened { context, rule })
+        Ok(context)
     }
 
     /// Records this operator's rank in a slot, and whether it attests.
@@ -209,6 +199,7 @@ impl Opener {
         let slot_ms = self.network.slot_seconds * 1_000;
         let validity = slot_ms * self.network.validity_in(slot);
         let extended = |ms| Deadline::after(self.clock.until(slot, ms + delay.extension.as_millis() as u64));
+        let last_result = delay.last_result(&self.network, slot);
         SlotContext {
             slot,
             edition: self.network.edition(slot),
@@ -230,7 +221,8 @@ impl Opener {
             round_trip: delay.round_trip,
             end: extended(slot_ms),
             proposed_until: extended(slot_ms * LAST_START_PERCENT / 100),
-            results_until: extended(slot_ms * RESULTS_PERMILLE / 1_000),
+            results_until: Deadline::after(self.clock.until(slot, last_result.as_millis() as u64)),
+            expected_by: delay.expected_by(&self.network, slot),
             votes_until: Deadline::after(self.clock.until(slot, validity)),
             early_until: None,
             is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::task::Poll;
 use std::time::Duration;
 
 use ditto_chain::internal::in_shared_requests;
@@ -16,13 +15,12 @@ use ditto_protocol::committee::Eligibility;
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::Pin;
-use ditto_protocol::quorum::TaskRule;
 use ditto_runtime::stage::{Deadline, Handler, Outbox, Outcome};
 use ditto_workflow::dry_run::DryRuns;
 use ditto_workflow::internal::Codes;
 use ditto_workflow::registry::{Registry, Workflow};
+use futures::FutureExt;
 use futures::future::{OptionFuture, join4};
-use futures::{FutureExt, StreamExt, stream};
 use tokio::sync::{Mutex, mpsc};
 
 use crate::feeds::Feeds;
@@ -35,7 +33,8 @@ use crate::pipeline::gate::Gate;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext, Unplanned};
 use crate::pipeline::plan::due::Occurrences;
-use crate::pipeline::plan::open::{NoPlan, Opened};
+use crate::pipeline::plan::open::NoPlan;
+use crate::pipeline::plan::queue::Queues;
 use crate::pipeline::plan::sleep::Reserved;
 use crate::pipeline::plan::{Ahead, Opener, Scheduler, funds};
 use crate::workers::Fleet;
@@ -81,10 +80,12 @@ pub struct Plan {
     pub(crate) budget: Arc<Budget>,
     pub(crate) simulate: Outbox<Due>,
     pub(crate) finish: Finish,
-    /// Receives proposed occurrences that are not in their slots' plans.
+    /// The runs of the open slots that have not begun.
+    pub(crate) queues: Queues,
+    /// Receives proposed occurrences that have no result yet.
     pub(crate) unplanned: mpsc::Sender<Unplanned>,
-    /// Receives the plans that may outlast their slots.
-    pub(crate) extended: mpsc::Sender<Begun>,
+    /// Receives the open slots, whose work may outlast them.
+    pub(crate) begun: mpsc::Sender<Begun>,
     /// The plan of the next slot, if it is made early.
     pub(crate) ahead: Ahead,
     pub(crate) checks: Checks,
@@ -93,9 +94,8 @@ pub struct Plan {
 
 /// A slot that is open, and whose turn at the scheduler has come.
 pub(crate) struct Begun {
-    context: Arc<SlotContext>,
-    rule: TaskRule,
-    scheduler: Reserved,
+    pub(super) context: Arc<SlotContext>,
+    pub(super) scheduler: Reserved,
 }
 
 /// A slot that waits for the stage. It counts as missed if the queue drops it, because an earlier plan took too long.
@@ -211,7 +211,7 @@ impl Plan {
         gate: Arc<Gate>,
     ) -> Result<Arc<SlotContext>, NoPlan> {
         record_step("block_seen", &pins.0);
-        let (Opened { context, rule }, scheduler) = self.open(slot, pins).await?;
+        let (context, scheduler) = self.open(slot, pins).await?;
         let unplanned = (!sits_out(&context)).then(|| self.unplanned.clone());
         let early_until = self.early_until(slot);
         let sponsors = self.budget.sponsors.clone();
@@ -219,18 +219,13 @@ impl Plan {
         self.occurrences.follow_feeds(self.scheduler.with_feeds().iter(), &context);
         self.opener.record_role(&context);
         self.occurrences.signs_from.store(self.opener.journal.opens().unwrap_or_default(), Ordering::Relaxed);
-        let begun = Begun { context: context.clone(), rule, scheduler };
-        if context.delay().waiting().is_zero() {
-            self.find_runs(begun).await;
-        } else {
-            // It is closed only while the pipeline stops.
-            drop(self.extended.send(begun).await);
-        }
+        // It is closed only while the pipeline stops.
+        drop(self.begun.send(Begun { context: context.clone(), scheduler }).await);
         Ok(context)
     }
 
     /// Opens a slot, and gives the scheduler the workflows at its pin.
-    async fn open(&self, slot: Slot, (head, pins): (Head, Vec<Pin>)) -> Result<(Opened, Reserved), NoPlan> {
+    async fn open(&self, slot: Slot, (head, pins): (Head, Vec<Pin>)) -> Result<(SlotContext, Reserved), NoPlan> {
         let mut registry = self.registry.lock().await;
         let delay = self.opener.delay(slot);
         let opening = self.opener.open(slot, (head, pins.clone()), delay).boxed();
@@ -257,26 +252,6 @@ impl Plan {
         Ok((opened, scheduler))
     }
 
-    /// Wakes an open slot's workflows, checks them, and passes the due ones on.
-    pub(super) async fn find_runs(&self, Begun { context, rule, scheduler }: Begun) {
-        self.budget.follow(context.slot);
-        let (sender, mut woken) = mpsc::unbounded_channel();
-        let delegating = self.workers.as_ref().filter(|_| context.unplanned.is_some()).map(|workers| {
-            let (local, remaining) = mpsc::unbounded_channel();
-            self.delegate(workers, std::mem::replace(&mut woken, remaining), local, &context).boxed()
-        });
-        // `poll_recv` alone would end a burst after tokio's budget of 128 items.
-        let woken = stream::poll_fn(move |task| {
-            woken.try_recv().map_or_else(|_| woken.poll_recv(task), |check| Poll::Ready(Some(check)))
-        });
-        tokio::join!(
-            scheduler.run(&self.occurrences, &self.budget.visits, &context, sender).boxed(),
-            OptionFuture::from(delegating),
-            self.work(woken.boxed().fuse(), &context, &rule).boxed(),
-            self.read_funds_of_feeds(&context).boxed(),
-        );
-    }
-
     /// Applies the publications and cancellations up to the slot's pin. A long synchronisation shows its progress.
     async fn sync(&self, registry: &mut Registry, head: &Head) -> Result<(), RpcError> {
         let pin = Pin { chain_id: self.network.target_chain, number: head.number, hash: head.hash };
@@ -290,7 +265,7 @@ impl Plan {
     }
 
     /// Tells the store of signed values which payers can pay, for the next few of them.
-    async fn read_funds_of_feeds(&self, context: &SlotContext) {
+    pub(super) async fn read_funds_of_feeds(&self, context: &SlotContext) {
         let payers = self.feeds.next_payers(funds::PAYERS_PER_CALL);
         let reading = funds::short(&self.target, self.contracts, payers.clone(), context);
         if let Some(short) = context.end.within(reading).await {
@@ -304,7 +279,8 @@ impl Plan {
 /// comes before the first later attempt.
 pub(super) fn must_be_known(network: &NetworkConfig, workflow: &Workflow, due_slot: Slot, slot: Slot) -> bool {
     let schedule = network.schedule();
-    let mut before_that = slot + 1..=network.next_attempt(slot);
+    let has_next_slot = network.edition(slot + 1).rules().attempts_every_slot;
+    let mut before_that = slot + 1..=if has_next_slot { slot + 1 } else { network.next_attempt(slot) };
     due_slot == slot
         && workflow.is_scheduled()
         && workflow.is_serial(network.edition(slot))

@@ -21,7 +21,7 @@ const PATIENT_ATTEMPTS: u64 = 2;
 pub(super) struct Selection<'a> {
     pub context: &'a SlotContext,
     pub prices: Prices<'a>,
-    /// In the slot's fair order. Attesters that are behind, or have a smaller quota, can then vote on the first batches.
+    /// In the slot's fair order. Attesters that are behind can then vote on the first batches.
     pub due: &'a [Occurrence],
     pub seen: &'a HashMap<Occurrence, Vec<SeenTask>>,
     pub in_flight: &'a InFlight,
@@ -32,8 +32,7 @@ impl Selection<'_> {
     /// The tasks that nobody has proposed and that the chain has room for: higher tips first, and equal ones in the fair order.
     pub fn candidates(&self) -> Vec<OwnTask> {
         let context = self.context;
-        let is_awaited =
-            |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(&task.op, context.slot, context.head.timestamp);
+        let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, context);
         let mut routine: Vec<OwnTask> = self.own_tasks().filter(|own| !is_awaited(own)).collect();
         let mut tipped: Vec<OwnTask> = routine.extract_if(.., |(task, _)| context.is_tipped(task)).collect();
         tipped.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
@@ -45,14 +44,10 @@ impl Selection<'_> {
         covered(tasks, context, |task| self.prices.binding_surcharge(task))
     }
 
-    /// The operations that may execute before these: those in flight, and those that earlier ranks have proposed.
+    /// The operations that may execute before these: those of earlier ranks and of other slots.
     pub fn earlier(&self, candidates: &[OwnTask]) -> Vec<Earlier> {
         let mut nonces: HashSet<_> = candidates.iter().map(|(task, _)| (task.op.sender, task.op.nonce)).collect();
         let mut steps = self.in_flight.unexecuted.steps(self.context.head.timestamp);
-        if !self.seen.is_empty() {
-            let proposed = self.own_tasks().filter(|own| self.prices.is_proposed(own, self.seen));
-            steps.extend(proposed.map(|(task, _)| Earlier::from(&task)));
-        }
         steps.retain(|Earlier { workflow, step, .. }| {
             !self.never_executes(*workflow) && nonces.insert((step.account, step.nonce))
         });

@@ -14,7 +14,7 @@ const LATE_PAUSE_PERIODS: u64 = 4;
 /// A run continues in every slot of this many periods after its last operation's slot. The operation executes in the first.
 const CONTINUING_PERIODS: u64 = 2;
 
-/// Whether a run that could first act in slot `first` is attempted in `slot`. A period has `every` slots.
+/// Whether `slot` is a regular attempt at a run that could first act in slot `first`. A period has `every` slots.
 #[must_use]
 pub fn is_attempt(edition: Edition, workflow: WorkflowId, first: Slot, slot: Slot, every: u64) -> bool {
     let Some(behind) = slot.checked_sub(first) else { return false };
@@ -29,6 +29,20 @@ pub fn is_attempt(edition: Edition, workflow: WorkflowId, first: Slot, slot: Slo
     let pause = if is_late { every.saturating_mul(late_periods) } else { every };
     // The slot depends on the workflow, so the retries of a burst use all slots.
     behind == 0 || (behind >= every && behind.wrapping_add(workflow).is_multiple_of(pause))
+}
+
+/// Whether the seventh edition attempts that run in `slot`, if its workflow's last result has the slot `result`.
+///
+/// A result pauses the run until its next regular attempt. Every other slot attempts it, so a deferral or a missed quorum
+/// causes no pause, and a run has no more results than regular attempts.
+#[must_use]
+pub fn is_attempt_after(result: Option<Slot>, workflow: WorkflowId, first: Slot, slot: Slot, every: u64) -> bool {
+    match result {
+        Some(result) if (first..slot).contains(&result) => {
+            (result + 1..=slot).any(|later| is_attempt(Edition::Seven, workflow, first, later, every))
+        }
+        _ => first <= slot,
+    }
 }
 
 /// Whether `slot` is one of the further attempts for operators that missed slot `first`, for example because its block
@@ -51,10 +65,22 @@ pub fn last_chance(network: &NetworkConfig, workflow: &Workflow, last: Slot) -> 
     without_retries + workflow.late_slots(&network.schedule())
 }
 
-/// Whether a run whose last operation has slot `last` is attempted in `slot`.
+/// Whether a run whose last success has slot `last` is attempted in `slot`. `result` is as in [`is_attempt_after`].
 #[must_use]
-pub fn is_continued(network: &NetworkConfig, workflow: WorkflowId, last: Slot, slot: Slot) -> bool {
-    let is_retry = is_attempt(network.edition(slot), workflow, last, slot, network.attempt_every_in(last));
+pub fn is_continued(
+    network: &NetworkConfig,
+    workflow: WorkflowId,
+    last: Slot,
+    result: Option<Slot>,
+    slot: Slot,
+) -> bool {
+    let edition = network.edition(slot);
+    let every = network.attempt_every_in(last);
+    let is_retry = if edition.rules().attempts_every_slot {
+        is_attempt_after(result.filter(|result| *result > last), workflow, last, slot, every)
+    } else {
+        is_attempt(edition, workflow, last, slot, every)
+    };
     last < slot && (slot <= last_prompt_slot(network, last) || is_retry)
 }
 

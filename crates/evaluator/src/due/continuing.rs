@@ -84,9 +84,7 @@ impl<H: History> AtSlot<'_, H> {
             owed = waiting.next(&listed_until);
         }
         let has_successor = is_triggered_again && self.may_run_again(workflow, past, part);
-        let is_polled = workflow.is_scheduled() || workflow.conditions().next().is_some();
-        let last = past.handled.map_or(self.slot, |(last, _)| last.slot);
-        require(is_polled || self.history.is_continued(workflow.id, last), NotDue::BetweenAttempts)?;
+        require(self.attempts_rest(workflow, past, due_time), NotDue::BetweenAttempts)?;
         let Some(evidence) = self.confirmed(workflow, &owed, self.age(workflow, part.due)).await? else {
             return self.while_interrupted(workflow, past, due_time).await;
         };
@@ -100,6 +98,18 @@ impl<H: History> AtSlot<'_, H> {
             ..self.beginning(past, part.due)
         };
         Ok(Decided { due_slot: part.due, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })
+    }
+
+    /// Whether this slot attempts the rest of a run.
+    fn attempts_rest(&self, workflow: &Workflow, past: &Past, due_time: Option<Slot>) -> bool {
+        let last = past.handled.map_or(self.slot, |(last, _)| last.slot);
+        let is_continued = || self.history.is_continued(workflow.id, last, past.last);
+        if !workflow.is_scheduled() {
+            return workflow.conditions().next().is_some() || is_continued();
+        }
+        // Before the seventh edition, a schedule's attempts do not depend on its reverts, so the caller has selected them.
+        let is_attempted = |due_slot| self.history.is_attempted(workflow, due_slot, due_slot, past.last);
+        !self.edition.rules().attempts_every_slot || is_continued() || due_time.is_some_and(is_attempted)
     }
 
     /// Whether the schedule, the limit and the feeds allow another run after this one.

@@ -139,8 +139,8 @@ pub trait History {
         true
     }
 
-    /// Whether a run whose last operation has this slot is attempted in this one.
-    fn is_continued(&self, _workflow: WorkflowId, _last: Slot) -> bool {
+    /// Whether a run whose last success has the slot `last` is attempted in this one.
+    fn is_continued(&self, _workflow: WorkflowId, _last: Slot, _executed: Option<Slot>) -> bool {
         true
     }
 }

@@ -10,7 +10,7 @@ use ditto_protocol::task::{Task, TaskHashes};
 use ditto_runtime::stage::Outcome;
 use ditto_settlement::evidence::{Evidence, SignedProposal};
 
-use super::{Checked, Judge, OpenSlot};
+use super::{Checked, Judge, OpenSlot, verify};
 use crate::pipeline::messages::{ProposeInput, SlotContext, Unplanned};
 use crate::pipeline::seen_task::SeenTask;
 
@@ -42,14 +42,15 @@ impl OpenSlot {
         if heard.batches.insert(id.index) { Ok(other) } else { Err("duplicate") }
     }
 
-    /// Has the plan evaluate the batch's occurrences that it left out. Without a result, this operator abstains.
-    fn request_unplanned(&mut self, batch: &ProposedBatch) {
+    /// Has the plan run the batch's occurrences that have no result yet. Without one, this operator abstains.
+    fn request_results(&mut self, batch: &ProposedBatch) {
         let Some(context) = &self.context else { return };
         let Some(plan) = &context.unplanned else { return };
-        let unplanned = batch.tasks.iter().filter(|task| self.due.insert(task.occurrence));
-        let occurrences: Vec<_> = unplanned.map(|task| (task.occurrence, task.inputs.clone())).collect();
+        let open = batch.tasks.iter().filter(|task| !self.results.contains_key(&task.occurrence));
+        let occurrences: Vec<_> = open.map(|task| (task.occurrence, task.inputs.clone())).collect();
+        self.due.extend(occurrences.iter().map(|(occurrence, _)| occurrence));
         if !occurrences.is_empty() && plan.try_send(Unplanned { context: context.clone(), occurrences }).is_err() {
-            tracing::warn!("no room to evaluate a batch's unplanned occurrences; abstaining from them");
+            tracing::warn!("no room to request the runs of a proposed batch");
         }
     }
 }
@@ -181,8 +182,8 @@ impl Judge {
             match open.splits.is_sound(checked.id) {
                 None => open.incomplete.push(checked),
                 Some(true) => {
-                    self.cover(context, &checked);
-                    open.request_unplanned(&checked.batch);
+                    self.cover(context, &open, &checked);
+                    open.request_results(&checked.batch);
                     open.waiting.push(checked);
                 }
                 Some(false) => {
@@ -228,10 +229,15 @@ impl Judge {
         Ok(())
     }
 
-    /// Notifies the proposer of the tasks that are already proposed. Does not wait for it, because it may be waiting
-    /// for this stage.
-    fn cover(&self, context: &SlotContext, checked: &Checked) {
-        self.load.proposed(context.slot, checked.batch.tasks.iter().map(|task| task.occurrence));
+    /// Records a batch's operations as in flight, and notifies the proposer of its tasks. Does not wait for the proposer,
+    /// because it may be waiting for this stage.
+    fn cover(&self, context: &SlotContext, open: &OpenSlot, checked: &Checked) {
+        for task in &checked.batch.tasks {
+            self.in_flight.unexecuted.proposed(task, context);
+            if let Some(result) = open.results.get(&task.occurrence) {
+                verify(&self.in_flight, task.occurrence, result, context);
+            }
+        }
         let batch = BatchSize::of(&checked.batch);
         let seen = |(task, hashes): (&Task, &TaskHashes)| {
             (task.occurrence, SeenTask { id: hashes.id(), pre_verification_gas: task.op.pre_verification_gas, batch })

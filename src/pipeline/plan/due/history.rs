@@ -9,9 +9,7 @@ use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::{CursorRecorded, isSpentCall, recordsCursorsCall};
 use ditto_chain::{LogEntry, LogFilter, Request};
-use ditto_evaluator::internal::{
-    AtSlot, Executed, History, Position, Trailer, Window, Windows, is_continued, outcome_in,
-};
+use ditto_evaluator::internal::{AtSlot, Executed, History, Position, Trailer, Window, Windows, outcome_in};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::PinTimes;
@@ -21,12 +19,12 @@ use ditto_sandbox::{Event, Read};
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, Workflow};
 
+use super::attempts::Known;
 use super::blocks::Purpose;
 use super::events::Unread;
 use super::executions::Needs;
 use super::old_reads::OldReads;
-use super::{Occurrences, TriggerCheck, Unknown, logs, pin_of, returned};
-use crate::pipeline::in_flight::InFlight;
+use super::{Occurrences, Origin, TriggerCheck, Unknown, logs, pin_of, returned};
 use crate::pipeline::messages::SlotContext;
 
 /// The search for a trailer also covers this many earlier slots, because a list's other operations are needed next.
@@ -39,6 +37,7 @@ pub(super) struct Indexed<'a> {
     context: &'a SlotContext,
     /// Whether the number of executions matters, and not only the last ones.
     pub needs_count: bool,
+    origin: Origin,
     old_reads: Option<&'a OldReads>,
 }
 
@@ -50,13 +49,14 @@ struct Block {
 impl Occurrences {
     /// The evaluator's rules in a slot.
     pub(super) fn at<'a>(&'a self, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
-        let history = Indexed { of: self, context, needs_count: true, old_reads: None };
+        let history = Indexed { of: self, context, needs_count: true, origin: Origin::Own, old_reads: None };
         AtSlot { history, network: &self.network, slot: context.slot, edition: context.edition, pins: &context.pins }
     }
 
     /// The same for a check that evaluates conditions.
     pub(super) fn checking<'a>(&'a self, check: &'a TriggerCheck, context: &'a SlotContext) -> AtSlot<'a, Indexed<'a>> {
         let mut rules = self.at(context);
+        rules.history.origin = check.origin;
         rules.history.old_reads = Some(&check.old_reads);
         rules
     }
@@ -204,9 +204,8 @@ impl History for Indexed<'_> {
     }
 
     fn is_in_flight(&self, workflow: WorkflowId, executed: Option<Slot>) -> bool {
-        let Self { of, context, .. } = *self;
-        let every = of.network.attempt_every_in(context.slot);
-        is_in_flight(&of.in_flight, workflow, context.slot, executed, every, context.room.is_scarce())
+        self.of.in_flight.executed(workflow, executed);
+        self.origin == Origin::Own && self.of.is_in_flight(workflow, self.context)
     }
 
     fn had_nothing_to_do(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
@@ -214,15 +213,19 @@ impl History for Indexed<'_> {
     }
 
     fn is_attempted(&self, workflow: &Workflow, due_slot: Slot, could_act: Slot, executed: Option<Slot>) -> bool {
-        self.of.is_attempted(workflow, due_slot, could_act, self.context.slot, Some(executed))
+        self.of.is_attempted(workflow, due_slot, could_act, self.context.slot, self.known(executed))
     }
 
-    fn is_continued(&self, workflow: WorkflowId, last: Slot) -> bool {
-        is_continued(&self.of.network, workflow, last, self.context.slot)
+    fn is_continued(&self, workflow: WorkflowId, last: Slot, executed: Option<Slot>) -> bool {
+        self.of.is_continued(workflow, last, self.context.slot, self.known(executed))
     }
 }
 
 impl Indexed<'_> {
+    fn known(&self, executed: Option<Slot>) -> Known {
+        Known { origin: self.origin, executed: Some(executed) }
+    }
+
     /// Whether the EntryPoint's log shows that an execution succeeded.
     async fn logged_result(&self, account: Address, execution: Occurrence) -> Result<bool, Unknown> {
         let topics = vec![vec![UserOperationEvent::SIGNATURE_HASH], Vec::new(), vec![account.into_word()]];
@@ -273,32 +276,4 @@ impl Indexed<'_> {
             Unknown
         })
     }
-}
-
-/// Whether this operator waits for its last operation of a workflow. `executed` is the last one that the chain shows.
-fn is_in_flight(records: &InFlight, id: u64, slot: Slot, executed: Option<Slot>, every: u64, is_scarce: bool) -> bool {
-    let is_overloaded = records.was_overloaded(slot.saturating_sub(every));
-    let last = records.last_approved(id, executed);
-    let age = records.first_approved(id).map_or(0, |first| slot.saturating_sub(first));
-    // An operation that did not execute may mean that operators are out of step. All act when a second period begins.
-    if age >= every && slot % (2 * every) == every {
-        return false;
-    }
-    // On a full chain, a second operation for the same nonce would take another workflow's room.
-    let takes_room = is_scarce && (1..every).contains(&age);
-    takes_room
-        || last.is_some_and(|sent| waits(sent, slot, every, is_overloaded))
-        || records.was_just_attempted(id, slot, executed)
-}
-
-/// Whether an operator that approved an operation in slot `sent` leaves its workflow alone in a later slot.
-///
-/// Operators may have approved in different slots, because some were late once. If all of them always waited, the
-/// rest would never be a quorum. So in every second period none of them waits, which also retries a failed attempt
-/// soon. An overloaded operator still waits for an operation of the same period, to save work.
-fn waits(sent: Slot, slot: Slot, every: u64, is_overloaded: bool) -> bool {
-    let period = slot / every;
-    sent < slot
-        && slot < sent.saturating_add(every)
-        && (period.is_multiple_of(2) || (is_overloaded && sent / every == period))
 }

@@ -5,10 +5,11 @@
 //! gets the same result, whenever it started and whatever it saw or missed. All remembered data could be read
 //! again.
 //!
-//! The evaluator has the rules for serial workflows: `serial` selects their checks, and `history` answers its questions from
+//! The evaluator has the rules for serial workflows: `serial` and `attempts` select their checks, and `history` answers its questions from
 //! this operator's indexes. `overlap` has the rules for several operations in flight. If an endpoint does not answer, it is
 //! unknown whether an occurrence is due, and the operator abstains.
 
+mod attempts;
 mod block_store;
 mod blocks;
 mod due_slots;
@@ -41,6 +42,7 @@ use ditto_protocol::internal::reads_chain;
 use ditto_protocol::network::{NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_runtime::stage::Deadline;
 use ditto_sandbox::ReadAnswer;
 use tokio::sync::Semaphore;
 
@@ -51,6 +53,7 @@ use crate::pipeline::ending::{NotDue, Run};
 pub use crate::pipeline::in_flight::InFlight;
 pub use crate::pipeline::messages::Events;
 use crate::pipeline::messages::SlotContext;
+pub(crate) use attempts::Origin;
 use blocks::Blocks;
 use ditto_workflow::reads::ReadCache;
 pub use ditto_workflow::registry::REVERTS;
@@ -78,14 +81,14 @@ pub struct Candidate {
     pub evidence: Result<Arc<[Observation]>, Unknown>,
     /// The logs that triggered it, in the second edition.
     pub events: Events,
-    /// An earlier operation of its workflow may still execute, so this operator neither simulates nor rejects it.
+    /// An earlier operation of its workflow may still execute, so this operator runs it only if it is proposed.
     pub in_flight: bool,
 }
 
 impl Candidate {
     pub(super) fn run(&self) -> Run {
         let (workflow, follows_backlog) = (self.workflow.clone(), self.events.owed.follows_backlog);
-        Run { workflow, occurrence: self.occurrence, due_slot: self.due_slot, follows_backlog, is_announced: false }
+        Run { workflow, occurrence: self.occurrence, due_slot: self.due_slot, follows_backlog }
     }
 }
 
@@ -205,7 +208,7 @@ impl Occurrences {
         self.lineage.derived(Some(&context.derived))
     }
 
-    /// Checks whether an occurrence is due. Without an answer by the slot's end, its evidence is unknown.
+    /// Checks whether an occurrence is due. Without an answer by the check's deadline, its evidence is unknown.
     pub(crate) async fn decide(&self, check: &TriggerCheck, context: &SlotContext) -> Result<Candidate, NotDue> {
         let deciding = async {
             self.require_chains(&check.workflow, context)?;
@@ -216,7 +219,7 @@ impl Occurrences {
         };
         // Pinned, because each move of this future would add its size to the enclosing future.
         let late = || if check.work() == Work::Conditions { Stop::Condition } else { Stop::Unknown };
-        let decided = context.end.within(pin!(deciding)).await.unwrap_or_else(|| Err(late()));
+        let decided = check.until.unwrap_or(context.end).within(pin!(deciding)).await.unwrap_or_else(|| Err(late()));
         let is_known = !matches!(decided, Err(Stop::Unknown | Stop::Condition | Stop::NotFinal));
         let (succeeded, failed) = (is_known.into(), (!is_known).into());
         // An author can make a condition fail, and a sleeper's check needs few reads: neither shows whether due work can be done.
@@ -265,12 +268,12 @@ impl Occurrences {
     }
 
     /// The occurrences to check for a workflow in a slot.
-    pub(crate) fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot) -> Vec<TriggerCheck> {
+    pub(crate) fn checks_of(&self, workflow: &Arc<Workflow>, slot: Slot, origin: Origin) -> Vec<TriggerCheck> {
         if !workflow.is_known_in(self.network.edition(slot)) {
             return Vec::new();
         }
         if workflow.is_serial(self.network.edition(slot)) {
-            return self.serial_check(workflow, slot).into_iter().collect();
+            return self.serial_check(workflow, slot, origin).into_iter().collect();
         }
         self.overlapping_checks(workflow, slot)
     }
@@ -292,12 +295,23 @@ pub struct TriggerCheck {
     spans: Vec<Span>,
     /// One of its conditions needs much gas.
     pub(super) is_heavy: bool,
+    /// Its deadline, if that is not the slot's end.
+    pub(super) until: Option<Deadline>,
+    origin: Origin,
     old_reads: OldReads,
 }
 
 impl TriggerCheck {
     fn new(occurrence: Occurrence, workflow: Arc<Workflow>, spans: Vec<Span>) -> Self {
-        Self { occurrence, workflow, spans, is_heavy: false, old_reads: OldReads::default() }
+        Self {
+            occurrence,
+            workflow,
+            spans,
+            is_heavy: false,
+            until: None,
+            origin: Origin::Own,
+            old_reads: OldReads::default(),
+        }
     }
 
     /// Whether it has called a condition at an earlier block in vain.
@@ -316,7 +330,7 @@ impl TriggerCheck {
 
     pub(crate) fn run(&self) -> Run {
         let (workflow, due_slot) = (self.workflow.clone(), self.due_slot());
-        Run { workflow, occurrence: self.occurrence, due_slot, follows_backlog: false, is_announced: false }
+        Run { workflow, occurrence: self.occurrence, due_slot, follows_backlog: false }
     }
 
     fn candidate(&self, evidence: Result<Vec<Observation>, Unknown>) -> Candidate {

@@ -1,19 +1,16 @@
 //! Selects the slots in which a serial workflow (one operation in flight at a time) is checked, and has the evaluator decide.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
-use ditto_evaluator::internal::{
-    Past, is_attempt, is_continued, is_prompt_retry, last_chance, last_prompt_slot, open_slots, pace,
-};
+use ditto_evaluator::internal::{Past, last_chance, last_prompt_slot, open_slots, pace};
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::Occurrence;
 use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
 
-use super::{Candidate, Occurrences, REVERTS, SETTLED_SECONDS, Stop, TriggerCheck, Unknown};
-use crate::pipeline::delay::OPEN_SLOTS;
+use super::attempts::Known;
+use super::{Candidate, Occurrences, Origin, REVERTS, SETTLED_SECONDS, Stop, TriggerCheck, Unknown};
 use crate::pipeline::derived::LastPart;
 use crate::pipeline::ending::NotDue;
 use crate::pipeline::hints::Hint;
@@ -22,7 +19,7 @@ use crate::pipeline::messages::{Events, SlotContext};
 impl Occurrences {
     /// The occurrence to check in a slot for a serial workflow: if its last due time is open and attempted now, or its last
     /// run goes on.
-    pub(super) fn serial_check(&self, workflow: &Arc<Workflow>, slot: Slot) -> Option<TriggerCheck> {
+    pub(super) fn serial_check(&self, workflow: &Arc<Workflow>, slot: Slot, origin: Origin) -> Option<TriggerCheck> {
         let pace = self.pace(workflow);
         if workflow.options.is_err()
             || !workflow.is_open(slot, &pace.schedule, pace.pin_lag)
@@ -35,14 +32,16 @@ impl Occurrences {
             return None;
         }
         let due_slot = self.open_due_time(workflow, slot);
-        let is_attempted = due_slot.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, slot, None));
+        let known = Known { origin, executed: None };
+        let is_attempted =
+            due_slot.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, slot, known));
         let is_due = is_attempted && self.has_new_values(workflow, slot, |_| false);
-        if !is_due && !self.last_part(workflow, slot).is_some_and(|last| self.goes_on(workflow, last, slot)) {
+        if !is_due && !self.last_part(workflow, slot).is_some_and(|last| self.goes_on(workflow, last, slot, known)) {
             return None;
         }
         let occurrence = Occurrence { workflow: workflow.id, slot };
         let spans = due_slot.map(Span::of).into_iter().collect();
-        Some(TriggerCheck::new(occurrence, workflow.clone(), spans))
+        Some(TriggerCheck { origin, ..TriggerCheck::new(occurrence, workflow.clone(), spans) })
     }
 
     /// A workflow's latest due time, unless that is too old in a slot.
@@ -60,65 +59,6 @@ impl Occurrences {
 
     pub(super) fn has_ended(&self, workflow: &Workflow) -> bool {
         self.lineage.derived(None).ended.get(&workflow.id).is_some()
-    }
-
-    /// Whether a due time is attempted in a slot, unless it was served. Its retries count from `could_act`. `executed` is the
-    /// slot of the workflow's last execution, or `None` if that has not been read.
-    pub(super) fn is_attempted(
-        &self,
-        workflow: &Workflow,
-        due_slot: Slot,
-        could_act: Slot,
-        slot: Slot,
-        executed: Option<Option<Slot>>,
-    ) -> bool {
-        let edition = self.network.edition(slot);
-        let every = self.network.attempt_every_in(due_slot);
-        let first = workflow.first_attempt(could_act, &self.pace(workflow));
-        // An operator that has tried it waits for the result, and a revert waits for its retry.
-        let was_missed = || {
-            let attempted = self.lineage.derived(None).attempted.get(&workflow.id);
-            let has_tried =
-                |(tried, seen): (Slot, _)| (first..slot).contains(&tried) && executed.is_none_or(|now| now == seen);
-            !attempted.is_some_and(has_tried) && executed.flatten() < Some(first)
-        };
-        // Further attempts would only add to an overload.
-        let has_time = || !self.in_flight.was_overloaded(first);
-        // An operation that lost its place to others keeps trying. The scheduler asks up to a period ahead.
-        let recently = slot.saturating_sub(every + 1);
-        let was_left_out = || {
-            self.in_flight.is_unproposed(workflow.id, recently.max(first))
-                && !self.in_flight.was_overloaded(recently)
-                && executed.flatten() < Some(recently.max(first))
-        };
-        let is_attempt = is_attempt(edition, workflow.id, first, slot, every)
-            || (is_prompt_retry(edition, first, slot, every) && has_time() && was_missed())
-            || (edition.rules().retries_unproposed && was_left_out());
-        // A predecessor that had nothing to do at a scheduled time owes nothing. Events keep waiting after such a run.
-        let inherits = workflow.takeover().is_some() && workflow.is_scheduled();
-        let predecessors = workflow.predecessors.iter().filter(|_| inherits).map(|publication| publication.id);
-        // A record of this very slot may be the scheduler's, which full evaluation must be able to contradict.
-        let recorded = due_slot + u64::from(due_slot == slot);
-        is_attempt && !predecessors.chain([workflow.id]).any(|id| self.in_flight.is_over(id, recorded))
-    }
-
-    /// Records that this operator has taken a workflow up in a slot, so that it needs no prompt retry.
-    pub(crate) fn note_attempt(&self, workflow: &Workflow, executed: Option<Slot>, context: &SlotContext) {
-        // The first slots after a start lead to no vote.
-        if context.edition.rules().prompt_retries && context.slot >= self.signs_from.load(Ordering::Relaxed) {
-            let attempt = (context.slot, executed);
-            // The check of a later slot may have ended first.
-            let later_slots = context.slot + 1..context.slot + OPEN_SLOTS as Slot;
-            let attempted = &self.derived(context).attempted;
-            attempted.update(workflow.id, |last| {
-                last.copied().filter(|(slot, _)| later_slots.contains(slot)).unwrap_or(attempt)
-            });
-        }
-    }
-
-    /// Records that a workflow's operation of a slot was not proposed, and returns whether that is so.
-    pub(crate) fn note_unproposed(&self, workflow: WorkflowId, slot: Slot) -> bool {
-        self.in_flight.built(workflow, slot)
     }
 
     /// The last operation of a scheduled workflow, if its run has several. Any other workflow is checked in every slot.
@@ -140,8 +80,8 @@ impl Occurrences {
     }
 
     /// Whether a slot attempts the rest of a run, or a due time that had to wait for its end.
-    pub(super) fn goes_on(&self, workflow: &Workflow, last: LastPart, slot: Slot) -> bool {
-        slot <= self.last_slot_after(workflow, last) && is_continued(&self.network, workflow.id, last.slot, slot)
+    pub(super) fn goes_on(&self, workflow: &Workflow, last: LastPart, slot: Slot, known: Known) -> bool {
+        slot <= self.last_slot_after(workflow, last) && self.is_continued(workflow.id, last.slot, slot, known)
     }
 
     /// The last slot for which [`Self::goes_on`] can hold.

@@ -6,7 +6,8 @@ use ditto_evaluator::internal::MAX_BACKOFF_PERIODS;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::{Trigger, Workflow};
 
-use super::{Occurrences, SETTLED_SECONDS, TriggerCheck};
+use super::attempts::Known;
+use super::{Occurrences, Origin, SETTLED_SECONDS, TriggerCheck};
 use crate::pipeline::messages::SlotContext;
 
 /// Schedules are searched this far ahead, which bounds the cost of those that never match.
@@ -14,8 +15,13 @@ const HORIZON_SECONDS: u64 = 86_400;
 
 impl Occurrences {
     /// A workflow's checks in a slot, without the retries of a due time that is known to be served.
-    pub(crate) fn open_checks(&self, workflow: &Arc<Workflow>, context: &SlotContext) -> Vec<TriggerCheck> {
-        let mut checks = self.checks_of(workflow, context.slot);
+    pub(crate) fn open_checks(
+        &self,
+        workflow: &Arc<Workflow>,
+        context: &SlotContext,
+        origin: Origin,
+    ) -> Vec<TriggerCheck> {
+        let mut checks = self.checks_of(workflow, context.slot, origin);
         if workflow.is_serial(context.edition) {
             let is_served =
                 |due_slot| due_slot < context.slot && self.executions.served_in(workflow, due_slot, context).is_some();
@@ -66,9 +72,14 @@ impl Occurrences {
         let every = self.network.attempt_every_in(open.unwrap_or(from));
         let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
         let last_part = self.last_part(workflow, from).filter(|last| from <= self.last_slot_after(workflow, *last));
+        let known = Known { origin: Origin::Own, executed: None };
+        // A served due time needs only its regular attempts, because a reorganisation makes the scheduler ask again.
+        let is_served = context.edition.rules().attempts_every_slot
+            && open.is_some_and(|due_slot| self.executions.served_in(workflow, due_slot, context).is_some());
+        let of_due_time = if is_served { Known { executed: Some(Some(from - 1)), ..known } } else { known };
         let is_retry = |slot: &Slot| {
-            open.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, *slot, None))
-                || last_part.is_some_and(|last| self.goes_on(workflow, last, *slot))
+            open.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, *slot, of_due_time))
+                || last_part.is_some_and(|last| self.goes_on(workflow, last, *slot, known))
         };
         let retry = if open.is_some() || last_part.is_some() { slots.find(is_retry) } else { None };
         let last = retry.or(due).unwrap_or(from + HORIZON_SECONDS / schedule.slot_seconds.max(1));

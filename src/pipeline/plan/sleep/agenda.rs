@@ -471,7 +471,7 @@ pub(crate) fn depends_only_on_reads(workflow: &Workflow, edition: Edition) -> bo
 }
 
 /// Whether only events make a workflow due, and the event index can follow them.
-pub(crate) fn sleeps_on_events(workflow: &Workflow, edition: Edition, pins: &[Pin]) -> bool {
+fn sleeps_on_events(workflow: &Workflow, edition: Edition, pins: &[Pin]) -> bool {
     let has_only_events = workflow.events().next().is_some() && !workflow.is_scheduled();
     has_only_events && workflow.is_serial(edition) && has_pins(workflow, pins)
 }

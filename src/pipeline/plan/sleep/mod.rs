@@ -41,7 +41,7 @@ use futures::future::join_all;
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::mpsc;
 
-use super::due::{Changes, Occurrences, SETTLED_SECONDS, TriggerCheck};
+use super::due::{Changes, Occurrences, Origin, SETTLED_SECONDS, TriggerCheck};
 use super::funds::least_prefund;
 use crate::config::WatchersConfig;
 use crate::load::visits::Visits;
@@ -52,7 +52,7 @@ use crate::pipeline::ending::close;
 use crate::pipeline::hints::{Hint, Hints, Sleep};
 use crate::pipeline::messages::SlotContext;
 use agenda::Agenda;
-pub(super) use agenda::{depends_only_on_reads, sleeps_on_events};
+pub(super) use agenda::depends_only_on_reads;
 use refresh::{Mirrored, Refresh};
 use slot::{Now, Step, Timetable};
 
@@ -99,7 +99,7 @@ struct InSlot<'a> {
 
 impl Timetable for InSlot<'_> {
     fn checks(&self, workflow: &Arc<Workflow>) -> Vec<TriggerCheck> {
-        self.occurrences.open_checks(workflow, self.context)
+        self.occurrences.open_checks(workflow, self.context, Origin::Own)
     }
 
     fn next_check(&self, workflow: &Workflow, from: Slot) -> Option<Slot> {
@@ -318,15 +318,17 @@ impl Reserved {
         if is_wrong {
             mirrors.values_mut().for_each(|mirrored| mirrored.mirror.distrust_traces());
         }
+        let settled_slots = SETTLED_SECONDS / scheduler.slot.as_secs().max(1);
         if has_other_rules {
             agenda.wake_quiet(0);
         } else if changes.is_reorganised && has_serial {
             // An execution may have been undone. Only serial workflows sleep because of those.
-            agenda.wake_quiet(slot.saturating_sub(SETTLED_SECONDS / scheduler.slot.as_secs().max(1)).max(1));
+            agenda.wake_quiet(slot.saturating_sub(settled_slots).max(1));
         }
         if changes.is_reorganised && context.edition.rules().prompt_retries {
-            // The records of attempts are gone, so their due times are retried. A slot may have had two plans.
-            agenda.retime_recent(2 * occurrences.attempt_every_in(slot));
+            // The records of attempts and results are gone, so their due times are retried. A slot may have had two plans.
+            let has_results = context.edition.rules().attempts_every_slot;
+            agenda.retime_recent(2 * if has_results { settled_slots } else { occurrences.attempt_every_in(slot) });
         }
         agenda.wake_with_successors(changes.woken);
         let step = agenda.begin(now, is_repeated, visits.awake);

@@ -327,7 +327,7 @@ impl History for &Scenario {
         self.is_attempted
     }
 
-    fn is_continued(&self, _: WorkflowId, last: Slot) -> bool {
+    fn is_continued(&self, _: WorkflowId, last: Slot, _: Option<Slot>) -> bool {
         self.could_act.set(Some(last));
         self.is_attempted
     }

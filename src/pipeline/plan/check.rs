@@ -1,0 +1,328 @@
+//! Checks a part of a slot's queue, and makes the due runs ready. A local problem ends a run, and the operator abstains.
+//!
+//! ```text
+//!   triggers ─► funds ─► code ─► signed values ─► ready
+//!      └──────────┴────────┴──────────┴─────────► finish
+//! ```
+//!
+//! Slow checks do not delay others: after a while, the part is announced with the known results. A run whose check is
+//! pending counts as due and gets its result later, even if that is "not due". So no operator is judged wrong for
+//! knowing it sooner.
+
+use std::collections::{BTreeMap, HashSet};
+use std::time::Duration;
+
+use ditto_protocol::committee::Eligibility;
+use ditto_protocol::task::Occurrence;
+use ditto_runtime::stage::Deadline;
+use futures::stream::{self, BoxStream};
+use futures::{Stream, StreamExt};
+
+use super::due::{Candidate, Origin, TriggerCheck};
+use super::queue::{LARGEST_PART, RunQueue};
+use super::stage::must_be_known;
+use super::{Plan, funds};
+use crate::load::control::Deferral;
+use crate::observe::failures::Work;
+use crate::observe::history::Event;
+use crate::observe::reaction::record_step;
+use crate::pipeline::ending::{Ending, NotDue, Run};
+use crate::pipeline::hints::Sleep;
+use crate::pipeline::messages::{Due, JudgeInput, LocalResult, Note, SlotContext, Trouble};
+
+/// Checks of one kind that run at the same time, because each may wait for an endpoint.
+const CONCURRENT: usize = 256;
+/// A part waits for its checks during this share of a slot. An honest endpoint needs some milliseconds, and due workflows
+/// must still be simulated, built and proposed.
+const CHECKS_PERCENT: u32 = 25;
+/// Checks end with their slot, but get at least this share of one.
+const LEAST_TIME_PERCENT: u32 = 50;
+/// Occurrences whose code is fetched together, while the earlier ones run.
+const NEW_CODES: usize = 64;
+
+type Checked = (Occurrence, Result<Candidate, Ending>);
+
+/// Checks that began together, until each has ended or made its run ready.
+struct Part<'a> {
+    plan: &'a Plan,
+    queue: &'a RunQueue,
+    origin: Origin,
+    until: Deadline,
+    /// The runs whose checks have no result yet.
+    pending: BTreeMap<Occurrence, Run>,
+    /// The runs that the own lane leaves out, until the other stages are told.
+    skipped: Vec<Occurrence>,
+    funds: Option<funds::EarlyFunds>,
+}
+
+impl Plan {
+    /// Checks a part of a lane. `on_ready` is called before its first runs become ready.
+    pub(super) async fn check_part(
+        &self,
+        checks: Vec<TriggerCheck>,
+        queue: &RunQueue,
+        origin: Origin,
+        on_ready: &(dyn Fn() + Sync),
+    ) {
+        let context = &queue.context;
+        let in_order: Vec<Occurrence> = checks.iter().map(|check| check.occurrence).collect();
+        let mut part = Part::new(self, &checks, queue, origin);
+        let mut results = part.start(checks);
+        let checked = collect_for(self.part_of_slot(CHECKS_PERCENT), &mut results).await;
+        let due = part.screen(checked).await;
+        if origin == Origin::Own {
+            let found: HashSet<Occurrence> = due.iter().map(|due| due.occurrence).collect();
+            let is_announced =
+                |occurrence: &&Occurrence| found.contains(occurrence) || part.pending.contains_key(occurrence);
+            let due = in_order.iter().filter(is_announced).copied().collect();
+            self.finish.note(Note::Added { slot: context.slot, due }, context).await;
+        }
+        on_ready();
+        part.make_ready(due).await;
+        queue.end_part(origin, in_order.len());
+
+        // Results that arrive together stay together, or a slow endpoint would get a request for each.
+        let mut later = results.ready_chunks(LARGEST_PART);
+        while let Some(checked) = later.next().await {
+            let due = part.screen(checked).await;
+            part.make_ready(due).await;
+        }
+        // The time ended before these checks began.
+        if !context.gate.is_void() {
+            for run in std::mem::take(&mut part.pending).into_values() {
+                part.end(run, Ending::Deferred(Deferral::NoTime)).await;
+            }
+            part.report_skipped().await;
+        }
+    }
+
+    async fn check(&self, check: TriggerCheck, context: &SlotContext, origin: Origin) -> Checked {
+        if context.is_pin_assumed && check.workflow.chains().next().is_some() {
+            return (check.occurrence, Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger))));
+        }
+        let result = match self.occurrences.decide(&check, context).await {
+            Ok(due) if due.in_flight => Err(Ending::InFlight),
+            Ok(due) if origin == Origin::Proposed || self.is_paid_for(&due, context).await => Ok(due),
+            Ok(_) => Err(Ending::Unsponsored),
+            Err(why) if origin == Origin::Proposed && !may_reject(why, context) => {
+                Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger)))
+            }
+            Err(why) => Err(Ending::NotDue(why)),
+        };
+        if check.lacks_old_state() {
+            self.stats.participation.note(context.slot, |record| record.lacks_old_state = true);
+        }
+        (check.occurrence, result)
+    }
+
+    pub(super) fn part_of_slot(&self, percent: u32) -> Duration {
+        Duration::from_secs(self.network.slot_seconds) * percent / 100
+    }
+}
+
+/// Whether a proposed task is rejected for this reason, and does not only get an abstention.
+///
+/// After a slot's end, this operator's records may come from later slots. Before the seventh edition, its attempts depend
+/// on its records too.
+fn may_reject(why: NotDue, context: &SlotContext) -> bool {
+    !context.end.expired() && (why != NotDue::BetweenAttempts || context.edition.rules().attempts_every_slot)
+}
+
+impl<'a> Part<'a> {
+    fn new(plan: &'a Plan, checks: &[TriggerCheck], queue: &'a RunQueue, origin: Origin) -> Self {
+        let context = &queue.context;
+        let funds = plan.prefetch_for(checks, context);
+        plan.prefetch_nonces(checks, context);
+        let least = plan.part_of_slot(LEAST_TIME_PERCENT) + context.delay().waiting() * LEAST_TIME_PERCENT / 100;
+        let is_late = context.end.remaining().is_some_and(|left| left < least);
+        Self {
+            plan,
+            queue,
+            origin,
+            until: if is_late { Deadline::after(least) } else { context.end },
+            pending: checks.iter().map(|check| (check.occurrence, check.run())).collect(),
+            skipped: Vec::new(),
+            funds,
+        }
+    }
+
+    /// Starts the checks. Each kind has its own concurrency, so slow logs or heavy conditions delay no schedule.
+    fn start(&self, mut checks: Vec<TriggerCheck>) -> BoxStream<'a, Checked> {
+        let Self { plan, queue, origin, until, .. } = *self;
+        let context = &queue.context;
+        checks.iter_mut().for_each(|check| check.until = Some(until));
+        let start = |checks: Vec<TriggerCheck>, concurrent| {
+            let in_time = checks.into_iter().take_while(move |_| !until.expired() && !context.gate.is_void());
+            // Boxed, because the stream moves each future several times.
+            let check = move |check| Box::pin(plan.check(check, context, origin));
+            stream::iter(in_time).map(check).buffer_unordered(concurrent).boxed()
+        };
+        // One at a time, which leaves the other processors to cheap calls.
+        let heavy = start(checks.extract_if(.., |check| check.is_heavy).collect(), 1);
+        let kinds = [Work::Conditions, Work::Events, Work::Schedules]
+            .map(|work| start(checks.extract_if(.., |check| check.work() == work).collect(), CONCURRENT));
+        stream::select_all(kinds.into_iter().chain([heavy])).fuse().boxed()
+    }
+
+    /// Returns the runs that are due, have not executed and can be paid for. Ends the others.
+    async fn screen(&mut self, checked: Vec<Checked>) -> Vec<Candidate> {
+        let plan = self.plan;
+        let context = &self.queue.context;
+        let mut due = Vec::new();
+        let mut carried = Vec::new();
+        let mut ended = Vec::new();
+        for (occurrence, result) in checked {
+            match (result, self.pending.remove(&occurrence)) {
+                (Ok(candidate), _) if occurrence.slot == context.slot => due.push(candidate),
+                (Ok(candidate), _) => carried.push(candidate),
+                (Err(ending), run) => ended.extend(run.map(|run| (run, ending))),
+            }
+        }
+        let mut spent: BTreeMap<_, _> = carried.iter().map(|carried| (carried.occurrence, carried.run())).collect();
+        let open = plan.occurrences.unspent(carried, context.head.hash, self.until).await;
+        metrics::counter!("ditto_operator_carried_over_total").increment(open.len() as u64);
+        due.extend(open.into_iter().inspect(|open| drop(spent.remove(&open.occurrence))));
+        ended.extend(spent.into_values().map(|run| (run, Ending::NotDue(NotDue::Served))));
+        for candidate in due.iter().filter(|candidate| candidate.evidence.is_ok()) {
+            context.hints.found_work(&candidate.workflow, Sleep::Trigger);
+        }
+        plan.stats.due(context.slot, due.len());
+        let unfunded = funds::unaffordable(&plan.target, plan.contracts, &mut due, self.funds.as_ref(), context).await;
+        for (run, ending) in ended.into_iter().chain(unfunded.iter().map(|due| (due.run(), Ending::Unfunded))) {
+            self.end(run, ending).await;
+        }
+        due
+    }
+
+    /// Adds runs to the queue. Those with known code do not wait for the others' code.
+    async fn make_ready(&mut self, mut due: Vec<Candidate>) {
+        let plan = self.plan;
+        let context = &self.queue.context;
+        // An operator without a part in the slot runs only what the committee of a later attempt must know.
+        if context.unplanned.is_none() {
+            let is_unseated = context.own_eligibility == Eligibility::Unseated;
+            let runs = |due: &Candidate| {
+                is_unseated && must_be_known(&plan.network, &due.workflow, due.due_slot, context.slot)
+            };
+            self.skipped.extend(due.extract_if(.., |due| !runs(due)).map(|due| due.occurrence));
+        }
+        self.report_skipped().await;
+        if !due.is_empty() {
+            record_step("due", &context.head);
+        }
+        let (known, new): (Vec<_>, Vec<_>) = due.into_iter().partition(|due| plan.codes.has(due.workflow.code_hash));
+        self.add_with_code(known).await;
+        let mut new = new.into_iter();
+        while new.len() > 0 {
+            // After the deadline nothing is fetched, so one log line covers the rest.
+            let count = if self.until.expired() { new.len() } else { NEW_CODES };
+            self.add_with_code(new.by_ref().take(count).collect()).await;
+        }
+    }
+
+    async fn add_with_code(&self, due: Vec<Candidate>) {
+        let plan = self.plan;
+        let context = &self.queue.context;
+        let slot = context.slot;
+        // A check that used up its time has reported that. Its code is not late.
+        let needs_code = |candidate: &&Candidate| candidate.evidence.is_ok() || !self.until.expired();
+        let hashes: HashSet<_> = due.iter().filter(needs_code).map(|candidate| candidate.workflow.code_hash).collect();
+        let codes = plan.codes.running(&plan.target, hashes, (&context.head, context.edition), self.until).await;
+        let mut failed = codes.iter().filter_map(|(hash, code)| Some((hash, code.as_ref().err()?)));
+        if let Some((hash, error)) = failed.next() {
+            let others = failed.count();
+            tracing::error!(slot, code = %hash, others, %error, "cannot get the code; abstaining from its workflows");
+        }
+        let mut ready = Vec::new();
+        for candidate in due {
+            let run = candidate.run();
+            let Candidate { occurrence, workflow, due_slot, evidence, events, .. } = candidate;
+            let code = codes.get(&workflow.code_hash).and_then(|code| code.as_ref().ok());
+            let workflow = code.map_or_else(|| workflow.clone(), |code| workflow.running(code.hash));
+            plan.stats.record(occurrence, slot, || Event::Due { pin: context.head.number, code: workflow.code_hash });
+            let trouble = match (evidence, code) {
+                (Ok(evidence), Some(code)) => {
+                    let code = code.bytes.clone();
+                    let context = context.clone();
+                    let due = Due { context, occurrence, due_slot, workflow, code, evidence, events, permit: None };
+                    if self.has_values(&due).await {
+                        ready.push(due);
+                        continue;
+                    }
+                    Trouble::NoValue
+                }
+                (Err(_), _) => Trouble::Trigger,
+                (Ok(_), None) => Trouble::Code,
+            };
+            plan.finish.run(run, Ending::Result(LocalResult::Trouble(trouble)), context).await;
+        }
+        self.queue.add(self.origin, ready);
+    }
+
+    /// Whether all feeds of an occurrence have a value. The judge gets the occurrence, because a proposal may carry others.
+    async fn has_values(&self, due: &Due) -> bool {
+        if due.workflow.uses_feeds() {
+            let judge = self.plan.finish.judge.clone();
+            let until = due.context.votes_until;
+            let item = JudgeInput::UsesFeeds(Box::new(due.clone()));
+            due.context.gate.pass(async move { judge.offer(item, until).await }).await;
+        }
+        let Some(why) = &due.events.inputs.missing else { return true };
+        let outcome = Trouble::NoValue.label().to_owned();
+        let event = || Event::Simulated { outcome, detail: why.clone(), wall_ms: 0, reads: 0, memory_bytes: 0 };
+        self.plan.stats.record(due.occurrence, due.context.slot, event);
+        false
+    }
+
+    /// Ends a run. If only this operator's own records or time speak against it, a proposal can still have it run.
+    async fn end(&mut self, run: Run, ending: Ending) {
+        let context = &self.queue.context;
+        let is_local = matches!(
+            ending,
+            Ending::InFlight | Ending::Unsponsored | Ending::Deferred(_) | Ending::NotDue(NotDue::BetweenAttempts)
+        );
+        if self.origin == Origin::Own && is_local {
+            self.plan.finish.record(&run, ending, context).await;
+            self.skipped.push(run.occurrence);
+        } else {
+            self.plan.finish.run(run, ending, context).await;
+        }
+    }
+
+    async fn report_skipped(&mut self) {
+        let skipped = std::mem::take(&mut self.skipped);
+        self.queue.release(&skipped);
+        self.plan.finish.skip(skipped, &self.queue.context).await;
+    }
+}
+
+/// Collects a stream's items for some time, or until its end. Later items remain in the stream.
+pub(super) async fn collect_for<S: Stream + Unpin>(time: Duration, stream: &mut S) -> Vec<S::Item> {
+    let until = tokio::time::Instant::now() + time;
+    let mut known = Vec::new();
+    while let Ok(Some(item)) = tokio::time::timeout_at(until, stream.next()).await {
+        known.push(item);
+    }
+    known
+}
+
+#[cfg(test)]
+#[allow(clippy::unwrap_used)]
+mod tests {
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn finished_checks_do_not_wait_for_a_slow_one() {
+        let (finish, finished) = tokio::sync::oneshot::channel();
+        let slow = async { finished.await.unwrap() }.boxed();
+        let checks = [slow, std::future::ready(2).boxed(), std::future::ready(3).boxed()];
+        let mut results = futures::stream::iter(checks).buffer_unordered(CONCURRENT);
+        let mut known = collect_for(Duration::from_millis(50), &mut results).await;
+        known.sort_unstable();
+        assert_eq!(known, [2, 3]);
+        finish.send(1).unwrap();
+        assert_eq!(results.collect::<Vec<_>>().await, [1]);
+    }
+}

@@ -1,0 +1,122 @@
+//! Requests the state that checks and runs will read, so that many of them share a request.
+
+use std::sync::Arc;
+
+use alloy::primitives::{U256, keccak256};
+use alloy::sol_types::SolValue;
+use ditto_chain::Sender;
+use ditto_evm::StateKey;
+use ditto_protocol::task::Occurrence;
+use ditto_protocol::userop::{nonce_keys, nonce_slot};
+use ditto_workflow::registry::Workflow;
+use futures::future::{OptionFuture, join};
+
+use super::Plan;
+use super::due::TriggerCheck;
+use super::funds::EarlyFunds;
+use crate::pipeline::messages::{Due, SlotContext};
+
+/// Most checks whose runs' state is read before they are known to be due: two batches.
+const FEW_CHECKS: usize = 64;
+/// Most checks whose funds and nonces are read that early. A slot rarely has time for more.
+const MOST_CHECKS: usize = 4_096;
+/// The storage slot of the validator module's `_grants`. With another layout, a run only takes a round trip more.
+const GRANTS_SLOT: u64 = 3;
+
+impl Plan {
+    /// Requests the state that these runs' operations will read: each its nonce and session, and much the same as its
+    /// account's last one. Without this, every few operations would cost a request.
+    pub(super) fn prefetch(&self, due: &[Due], context: &SlotContext) {
+        // Twice the room, because some are in flight or have nothing to do.
+        let most = if context.room.is_scarce() { context.room.operations_left().saturating_mul(2) } else { due.len() };
+        self.expect(due.iter().take(most).map(|due| (&*due.workflow, due.occurrence)), context);
+    }
+
+    /// Behind a remote endpoint, reads what these checks' runs will need while they are checked. Of many checks, only the
+    /// funds are read, because their runs share the later requests anyway. Sleepers are not expected to run.
+    pub(super) fn prefetch_for(&self, checks: &[TriggerCheck], context: &Arc<SlotContext>) -> Option<EarlyFunds> {
+        if context.round_trip.is_zero() || context.unplanned.is_none() {
+            return None;
+        }
+        let awake = checks.iter().filter(|check| !context.hints.is_rechecked(check.workflow.id));
+        let count = awake.clone().count();
+        if !(1..=MOST_CHECKS).contains(&count) {
+            return None;
+        }
+        let operations = self.operations.clone();
+        let pin = context.head.hash;
+        // The build stage reports an error.
+        tokio::spawn(async move { operations.storage_price(pin).await });
+        if count <= FEW_CHECKS {
+            self.expect(awake.clone().map(|check| (&*check.workflow, check.occurrence)), context);
+        }
+        if count <= FEW_CHECKS && !self.target.runs_calls() {
+            awake.clone().for_each(|check| self.prefetch_session(check, context));
+        }
+        let payers = awake.map(|check| check.workflow.payer(context.edition)).collect();
+        Some(EarlyFunds::read(self.target.clone(), self.contracts, payers, context.clone()))
+    }
+
+    /// Reads the nonces of many checks together. Otherwise they would take a round trip for every few hundred, and three
+    /// requests each where the node runs the calls.
+    pub(super) fn prefetch_nonces(&self, checks: &[TriggerCheck], context: &SlotContext) {
+        let is_read = |check: &&TriggerCheck| {
+            check.workflow.is_serial(context.edition) && !context.hints.is_rechecked(check.workflow.id)
+        };
+        let serial: Vec<&TriggerCheck> = checks.iter().filter(is_read).take(MOST_CHECKS).collect();
+        if serial.len() <= FEW_CHECKS {
+            return;
+        }
+        let slots = serial.iter().flat_map(|check| self.nonce_slots(&check.workflow, check.occurrence, context));
+        let entry_point = self.contracts.entry_point;
+        let pin = context.head.hash;
+        let rpc = self.target.rpc().clone();
+        if self.target.runs_calls() {
+            rpc.expect(pin, slots.map(|slot| StateKey::Slot(entry_point, slot)));
+        } else {
+            context.nonces.load(slots.collect(), |slots| async move { rpc.load_slots(entry_point, &slots, pin).await });
+        }
+    }
+
+    /// The EntryPoint's storage slots with the nonce of a run's lane.
+    fn nonce_slots(&self, workflow: &Workflow, occurrence: Occurrence, context: &SlotContext) -> [U256; 3] {
+        let lane = workflow.lane(occurrence, context.edition);
+        nonce_keys(self.contracts.validator_module, lane).map(|key| nonce_slot(workflow.account, key))
+    }
+
+    /// Requests a run's session from the node. The build stage finds the answers in the cache, and reports errors.
+    fn prefetch_session(&self, check: &TriggerCheck, context: &SlotContext) {
+        let operations = self.operations.clone();
+        let workflow = check.workflow.clone();
+        let lane = workflow.lane(check.occurrence, context.edition);
+        let pin = context.head.hash;
+        let until = context.results_until;
+        // Only a run that may take several operations needs the limits.
+        let may_divide = context.edition.rules().parts && workflow.events().next().is_some();
+        tokio::spawn(async move {
+            let standing = operations.standing(workflow.account, workflow.session_key, lane, pin);
+            let limits = may_divide.then(|| operations.limits(workflow.account, workflow.session_key, pin));
+            until.within(join(standing, OptionFuture::from(limits))).await
+        });
+    }
+
+    fn expect<'a>(&self, runs: impl Iterator<Item = (&'a Workflow, Occurrence)> + Clone, context: &SlotContext) {
+        let contracts = self.contracts;
+        let entries = runs.clone().flat_map(|(workflow, occurrence)| {
+            let nonce = |slot| StateKey::Slot(contracts.entry_point, slot);
+            let nonces = self.nonce_slots(workflow, occurrence, context).map(nonce);
+            let session = session_slots(workflow).map(|slot| StateKey::Slot(contracts.validator_module, slot));
+            nonces.into_iter().chain(session).chain([StateKey::Account(workflow.account)])
+        });
+        let senders = runs.map(|(workflow, _)| Sender { account: workflow.account, key: workflow.session_key });
+        self.target.rpc().expect(context.head.hash, entries);
+        self.target.rpc().expect_senders(context.head.hash, senders);
+    }
+}
+
+/// The module's storage slots with a session's terms and the hash of its policy.
+fn session_slots(workflow: &Workflow) -> [U256; 2] {
+    let of_key = keccak256((workflow.session_key, GRANTS_SLOT).abi_encode());
+    let terms: U256 = keccak256((workflow.account, of_key).abi_encode()).into();
+    [terms, terms.wrapping_add(U256::ONE)]
+}
