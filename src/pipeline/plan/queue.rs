@@ -11,6 +11,7 @@
 use std::collections::{BTreeMap, HashMap, HashSet, VecDeque};
 use std::ops::{Index, IndexMut};
 use std::sync::Arc;
+use std::time::Duration;
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
@@ -24,6 +25,8 @@ use crate::pipeline::messages::{Due, SlotContext};
 
 /// Most checks of one part.
 pub(super) const LARGEST_PART: usize = 4_096;
+/// The time from a run's start to its result, on a busy machine.
+const BUSY_RUN: Duration = Duration::from_secs(1);
 
 /// The queues of the open slots.
 #[derive(Default)]
@@ -141,16 +144,26 @@ impl Queues {
         self.slots.lock().get(&slot).cloned()
     }
 
-    /// Waits for a lane's next run, and takes it out of both lanes. Earlier slots come first, because they end first.
+    /// Waits for a lane's next run, and takes it out of both lanes.
     pub(super) async fn next(&self, origin: Origin) -> (Arc<RunQueue>, Due) {
         loop {
             let added = self.ready.notified();
-            let pop = |queue: &Arc<RunQueue>| Some((queue.clone(), queue.pop(origin)?));
-            if let Some(next) = self.slots.lock().values().find_map(pop) {
+            if let Some(next) = self.pop(origin) {
                 return next;
             }
             added.await;
         }
+    }
+
+    /// Earlier slots come first, because they end first. But a slot that is about to end comes last: an operator that
+    /// is behind would otherwise only begin runs that it cannot finish in time.
+    fn pop(&self, origin: Origin) -> Option<(Arc<RunQueue>, Due)> {
+        let slots = self.slots.lock();
+        let has_time = |queue: &&Arc<RunQueue>| {
+            origin == Origin::Own || queue.context.results_until.remaining().is_none_or(|left| left > BUSY_RUN)
+        };
+        let mut in_order = slots.values().filter(has_time).chain(slots.values());
+        in_order.find_map(|queue| Some((queue.clone(), queue.pop(origin)?)))
     }
 }
 
