@@ -22,6 +22,8 @@ use crate::pipeline::messages::{Due, SlotContext};
 
 /// The first performer's cut-off, less the time for which a run may queue, as a part of the slot.
 const LAST_START_PERCENT: u64 = 70;
+/// The time for which a run may queue. On a slow machine, even the fewest runs in progress take longer.
+const QUEUE_PERCENT: u64 = 15;
 /// Each further rank's cut-off is this much later.
 const RANK_PERCENT: u64 = 25;
 /// A full proposal needs this part of a slot to be certified, submitted and included.
@@ -66,7 +68,9 @@ impl Budget {
         let percent_ms = self.network.slot_seconds * 10;
         let travel_ms = self.control.travel().min(context.extension).as_millis() as u64;
         let first = LAST_START_PERCENT * percent_ms + context.extension.as_millis() as u64 - travel_ms;
-        let last = first + RANK_PERCENT * percent_ms * context.ranks.len().saturating_sub(1) as u64;
+        let later_ranks_ms = RANK_PERCENT * percent_ms * context.ranks.len().saturating_sub(1) as u64;
+        let run_ms = self.control.run_time().as_millis() as u64;
+        let last = first + later_ranks_ms.saturating_sub(run_ms.saturating_sub(travel_ms + QUEUE_PERCENT * percent_ms));
         let valid_percent = self.network.validity_in(context.slot).saturating_mul(100);
         let executable = valid_percent.saturating_sub(EXECUTION_PERCENT).saturating_mul(percent_ms);
         Deadline::after(self.clock.until(context.slot, executable.saturating_sub(travel_ms).clamp(first, last)))

@@ -34,6 +34,8 @@ const LEAST_LOOKAHEAD: usize = 128;
 const OVERLOADED_SLOTS: Slot = 8;
 /// The consecutive requests of an ordinary run: a script's reads, its session, its policy and its dry runs.
 const ROUND_TRIPS: u32 = 8;
+/// The time of a run is averaged over about this many, so that a slow script changes it little.
+const AVERAGED_RUNS: u32 = 16;
 /// Pause between two looks at whether requests still wait for the endpoint's rate.
 const RATE_POLL: Duration = Duration::from_millis(10);
 
@@ -79,6 +81,8 @@ struct State {
     suspended: usize,
     /// The runs that ended in time during the newest slot, and during the one before.
     done: [usize; 2],
+    /// A moving average of the time from a run's start to its end.
+    run_time: Duration,
     /// When the newest slot's runs arrived.
     since: Option<Instant>,
     /// The last slot that deferred runs.
@@ -307,6 +311,11 @@ impl LoadControl {
         ROUND_TRIPS * self.endpoint.as_deref().map_or(Duration::ZERO, round_trip)
     }
 
+    /// The time that recent runs have taken, with their requests and their waits in queues.
+    pub(super) fn run_time(&self) -> Duration {
+        self.state.lock().run_time
+    }
+
     /// The resources' use, as it concerns this occurrence. Fails if the chain has no room for it.
     fn usage(&self, slot: Slot, occurrence: Occurrence) -> Result<Usage, Deferral> {
         let travel = self.travel();
@@ -340,6 +349,7 @@ impl LoadControl {
         mut ended: oneshot::Receiver<()>,
         until: Deadline,
     ) {
+        let began = Instant::now();
         let has_ended = tokio::time::timeout(travel, &mut ended).await.is_ok();
         self.state.lock().travelling -= usize::from(!travel.is_zero());
         // With a timeout, because a few workflows with slow reads could otherwise hold all permits.
@@ -349,6 +359,7 @@ impl LoadControl {
         drop(work);
         let mut state = self.state.lock();
         state.runs -= 1;
+        state.run_time = (state.run_time * (AVERAGED_RUNS - 1) + began.elapsed()) / AVERAGED_RUNS;
         state.slots.entry(slot).and_modify(|of_slot| of_slot.ended += 1);
         state.done[0] += usize::from(has_ended && !is_late);
         self.released.notify_one();

@@ -1,9 +1,8 @@
-//! Decides how many of a slot's runs an overloaded operator attempts, before it begins any.
+//! Estimates how many runs a slot has time for. The operator does not use this module; it is kept for programs that do
+//! (docs/promises.md).
 //!
-//! A burst needs no quota, because runs begin only while the [resources](crate::load::control) last. If the overload
-//! continues, the operator admits what it has been finishing: a little less while it is behind, and more while it is
-//! ahead. It then checks fewer triggers, can work ahead, and [agrees](crate::load::offers) on the number with the others.
-//! All operators take runs from the start of the same [order](crate::pipeline::plan::due::Position).
+//! A burst gets no quota. If the overload continues, the quota is what the caller has been finishing: a little less while
+//! it is behind, and more while it is ahead. Operators can [agree](crate::load::offers) on the number.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -70,8 +69,6 @@ struct Counts {
     quota: Option<usize>,
     /// The operator's offer for the next slot.
     offered: Option<usize>,
-    /// Whether pins are known before their slots.
-    works_ahead: bool,
     /// The operator's [lead](Timing::spare) when the slot was planned.
     spare: f64,
     /// Workflows whose triggers were checked, and those that were left out.
@@ -82,8 +79,6 @@ struct Counts {
     admitted: usize,
     begun: usize,
     last_begun: Option<Instant>,
-    /// Admitted runs for which the chain had no room.
-    skipped: usize,
     /// Whether its work took most of a slot or longer, even if every run began.
     took_long: bool,
 }
@@ -104,16 +99,11 @@ impl Counts {
     }
 
     fn have_all_begun(&self) -> bool {
-        self.begun + self.skipped >= self.admitted
+        self.begun >= self.admitted
     }
 
     fn has_deferred(&self) -> bool {
         self.left_out > 0 || self.admitted < self.due
-    }
-
-    /// Whether the quota or the chain's room has deferred work.
-    fn is_limited(&self) -> bool {
-        self.has_deferred() || self.skipped > 0
     }
 
     fn is_overloaded(&self) -> bool {
@@ -153,29 +143,15 @@ pub struct Work {
     quota: Arc<Quota>,
     /// Its part of the work in progress.
     share: InProgress,
-    is_late: bool,
-}
-
-impl Work {
-    /// Records that a run has had the time for its requests' travel.
-    pub(super) fn end_travel(&mut self) {
-        self.quota.state().meter.at(Instant::now()).travelling -= std::mem::take(&mut self.share.travelling);
-    }
-
-    /// Records that a run has missed the deadline for results. It then adds nothing to the capacity.
-    pub(super) fn mark_late(&mut self) {
-        self.is_late = true;
-    }
 }
 
 impl Drop for Work {
     fn drop(&mut self) {
         let meter = &mut self.quota.state().meter;
-        meter.done += if self.is_late { 0 } else { self.share.runs };
+        meter.done += self.share.runs;
         let in_progress = meter.at(Instant::now());
         in_progress.others -= self.share.others;
         in_progress.runs -= self.share.runs;
-        in_progress.travelling -= self.share.travelling;
     }
 }
 
@@ -194,14 +170,13 @@ impl Quota {
 
     /// A slot is being planned.
     pub fn planning(self: &Arc<Self>) -> Work {
-        self.work(InProgress { others: 1, ..InProgress::default() })
+        self.work(InProgress { others: 1, runs: 0 })
     }
 
     /// Returns how many of `due` further due runs are attempted.
     pub fn admit(&self, slot: Slot, due: usize) -> usize {
         let mut state = self.state();
         let Some(counts) = state.slots.get_mut(&slot) else { return due };
-        metrics::gauge!("ditto_operator_quota").set(counts.quota.unwrap_or_default() as f64);
         counts.admit(due)
     }
 
@@ -212,35 +187,11 @@ impl Quota {
 
     /// An admitted run begins.
     pub fn begin(self: &Arc<Self>, slot: Slot) -> Work {
-        self.begin_run(slot, false)
-    }
-
-    /// The same for a run that is no load until [`Work::end_travel`], if it `travels`.
-    pub(super) fn begin_run(self: &Arc<Self>, slot: Slot, travels: bool) -> Work {
         self.count(slot, |counts| {
             counts.begun += 1;
             counts.last_begun = Some(Instant::now());
         });
-        self.work(InProgress { others: 0, runs: 1, travelling: travels.into() })
-    }
-
-    /// An admitted run does not begin, because the chain has no room for it.
-    pub(super) fn skip(&self, slot: Slot) {
-        self.count(slot, |counts| counts.skipped += 1);
-    }
-
-    pub(super) fn in_progress(&self) -> InProgress {
-        self.state().meter.in_progress
-    }
-
-    /// Whether the operator can work ahead around this slot.
-    pub(super) fn works_ahead(&self, slot: Slot) -> bool {
-        self.state().slots.get(&slot).is_some_and(|counts| counts.works_ahead)
-    }
-
-    /// Whether the chain had no room for some of a slot's runs.
-    pub(super) fn has_skipped(&self, slot: Slot) -> bool {
-        self.state().slots.get(&slot).is_some_and(|counts| counts.skipped > 0)
+        self.work(InProgress { others: 0, runs: 1 })
     }
 
     /// Whether a slot's quota defers work.
@@ -248,9 +199,9 @@ impl Quota {
         self.state().slots.get(&slot).is_some_and(Counts::has_deferred)
     }
 
-    /// Whether a recent slot deferred work, for lack of time or of room on the chain.
+    /// Whether a recent slot deferred work.
     pub fn has_recently_deferred(&self) -> bool {
-        self.state().slots.values().any(Counts::is_limited)
+        self.state().slots.values().any(Counts::has_deferred)
     }
 
     /// Whether a slot had more work than time.
@@ -267,7 +218,7 @@ impl Quota {
     pub async fn used_up(&self, slot: Slot) {
         loop {
             let begun = self.begun.notified();
-            if self.state().slots.get(&slot).is_some_and(|of| of.is_limited() && of.have_all_begun()) {
+            if self.state().slots.get(&slot).is_some_and(|of| of.has_deferred() && of.have_all_begun()) {
                 return;
             }
             begun.await;
@@ -288,8 +239,7 @@ impl Quota {
         let in_progress = state.meter.at(Instant::now());
         in_progress.others += share.others;
         in_progress.runs += share.runs;
-        in_progress.travelling += share.travelling;
-        Work { quota: self.clone(), share, is_late: false }
+        Work { quota: self.clone(), share }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -316,8 +266,7 @@ impl State {
             triggers.min(last.triggers_to_check(quota))
         });
         let left_out = triggers - checked;
-        let works_ahead = !timing.ahead.is_zero();
-        self.slots.insert(slot, Counts { quota, works_ahead, spare, checked, left_out, ..Counts::default() });
+        self.slots.insert(slot, Counts { quota, spare, checked, left_out, ..Counts::default() });
         checked
     }
 

@@ -15,8 +15,6 @@ pub(super) struct InProgress {
     /// Plans, and waits for a resource. The operator is busy during each.
     pub others: usize,
     pub runs: usize,
-    /// The runs that have taken no longer than their requests' way to the endpoint and back.
-    pub travelling: usize,
 }
 
 /// Counts an operator's work, and the time that it takes.
@@ -35,8 +33,8 @@ pub(super) struct Meter {
 impl Meter {
     /// Counts the time until now, and returns the work for a change.
     pub fn at(&mut self, now: Instant) -> &mut InProgress {
-        let InProgress { others, runs, travelling } = self.in_progress;
-        let working = if others > 0 { FULL_CONCURRENCY } else { (runs - travelling).min(FULL_CONCURRENCY) };
+        let InProgress { others, runs } = self.in_progress;
+        let working = if others > 0 { FULL_CONCURRENCY } else { runs.min(FULL_CONCURRENCY) };
         let since = self.counted.unwrap_or(now);
         self.busy += now.saturating_duration_since(since).mul_f64(working as f64 / FULL_CONCURRENCY as f64);
         self.counted = Some(since.max(now));
@@ -63,17 +61,6 @@ mod tests {
     use super::*;
 
     const SLOT: Duration = Duration::from_secs(2);
-
-    #[test]
-    fn only_the_time_after_a_run_s_travel_counts() {
-        let mut meter = Meter::default();
-        let zero = Instant::now();
-        *meter.at(zero) = InProgress { others: 0, runs: 100, travelling: 100 };
-        meter.at(zero + SLOT / 2).travelling = 0;
-        meter.at(zero + SLOT * 3 / 4).runs = 0;
-        meter.done = 100;
-        assert_eq!(meter.measure(zero + SLOT, SLOT) as usize, 400);
-    }
 
     #[test]
     fn a_run_in_progress_at_a_measurement_counts_for_both_slots() {

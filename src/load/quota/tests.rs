@@ -9,21 +9,6 @@ const SLOT: Duration = Duration::from_secs(2);
 /// How long before its end the last occurrence of early work begins, in slots.
 const IN_PROGRESS: f64 = 0.2;
 
-impl Quota {
-    /// The runs that ended since the last measurement, and the work in progress.
-    pub(crate) fn counts(&self) -> (usize, usize) {
-        let meter = &self.state().meter;
-        (meter.done, meter.in_progress.others + meter.in_progress.runs)
-    }
-
-    /// As if the last slot had more work than this capacity.
-    pub(crate) fn overload(&self, capacity: u32) {
-        let mut state = self.state();
-        state.capacity = Some(capacity.into());
-        state.slots.insert(0, Counts { left_out: 1, ..Counts::default() });
-    }
-}
-
 /// An operator that does one occurrence after the other, in computed time. Times are in slots.
 struct Machine {
     state: State,

@@ -54,7 +54,7 @@ impl Submit {
         let view = view?;
         let (trial, answers) = attempt?;
         let mut answers = answers.into_iter();
-        self.backlog.reverting.check(certified, decode(&self.rpc, answers.next()))?;
+        self.backlog.reverting.check(certified, self.clock.schedule(), decode(&self.rpc, answers.next()))?;
         let mut next_block = has_builders.then(|| NextBlock::decode(&self.rpc, answers)).transpose()?;
         if let Some(next) = &mut next_block {
             let now = self.clock.now_ms() / 1000;

@@ -1,15 +1,16 @@
 //! Holds back a batch whose calls would all revert at the latest block, because its accounts would pay for nothing.
 //!
 //! A list skips an item that fails only on the chain after it has reverted there. So an operation's nonce is held back
-//! in a few attempts only, and then sent.
+//! for a few retry periods only, and then sent.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 
 use alloy::primitives::{Address, Bytes, U64, U256};
 use alloy::sol_types::SolCall;
 use ditto_chain::internal::{CallSequence, StepResult};
 use ditto_chain::{Request, RpcError};
-use ditto_protocol::clock::Slot;
+use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::verdict::Verdict;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -18,16 +19,25 @@ use super::error::SubmitError;
 use super::gas::GAS_CAP;
 use crate::batch::Certified;
 
-/// The number of slots whose operations with one nonce are held back.
-const HELD_ATTEMPTS: usize = 3;
+/// The number of retry periods in which operations with one nonce are held back, however often they are attempted.
+const HELD_PERIODS: usize = 3;
+/// A retry period ends this many slots after its first operation has expired.
+const PAUSE_SLOTS: Slot = 2;
 /// A nonce's attempts are forgotten after this many slots: more than the longest pause between two retries.
 const REMEMBERED_SLOTS: Slot = 2_048;
 /// Most nonces that are remembered, in a few megabytes. Further batches are sent.
 const MOST_NONCES: usize = 32_768;
 
-/// The slots in which each account's nonce was held back.
+/// The accounts' nonces that were held back.
 #[derive(Debug, Default)]
-pub(super) struct Reverting(Mutex<HashMap<(Address, U256), BTreeSet<Slot>>>);
+pub(super) struct Reverting(Mutex<HashMap<(Address, U256), Held>>);
+
+#[derive(Debug, Default)]
+struct Held {
+    periods: usize,
+    /// The first slot after the last of them.
+    until: Slot,
+}
 
 /// Simulates the approved operations' calls until one succeeds.
 pub(super) fn request(certified: &Certified, entry_point: Address) -> Request {
@@ -39,7 +49,12 @@ pub(super) fn request(certified: &Certified, entry_point: Address) -> Request {
 
 impl Reverting {
     /// Takes the answer to [`request`]. Without a complete one, as from an endpoint without overrides, nothing is held.
-    pub fn check(&self, certified: &Certified, answer: Result<Bytes, RpcError>) -> Result<(), SubmitError> {
+    pub fn check(
+        &self,
+        certified: &Certified,
+        schedule: SlotSchedule,
+        answer: Result<Bytes, RpcError>,
+    ) -> Result<(), SubmitError> {
         let returned = answer.ok().and_then(|answer| CallSequence::runCall::abi_decode_returns(&answer).ok());
         let results = StepResult::read(&returned.unwrap_or_default());
         if results.len() != certified.approved_operations().count() || results.contains(&StepResult::Succeeds) {
@@ -48,7 +63,9 @@ impl Reverting {
         let reverting =
             certified.approved_operations().zip(results).filter(|(_, result)| *result == StepResult::Reverts);
         let nonces: Vec<_> = reverting.map(|(op, _)| (op.sender, op.nonce)).collect();
-        if !self.holds(&nonces, certified.batch.slot()) {
+        let slot = certified.batch.slot();
+        let expiry = schedule.slot_at_ms(certified.batch.valid_until().saturating_mul(1_000)).unwrap_or(slot);
+        if !self.holds(&nonces, slot..expiry.saturating_add(PAUSE_SLOTS)) {
             return Ok(());
         }
         let approved = (0_u16..).zip(&certified.verdicts.0).filter(|(_, verdict)| **verdict == Verdict::Approve);
@@ -56,20 +73,21 @@ impl Reverting {
         Err(SubmitError::SettlesNothing(BTreeMap::from_iter(reasons)))
     }
 
-    /// Whether any of these nonces still has an attempt to be held back in.
-    fn holds(&self, nonces: &[(Address, U256)], slot: Slot) -> bool {
-        let mut held = self.0.lock();
-        held.retain(|_, slots| slots.last().is_some_and(|last| last.abs_diff(slot) < REMEMBERED_SLOTS));
-        if held.len() + nonces.len() > MOST_NONCES {
+    /// Whether any of these nonces is held back in the first slot of `period`.
+    fn holds(&self, nonces: &[(Address, U256)], period: Range<Slot>) -> bool {
+        let slot = period.start;
+        let mut all = self.0.lock();
+        all.retain(|_, held| held.until.abs_diff(slot) < REMEMBERED_SLOTS);
+        if all.len() + nonces.len() > MOST_NONCES {
             return false;
         }
         let mut holds = false;
         for nonce in nonces {
-            let slots = held.entry(*nonce).or_default();
-            if slots.len() < HELD_ATTEMPTS {
-                slots.insert(slot);
+            let held = all.entry(*nonce).or_default();
+            if slot >= held.until && held.periods < HELD_PERIODS {
+                *held = Held { periods: held.periods + 1, until: period.end };
             }
-            holds |= slots.contains(&slot);
+            holds |= slot < held.until;
         }
         holds
     }
@@ -80,13 +98,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_nonce_is_held_back_in_three_slots_and_then_sent() {
+    fn a_nonce_is_held_back_in_three_periods_and_then_sent() {
         let reverting = Reverting::default();
         let nonce = |sequence: u64| (Address::ZERO, U256::from(sequence));
-        let holds = |slot| reverting.holds(&[nonce(0)], slot);
-        assert_eq!([10, 10, 15, 20, 20, 25].map(holds), [true, true, true, true, true, false]);
-        assert!(reverting.holds(&[nonce(0), nonce(1)], 30), "another operation would pay too");
-        assert!(holds(20 + REMEMBERED_SLOTS));
-        assert!(!reverting.holds(&[], 30));
+        let holds = |slot| reverting.holds(&[nonce(0)], slot..slot + 5);
+        assert_eq!([10, 10, 12, 14, 15, 100, 104].map(holds), [true; 7]);
+        assert!(!holds(105));
+        assert!(reverting.holds(&[nonce(0), nonce(1)], 110..115), "another operation would pay too");
+        assert!(holds(105 + REMEMBERED_SLOTS));
+        assert!(!reverting.holds(&[], 110..115));
     }
 }
