@@ -177,6 +177,7 @@ impl Quota {
     pub fn admit(&self, slot: Slot, due: usize) -> usize {
         let mut state = self.state();
         let Some(counts) = state.slots.get_mut(&slot) else { return due };
+        metrics::gauge!("ditto_operator_quota").set(counts.quota.unwrap_or_default() as f64);
         counts.admit(due)
     }
 

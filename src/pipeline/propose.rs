@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use alloy::primitives::{B256, U256};
+use alloy::primitives::{Address, B256, U256};
 use ditto_core::telemetry::spans;
 use ditto_p2p::{PublishError, Topic, Transport};
 use ditto_protocol::clock::{Slot, SlotClock};
@@ -41,6 +41,7 @@ use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{JudgeInput, LocalResult, Note, ProposeInput, SlotContext};
 use crate::pipeline::seen_task::SeenTask;
+use crate::pipeline::unexecuted::Earlier;
 use crate::slashing_protection::Journal;
 
 /// A performer waits for its own simulations until this part of the slot at most.
@@ -115,8 +116,10 @@ pub struct OpenSlot {
 struct Simulating {
     passing: JoinHandle<Vec<OwnTask>>,
     candidates: usize,
-    /// When it began: the number of occurrences in this slot's other proposals, and of the operations in all slots'.
-    seen: (usize, u64),
+    /// The number of occurrences in this slot's other proposals when it began.
+    covered: usize,
+    /// The accounts' nonces whose operations were in flight then.
+    in_flight: HashSet<(Address, U256)>,
 }
 
 impl OpenSlot {
@@ -276,8 +279,12 @@ impl Propose {
     async fn tasks_of(&mut self, slot: Slot) -> Option<Vec<OwnTask>> {
         let open = self.open.get_mut(&slot)?;
         // If another proposal has arrived meanwhile, its operations come first, and the simulation starts again.
-        let seen = (open.covered.len(), self.in_flight.unexecuted.count());
-        if let Some(simulated) = open.simulating.take().filter(|simulated| simulated.seen == seen) {
+        let covered = open.covered.len();
+        let steps = self.in_flight.unexecuted.steps(open.context.head.timestamp);
+        let in_flight: HashSet<_> = steps.iter().map(|Earlier { step, .. }| (step.account, step.nonce)).collect();
+        let is_current =
+            |simulated: &Simulating| simulated.covered == covered && in_flight.is_subset(&simulated.in_flight);
+        if let Some(simulated) = open.simulating.take().filter(is_current) {
             let tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
             return Some(tasks);
@@ -298,7 +305,7 @@ impl Propose {
         };
         let tasks = selection.candidates();
         let candidates = tasks.len();
-        let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(&tasks) };
+        let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(steps, &tasks) };
         let Some(sequencer) = self.sequencer.clone().filter(|_| candidates + earlier.len() > 1) else {
             return Some(tasks);
         };
@@ -307,7 +314,7 @@ impl Propose {
             Deadline::after(Duration::from_secs(self.network.slot_seconds) / SEQUENCE_PARTS + context.extension);
         let passing = async move { sequencer.passing(earlier, tasks, pin, until).await };
         let passing = tokio::spawn(passing.instrument(spans::slot(slot)));
-        open.simulating = Some(Simulating { passing, candidates, seen });
+        open.simulating = Some(Simulating { passing, candidates, covered, in_flight });
         None
     }
 

@@ -5,6 +5,7 @@
 //! this operator's own list, and only while the result can still come.
 
 use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
 use std::time::Duration;
 
 use alloy::primitives::{Address, U256};
@@ -14,6 +15,7 @@ use ditto_protocol::task::{Occurrence, Task, WorkflowId};
 use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 
+use crate::pipeline::hints::Hints;
 use crate::pipeline::messages::SlotContext;
 
 /// More than a chain executes within a validity. Their call data is shared with the judge's batches.
@@ -28,7 +30,7 @@ struct State {
     verified: HashMap<(Address, U256), Verified>,
     /// The operations for which this operator has no result yet, by occurrence and the slot of their proposal.
     unverified: BTreeMap<(Occurrence, Slot), Unverified>,
-    /// The number of operations that were ever added.
+    /// The number of operations that were ever added, which gives their order.
     count: u64,
     /// The time of the pin at which expired operations were last removed.
     pruned_at: u64,
@@ -60,14 +62,19 @@ struct Verified {
 
 struct Unverified {
     proposed: Proposed,
-    /// Whether its workflow is in this operator's own list of that slot.
-    is_listed: bool,
+    occurrence: Occurrence,
+    /// Has this operator's own list of that slot, which may be made after a proposal has arrived.
+    hints: Arc<Hints>,
     results_until: Deadline,
 }
 
 impl Unverified {
+    fn is_listed(&self) -> bool {
+        self.hints.is_listed(self.occurrence)
+    }
+
     fn counts(&self) -> bool {
-        self.is_listed && !self.results_until.expired()
+        self.is_listed() && !self.results_until.expired()
     }
 }
 
@@ -107,8 +114,9 @@ impl Unexecuted {
     pub fn proposed(&self, task: &Task, context: &SlotContext) {
         let state = &mut *self.0.lock();
         let Some(proposed) = state.admit(task, context) else { return };
-        let is_listed = context.hints.is_listed(task.occurrence);
-        let unverified = Unverified { proposed, is_listed, results_until: context.results_until };
+        let hints = context.hints.clone();
+        let unverified =
+            Unverified { proposed, occurrence: task.occurrence, hints, results_until: context.results_until };
         state.unverified.entry((task.occurrence, context.slot)).or_insert(unverified);
     }
 
@@ -132,11 +140,6 @@ impl Unexecuted {
         }
     }
 
-    /// A number that grows with every operation that is added.
-    pub fn count(&self) -> u64 {
-        self.0.lock().count
-    }
-
     /// Whether an operation of another slot has the same nonce as a task, and has not had its time by this slot's pin.
     pub fn is_awaited(&self, task: &Task, context: &SlotContext) -> bool {
         let state = self.0.lock();
@@ -156,7 +159,7 @@ impl Unexecuted {
         let state = self.0.lock();
         let is_recent = |unverified: &&Unverified| {
             let Proposed { slot, expected_by, .. } = unverified.proposed;
-            unverified.is_listed && slot < context.slot && context.head.timestamp < expected_by
+            unverified.is_listed() && slot < context.slot && context.head.timestamp < expected_by
         };
         let recent = state.unverified(workflow).filter(is_recent);
         recent.map(|unverified| unverified.results_until.remaining().unwrap_or_default()).max()

@@ -3,7 +3,6 @@
 use futures::FutureExt;
 
 use super::*;
-use crate::load::quota::Timing;
 use crate::load::resource::BASE;
 use crate::load::room::Supply;
 
@@ -54,15 +53,13 @@ async fn concurrency_follows_the_work_that_a_slot_completes() {
 }
 
 #[tokio::test]
-async fn runs_that_miss_their_deadline_raise_neither_concurrency_nor_capacity() {
+async fn runs_that_miss_their_deadline_do_not_raise_the_concurrency() {
     let load = LoadControl::new(512, SLOT);
     let passed = Deadline::after(Duration::ZERO);
     for workflow in 0..100 {
         drop(load.acquire((7, occurrence(workflow)), Deadline::none(), passed).await.unwrap());
     }
-    let held = all_permits(&load).await;
-    assert_eq!(held.len(), BASE);
-    assert_eq!(load.quota.counts(), (0, BASE));
+    assert_eq!(all_permits(&load).await.len(), BASE);
 }
 
 #[tokio::test]
@@ -107,21 +104,16 @@ async fn a_late_run_of_an_earlier_slot_begins_if_it_need_not_wait() {
 #[tokio::test]
 #[test_fork::fork]
 async fn a_slot_that_defers_runs_names_the_resource() {
-    let labels = [("resource", "block_space")];
-    let counted = || ditto_core::telemetry::measured("ditto_operator_limited_slots_total", &labels) as u64;
-    assert_eq!(counted(), 0);
+    let counted = |resource| {
+        ditto_core::telemetry::measured("ditto_operator_limited_slots_total", &[("resource", resource)]) as u64
+    };
     let load = LoadControl::new(512, SLOT);
-    let room = Arc::new(Room::default());
-    load.limit_to(7, room.clone(), 2);
-    load.quota.open(7, Timing { now: Instant::now(), until_start: Duration::ZERO, ahead: Duration::ZERO }, 0, None);
-    assert_eq!(load.bottleneck(7), None);
-    load.quota.admit(7, 100);
-    let _held = all_permits(&load).await;
-    assert_eq!(load.bottleneck(7), Some(Resource::Processor));
+    assert!(!load.has_recently_deferred());
+    load.note_shortage(6, Deferral::NoTime);
     load.state.lock().slot(7).waited.insert(Resource::Memory, SLOT);
-    assert_eq!(load.bottleneck(7), Some(Resource::Memory));
-    room.set(Supply { per_block: 1_000_000, per_slot: 1_000_000 });
-    room.add(occurrence(0), 2_000_000);
-    load.bottleneck(7).unwrap().count(1);
-    assert_eq!(counted(), 1);
+    load.note_shortage(7, Deferral::NoTime);
+    load.note_shortage(7, Deferral::NoRoom);
+    load.note_shortage(8, Deferral::NoRoom);
+    assert!(load.has_recently_deferred());
+    assert_eq!(["processor", "memory", "block_space"].map(counted), [1; 3]);
 }

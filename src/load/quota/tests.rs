@@ -207,7 +207,7 @@ async fn the_next_slot_may_be_planned_when_the_quota_has_begun() {
         drop(quota.begin(8));
     }
     used_up.await;
-    assert_eq!(quota.counts(), (MIN_QUOTA, 0));
+    assert_eq!(quota.state().meter.done, MIN_QUOTA);
 }
 
 #[test]

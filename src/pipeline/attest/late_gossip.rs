@@ -235,6 +235,7 @@ fn is_finished(ballot: &Ballot, over: &HashSet<B256>) -> bool {
 mod tests {
     #![allow(clippy::unwrap_used)]
     use super::*;
+    use crate::load::control::Deferral;
     use std::sync::Mutex;
     use std::time::Instant;
 

@@ -27,6 +27,7 @@ fn simulated() -> Simulated {
     let due = Due {
         context: Arc::new(context),
         occurrence: Occurrence { workflow: 1, slot: 10 },
+        permit: None,
         due_slot: 10,
         workflow: Arc::new(Workflow::bare(1)),
         code: Arc::from(*b"code"),

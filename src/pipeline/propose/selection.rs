@@ -44,10 +44,9 @@ impl Selection<'_> {
         covered(tasks, context, |task| self.prices.binding_surcharge(task))
     }
 
-    /// The operations that may execute before these: those of earlier ranks and of other slots.
-    pub fn earlier(&self, candidates: &[OwnTask]) -> Vec<Earlier> {
+    /// Of the operations in flight, those that may execute before these candidates.
+    pub fn earlier(&self, mut steps: Vec<Earlier>, candidates: &[OwnTask]) -> Vec<Earlier> {
         let mut nonces: HashSet<_> = candidates.iter().map(|(task, _)| (task.op.sender, task.op.nonce)).collect();
-        let mut steps = self.in_flight.unexecuted.steps(self.context.head.timestamp);
         steps.retain(|Earlier { workflow, step, .. }| {
             !self.never_executes(*workflow) && nonces.insert((step.account, step.nonce))
         });

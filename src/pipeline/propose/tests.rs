@@ -131,9 +131,7 @@ impl Bench {
             ..SlotContext::bare(SLOT)
         });
         let due = (1..=due).map(|workflow| task(workflow).occurrence).collect();
-        self.propose
-            .handle(Note::Planned { context, due, deferred: Arc::default(), is_listed: true }.into(), Deadline::none())
-            .await
+        self.propose.handle(Note::Planned { context, due, is_listed: true }.into(), Deadline::none()).await
     }
 
     async fn find(&mut self, task: Task) {
@@ -154,6 +152,7 @@ impl Bench {
             (task.occurrence, SeenTask { id, pre_verification_gas: task.op.pre_verification_gas, batch })
         };
         let covered = tasks.iter().map(seen).collect();
+        tasks.iter().for_each(|task| self.propose.in_flight.unexecuted.approved(task, &SlotContext::bare(SLOT)));
         self.propose.handle(ProposeInput::Seen { slot: SLOT, covered }, Deadline::none()).await;
     }
 

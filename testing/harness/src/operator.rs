@@ -123,6 +123,7 @@ impl Fixture {
             unplanned: None,
             finished: Default::default(),
             results_until: Deadline::none(),
+            expected_by: u64::MAX,
             votes_until: Deadline::none(),
         });
         Self { anvil, proxy, rpc, network: Arc::new(network), context }
@@ -191,6 +192,7 @@ impl Fixture {
             workflow: Arc::new(workflow),
             code: Arc::from(&b""[..]),
             due_slot: self.context.slot,
+            permit: None,
             evidence: Arc::from(&[][..]),
             events: ditto_operator::pipeline::messages::Events::default(),
         };

@@ -118,6 +118,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         end: later(),
         proposed_until: later(),
         results_until: later(),
+        expected_by: u64::MAX,
         votes_until: later(),
         early_until: None,
         is_pin_assumed: false,
@@ -155,7 +156,6 @@ impl Bench {
             engines: crate::pipeline::engines::Engines { one: ENGINE, two: ENGINE },
             transport: transport.clone(),
             in_flight: Arc::default(),
-            load: crate::load::control::LoadControl::new(128, std::time::Duration::from_secs(2)),
             stats: Arc::default(),
             evidence: None,
             sign,
@@ -174,9 +174,7 @@ impl Bench {
     async fn plan(&mut self, slot: Slot) {
         let due: Arc<[Occurrence]> = [task(1).occurrence, task(2).occurrence].into();
         let context = context(slot, &self.signers);
-        self.judge
-            .handle(Note::Planned { context, due, deferred: Arc::default(), is_listed: true }.into(), Deadline::none())
-            .await;
+        self.judge.handle(Note::Planned { context, due, is_listed: true }.into(), Deadline::none()).await;
     }
 
     fn batch(&self, signer: usize, tasks: Vec<Task>, change: impl FnOnce(&mut ProposedBatch)) -> Box<ProposedBatch> {

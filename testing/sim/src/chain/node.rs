@@ -190,8 +190,9 @@ impl Chain {
                 }
                 let from = serde_json::from_value(params[0]["from"].clone()).unwrap_or_default();
                 let is_early = self.terms.early_calls.iter().any(|selector| data.starts_with(selector));
-                let next =
-                    self.blocks.get(block.number as usize + 1).filter(|next| is_early && next.parent == block.hash);
+                // Not across an owner's pause or its end: if every node showed that early, no operator could know.
+                let may_show = |next: &&Block| next.parent == block.hash && next.state.paused == block.state.paused;
+                let next = self.blocks.get(block.number as usize + 1).filter(|next| is_early && may_show(next));
                 let block = next.cloned().unwrap_or(block);
                 let called = self.call(&block, (from, to), &data, params.get(2));
                 let returned = called.map_err(|data| Refusal {

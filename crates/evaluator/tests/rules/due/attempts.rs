@@ -1,6 +1,6 @@
 //! The slots in which a run is attempted.
 
-use ditto_evaluator::internal::{NotDue, is_attempt, is_continued, is_prompt_retry, last_chance};
+use ditto_evaluator::internal::{NotDue, is_attempt, is_attempt_after, is_continued, is_prompt_retry, last_chance};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::network::{Edition, NetworkConfig};
 use ditto_protocol::task::Share;
@@ -44,9 +44,31 @@ fn only_the_fifth_edition_retries_within_the_first_period() {
 }
 
 #[test]
+fn the_seventh_edition_attempts_every_slot_except_between_a_result_and_the_next_regular_attempt() {
+    let skipped = |result| (0..20).filter(|slot| !is_attempt_after(result, 0, 2, *slot, 5)).collect::<Vec<_>>();
+    assert_eq!([None, Some(1)].map(skipped), [[0, 1], [0, 1]]);
+    assert_eq!(skipped(Some(2)), [0, 1, 3, 4, 5, 6]);
+    assert_eq!(skipped(Some(9)), [0, 1, 10, 11]);
+}
+
+#[test]
+fn a_run_that_always_reverts_does_so_no_more_often_in_the_seventh_edition() {
+    for workflow in 0..20 {
+        let mut results = Vec::new();
+        for slot in 7..1_000 {
+            if is_attempt_after(results.last().copied(), workflow, 7, slot, 5) {
+                results.push(slot);
+            }
+        }
+        let regular: Vec<Slot> = (7..1_000).filter(|slot| is_attempt(Edition::Six, workflow, 7, *slot, 5)).collect();
+        assert_eq!(results, regular);
+    }
+}
+
+#[test]
 fn an_unfinished_run_is_attempted_in_each_slot_of_two_periods_and_then_as_a_due_time() {
     let network = network(Edition::Five);
-    let slots: Vec<Slot> = (90..125).filter(|slot| is_continued(&network, WORKFLOW, 100, *slot)).collect();
+    let slots: Vec<Slot> = (90..125).filter(|slot| is_continued(&network, WORKFLOW, 100, None, *slot)).collect();
     assert_eq!(slots, [101, 102, 103, 104, 105, 106, 107, 108, 109, 110, 113, 118, 123]);
 }
 

@@ -77,13 +77,14 @@ async fn judge(
     let context =
         Arc::new(SlotContext { edition: Edition::Three, ..Arc::into_inner(context(SLOT, &bench.signers)).unwrap() });
     let due = is_due.then_some(occurrence).into_iter().collect();
-    bench.judge.note(Note::Planned { context: context.clone(), due, deferred: Arc::default(), is_listed: true });
+    bench.judge.note(Note::Planned { context: context.clone(), due, is_listed: true });
     if is_due {
         let events = Events { inputs: feeds.inputs(&workflow, TIME), ..Events::default() };
         let due = Due {
             context,
             occurrence,
             due_slot: SLOT,
+            permit: None,
             workflow,
             code: Arc::default(),
             evidence: Arc::default(),

@@ -154,7 +154,11 @@ async fn the_predicted_slots_are_those_of_operators() {
                 let operator = bench.operator_of(rules.clone(), lag);
                 let checked = (published..published + 60).find(|slot| {
                     // In the first edition, missed slots are attempted again.
-                    operator.occurrences.checks_of(&workflow, *slot).iter().any(|check| check.occurrence.slot == *slot)
+                    operator
+                        .occurrences
+                        .checks_of(&workflow, *slot, Origin::Own)
+                        .iter()
+                        .any(|check| check.occurrence.slot == *slot)
                 });
                 let predicted = workflow.due_slots(&pace, edition, Done::default(), published, 1).unwrap();
                 let case =
