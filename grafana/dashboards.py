@@ -179,7 +179,7 @@ def operator():
             (rate("ditto_operator_triggers_unknown_total", O), "unknown"),
         ], "ops"),
         graph("Limiting resource", "Slots that deferred runs, by the resource that was short. Waiting for a distant endpoint is no shortage.", rates("ditto_operator_limited_slots_total", O, "resource"), "ops"),
-        graph("Quota", "Maximum occurrences that this operator attempts in a slot. 0 means no limit. Also those that wait because the chain is full.", [(f"ditto_operator_quota{{{O}}}", "{{instance}}"), (f"ditto_operator_waiting_for_room{{{O}}}", "{{instance}}, waiting for room")], "short"),
+        graph("Runs under overload", "Runs that this operator finished in the last slot while overloaded, and otherwise 0. Also those that wait because the chain is full.", [(f"ditto_operator_quota{{{O}}}", "{{instance}}"), (f"ditto_operator_waiting_for_room{{{O}}}", "{{instance}}, waiting for room")], "short"),
         graph("Workflows", "Only awake workflows are evaluated. Starting ones wait for their first search for events.", [(f"ditto_operator_workflows{{{O}}}", "{{instance}}, {{state}}")], "short"),
         graph("Watched reads", "Reads that sleeping workflows depend on. Stale ones were not reached in the last slot. Differences from full evaluation must stay at 0.", [(f"ditto_operator_watched_reads{{{O}}}", "{{instance}}, {{state}}"), (f"sum by (instance) (ditto_operator_sleep_differences_total{{{O}}})", "{{instance}}, differences")], "short"),
         graph("Runs by outcome", "Outcomes of simulated workflows. The sandbox's dashboard has details.", rates("ditto_operator_simulations_total", O, "outcome"), "ops"),
