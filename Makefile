@@ -165,6 +165,7 @@ sim: programs
 	target/debug/ditto-sim --seeds 200
 	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
+	cargo test --workspace --test seeds -- --ignored --nocapture
 
 # forge writes chains and transactions, and revm replays them under a fork that forge does not know.
 .PHONY: forks

@@ -57,6 +57,7 @@ if wanted burst; then
   burst=("$python" -m scenarios.jobs.burst_bench --bin "$bin")
   "${burst[@]}" --report target/bench/burst-1.json
   "${burst[@]}" --operators 4 --report target/bench/burst-4.json
+  "${burst[@]}" --operators 4 --unequal --report target/bench/burst-4-unequal.json
   "${burst[@]}" --calls-at-node --report target/bench/burst-node.json
 fi
 if wanted reaction; then

@@ -11,6 +11,8 @@ from scenarios.jobs.network import SLOT_SECONDS, JobNetwork
 from scenarios.jobs.operations import operations, submission
 from scenarios.processes import processor_seconds
 
+CORES = len(os.sched_getaffinity(0))
+
 
 @dataclass(frozen=True)
 class Figures:
@@ -23,13 +25,16 @@ class Figures:
     block_use: float
     # The cores that each node and its children kept busy.
     cores: dict[str, float]
+    # The time that their work would take on all of the machine's cores.
+    busy_seconds: float
 
     def __str__(self) -> str:
         cores = ", ".join(f"{name} {used:.2f}" for name, used in self.cores.items())
         return (
             f"{math.ceil(self.seconds / SLOT_SECONDS)} slots ({self.seconds} s), with these operations: {self.by_slot}\n"
             f"  blocks: {self.block_use:.0%} used; the gas would fill {self.full_blocks:.1f} of them\n"
-            f"  busy cores, of {len(os.sched_getaffinity(0))}: {cores}"
+            f"  processors: this work would keep all {CORES} cores busy for {self.busy_seconds:.1f} s\n"
+            f"  busy cores: {cores}"
         )
 
 
@@ -44,7 +49,7 @@ class Burst:
 
     def processor_times(self) -> dict[str, float]:
         # The devnet's child is anvil.
-        names = {name: name for name in self.network.nodes} | {"devnet": "chain"}
+        names = {name: name for name in self.network.nodes if name in self.network.processes} | {"devnet": "chain"}
         return {shown: processor_seconds(self.network.processes[name].pid) for name, shown in names.items()}
 
     def figures(self, accounts: Collection[str]) -> Figures:
@@ -66,4 +71,5 @@ class Burst:
             full_blocks=sum(int(receipt["gasUsed"], 16) for receipt in receipts) / limit,
             block_use=sum(int(block["gasUsed"], 16) for block in blocks) / (limit * len(blocks)),
             cores=cores,
+            busy_seconds=sum(cores.values()) * passed / CORES,
         )

@@ -3,6 +3,8 @@
 import argparse
 import json
 import math
+import os
+from collections.abc import Iterator
 from pathlib import Path
 
 from scenarios.abi import calldata, topic
@@ -17,6 +19,26 @@ from scenarios.processes import ROOT, node_program
 LATENCY_MS = 100
 # As in the example.
 STOP_PRICE = 2500
+# With this niceness, an operator gets a third of another one's share of busy processors.
+SLOW_NICENESS = 5
+
+
+class UnequalNetwork(JobNetwork):
+    """Its last operator is down, so a quorum of four needs the first one. That one has a lower priority."""
+
+    def launch_all(self) -> None:
+        super().launch_all()
+        self.stop(f"operator-{self.operators - 1}")
+        for thread in threads(self.processes["operator-0"].pid):
+            os.setpriority(os.PRIO_PROCESS, thread, SLOW_NICENESS)
+
+
+def threads(pid: int) -> Iterator[int]:
+    """The threads of a process and of its descendants. Linux keeps a priority for each."""
+    for task in Path(f"/proc/{pid}/task").iterdir():
+        yield int(task.name)
+        for child in (task / "children").read_text().split():
+            yield from threads(int(child))
 
 
 def bot_seconds(job: StopLoss) -> int:
@@ -45,7 +67,11 @@ def rows(name: str, figures: Figures, bot: int) -> list[dict[str, object]]:
     """In the format of scripts/bench.sh. The chain has a block in each second."""
     note = "from the block with the price to the one with the last sale; lower is better"
     common = {"value": figures.seconds, "unit": "s", "note": note}
-    peers = [(name, "viem keeper bot", bot), (f"{name}_over_limit", "the chain's limit", math.ceil(figures.full_blocks))]
+    peers = [
+        (name, "viem keeper bot", bot),
+        (f"{name}_over_limit", "the chain's limit", math.ceil(figures.full_blocks)),
+        (f"{name}_over_processors", "the processors' limit", round(figures.busy_seconds, 1)),
+    ]
     return [{**common, "name": row, "peer": peer, "peer_value": of, "ratio": figures.seconds / of} for row, peer, of in peers]
 
 
@@ -54,23 +80,29 @@ def main() -> None:
     parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
     parser.add_argument("--small", action="store_true", help="40 stop-losses instead of 1,000")
     parser.add_argument("--operators", type=int, default=1, choices=range(1, 9), metavar="N", help="default: 1")
+    parser.add_argument("--unequal", action="store_true", help="one operator is down, and another has a lower priority")
     parser.add_argument("--calls-at-node", action="store_true", help="the chain's node runs all calls, as on Arbitrum")
     parser.add_argument("--report", type=Path, metavar="FILE", help="write the results as JSON")
     arguments = parser.parse_args()
+    if arguments.unequal and arguments.operators < 4:
+        parser.error("--unequal needs at least four operators")
+    kind = UnequalNetwork if arguments.unequal else JobNetwork
     shape = {"operators": arguments.operators, "latency_ms": LATENCY_MS, "calls_at_node": arguments.calls_at_node}
-    with JobNetwork.temporary("burst", arguments.bin, **shape) as network:
+    with kind.temporary("burst", arguments.bin, **shape) as network:
         network.found()
         job = StopLoss(network, Size(arguments.small, scale=1))
         job.prepare()
         network.start_nodes()
         job.run()
         # The bot gets the processors to itself, too.
-        for name in network.nodes:
+        for name in network.nodes.keys() & network.processes.keys():
             network.stop(name)
         bot = bot_seconds(job)
     print(f"The keeper bot took {bot} s")
     if arguments.report:
-        name = f"burst_{arguments.operators}_operators{'_calls_at_node' if arguments.calls_at_node else ''}"
+        name = f"burst_{arguments.operators}_operators"
+        name += "_unequal" if arguments.unequal else ""
+        name += "_calls_at_node" if arguments.calls_at_node else ""
         arguments.report.write_text(json.dumps(rows(name, job.figures, bot), indent=2))
 
 

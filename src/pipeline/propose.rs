@@ -267,7 +267,7 @@ impl Propose {
             let context = open.context.clone();
             let in_flight = self.in_flight.clone();
             tokio::spawn(async move {
-                let pruning = sequencer.prune(&in_flight.unexecuted, &steps, context.head);
+                let pruning = sequencer.prune(&in_flight.unexecuted, steps, &context);
                 if let Some(Err(error)) = context.results_until.within(pruning).await {
                     tracing::debug!(%error, "cannot check the operations in flight");
                 }

@@ -58,7 +58,7 @@ pub struct Rules {
     pub chain_terms: bool,
     /// Occurrences whose payer has no funds are not simulated.
     pub checks_funds: bool,
-    /// Operators work on occurrences in a common order, and agree on a quota under overload.
+    /// Operators work on occurrences in a common order, and may send offers under overload.
     pub quotas: bool,
     /// A read-only chain without new blocks is left out of a slot's pins.
     pub skips_paused_chains: bool,

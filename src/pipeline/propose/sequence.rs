@@ -3,16 +3,17 @@
 //! Each operation has passed its dry run alone, but many may sell into one pool or spend one balance. Those that would
 //! revert are left out, and wait for a later slot. This decides no verdict.
 
-use alloy::primitives::{Address, B256};
+use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::internal::CallSequence::{self, Step};
 use ditto_chain::internal::StepResult;
-use ditto_chain::{Batcher, Head, RpcError};
+use ditto_chain::{Batcher, RpcError};
 use ditto_runtime::stage::Deadline;
 use ditto_workflow::dry_run::DryRuns;
 use futures::TryFutureExt;
 use futures::future::try_join_all;
 
 use super::batches::OwnTask;
+use crate::pipeline::messages::SlotContext;
 use crate::pipeline::unexecuted::{Earlier, Unexecuted};
 
 /// Most bytes of new steps in one call, and of repeated ones. In hexadecimal, both fit a request of a megabyte.
@@ -33,11 +34,22 @@ pub(crate) struct Sequencer {
 }
 
 impl Sequencer {
-    /// Marks the operations that a pin shows as executed, and loads the others' state before the proposal needs it.
-    pub(super) async fn prune(&self, unexecuted: &Unexecuted, steps: &[Step], head: Head) -> Result<(), RpcError> {
+    /// Marks the operations that a slot's pin shows as executed.
+    ///
+    /// Behind a remote endpoint, it also makes the others' calls, which loads their state before the proposal needs it.
+    pub(super) async fn prune(
+        &self,
+        unexecuted: &Unexecuted,
+        mut steps: Vec<Step>,
+        context: &SlotContext,
+    ) -> Result<(), RpcError> {
+        if context.round_trip.is_zero() {
+            steps.iter_mut().for_each(|step| *step = Step { callGas: U256::ZERO, callData: Bytes::new(), ..*step });
+        }
+        let head = context.head;
         let pin = head.hash;
         let gas = self.dry_runs.storage_price(pin).await?.trial_gas();
-        let mut rest = steps;
+        let mut rest = &steps[..];
         while !rest.is_empty() {
             let results = self.run(rest[..fitting(rest.iter(), u64::MAX).max(1)].to_vec(), pin, gas).await?;
             let used = rest.iter().zip(&results).filter(|(_, result)| **result == StepResult::NonceUsed);
@@ -162,7 +174,6 @@ fn fitting<'a>(steps: impl Iterator<Item = &'a Step>, most_gas: u64) -> usize {
 mod tests {
     #![allow(clippy::unwrap_used)]
 
-    use alloy::primitives::{Bytes, U256};
     use futures::FutureExt;
 
     use super::*;

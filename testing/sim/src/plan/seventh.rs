@@ -13,8 +13,8 @@ use crate::random::Random;
 use crate::story::{Act, EARLY, FIRST_NAME, Step, TOPICS};
 use crate::workflows::{Script, Spec};
 
-/// Runs in a slot. Even the slowest machine carries a seed's usual work, in which a job may run its script many times.
-const SPEEDS: [u64; 4] = [30, 45, 90, 300];
+/// Runs in a slot. Even the slowest machine carries a seed's usual work, in which a job may run its script twenty times.
+const SPEEDS: [u64; 4] = [45, 60, 120, 300];
 /// That of a rollup with slots of two seconds.
 const LONG_VALIDITY: u64 = 7;
 /// The workflows that become due together. They take the slowest machine two slots.

@@ -1,6 +1,8 @@
 //! Runs a few short seeds; `make sim` runs more.
 #![allow(clippy::unwrap_used)]
 
+mod quorum;
+
 use std::process::Command;
 
 fn sim(arguments: &[&str]) -> String {
@@ -36,6 +38,15 @@ fn a_value_survives_a_cancellation_that_operators_see_late() {
     let text = sim(&["--seed", "6610274", "--log"]);
     assert!(text.contains("cancel 10000") && text.contains("workflow 10000: "), "{text}");
     assert!(!text.contains("BROKEN"), "{text}");
+}
+
+/// In these seeds, the performers of several slots propose at almost the same time.
+#[test]
+fn a_proposal_is_simulated_after_those_of_overlapping_slots() {
+    for seed in ["7700009", "7700045"] {
+        let text = sim(&["--seed", seed, "--sixth-edition"]);
+        assert!(text.contains(" executed, ") && !text.contains("BROKEN"), "{text}");
+    }
 }
 
 #[test]
@@ -75,11 +86,10 @@ fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
     }
 }
 
-/// The runs that the first slot defers are retried in the five slots after the first period of five.
 #[test]
-fn a_burst_of_events_ends_with_its_first_retries() {
+fn deferred_events_run_in_the_next_slots() {
     let figures = burst(&["1000", "--by-event"]);
-    assert!(figures["by_slot"].as_array().unwrap().len() <= 10, "{figures}");
+    assert!(figures["by_slot"].as_array().unwrap().len() <= 4, "{figures}");
 }
 
 /// Many of the first checks end with their slots, while their requests wait for the rate.

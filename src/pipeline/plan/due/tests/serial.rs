@@ -292,25 +292,17 @@ async fn an_old_backlog_is_dropped_and_no_event_is_handled_twice() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn operators_that_approved_in_different_slots_come_together_again() {
+async fn an_awaited_operation_keeps_a_workflow_out_of_the_own_list_only() {
     let bench = Bench::new();
     bench.chain().oracle = vec![(0, 11)];
     let workflow = Arc::new(workflow(vec![above(10)]));
-    let halves = [0, 1].map(|_| Simulation::new(&bench, 6, false, 0).operator());
-    // Half of the operators were late once, and neither half is a quorum.
-    halves[0].occurrences.in_flight.approved(ID, FIRST);
-    let mut together = false;
-    for slot in FIRST + 1..FIRST + 12 {
-        let mut free = Vec::new();
-        for half in &halves {
-            if half.candidates(slot, &workflow).await.iter().any(|due| !due.in_flight) {
-                half.occurrences.in_flight.approved(ID, slot);
-                free.push(slot);
-            }
-        }
-        together |= free.len() == 2;
-    }
-    assert!(together, "they wait for each other for ever");
+    let operator = Simulation::new(&bench, 6, false, 0).operator();
+    operator.occurrences.in_flight.approved(ID, FIRST);
+    assert!(operator.candidates(FIRST + 1, &workflow).await.iter().all(|due| due.in_flight));
+    let context = operator.context(FIRST + 1);
+    let checks = operator.occurrences.open_checks(&workflow, &context, Origin::Proposed);
+    let proposed = operator.evaluate(checks, &context).await;
+    assert_eq!(proposed.iter().map(|due| due.in_flight).collect::<Vec<_>>(), [false]);
 }
 
 #[tokio::test(start_paused = true)]

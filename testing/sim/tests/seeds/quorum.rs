@@ -1,0 +1,85 @@
+//! A quorum of unequal operators, compared with the slowest operator that it needs.
+
+use serde_json::Value;
+
+use super::burst;
+
+const ETHEREUM: &str = "--slot-seconds 12";
+const ROLLUP: &str = "--slot-seconds 1 --validity 14";
+const TRIGGERS: [&str; 3] = ["--trigger condition", "--trigger event", "--trigger schedule"];
+/// Runs in a slot, where 0 is an operator that is down. Each quorum needs one that does 40.
+const QUORUMS: [&str; 5] = ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,40,120,120", "40,40,120,120,400,0,0"];
+/// The first operator's endpoint is far away, or also has a rate limit.
+const ENDPOINTS: [&str; 2] = ["--first-remote 200", "--first-remote 200 --rate 25"];
+/// A steady load is measured after its first quarter.
+const STEADY_SLOTS: usize = 24;
+
+fn figures(workflows: u64, speeds: &str, flags: &str) -> Value {
+    let line = format!("{workflows} --speeds {speeds} {flags}");
+    burst(&line.split_whitespace().collect::<Vec<_>>())
+}
+
+/// The executions in a slot, until a burst's last one.
+fn burst_rate(speeds: &str, flags: &str) -> f64 {
+    240.0 / figures(240, speeds, flags)["slots"].as_f64().unwrap()
+}
+
+fn steady_rate(workflows: u64, speeds: &str, flags: &str) -> f64 {
+    let figures = figures(workflows, speeds, &format!("{flags} --steady {STEADY_SLOTS}"));
+    let included: Vec<f64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
+    let measured = &included[STEADY_SLOTS / 4..STEADY_SLOTS];
+    measured.iter().sum::<f64>() / measured.len() as f64
+}
+
+/// Returns the quorums that reach less than 80% of the needed operator's rate.
+fn too_slow(quorums: &[&str], flags: &str, rate: impl Fn(&str, &str) -> f64) -> Vec<String> {
+    let alone = rate("40", flags);
+    let mut missed = Vec::new();
+    for speeds in quorums {
+        let share = rate(speeds, flags) / alone;
+        let line = format!("{speeds} {flags}: {:.0}% of {alone:.1}", share * 100.0);
+        println!("{line}");
+        if share < 0.8 {
+            missed.push(line);
+        }
+    }
+    missed
+}
+
+#[test]
+fn faster_operators_do_not_slow_a_burst() {
+    assert_eq!(too_slow(&["40,400,400,0"], &format!("{ETHEREUM} --trigger event"), burst_rate), [""; 0]);
+    assert_eq!(too_slow(&["40,40,120,120"], ROLLUP, burst_rate), [""; 0]);
+}
+
+#[test]
+fn the_sixth_edition_gains_too() {
+    assert_eq!(too_slow(&["40,120,120,0"], &format!("{ETHEREUM} --sixth-edition"), burst_rate), [""; 0]);
+}
+
+#[test]
+#[ignore = "takes minutes: make sim"]
+fn every_quorum_reaches_most_of_the_needed_operators_rate() {
+    let steady = |speeds: &str, flags: &str| steady_rate(400, speeds, flags);
+    let mut missed = Vec::new();
+    for chain in [ETHEREUM, ROLLUP] {
+        let cases = TRIGGERS.map(|trigger| (&QUORUMS[..], trigger)).into_iter();
+        for (quorums, flags) in cases.chain(ENDPOINTS.map(|endpoint| (&QUORUMS[1..2], endpoint))) {
+            let flags = format!("{chain} {flags}");
+            missed.extend(too_slow(quorums, &flags, burst_rate));
+            missed.extend(too_slow(quorums, &flags, steady).into_iter().map(|line| format!("steady {line}")));
+        }
+    }
+    assert_eq!(missed, [""; 0]);
+}
+
+#[test]
+#[ignore = "takes minutes: make sim"]
+fn ten_times_the_backlog_keeps_the_rate() {
+    for chain in [ETHEREUM, ROLLUP] {
+        let flags = format!("{chain} --check-percent 3");
+        let rates = [400, 4_000].map(|workflows| steady_rate(workflows, "40,120,120,0", &flags));
+        println!("{flags}: {rates:.1?}");
+        assert!(rates[1] >= 0.9 * rates[0], "{flags}: {rates:?}");
+    }
+}
