@@ -107,6 +107,7 @@ async fn a_slot_that_defers_runs_names_the_resource() {
     let counted = |resource| {
         ditto_core::telemetry::measured("ditto_operator_limited_slots_total", &[("resource", resource)]) as u64
     };
+    assert_eq!(counted("processor"), 0);
     let load = LoadControl::new(512, SLOT);
     assert!(!load.has_recently_deferred());
     load.note_shortage(6, Deferral::NoTime);

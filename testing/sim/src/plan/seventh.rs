@@ -41,16 +41,16 @@ impl Setting {
         if self.slots == DETECTION_SLOTS {
             return;
         }
-        if random.happens(500) {
+        let is_prompt = self.distance == Distance::default() && self.age.seventh_edition_after.is_none();
+        let has_rush = self.is_healthy && is_prompt && !self.has_limited_aggregator();
+        if has_rush || random.happens(500) {
             self.speeds = (0..self.operators).map(|_| random.pick(&SPEEDS)).collect();
             self.check_percent = random.within(0, 3);
         }
         if self.slot_seconds < 12 && self.validity_slots == VALIDITY_SLOTS && random.happens(150) {
             self.validity_slots = LONG_VALIDITY;
         }
-        let has_room = self.is_healthy && self.slots > RUSH_SLOT + RUSH_PATIENCE && !self.has_limited_aggregator();
-        let is_prompt = self.distance == Distance::default() && self.age.seventh_edition_after.is_none();
-        if has_room && is_prompt && !self.speeds.is_empty() {
+        if has_rush {
             self.add_rush(random);
         }
     }
@@ -63,6 +63,7 @@ impl Setting {
 
     /// Makes many workflows due once, by a schedule or an event.
     fn add_rush(&mut self, random: &mut Random) {
+        self.slots = self.slots.max(RUSH_SLOT + RUSH_PATIENCE + 1);
         let due = FIRST_SLOT + self.age.seconds / self.slot_seconds + RUSH_SLOT;
         for name in FIRST_IN_RUSH..FIRST_IN_RUSH + RUSH {
             let mut spec = Spec { script: Script::Pays, ..Spec::new(name) };

@@ -13,7 +13,7 @@ fn sim(arguments: &[&str]) -> String {
 /// These seeds edit a filter during a backlog. After a change of the stories, `--seeds 200 --third-edition` finds others.
 #[test]
 fn the_model_finds_the_faults_of_the_third_edition() {
-    for (seed, fault) in [("28", "BROKEN: EventTwice"), ("14", "BROKEN: EventSkipped")] {
+    for (seed, fault) in [("32", "BROKEN: EventTwice"), ("14", "BROKEN: EventSkipped")] {
         let text = sim(&["--seed", seed, "--third-edition"]);
         assert!(text.contains(fault), "{text}");
     }
@@ -74,12 +74,12 @@ fn burst(arguments: &[&str]) -> serde_json::Value {
 
 #[test]
 fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
-    // Several operators stop at different places. A task between them misses its quorum, and waits for its three slots to end.
-    for (operators, most_slots) in [("1", 6), ("4", 6 + 3)] {
+    // The last rank's tasks may expire behind the others, and run again.
+    for (operators, most_slots) in [("1", 6), ("4", 7)] {
         let figures = burst(&["1000", "--operators", operators]);
         assert!(figures["slots"].as_u64().unwrap() <= most_slots, "{figures}");
         let by_slot: Vec<u64> = serde_json::from_value(figures["by_slot"].clone()).unwrap();
-        assert!(by_slot[0] >= 350 && by_slot.iter().take(3).sum::<u64>() >= 990, "{figures}");
+        assert!(by_slot[0] >= 350 && by_slot.iter().take(3).sum::<u64>() >= 980, "{figures}");
         // An operation of the list shows at a pin after two slots, or three behind the sales.
         let list: Vec<i64> = serde_json::from_value(figures["list_slots"].clone()).unwrap();
         assert!(list.len() >= 3 && list.windows(2).all(|two| two[1] - two[0] <= 3), "{figures}");
