@@ -113,7 +113,10 @@ impl Budget {
     /// Waits until an expensive script may run. It keeps this permit while it does.
     pub(crate) async fn take_processor(&self, due: &Due) -> Result<CostPermit<'_>, Deferral> {
         let _suspended = self.control.suspend();
-        self.costs.acquire(due.workflow.id, due.context.end).await.ok_or(Deferral::NoTime)
+        let context = &due.context;
+        let until =
+            if self.control.is_proposed(context.slot, due.occurrence) { context.results_until } else { context.end };
+        self.costs.acquire(due.workflow.id, until).await.ok_or(Deferral::NoTime)
     }
 }
 

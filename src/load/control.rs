@@ -218,6 +218,10 @@ impl LoadControl {
         self.state.lock().slot(slot).proposed.extend(occurrences);
     }
 
+    pub(super) fn is_proposed(&self, slot: Slot, occurrence: Occurrence) -> bool {
+        self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence))
+    }
+
     /// Records that a slot defers runs, and counts it once with the resource that was short.
     pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
         let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
@@ -281,7 +285,7 @@ impl LoadControl {
 
     /// Returns at once, unless a proposal needs this occurrence's vote.
     async fn unless_proposed(&self, slot: Slot, occurrence: Occurrence, until: Deadline) {
-        if self.state.lock().slots.get(&slot).is_some_and(|of_slot| of_slot.proposed.contains(&occurrence)) {
+        if self.is_proposed(slot, occurrence) {
             passed(until).await;
         }
     }

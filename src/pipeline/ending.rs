@@ -72,6 +72,9 @@ impl Finish {
 
     /// Records an ending, without telling the judge and propose stages.
     pub(crate) async fn record(&self, run: &Run, ending: Ending, context: &SlotContext) -> LocalResult {
+        let is_withdrawn =
+            matches!(ending, Ending::Result(LocalResult::Operation { .. })) && self.was_closed(run, context);
+        let ending = if is_withdrawn { Ending::Result(LocalResult::Trouble(Trouble::Trigger)) } else { ending };
         remember(&self.in_flight, run, &ending, context).await;
         let (stats, slot, occurrence) = (&self.stats, context.slot, run.occurrence);
         let refuse = |why: &str| stats.record(occurrence, slot, || Event::Refused { why: why.to_owned() });
@@ -102,6 +105,13 @@ impl Finish {
                 self.count(occurrence, slot, result)
             }
         }
+    }
+
+    /// Whether another slot's run had nothing to do for the same due time. With attempts in every slot, it may have ended
+    /// after this one's check.
+    fn was_closed(&self, run: &Run, context: &SlotContext) -> bool {
+        let is_retry = context.edition.rules().attempts_every_slot && run.due_slot < context.slot;
+        is_retry && !run.follows_backlog && self.in_flight.last_empty(run.workflow.id) == Some(run.due_slot)
     }
 
     fn count(&self, occurrence: Occurrence, slot: Slot, result: LocalResult) -> LocalResult {

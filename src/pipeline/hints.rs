@@ -3,6 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use alloy::primitives::Address;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::{Occurrence, WorkflowId};
 use ditto_sandbox::{Outcome, ReadRequest, Report};
@@ -47,7 +48,7 @@ struct State {
     hints: Vec<(Arc<Workflow>, Hint)>,
     sleepers: HashMap<WorkflowId, Sleep>,
     added: HashSet<Occurrence>,
-    listed: HashSet<Occurrence>,
+    listed: HashMap<Occurrence, Address>,
     built: Vec<WorkflowId>,
 }
 
@@ -91,13 +92,17 @@ impl Hints {
         self.0.lock().added.insert(occurrence)
     }
 
-    /// Records occurrences of this operator's own list.
-    pub(super) fn list(&self, occurrences: impl IntoIterator<Item = Occurrence>) {
+    /// Records occurrences of this operator's own list, with their accounts.
+    pub(super) fn list(&self, occurrences: impl IntoIterator<Item = (Occurrence, Address)>) {
         self.0.lock().listed.extend(occurrences);
     }
 
     pub(super) fn is_listed(&self, occurrence: Occurrence) -> bool {
-        self.0.lock().listed.contains(&occurrence)
+        self.listed_account(occurrence).is_some()
+    }
+
+    pub(super) fn listed_account(&self, occurrence: Occurrence) -> Option<Address> {
+        self.0.lock().listed.get(&occurrence).copied()
     }
 
     /// Records that a workflow has an operation. Unless that is proposed, the next slot attempts it again.

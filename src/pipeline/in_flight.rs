@@ -261,7 +261,12 @@ impl InFlight {
 
     /// Whether there was nothing to do at this due time, or at a later one.
     pub(super) fn is_over(&self, workflow: WorkflowId, due_slot: Slot) -> bool {
-        self.known().nothing.get(&workflow).is_some_and(|last| *last >= due_slot)
+        self.last_empty(workflow) >= Some(due_slot)
+    }
+
+    /// The last due time at which a workflow had nothing to do.
+    pub(super) fn last_empty(&self, workflow: WorkflowId) -> Option<Slot> {
+        self.known().nothing.get(&workflow).copied()
     }
 
     /// Records an occurrence without result, of a workflow with several operations in flight.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
@@ -25,6 +25,7 @@ use ditto_runtime::stage::{Deadline, Outbox};
 use ditto_workflow::reads::SlotReads;
 use ditto_workflow::registry::{Workflow, declared_calls};
 use ditto_workflow::slot::seed;
+use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
@@ -69,8 +70,8 @@ pub struct SlotContext {
     pub own_index: Option<usize>,
     /// Whether its votes count in this slot, and why not.
     pub own_eligibility: Eligibility,
-    /// The funds of accounts and paymasters at the pin, in wei, if known.
-    pub funds: OnceLock<BTreeMap<Payer, U256>>,
+    /// The funds of accounts and paymasters at the pin, in wei, as far as they are known.
+    pub funds: Mutex<BTreeMap<Payer, U256>>,
     /// The chain's room for its operations.
     pub room: Arc<Room>,
     /// The chain reads of the slot's runs.
@@ -169,7 +170,7 @@ impl SlotContext {
             own_rank: None,
             own_index: None,
             own_eligibility: Eligibility::Attests,
-            funds: OnceLock::new(),
+            funds: Mutex::default(),
             room: Arc::default(),
             reads: Arc::new(SlotReads::new(Arc::default(), &[])),
             extension: Duration::ZERO,

@@ -53,6 +53,8 @@ const STEP_PERCENT: u64 = 25;
 const LAST_PERCENT: u64 = 140;
 /// Simulating a proposal in order takes at most one of this many parts of a slot, besides a remote endpoint's extension.
 const SEQUENCE_PARTS: u32 = 2;
+/// It starts again at most this often, so that a stream of other proposals cannot prevent this one.
+const MOST_RESTARTS: usize = 3;
 /// Pause between two checks whether that has finished.
 const SEQUENCE_POLL: Duration = Duration::from_millis(2);
 /// Pause before a proposal is gossiped again.
@@ -120,6 +122,8 @@ struct Simulating {
     covered: usize,
     /// The accounts' nonces whose operations were in flight then.
     in_flight: HashSet<(Address, U256)>,
+    /// The number of this slot's simulations before it.
+    restarts: usize,
 }
 
 impl OpenSlot {
@@ -284,7 +288,8 @@ impl Propose {
         let in_flight: HashSet<_> = steps.iter().map(|Earlier { step, .. }| (step.account, step.nonce)).collect();
         let is_current =
             |simulated: &Simulating| simulated.covered == covered && in_flight.is_subset(&simulated.in_flight);
-        if let Some(simulated) = open.simulating.take().filter(is_current) {
+        let restarts = open.simulating.as_ref().map_or(0, |simulated| simulated.restarts + 1);
+        if let Some(simulated) = open.simulating.take().filter(|last| restarts > MOST_RESTARTS || is_current(last)) {
             let tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
             return Some(tasks);
@@ -314,7 +319,7 @@ impl Propose {
             Deadline::after(Duration::from_secs(self.network.slot_seconds) / SEQUENCE_PARTS + context.extension);
         let passing = async move { sequencer.passing(earlier, tasks, pin, until).await };
         let passing = tokio::spawn(passing.instrument(spans::slot(slot)));
-        open.simulating = Some(Simulating { passing, candidates, covered, in_flight });
+        open.simulating = Some(Simulating { passing, candidates, covered, in_flight, restarts });
         None
     }
 

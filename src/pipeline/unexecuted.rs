@@ -2,7 +2,7 @@
 //!
 //! An operation counts from the moment its batch is accepted, because this operator's own result may come after its next
 //! proposal. Anybody elected can propose anything, so until that result an operation counts only if its workflow is in
-//! this operator's own list, and only while the result can still come.
+//! this operator's own list and has that account, and only while the result can still come.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -18,7 +18,8 @@ use parking_lot::Mutex;
 use crate::pipeline::hints::Hints;
 use crate::pipeline::messages::SlotContext;
 
-/// More than a chain executes within a validity. Their call data is shared with the judge's batches.
+/// More than a chain executes within a validity. It limits the verified and the unverified ones apart, so that a
+/// performer cannot displace the former. Their call data is shared with the judge's batches.
 const MOST_OPERATIONS: usize = 16_384;
 
 #[derive(Default)]
@@ -70,7 +71,7 @@ struct Unverified {
 
 impl Unverified {
     fn is_listed(&self) -> bool {
-        self.hints.is_listed(self.occurrence)
+        self.hints.listed_account(self.occurrence) == Some(self.proposed.operation.step.account)
     }
 
     fn counts(&self) -> bool {
@@ -79,25 +80,23 @@ impl Unverified {
 }
 
 impl State {
-    /// Numbers a task's operation, and removes those that have had their time. `None` if there are too many.
-    fn admit(&mut self, task: &Task, context: &SlotContext) -> Option<Proposed> {
+    /// Numbers a task's operation, and removes those that have had their time.
+    fn admit(&mut self, task: &Task, context: &SlotContext) -> Proposed {
         let pin_time = context.head.timestamp;
         if std::mem::replace(&mut self.pruned_at, pin_time) != pin_time {
             self.verified.retain(|_, verified| pin_time < verified.valid_until);
             self.unverified.retain(|_, unverified| pin_time < unverified.proposed.expected_by);
         }
-        if self.verified.len() + self.unverified.len() >= MOST_OPERATIONS {
-            return None;
-        }
         self.count += 1;
         let step = Step::from(&task.op);
         let operation = Earlier { workflow: task.occurrence.workflow, tip: task.op.max_priority_fee, step };
-        Some(Proposed { operation, slot: context.slot, order: self.count, expected_by: context.expected_by })
+        Proposed { operation, slot: context.slot, order: self.count, expected_by: context.expected_by }
     }
 
     fn insert(&mut self, proposed: Proposed, valid_until: u64) {
         let Step { account, nonce, .. } = proposed.operation.step;
-        if self.verified.get(&(account, nonce)).is_none_or(|known| known.proposed.slot < proposed.slot) {
+        let has_room = self.verified.len() < MOST_OPERATIONS;
+        if self.verified.get(&(account, nonce)).map_or(has_room, |known| known.proposed.slot < proposed.slot) {
             self.verified.insert((account, nonce), Verified { proposed, valid_until, executed_by: None });
         }
     }
@@ -113,7 +112,10 @@ impl Unexecuted {
     /// Adds a task of an accepted batch.
     pub fn proposed(&self, task: &Task, context: &SlotContext) {
         let state = &mut *self.0.lock();
-        let Some(proposed) = state.admit(task, context) else { return };
+        let proposed = state.admit(task, context);
+        if state.unverified.len() >= MOST_OPERATIONS {
+            return;
+        }
         let hints = context.hints.clone();
         let unverified =
             Unverified { proposed, occurrence: task.occurrence, hints, results_until: context.results_until };
@@ -132,12 +134,8 @@ impl Unexecuted {
     /// Adds a task that this operator approves, unless it is known.
     pub fn approved(&self, task: &Task, context: &SlotContext) {
         let state = &mut *self.0.lock();
-        let known = state.verified.get(&(task.op.sender, task.op.nonce));
-        if known.is_none_or(|known| known.proposed.slot < context.slot)
-            && let Some(proposed) = state.admit(task, context)
-        {
-            state.insert(proposed, task.terms.valid_until);
-        }
+        let proposed = state.admit(task, context);
+        state.insert(proposed, task.terms.valid_until);
     }
 
     /// Whether an operation of another slot has the same nonce as a task, and has not had its time by this slot's pin.
@@ -212,7 +210,7 @@ mod tests {
     fn context(slot: Slot) -> SlotContext {
         let mut context = SlotContext { expected_by: slot * 12 + 20, ..SlotContext::bare(slot) };
         context.head.timestamp = slot * 12 - 1;
-        context.hints.list([Occurrence { workflow: 1, slot }]);
+        context.hints.list([(Occurrence { workflow: 1, slot }, task(1).op.sender)]);
         context
     }
 
@@ -253,6 +251,15 @@ mod tests {
             assert_eq!(counts(), (stays, stays));
             assert_eq!(unexecuted.time_to_verify(1, &context(11)), None);
         }
+    }
+
+    #[test]
+    fn a_performer_cannot_have_another_accounts_calls_simulated() {
+        let unexecuted = Unexecuted::default();
+        let mut forged = task(1);
+        forged.op.sender = Address::repeat_byte(0xee);
+        unexecuted.proposed(&forged, &context(10));
+        assert!(unexecuted.steps(131).is_empty());
     }
 
     #[test]

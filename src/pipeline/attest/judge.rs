@@ -325,9 +325,7 @@ impl Judge {
 fn verify(in_flight: &InFlight, occurrence: Occurrence, result: &LocalResult, context: &SlotContext) {
     let own = match result {
         LocalResult::Operation { task, .. } => Some(task.as_ref()),
-        LocalResult::Nothing | LocalResult::Refused(_) => None,
-        // The others may approve it.
-        LocalResult::Trouble(_) => return,
+        LocalResult::Nothing | LocalResult::Refused(_) | LocalResult::Trouble(_) => None,
     };
     if in_flight.unexecuted.verify(occurrence, context.slot, own) {
         in_flight.expect(occurrence.workflow, context.slot, context.expected_by);

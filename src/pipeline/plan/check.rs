@@ -35,6 +35,8 @@ const CONCURRENT: usize = 256;
 /// A part waits for its checks during this share of a slot. An honest endpoint needs some milliseconds, and due workflows
 /// must still be simulated, built and proposed.
 const CHECKS_PERCENT: u32 = 25;
+/// Up to one in this many checks of a part may be left behind before that.
+const SLOW_PARTS: usize = 8;
 /// Checks end with their slot, but get at least this share of one.
 const LEAST_TIME_PERCENT: u32 = 50;
 /// Occurrences whose code is fetched together, while the earlier ones run.
@@ -68,7 +70,7 @@ impl Plan {
         let in_order: Vec<Occurrence> = checks.iter().map(|check| check.occurrence).collect();
         let mut part = Part::new(self, &checks, queue, origin);
         let mut results = part.start(checks);
-        let checked = collect_for(self.part_of_slot(CHECKS_PERCENT), &mut results).await;
+        let checked = collect_most(in_order.len(), self.part_of_slot(CHECKS_PERCENT), &mut results).await;
         let due = part.screen(checked).await;
         if origin == Origin::Own {
             let found: HashSet<Occurrence> = due.iter().map(|due| due.occurrence).collect();
@@ -78,14 +80,16 @@ impl Plan {
             self.finish.note(Note::Added { slot: context.slot, due }, context).await;
         }
         on_ready();
-        part.make_ready(due).await;
+        let without_code = part.make_ready(due).await;
         queue.end_part(origin, in_order.len());
+        part.fetch_code(without_code).await;
 
         // Results that arrive together stay together, or a slow endpoint would get a request for each.
         let mut later = results.ready_chunks(LARGEST_PART);
         while let Some(checked) = later.next().await {
             let due = part.screen(checked).await;
-            part.make_ready(due).await;
+            let without_code = part.make_ready(due).await;
+            part.fetch_code(without_code).await;
         }
         // The time ended before these checks began.
         if !context.gate.is_void() {
@@ -104,7 +108,7 @@ impl Plan {
             Ok(due) if due.in_flight => Err(Ending::InFlight),
             Ok(due) if origin == Origin::Proposed || self.is_paid_for(&due, context).await => Ok(due),
             Ok(_) => Err(Ending::Unsponsored),
-            Err(why) if origin == Origin::Proposed && !may_reject(why, context) => {
+            Err(why) if origin == Origin::Proposed && !self.may_reject(why, context) => {
                 Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger)))
             }
             Err(why) => Err(Ending::NotDue(why)),
@@ -118,14 +122,18 @@ impl Plan {
     pub(super) fn part_of_slot(&self, percent: u32) -> Duration {
         Duration::from_secs(self.network.slot_seconds) * percent / 100
     }
-}
 
-/// Whether a proposed task is rejected for this reason, and does not only get an abstention.
-///
-/// After a slot's end, this operator's records may come from later slots. Before the seventh edition, its attempts depend
-/// on its records too.
-fn may_reject(why: NotDue, context: &SlotContext) -> bool {
-    !context.end.expired() && (why != NotDue::BetweenAttempts || context.edition.rules().attempts_every_slot)
+    /// Whether a proposed task is rejected for this reason, and does not only get an abstention.
+    ///
+    /// Before the seventh edition, this operator's attempts depend on its records.
+    fn may_reject(&self, why: NotDue, context: &SlotContext) -> bool {
+        !self.has_passed(context) && (why != NotDue::BetweenAttempts || context.edition.rules().attempts_every_slot)
+    }
+
+    /// Whether this operator's records may come from later slots.
+    pub(super) fn has_passed(&self, context: &SlotContext) -> bool {
+        self.budget.clock.current() > Some(context.slot)
+    }
 }
 
 impl<'a> Part<'a> {
@@ -194,8 +202,8 @@ impl<'a> Part<'a> {
         due
     }
 
-    /// Adds runs to the queue. Those with known code do not wait for the others' code.
-    async fn make_ready(&mut self, mut due: Vec<Candidate>) {
+    /// Adds the runs whose code is known to the queue, and returns the others.
+    async fn make_ready(&mut self, mut due: Vec<Candidate>) -> Vec<Candidate> {
         let plan = self.plan;
         let context = &self.queue.context;
         // An operator without a part in the slot runs only what the committee of a later attempt must know.
@@ -212,6 +220,11 @@ impl<'a> Part<'a> {
         }
         let (known, new): (Vec<_>, Vec<_>) = due.into_iter().partition(|due| plan.codes.has(due.workflow.code_hash));
         self.add_with_code(known).await;
+        new
+    }
+
+    /// Adds runs to the queue as their code arrives.
+    async fn fetch_code(&self, new: Vec<Candidate>) {
         let mut new = new.into_iter();
         while new.len() > 0 {
             // After the deadline nothing is fetched, so one log line covers the rest.
@@ -296,6 +309,16 @@ impl<'a> Part<'a> {
     }
 }
 
+/// Collects the results of `count` checks for at most `time`. Once most are known, the others get as long again, so a slow
+/// check does not delay its lane's next part.
+async fn collect_most<S: Stream + Unpin>(count: usize, time: Duration, results: &mut S) -> Vec<S::Item> {
+    let began = tokio::time::Instant::now();
+    let mut known = collect_for(time, &mut results.take(count - count / SLOW_PARTS)).await;
+    let taken = began.elapsed();
+    known.extend(collect_for(taken.min(time.saturating_sub(taken)), results).await);
+    known
+}
+
 /// Collects a stream's items for some time, or until its end. Later items remain in the stream.
 pub(super) async fn collect_for<S: Stream + Unpin>(time: Duration, stream: &mut S) -> Vec<S::Item> {
     let until = tokio::time::Instant::now() + time;
@@ -324,5 +347,13 @@ mod tests {
         assert_eq!(known, [2, 3]);
         finish.send(1).unwrap();
         assert_eq!(results.collect::<Vec<_>>().await, [1]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn the_last_checks_of_a_part_get_as_long_again_as_the_others() {
+        let check = |ms| tokio::time::sleep(Duration::from_millis(ms)).map(move |()| ms);
+        let times = [10; 14].into_iter().chain([19, 21]);
+        let mut results = futures::stream::iter(times).map(check).buffer_unordered(CONCURRENT);
+        assert_eq!(collect_most(16, Duration::from_secs(1), &mut results).await.len(), 15);
     }
 }

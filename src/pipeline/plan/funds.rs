@@ -54,8 +54,7 @@ pub(super) async fn unaffordable(
     let Some(funds) = funds else { return Vec::new() };
     let least = least_prefund(context);
     let unfunded = due.extract_if(.., |due| funds.get(&payer(due)).is_some_and(|funds| *funds < least)).collect();
-    // Only the slot's first results set it.
-    drop(context.funds.set(funds));
+    context.funds.lock().extend(funds);
     unfunded
 }
 

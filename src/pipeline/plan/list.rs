@@ -121,7 +121,7 @@ impl Plan {
         let context = &queue.context;
         self.order(&mut checks, context);
         let postponed = checks.extract_if(.., |check| self.time_to_verify(check, context).is_some()).collect();
-        context.hints.list(checks.iter().map(|check| check.occurrence));
+        context.hints.list(checks.iter().map(|check| (check.occurrence, check.workflow.account)));
         queue.list(checks);
         postponed
     }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;
@@ -210,7 +210,7 @@ impl Opener {
             reads: Arc::new(self.reads.slot(slot, &pins)),
             own_rank: own_index.and_then(|own| ranks.iter().position(|ranked| *ranked == own)),
             own_index,
-            funds: OnceLock::new(),
+            funds: Default::default(),
             room: Arc::default(),
             own_eligibility: own_index
                 .map_or(Eligibility::Powerless, |own| Electorate::new(&set, rule, slot).eligibility(own)),

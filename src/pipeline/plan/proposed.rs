@@ -41,8 +41,9 @@ impl Plan {
             proposed.push((occurrence, self.proposed_check(occurrence, &context)));
         }
         for occurrence in queue.propose(proposed) {
-            // After the slot's end, the scheduler and the records may have moved on.
-            let is_unknown = context.end.expired()
+            // The scheduler and the records may have changed since the slot's list was made.
+            let is_unknown = self.has_passed(&context)
+                || context.hints.is_listed(occurrence)
                 || self.scheduler.is_uncertain(occurrence.workflow)
                 || self.may_rest_on_worker(occurrence, &context);
             let result =

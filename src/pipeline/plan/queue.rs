@@ -349,3 +349,6 @@ impl RunQueue {
         self.change(|state| std::mem::take(&mut state.own.unchecked).len())
     }
 }
+
+#[cfg(test)]
+mod tests;

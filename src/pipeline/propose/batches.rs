@@ -99,8 +99,7 @@ pub(super) fn covered(
     context: &SlotContext,
     surcharge: impl Fn(&Task) -> u64,
 ) -> Vec<OwnTask> {
-    let Some(funds) = context.funds.get() else { return tasks };
-    let mut left = funds.clone();
+    let mut left = context.funds.lock().clone();
     let mut surcharged = HashSet::new();
     tasks.retain(|(task, _)| {
         let payer = task.op.payer();

@@ -97,7 +97,7 @@ impl Fixture {
             slot: 100,
             edition: ditto_protocol::network::Edition::Two,
             terms: network.terms(ditto_protocol::network::Edition::Two),
-            funds: std::sync::OnceLock::new(),
+            funds: Default::default(),
             room: Arc::default(),
             start_seconds: 1_201,
             head,

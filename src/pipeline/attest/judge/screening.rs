@@ -232,7 +232,9 @@ impl Judge {
     /// Records a batch's operations as in flight, and notifies the proposer of its tasks. Does not wait for the proposer,
     /// because it may be waiting for this stage.
     fn cover(&self, context: &SlotContext, open: &OpenSlot, checked: &Checked) {
-        for task in &checked.batch.tasks {
+        // An operator without a part in the slot gets no results to compare.
+        let tasks = if context.unplanned.is_some() { &checked.batch.tasks[..] } else { &[] };
+        for task in tasks {
             self.in_flight.unexecuted.proposed(task, context);
             if let Some(result) = open.results.get(&task.occurrence) {
                 verify(&self.in_flight, task.occurrence, result, context);

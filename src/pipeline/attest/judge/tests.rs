@@ -111,7 +111,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         own_rank: None,
         own_index: Some(2),
         own_eligibility: ditto_protocol::committee::Eligibility::Attests,
-        funds: std::sync::OnceLock::new(),
+        funds: Default::default(),
         room: Arc::default(),
         derived: Default::default(),
         sponsors: Arc::default(),

@@ -302,7 +302,7 @@ pub struct TriggerCheck {
 }
 
 impl TriggerCheck {
-    fn new(occurrence: Occurrence, workflow: Arc<Workflow>, spans: Vec<Span>) -> Self {
+    pub(super) fn new(occurrence: Occurrence, workflow: Arc<Workflow>, spans: Vec<Span>) -> Self {
         Self {
             occurrence,
             workflow,
