@@ -205,10 +205,10 @@ impl LoadControl {
     /// Records that a slot's occurrences have arrived. They take precedence over earlier ones.
     pub fn begin(&self, slot: Slot) {
         if self.newest.send_if_modified(|newest| std::mem::replace(newest, slot) != slot) {
+            let is_overloaded = self.has_recently_deferred();
             let mut state = self.state.lock();
             state.done = [0, state.done[0]];
             state.since = Some(Instant::now());
-            let is_overloaded = state.overloaded.is_some_and(|last| last + 2 >= slot);
             metrics::gauge!("ditto_operator_quota").set(if is_overloaded { state.done[1] as f64 } else { 0.0 });
         }
     }

@@ -44,8 +44,8 @@ impl Delay {
         let length = Duration::from_secs(network.slot_seconds);
         let absorbed = (length / 4).max(length.saturating_sub(WORK));
         let needed = (lateness + ROUND_TRIPS * round_trip).saturating_sub(absorbed);
-        // Results usually count for a slot and a half.
-        let available = validity(network, slot).saturating_sub(length * 3 / 2 + SUBMISSION_ROUND_TRIPS * round_trip);
+        let available = validity(network, slot)
+            .saturating_sub(Self::default().last_proposal(network) + SUBMISSION_ROUND_TRIPS * round_trip);
         Self { extension: needed.min(available).min(LONGEST), round_trip }
     }
 

@@ -108,7 +108,7 @@ impl Finish {
     }
 
     /// Whether another slot's run had nothing to do for the same due time. With attempts in every slot, it may have ended
-    /// after this one's check.
+    /// after this one's check. A later due time says nothing about a proposed run that this operator finishes late.
     fn was_closed(&self, run: &Run, context: &SlotContext) -> bool {
         let is_retry = context.edition.rules().attempts_every_slot && run.due_slot < context.slot;
         is_retry && !run.follows_backlog && self.in_flight.last_empty(run.workflow.id) == Some(run.due_slot)

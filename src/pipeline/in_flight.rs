@@ -7,7 +7,7 @@
 //!   out of its own list until a pin should show that operation. An overloaded operator plans a slot before the
 //!   previous one's last proposals, so every run that it began there counts as in flight. This record never keeps the
 //!   operator from running a proposed task.
-//! - **no operation**: the last due time of a schedule at which there was nothing to do. It is stored on disk, so
+//! - **no operation**: the last due time at which there was nothing to do. It is stored on disk, so
 //!   that after a restart "at noon, if the price is below 100" does not execute at one o'clock. With `overlap`,
 //!   each such occurrence is stored while it could be retried.
 //!

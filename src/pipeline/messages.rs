@@ -1,8 +1,8 @@
 //! The messages between stages, in the order of the [pipeline](crate::pipeline). Stages share only these types.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicBool;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
@@ -76,7 +76,7 @@ pub struct SlotContext {
     pub room: Arc<Room>,
     /// The chain reads of the slot's runs.
     pub reads: Arc<SlotReads>,
-    /// The time that the next three deadlines are later than usual.
+    /// The time that is added to `end`, `proposed_until` and the last proposal.
     pub extension: Duration,
     /// The round trip to the target chain's endpoint; zero if that is nearby.
     pub round_trip: Duration,
@@ -354,7 +354,7 @@ impl Trouble {
 /// A slot's events for the propose and judge stages.
 #[derive(Clone, Debug)]
 pub enum Note {
-    /// The slot was planned, and these occurrences are due.
+    /// The slot was opened. The plan announces further occurrences with `Added`.
     Planned {
         context: Arc<SlotContext>,
         /// The first due occurrences, in the order in which operators work on them.

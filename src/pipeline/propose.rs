@@ -5,7 +5,7 @@
 //! earlier ranks are silent, otherwise those that were not ready in time. An operator makes one proposal per slot,
 //! ever, because two would be a fault. Together the ranks propose no more than the [chain's room](crate::load::room).
 //! Every rank leaves out the operations that would revert behind others ([`sequence`]). Occurrences in no proposal are
-//! carried over.
+//! attempted again.
 
 mod batches;
 mod prices;
@@ -177,7 +177,9 @@ impl Actor for Propose {
             }
             ProposeInput::Note(Note::Skipped { slot, occurrences }) => {
                 let Some(open) = self.open.get_mut(&slot) else { return "closed" };
-                occurrences.iter().for_each(|occurrence| _ = open.pending.remove(occurrence));
+                for occurrence in occurrences.iter() {
+                    open.pending.remove(occurrence);
+                }
                 open.check_completion();
             }
             ProposeInput::Note(Note::Added { slot, due }) => {
@@ -282,6 +284,7 @@ impl Propose {
     /// The tasks of a slot's proposal; `None` while they are being simulated.
     async fn tasks_of(&mut self, slot: Slot) -> Option<Vec<OwnTask>> {
         let open = self.open.get_mut(&slot)?;
+        let prices = Prices { domain: &self.domain, results: &open.results };
         // If another proposal has arrived meanwhile, its operations come first, and the simulation starts again.
         let covered = open.covered.len();
         let steps = self.in_flight.unexecuted.steps(open.context.head.timestamp);
@@ -290,15 +293,17 @@ impl Propose {
             |simulated: &Simulating| simulated.covered == covered && in_flight.is_subset(&simulated.in_flight);
         let restarts = open.simulating.as_ref().map_or(0, |simulated| simulated.restarts + 1);
         if let Some(simulated) = open.simulating.take().filter(|last| restarts > MOST_RESTARTS || is_current(last)) {
-            let tasks = simulated.passing.await.unwrap_or_default();
+            let mut tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
+            // After the last restart, others may have proposed some of them.
+            let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &open.context);
+            tasks.retain(|own| !prices.is_proposed(own, &open.covered) && !is_awaited(own));
             return Some(tasks);
         }
         let context = &open.context;
         if context.results_until.expired() {
             return Some(Vec::new());
         }
-        let prices = Prices { domain: &self.domain, results: &open.results };
         let attempt_every = self.network.attempt_every_in(slot);
         let selection = Selection {
             context,

@@ -177,7 +177,8 @@ impl Judge {
                 let Some(open) = self.slot(context.slot) else { return };
                 open.due = due.iter().copied().collect();
                 open.unfinished = open.due.clone();
-                (open.context, open.is_listed) = (Some(context.clone()), is_listed);
+                open.context = Some(context.clone());
+                open.is_listed = is_listed;
                 let unplanned = std::mem::take(&mut open.unplanned);
                 self.last_set = Some(context.set.clone());
                 for (checked, token) in unplanned {
@@ -194,7 +195,9 @@ impl Judge {
             }
             Note::Skipped { slot, occurrences } => {
                 if let Some(open) = self.open.get_mut(&slot) {
-                    occurrences.iter().for_each(|occurrence| _ = open.unfinished.remove(occurrence));
+                    for occurrence in occurrences.iter() {
+                        open.unfinished.remove(occurrence);
+                    }
                 }
             }
             Note::Listed { slot } => self.open.get_mut(&slot).into_iter().for_each(|open| open.is_listed = true),

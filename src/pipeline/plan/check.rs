@@ -35,8 +35,8 @@ const CONCURRENT: usize = 256;
 /// A part waits for its checks during this share of a slot. An honest endpoint needs some milliseconds, and due workflows
 /// must still be simulated, built and proposed.
 const CHECKS_PERCENT: u32 = 25;
-/// Up to one in this many checks of a part may be left behind before that.
-const SLOW_PARTS: usize = 8;
+/// One in this many checks may be slow without delaying its part.
+const SLOW_ONE_IN: usize = 8;
 /// Checks end with their slot, but get at least this share of one.
 const LEAST_TIME_PERCENT: u32 = 50;
 /// Occurrences whose code is fetched together, while the earlier ones run.
@@ -80,16 +80,20 @@ impl Plan {
             self.finish.note(Note::Added { slot: context.slot, due }, context).await;
         }
         on_ready();
-        let without_code = part.make_ready(due).await;
+        // Code that is slow to arrive does not stop the lane.
+        let mut readying = Box::pin(part.make_ready(due));
+        let is_ready = tokio::time::timeout(self.part_of_slot(CHECKS_PERCENT), &mut readying).await.is_ok();
         queue.end_part(origin, in_order.len());
-        part.fetch_code(without_code).await;
+        if !is_ready {
+            readying.as_mut().await;
+        }
+        drop(readying);
 
         // Results that arrive together stay together, or a slow endpoint would get a request for each.
         let mut later = results.ready_chunks(LARGEST_PART);
         while let Some(checked) = later.next().await {
             let due = part.screen(checked).await;
-            let without_code = part.make_ready(due).await;
-            part.fetch_code(without_code).await;
+            part.make_ready(due).await;
         }
         // The time ended before these checks began.
         if !context.gate.is_void() {
@@ -202,8 +206,8 @@ impl<'a> Part<'a> {
         due
     }
 
-    /// Adds the runs whose code is known to the queue, and returns the others.
-    async fn make_ready(&mut self, mut due: Vec<Candidate>) -> Vec<Candidate> {
+    /// Adds runs to the queue. Those with known code do not wait for the others' code.
+    async fn make_ready(&mut self, mut due: Vec<Candidate>) {
         let plan = self.plan;
         let context = &self.queue.context;
         // An operator without a part in the slot runs only what the committee of a later attempt must know.
@@ -220,11 +224,6 @@ impl<'a> Part<'a> {
         }
         let (known, new): (Vec<_>, Vec<_>) = due.into_iter().partition(|due| plan.codes.has(due.workflow.code_hash));
         self.add_with_code(known).await;
-        new
-    }
-
-    /// Adds runs to the queue as their code arrives.
-    async fn fetch_code(&self, new: Vec<Candidate>) {
         let mut new = new.into_iter();
         while new.len() > 0 {
             // After the deadline nothing is fetched, so one log line covers the rest.
@@ -313,7 +312,7 @@ impl<'a> Part<'a> {
 /// check does not delay its lane's next part.
 async fn collect_most<S: Stream + Unpin>(count: usize, time: Duration, results: &mut S) -> Vec<S::Item> {
     let began = tokio::time::Instant::now();
-    let mut known = collect_for(time, &mut results.take(count - count / SLOW_PARTS)).await;
+    let mut known = collect_for(time, &mut results.take(count - count / SLOW_ONE_IN)).await;
     let taken = began.elapsed();
     known.extend(collect_for(taken.min(time.saturating_sub(taken)), results).await);
     known

@@ -108,7 +108,7 @@ impl Plan {
                 self.budget.goes_last(workflow.id, context) && !self.occurrences.has_begun_list(workflow, context.slot)
             };
             let part = until.within(queue.next_part(origin, || self.budget.control.lookahead(), goes_last)).await??;
-            (!context.gate.is_void()).then_some((part, ()))
+            if context.gate.is_void() { None } else { Some((part, ())) }
         });
         parts.for_each_concurrent(None, move |part| self.check_part(part, queue, origin, on_ready)).boxed()
     }
@@ -121,8 +121,7 @@ impl Plan {
         let context = &queue.context;
         self.order(&mut checks, context);
         let postponed = checks.extract_if(.., |check| self.time_to_verify(check, context).is_some()).collect();
-        context.hints.list(checks.iter().map(|check| (check.occurrence, check.workflow.account)));
-        queue.list(checks);
+        add_to_list(checks, queue);
         postponed
     }
 
@@ -136,7 +135,7 @@ impl Plan {
         while postponed.iter().any(|check| !left(check).is_zero()) && !context.end.expired() {
             tokio::time::sleep(VERIFY_POLL).await;
         }
-        queue.list(postponed);
+        add_to_list(postponed, queue);
     }
 
     fn time_to_verify(&self, check: &TriggerCheck, context: &SlotContext) -> Option<Duration> {
@@ -169,6 +168,11 @@ impl Plan {
             alternate(checks, |check| self.occurrences.has_begun_list(&check.workflow, context.slot));
         }
     }
+}
+
+fn add_to_list(checks: Vec<TriggerCheck>, queue: &RunQueue) {
+    queue.context.hints.list(checks.iter().map(|check| (check.occurrence, check.workflow.account)));
+    queue.list(checks);
 }
 
 /// Lets the preferred items take turns with the others, beginning with a preferred one. Both keep their order.

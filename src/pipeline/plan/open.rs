@@ -2,8 +2,8 @@
 //! performers.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use ditto_chain::bindings::attestation_center::AttestationCenter;

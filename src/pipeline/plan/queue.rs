@@ -241,7 +241,9 @@ impl RunQueue {
             }
             part.sort_by_cached_key(|check| go_last(&check.workflow));
             let lane = &mut state[origin];
-            part.iter().for_each(|check| _ = lane.place(check.occurrence));
+            for check in &part {
+                lane.place(check.occurrence);
+            }
             lane.checking += part.len();
             part
         }))

@@ -19,7 +19,8 @@ impl Plan {
     /// Whether a due run has a payer that is worth running it for.
     /// An endpoint's failure counts against it only if its paymaster has refused.
     pub(super) async fn is_paid_for(&self, due: &Candidate, context: &SlotContext) -> bool {
-        let (workflow, runs) = (&due.workflow, due.evidence.is_ok());
+        let workflow = &due.workflow;
+        let runs = due.evidence.is_ok();
         let Some(paymaster) = workflow.paymaster(context.edition).filter(|_| runs) else { return true };
         let need = context.sponsors.need(workflow.id, context.slot);
         // Boxed, so that the checks of other workflows stay small.

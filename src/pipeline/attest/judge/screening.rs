@@ -233,11 +233,12 @@ impl Judge {
     /// because it may be waiting for this stage.
     fn cover(&self, context: &SlotContext, open: &OpenSlot, checked: &Checked) {
         // An operator without a part in the slot gets no results to compare.
-        let tasks = if context.unplanned.is_some() { &checked.batch.tasks[..] } else { &[] };
-        for task in tasks {
-            self.in_flight.unexecuted.proposed(task, context);
-            if let Some(result) = open.results.get(&task.occurrence) {
-                verify(&self.in_flight, task.occurrence, result, context);
+        if context.unplanned.is_some() {
+            for task in &checked.batch.tasks {
+                self.in_flight.unexecuted.proposed(task, context);
+                if let Some(result) = open.results.get(&task.occurrence) {
+                    verify(&self.in_flight, task.occurrence, result, context);
+                }
             }
         }
         let batch = BatchSize::of(&checked.batch);

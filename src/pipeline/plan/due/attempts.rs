@@ -29,7 +29,7 @@ pub(crate) enum Origin {
 
 /// What a caller knows when it asks about an attempt.
 #[derive(Clone, Copy)]
-pub(super) struct Known {
+pub(super) struct AttemptInputs {
     pub origin: Origin,
     /// The slot of the workflow's last execution, or `None` if that has not been read.
     pub executed: Option<Option<Slot>>,
@@ -43,7 +43,7 @@ impl Occurrences {
         due_slot: Slot,
         could_act: Slot,
         slot: Slot,
-        known: Known,
+        known: AttemptInputs,
     ) -> bool {
         let every = self.network.attempt_every_in(due_slot);
         let first = workflow.first_attempt(could_act, &self.pace(workflow));
@@ -63,12 +63,12 @@ impl Occurrences {
     }
 
     /// Whether a run whose last success has the slot `last` is attempted in a slot.
-    pub(super) fn is_continued(&self, workflow: WorkflowId, last: Slot, slot: Slot, known: Known) -> bool {
+    pub(super) fn is_continued(&self, workflow: WorkflowId, last: Slot, slot: Slot, known: AttemptInputs) -> bool {
         is_continued(&self.network, workflow, last, self.last_result(workflow, known), slot)
     }
 
     /// The slot of the last result that counts for an attempt.
-    fn last_result(&self, workflow: WorkflowId, known: Known) -> Option<Slot> {
+    fn last_result(&self, workflow: WorkflowId, known: AttemptInputs) -> Option<Slot> {
         let executed = known.executed.flatten();
         match known.origin {
             Origin::Own => executed.max(self.lineage.derived(None).results.get(&workflow)),
@@ -77,7 +77,7 @@ impl Occurrences {
     }
 
     /// Whether the own list leaves out a run without a check, because its operation is on its way.
-    fn needs_no_check(&self, workflow: WorkflowId, first: Slot, slot: Slot, known: Known) -> bool {
+    fn needs_no_check(&self, workflow: WorkflowId, first: Slot, slot: Slot, known: AttemptInputs) -> bool {
         if known.origin == Origin::Proposed || known.executed.is_some() {
             return false;
         }

@@ -19,7 +19,7 @@ use ditto_sandbox::{Event, Read};
 use ditto_workflow::registry::triggers::{Condition, EventFilter};
 use ditto_workflow::registry::{Publication, Workflow};
 
-use super::attempts::Known;
+use super::attempts::AttemptInputs;
 use super::blocks::Purpose;
 use super::events::Unread;
 use super::executions::Needs;
@@ -222,8 +222,8 @@ impl History for Indexed<'_> {
 }
 
 impl Indexed<'_> {
-    fn known(&self, executed: Option<Slot>) -> Known {
-        Known { origin: self.origin, executed: Some(executed) }
+    fn known(&self, executed: Option<Slot>) -> AttemptInputs {
+        AttemptInputs { origin: self.origin, executed: Some(executed) }
     }
 
     /// Whether the EntryPoint's log shows that an execution succeeded.

@@ -9,7 +9,7 @@ use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
 use ditto_workflow::registry::triggers::Span;
 
-use super::attempts::Known;
+use super::attempts::AttemptInputs;
 use super::{Candidate, Occurrences, Origin, REVERTS, SETTLED_SECONDS, Stop, TriggerCheck, Unknown};
 use crate::pipeline::derived::LastPart;
 use crate::pipeline::ending::NotDue;
@@ -32,7 +32,7 @@ impl Occurrences {
             return None;
         }
         let due_slot = self.open_due_time(workflow, slot);
-        let known = Known { origin, executed: None };
+        let known = AttemptInputs { origin, executed: None };
         let is_attempted =
             due_slot.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, slot, known));
         let is_due = is_attempted && self.has_new_values(workflow, slot, |_| false);
@@ -80,7 +80,7 @@ impl Occurrences {
     }
 
     /// Whether a slot attempts the rest of a run, or a due time that had to wait for its end.
-    pub(super) fn goes_on(&self, workflow: &Workflow, last: LastPart, slot: Slot, known: Known) -> bool {
+    pub(super) fn goes_on(&self, workflow: &Workflow, last: LastPart, slot: Slot, known: AttemptInputs) -> bool {
         slot <= self.last_slot_after(workflow, last) && self.is_continued(workflow.id, last.slot, slot, known)
     }
 

@@ -6,7 +6,7 @@ use ditto_evaluator::internal::MAX_BACKOFF_PERIODS;
 use ditto_protocol::clock::Slot;
 use ditto_workflow::registry::{Trigger, Workflow};
 
-use super::attempts::Known;
+use super::attempts::AttemptInputs;
 use super::{Occurrences, Origin, SETTLED_SECONDS, TriggerCheck};
 use crate::pipeline::messages::SlotContext;
 
@@ -72,11 +72,11 @@ impl Occurrences {
         let every = self.network.attempt_every_in(open.unwrap_or(from));
         let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
         let last_part = self.last_part(workflow, from).filter(|last| from <= self.last_slot_after(workflow, *last));
-        let known = Known { origin: Origin::Own, executed: None };
+        let known = AttemptInputs { origin: Origin::Own, executed: None };
         // A served due time needs only its regular attempts, because a reorganisation makes the scheduler ask again.
         let is_served = context.edition.rules().attempts_every_slot
             && open.is_some_and(|due_slot| self.executions.served_in(workflow, due_slot, context).is_some());
-        let of_due_time = if is_served { Known { executed: Some(Some(from - 1)), ..known } } else { known };
+        let of_due_time = if is_served { AttemptInputs { executed: Some(Some(from - 1)), ..known } } else { known };
         let is_retry = |slot: &Slot| {
             open.is_some_and(|due_slot| self.is_attempted(workflow, due_slot, due_slot, *slot, of_due_time))
                 || last_part.is_some_and(|last| self.goes_on(workflow, last, *slot, known))
