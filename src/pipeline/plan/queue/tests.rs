@@ -84,8 +84,8 @@ fn what_the_own_lane_leaves_out_still_runs_if_it_is_proposed() {
     assert_eq!((rest.due.len(), rest.unchecked), (7, 12));
     propose(&queue, 7..9);
     assert_eq!(check(&queue, Origin::Proposed, |_| true), [0, 8]);
-    assert!(begin(&queues, Origin::Own, 100).is_empty());
     assert_eq!(begin(&queues, Origin::Proposed, 100), [0, 7, 8]);
+    assert!(begin(&queues, Origin::Own, 100).is_empty());
 }
 
 #[tokio::test]
