@@ -40,6 +40,7 @@ use crate::pipeline::derived::DerivedCell;
 use crate::pipeline::gate::Gate;
 use crate::pipeline::hints::Hints;
 use crate::pipeline::seen_task::SeenTask;
+use crate::pipeline::unexecuted::SlotView;
 
 /// Number of standbys per slot that receive votes directly, and may request votes in parts.
 pub const FIRST_STANDBYS: usize = 3;
@@ -113,6 +114,11 @@ pub struct SlotContext {
 }
 
 impl SlotContext {
+    pub(super) fn view(&self) -> SlotView {
+        let Self { slot, expected_by, results_until, .. } = *self;
+        SlotView { slot, pin_time: self.head.timestamp, expected_by, results_until, hints: self.hints.clone() }
+    }
+
     /// The seed of a workflow's `Math.random`: different for every slot and workflow, equal on all operators.
     #[must_use]
     pub fn seed(&self, workflow: WorkflowId) -> B256 {

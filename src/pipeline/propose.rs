@@ -296,7 +296,7 @@ impl Propose {
             let mut tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
             // After the last restart, others may have proposed some of them.
-            let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &open.context);
+            let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &open.context.view());
             tasks.retain(|own| !prices.is_proposed(own, &open.covered) && !is_awaited(own));
             return Some(tasks);
         }

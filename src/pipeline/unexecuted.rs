@@ -16,7 +16,6 @@ use ditto_runtime::stage::Deadline;
 use parking_lot::Mutex;
 
 use crate::pipeline::hints::Hints;
-use crate::pipeline::messages::SlotContext;
 
 /// More than a chain executes within a validity. It limits the verified and the unverified ones apart, so that a
 /// performer cannot displace the former. Their call data is shared with the judge's batches.
@@ -24,6 +23,16 @@ const MOST_OPERATIONS: usize = 16_384;
 
 #[derive(Default)]
 pub(super) struct Unexecuted(Mutex<State>);
+
+/// What these records need of a slot's context.
+pub(super) struct SlotView {
+    pub slot: Slot,
+    /// The Unix time of its pin.
+    pub pin_time: u64,
+    pub expected_by: u64,
+    pub results_until: Deadline,
+    pub hints: Arc<Hints>,
+}
 
 #[derive(Default)]
 struct State {
@@ -81,8 +90,8 @@ impl Unverified {
 
 impl State {
     /// Numbers a task's operation, and removes those that have had their time.
-    fn admit(&mut self, task: &Task, context: &SlotContext) -> Proposed {
-        let pin_time = context.head.timestamp;
+    fn admit(&mut self, task: &Task, view: &SlotView) -> Proposed {
+        let pin_time = view.pin_time;
         if std::mem::replace(&mut self.pruned_at, pin_time) != pin_time {
             self.verified.retain(|_, verified| pin_time < verified.valid_until);
             self.unverified.retain(|_, unverified| pin_time < unverified.proposed.expected_by);
@@ -90,7 +99,7 @@ impl State {
         self.count += 1;
         let step = Step::from(&task.op);
         let operation = Earlier { workflow: task.occurrence.workflow, tip: task.op.max_priority_fee, step };
-        Proposed { operation, slot: context.slot, order: self.count, expected_by: context.expected_by }
+        Proposed { operation, slot: view.slot, order: self.count, expected_by: view.expected_by }
     }
 
     fn insert(&mut self, proposed: Proposed, valid_until: u64) {
@@ -110,16 +119,15 @@ impl State {
 
 impl Unexecuted {
     /// Adds a task of an accepted batch.
-    pub fn proposed(&self, task: &Task, context: &SlotContext) {
+    pub fn proposed(&self, task: &Task, view: &SlotView) {
         let state = &mut *self.0.lock();
-        let proposed = state.admit(task, context);
+        let proposed = state.admit(task, view);
         if state.unverified.len() >= MOST_OPERATIONS {
             return;
         }
-        let hints = context.hints.clone();
-        let unverified =
-            Unverified { proposed, occurrence: task.occurrence, hints, results_until: context.results_until };
-        state.unverified.entry((task.occurrence, context.slot)).or_insert(unverified);
+        let hints = view.hints.clone();
+        let unverified = Unverified { proposed, occurrence: task.occurrence, hints, results_until: view.results_until };
+        state.unverified.entry((task.occurrence, view.slot)).or_insert(unverified);
     }
 
     /// Keeps a proposed operation only if it makes the calls of this operator's `own` one, and returns whether it does.
@@ -132,19 +140,19 @@ impl Unexecuted {
     }
 
     /// Adds a task that this operator approves, unless it is known.
-    pub fn approved(&self, task: &Task, context: &SlotContext) {
+    pub fn approved(&self, task: &Task, view: &SlotView) {
         let state = &mut *self.0.lock();
-        let proposed = state.admit(task, context);
+        let proposed = state.admit(task, view);
         state.insert(proposed, task.terms.valid_until);
     }
 
     /// Whether an operation of another slot has the same nonce as a task, and has not had its time by this slot's pin.
-    pub fn is_awaited(&self, task: &Task, context: &SlotContext) -> bool {
+    pub fn is_awaited(&self, task: &Task, view: &SlotView) -> bool {
         let state = self.0.lock();
         let is_recent = |proposed: &Proposed| {
             let Step { account, nonce, .. } = proposed.operation.step;
             let is_same = account == task.op.sender && nonce == task.op.nonce;
-            is_same && proposed.slot != context.slot && context.head.timestamp < proposed.expected_by
+            is_same && proposed.slot != view.slot && view.pin_time < proposed.expected_by
         };
         let verified = state.verified.get(&(task.op.sender, task.op.nonce));
         let mut unverified = state.unverified(task.occurrence.workflow);
@@ -153,11 +161,11 @@ impl Unexecuted {
     }
 
     /// If this operator has not run a workflow that an earlier slot has proposed: the time that it still has for that run.
-    pub fn time_to_verify(&self, workflow: WorkflowId, context: &SlotContext) -> Option<Duration> {
+    pub fn time_to_verify(&self, workflow: WorkflowId, view: &SlotView) -> Option<Duration> {
         let state = self.0.lock();
         let is_recent = |unverified: &&Unverified| {
             let Proposed { slot, expected_by, .. } = unverified.proposed;
-            unverified.is_listed() && slot < context.slot && context.head.timestamp < expected_by
+            unverified.is_listed() && slot < view.slot && view.pin_time < expected_by
         };
         let recent = state.unverified(workflow).filter(is_recent);
         recent.map(|unverified| unverified.results_until.remaining().unwrap_or_default()).max()
@@ -207,11 +215,10 @@ mod tests {
     use super::*;
 
     /// A slot of Ethereum, in whose own list workflow 1 is.
-    fn context(slot: Slot) -> SlotContext {
-        let mut context = SlotContext { expected_by: slot * 12 + 20, ..SlotContext::bare(slot) };
-        context.head.timestamp = slot * 12 - 1;
-        context.hints.list([(Occurrence { workflow: 1, slot }, task(1).op.sender)]);
-        context
+    fn view(slot: Slot) -> SlotView {
+        let hints = Arc::new(Hints::default());
+        hints.list([(Occurrence { workflow: 1, slot }, task(1).op.sender)]);
+        SlotView { slot, pin_time: slot * 12 - 1, expected_by: slot * 12 + 20, results_until: Deadline::none(), hints }
     }
 
     fn task(workflow: u64) -> Task {
@@ -224,13 +231,13 @@ mod tests {
     fn an_operation_is_awaited_until_it_should_show_and_simulated_while_it_is_valid() {
         let unexecuted = Unexecuted::default();
         let task = task(1);
-        unexecuted.approved(&task, &context(10));
-        let is_awaited = |slot| unexecuted.is_awaited(&task, &context(slot));
+        unexecuted.approved(&task, &view(10));
+        let is_awaited = |slot| unexecuted.is_awaited(&task, &view(slot));
         assert_eq!([9, 10, 11, 12].map(is_awaited), [true, false, true, false]);
         assert_eq!([155, 156].map(|time| unexecuted.steps(time).len()), [1, 0]);
         let mut next = task.clone();
         next.op.nonce += U256::ONE;
-        assert!(!unexecuted.is_awaited(&next, &context(11)), "the next run does not wait");
+        assert!(!unexecuted.is_awaited(&next, &view(11)), "the next run does not wait");
         unexecuted.executed(&Step::from(&task.op), 143);
         assert_eq!([131, 143].map(|time| unexecuted.steps(time).len()), [1, 0], "an older pin does not show it");
         unexecuted.forget_from(10);
@@ -243,13 +250,13 @@ mod tests {
         other.op.call_gas += 1;
         for (own, stays) in [(Some(task(1)), true), (Some(other), false), (None, false)] {
             let unexecuted = Unexecuted::default();
-            let counts = || (unexecuted.is_awaited(&task(1), &context(11)), unexecuted.steps(131).len() == 1);
-            unexecuted.proposed(&task(1), &context(10));
+            let counts = || (unexecuted.is_awaited(&task(1), &view(11)), unexecuted.steps(131).len() == 1);
+            unexecuted.proposed(&task(1), &view(10));
             assert_eq!(counts(), (true, true));
-            assert!(unexecuted.time_to_verify(1, &context(11)).is_some());
+            assert!(unexecuted.time_to_verify(1, &view(11)).is_some());
             assert_eq!(unexecuted.verify(task(1).occurrence, 10, own.as_ref()), stays);
             assert_eq!(counts(), (stays, stays));
-            assert_eq!(unexecuted.time_to_verify(1, &context(11)), None);
+            assert_eq!(unexecuted.time_to_verify(1, &view(11)), None);
         }
     }
 
@@ -258,18 +265,18 @@ mod tests {
         let unexecuted = Unexecuted::default();
         let mut forged = task(1);
         forged.op.sender = Address::repeat_byte(0xee);
-        unexecuted.proposed(&forged, &context(10));
+        unexecuted.proposed(&forged, &view(10));
         assert!(unexecuted.steps(131).is_empty());
     }
 
     #[test]
     fn a_performer_cannot_delay_a_workflow_that_is_not_in_the_own_list_or_after_the_time_for_results() {
         let unexecuted = Unexecuted::default();
-        unexecuted.proposed(&task(2), &context(10));
-        unexecuted.proposed(&task(1), &SlotContext { results_until: Deadline::after(Duration::ZERO), ..context(10) });
+        unexecuted.proposed(&task(2), &view(10));
+        unexecuted.proposed(&task(1), &SlotView { results_until: Deadline::after(Duration::ZERO), ..view(10) });
         assert!(unexecuted.steps(131).is_empty());
-        assert!(!unexecuted.is_awaited(&task(1), &context(11)) && !unexecuted.is_awaited(&task(2), &context(11)));
-        assert_eq!([1, 2].map(|id| unexecuted.time_to_verify(id, &context(11))), [Some(Duration::ZERO), None]);
+        assert!(!unexecuted.is_awaited(&task(1), &view(11)) && !unexecuted.is_awaited(&task(2), &view(11)));
+        assert_eq!([1, 2].map(|id| unexecuted.time_to_verify(id, &view(11))), [Some(Duration::ZERO), None]);
         assert!(unexecuted.verify(task(2).occurrence, 10, Some(&task(2))));
         assert_eq!(unexecuted.steps(131).len(), 1);
     }

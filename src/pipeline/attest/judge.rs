@@ -254,7 +254,7 @@ impl Judge {
                         && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
                     if verdict == Verdict::Approve && !elsewhere {
                         self.in_flight.expect(task.occurrence.workflow, context.slot, context.expected_by);
-                        self.in_flight.unexecuted.approved(task, &context);
+                        self.in_flight.unexecuted.approved(task, &context.view());
                         open.unfinished.remove(&task.occurrence);
                         open.reruns.approved(task.occurrence);
                     }

@@ -142,7 +142,7 @@ impl Plan {
         if !check.workflow.is_serial(context.edition) {
             return None;
         }
-        self.finish.in_flight.unexecuted.time_to_verify(check.workflow.id, context)
+        self.finish.in_flight.unexecuted.time_to_verify(check.workflow.id, &context.view())
     }
 
     /// Puts checks in the slot's order. So overloaded operators complete the same ones, and other ones in every slot.

@@ -235,7 +235,7 @@ impl Judge {
         // An operator without a part in the slot gets no results to compare.
         if context.unplanned.is_some() {
             for task in &checked.batch.tasks {
-                self.in_flight.unexecuted.proposed(task, context);
+                self.in_flight.unexecuted.proposed(task, &context.view());
                 if let Some(result) = open.results.get(&task.occurrence) {
                     verify(&self.in_flight, task.occurrence, result, context);
                 }

@@ -46,7 +46,7 @@ async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<
     let dry_runs = DryRuns::start(&node, contracts, BENEFICIARY);
     let mut bench = Bench::new(rank, 5).await;
     bench.propose.sequencer = Some(Sequencer { node, dry_runs, entry_point: Address::repeat_byte(2) });
-    let earlier = SlotContext::bare(SLOT - 1);
+    let earlier = SlotContext::bare(SLOT - 1).view();
     in_flight.iter().for_each(|task| bench.propose.in_flight.unexecuted.approved(task, &earlier));
     for workflow in 1..=5 {
         bench.find(task(workflow)).await;
