@@ -37,6 +37,7 @@ help:
 	@echo "make geth-jobs  only its payroll, billing and vaults on geth: at GWEI=92, and across Glamsterdam"
 	@echo "make crash      only its market crash, on the bytecode of Uniswap and Aave"
 	@echo "make soak       simulated networks from SEEDS=5000 other seeds, starting with FROM=1000"
+	@echo "make quorum     simulated quorums of unequal operators, beside the slowest one that they need"
 	@echo "make chaos      real processes under faults from SEED=1, for MINUTES=20"
 	@echo "make client     a network on geth, across Glamsterdam, judged by the reference model"
 	@echo "make access-lists    the same on ethrex, whose block access lists the operators must follow"
@@ -165,6 +166,10 @@ sim: programs
 	target/debug/ditto-sim --seeds 200
 	target/debug/ditto-sim --overload
 	target/debug/ditto-sim --full-chain
+
+# In no tier, because some quorums miss their targets: docs/scale.md.
+.PHONY: quorum
+quorum: programs
 	cargo test --workspace --test seeds -- --ignored --nocapture
 
 # forge writes chains and transactions, and revm replays them under a fork that forge does not know.

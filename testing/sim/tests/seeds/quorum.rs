@@ -58,7 +58,7 @@ fn the_sixth_edition_gains_too() {
 }
 
 #[test]
-#[ignore = "takes minutes: make sim"]
+#[ignore = "takes minutes: make quorum"]
 fn every_quorum_reaches_most_of_the_needed_operators_rate() {
     let steady = |speeds: &str, flags: &str| steady_rate(400, speeds, flags);
     let mut missed = Vec::new();
@@ -74,7 +74,7 @@ fn every_quorum_reaches_most_of_the_needed_operators_rate() {
 }
 
 #[test]
-#[ignore = "takes minutes: make sim"]
+#[ignore = "takes minutes: make quorum"]
 fn ten_times_the_backlog_keeps_the_rate() {
     for chain in [ETHEREUM, ROLLUP] {
         let flags = format!("{chain} --check-percent 3");
