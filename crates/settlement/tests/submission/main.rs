@@ -39,6 +39,8 @@ struct Fixture {
     set: Arc<OperatorSet>,
     executed: u64,
     account: usize,
+    /// The accounts and slots of the certificates so far.
+    used: std::collections::HashSet<(usize, u64)>,
 }
 
 impl Fixture {
@@ -49,7 +51,7 @@ impl Fixture {
         let at = Head { number, hash, parent: Default::default(), timestamp: 0, base_fee: 0 };
         let reader = SetReader::new(chain.rpc.clone(), chain.contracts.obls, chain.network.set_settles_blocks);
         let set = reader.current(&at).await.unwrap();
-        Self { chain, set, executed: 0, account: 0 }
+        Self { chain, set, executed: 0, account: 0, used: Default::default() }
     }
 
     /// A certificate for one operation of an account without operations in flight.
@@ -59,7 +61,13 @@ impl Fixture {
 
     fn signed_by(&mut self, signers: &[usize]) -> Arc<Certified> {
         self.account = (self.account + 1) % self.chain.accounts.len();
-        let task = self.chain.record(self.account, self.chain.slot());
+        let mut slot = self.chain.slot();
+        // A fast machine returns to an account within a slot, and that occurrence has executed.
+        while !self.used.insert((self.account, slot)) {
+            std::thread::sleep(Duration::from_millis(20));
+            slot = self.chain.slot();
+        }
+        let task = self.chain.record(self.account, slot);
         certified(&self.chain, &self.set, vec![task], signers, 0)
     }
 
