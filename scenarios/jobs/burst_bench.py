@@ -3,8 +3,6 @@
 import argparse
 import json
 import math
-import os
-from collections.abc import Iterator
 from pathlib import Path
 
 from scenarios.abi import calldata, topic
@@ -19,26 +17,23 @@ from scenarios.processes import ROOT, node_program
 LATENCY_MS = 100
 # As in the example.
 STOP_PRICE = 2500
-# With this niceness, an operator gets a third of another one's share of busy processors.
-SLOW_NICENESS = 5
+# The runs that a small server has in progress. Each waits for the endpoint, so this limits its speed on any machine.
+SMALL_SERVER_RUNS = 32
 
 
 class UnequalNetwork(JobNetwork):
-    """Its last operator is down, so a quorum of four needs the first one. That one has a lower priority."""
+    """Its last operator is down, so a quorum of four needs the first one. That one has a small server."""
+
+    def launch(self, name: str) -> None:
+        if name != "operator-0":
+            super().launch(name)
+            return
+        overrides = {**self.overrides(), "stages.simulate.workers": SMALL_SERVER_RUNS}
+        self.start_node(name, *self.operator_flags, overrides=overrides)
 
     def launch_all(self) -> None:
         super().launch_all()
         self.stop(f"operator-{self.operators - 1}")
-        for thread in threads(self.processes["operator-0"].pid):
-            os.setpriority(os.PRIO_PROCESS, thread, SLOW_NICENESS)
-
-
-def threads(pid: int) -> Iterator[int]:
-    """The threads of a process and of its descendants. Linux keeps a priority for each."""
-    for task in Path(f"/proc/{pid}/task").iterdir():
-        yield int(task.name)
-        for child in (task / "children").read_text().split():
-            yield from threads(int(child))
 
 
 def bot_seconds(job: StopLoss) -> int:
@@ -80,7 +75,7 @@ def main() -> None:
     parser.add_argument("--bin", type=Path, default=ROOT / "target/debug", metavar="DIR", help="directory of the binaries")
     parser.add_argument("--small", action="store_true", help="40 stop-losses instead of 1,000")
     parser.add_argument("--operators", type=int, default=1, choices=range(1, 9), metavar="N", help="default: 1")
-    parser.add_argument("--unequal", action="store_true", help="one operator is down, and another has a lower priority")
+    parser.add_argument("--unequal", action="store_true", help="one operator is down, and another has a small server")
     parser.add_argument("--calls-at-node", action="store_true", help="the chain's node runs all calls, as on Arbitrum")
     parser.add_argument("--report", type=Path, metavar="FILE", help="write the results as JSON")
     arguments = parser.parse_args()

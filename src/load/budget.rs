@@ -101,7 +101,7 @@ impl Budget {
         if !needs_room(&due.workflow) {
             self.control.exempt_from_room(context.slot, due.occurrence);
         }
-        self.control.acquire((context.slot, due.occurrence), context.proposed_until, context.results_until).await
+        self.control.admit(context.slot, due.occurrence, context.proposed_until, context.results_until).await
     }
 
     /// The same for a proposed run, which needs no room, and may begin while its result can still get a vote.

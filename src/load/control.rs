@@ -54,7 +54,7 @@ pub enum Deferral {
 /// Decides when occurrences begin.
 #[derive(Debug)]
 pub struct LoadControl {
-    /// Counts the runs that begin, for programs that use this library. It limits none.
+    /// Counts the runs of [`Self::acquire`], for programs that use this library. It limits none.
     pub quota: Arc<Quota>,
     machine: Machine,
     /// The target chain's endpoints.
@@ -85,8 +85,6 @@ struct State {
     run_time: Duration,
     /// When the newest slot's runs arrived.
     since: Option<Instant>,
-    /// The last slot that deferred runs.
-    overloaded: Option<Slot>,
     slots: BTreeMap<Slot, SlotState>,
 }
 
@@ -125,6 +123,8 @@ impl State {
 #[derive(Debug)]
 pub struct Permit {
     _held: oneshot::Sender<()>,
+    /// Its entry in [`LoadControl::quota`].
+    work: Option<Work>,
     /// Present until its script has ended.
     in_sandbox: Option<Arc<LoadControl>>,
 }
@@ -226,7 +226,6 @@ impl LoadControl {
     pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
         let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
         let mut state = self.state.lock();
-        state.overloaded = Some(slot);
         let of_slot = state.slot(slot);
         if std::mem::replace(&mut of_slot.has_deferred, true) {
             return;
@@ -245,7 +244,8 @@ impl LoadControl {
     /// Whether a recent slot deferred runs, for lack of time or of room on the chain.
     pub(crate) fn has_recently_deferred(&self) -> bool {
         let newest = *self.newest.borrow();
-        self.state.lock().overloaded.is_some_and(|last| last.abs_diff(newest) <= OVERLOADED_SLOTS)
+        let state = self.state.lock();
+        state.slots.iter().any(|(slot, of_slot)| of_slot.has_deferred && slot.abs_diff(newest) <= OVERLOADED_SLOTS)
     }
 
     /// How many runs should be checked before their turn, so that the gate never waits for a check.
@@ -263,6 +263,19 @@ impl LoadControl {
     pub async fn acquire(
         self: &Arc<Self>,
         (slot, occurrence): (Slot, Occurrence),
+        useful: Deadline,
+        until: Deadline,
+    ) -> Result<Permit, Deferral> {
+        let mut permit = self.admit(slot, occurrence, useful, until).await?;
+        permit.work = Some(self.quota.begin(slot));
+        Ok(permit)
+    }
+
+    /// As [`Self::acquire`], without the quota.
+    pub(super) async fn admit(
+        self: &Arc<Self>,
+        slot: Slot,
+        occurrence: Occurrence,
         useful: Deadline,
         until: Deadline,
     ) -> Result<Permit, Deferral> {
@@ -299,15 +312,14 @@ impl LoadControl {
             *self.state.lock().slot(slot).waited.entry(resource).or_default() += began.elapsed();
         }
         let travel = self.travel();
-        let work = self.quota.begin(slot);
         let mut state = self.state.lock();
         state.runs += 1;
         state.travelling += usize::from(!travel.is_zero());
         state.scripts += 1;
         state.slot(slot).begun += 1;
         let (held, ended) = oneshot::channel();
-        tokio::spawn(self.clone().follow(slot, work, travel, ended, until));
-        Ok(Permit { _held: held, in_sandbox: Some(self.clone()) })
+        tokio::spawn(self.clone().follow(slot, travel, ended, until));
+        Ok(Permit { _held: held, work: None, in_sandbox: Some(self.clone()) })
     }
 
     /// The time that a run's requests spend on their way.
@@ -345,14 +357,7 @@ impl LoadControl {
     }
 
     /// Counts a run as in progress until it has `ended`.
-    async fn follow(
-        self: Arc<Self>,
-        slot: Slot,
-        work: Work,
-        travel: Duration,
-        mut ended: oneshot::Receiver<()>,
-        until: Deadline,
-    ) {
+    async fn follow(self: Arc<Self>, slot: Slot, travel: Duration, mut ended: oneshot::Receiver<()>, until: Deadline) {
         let began = Instant::now();
         let has_ended = tokio::time::timeout(travel, &mut ended).await.is_ok();
         self.state.lock().travelling -= usize::from(!travel.is_zero());
@@ -360,7 +365,6 @@ impl LoadControl {
         let has_ended = has_ended || tokio::time::timeout(self.slot, ended).await.is_ok();
         // A run that its deadline cut short would otherwise look like a quick one, and make the overload worse.
         let is_late = until.expired();
-        drop(work);
         let mut state = self.state.lock();
         state.runs -= 1;
         state.run_time = (state.run_time * (AVERAGED_RUNS - 1) + began.elapsed()) / AVERAGED_RUNS;

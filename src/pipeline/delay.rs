@@ -24,6 +24,8 @@ const WORK: Duration = Duration::from_millis(3_500);
 
 /// After the last vote, a submitter may have to request votes in parts, and then simulates and sends its transaction.
 const SUBMISSION: Duration = Duration::from_millis(1_500);
+/// Operations with a very long validity are awaited for this long, because they may have missed their quorum.
+const LONGEST_QUEUE: Duration = Duration::from_secs(60);
 
 /// A slot's delay. The default is none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -69,7 +71,8 @@ impl Delay {
     pub(crate) fn expected_by(self, network: &NetworkConfig, slot: Slot) -> u64 {
         let submitted = self.last_result(network, slot) + SUBMISSION + SUBMISSION_ROUND_TRIPS * self.round_trip;
         let validity = validity(network, slot);
-        network.schedule().start_seconds(slot) + submitted.clamp(validity / 2, validity).as_secs_f64().ceil() as u64
+        let queued = (validity / 2).min(LONGEST_QUEUE);
+        network.schedule().start_seconds(slot) + submitted.clamp(queued, validity).as_secs_f64().ceil() as u64
     }
 
     /// The time that a run may spend waiting for the endpoint, beyond its usual limits.
@@ -141,7 +144,7 @@ mod tests {
         assert_eq!(times(network(12, 3), 10), (18, 20));
         assert_eq!(times(network(1, 14), 10), (7, 9));
         assert_eq!(times(network(1, 14), 9), (1, 7));
-        assert_eq!(times(network(1, 7_200), 10), (12, 3_600));
+        assert_eq!(times(network(1, 7_200), 10), (12, 60));
     }
 
     #[test]

@@ -20,14 +20,14 @@ use std::ops::Range;
 use std::path::Path;
 
 use ditto_protocol::clock::Slot;
-use ditto_protocol::task::{Occurrence, WorkflowId};
+use ditto_protocol::task::{Occurrence, Task, WorkflowId};
 use ditto_runtime::store::{
     ReadableTable, Store, StoreError, StoreIdentity, TableDefinition, Writer, WriterConfig, redb,
 };
 use parking_lot::Mutex;
 
 use super::delay::OPEN_SLOTS;
-use super::unexecuted::Unexecuted;
+use super::unexecuted::{SlotView, Unexecuted};
 
 /// Workflow -> the slot of the last due time at which there was nothing to do.
 const NOTHING: TableDefinition<'static, u64, u64> = TableDefinition::new("nothing");
@@ -123,6 +123,20 @@ impl InFlight {
     /// Records that this operator approved an operation of a workflow in a slot.
     pub fn approved(&self, workflow: WorkflowId, slot: Slot) {
         self.expect(workflow, slot, u64::MAX);
+    }
+
+    /// Compares this operator's `own` result with its occurrence's proposed operation, if there is one. The wait for a
+    /// correct operation begins here, because the vote on its batch may come after the next plan.
+    pub(super) fn verify(&self, occurrence: Occurrence, own: Option<&Task>, view: &SlotView) {
+        if self.unexecuted.verify(occurrence, view.slot, own) {
+            self.expect(occurrence.workflow, view.slot, view.expected_by);
+        }
+    }
+
+    /// Records a task that this operator approves. [`Self::verify`] misses it if another performer proposed other calls first.
+    pub(super) fn approve(&self, task: &Task, view: &SlotView) {
+        self.unexecuted.approved(task, view);
+        self.expect(task.occurrence.workflow, view.slot, view.expected_by);
     }
 
     /// Records a correct operation in a slot's proposal, which a block of the Unix time `expected_by` should show.

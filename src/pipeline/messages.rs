@@ -285,6 +285,14 @@ pub enum LocalResult {
 }
 
 impl LocalResult {
+    /// Its task, if it is an operation.
+    pub(crate) fn task(&self) -> Option<&Task> {
+        match self {
+            Self::Operation { task, .. } => Some(task),
+            Self::Nothing | Self::Refused(_) | Self::Trouble(_) => None,
+        }
+    }
+
     /// An operation that always pays the usual amount.
     #[cfg(test)]
     pub(crate) fn operation(task: Task, hash: B256) -> Self {
@@ -360,15 +368,9 @@ impl Trouble {
 /// A slot's events for the propose and judge stages.
 #[derive(Clone, Debug)]
 pub enum Note {
-    /// The slot was opened. The plan announces further occurrences with `Added`.
-    Planned {
-        context: Arc<SlotContext>,
-        /// The first due occurrences, in the order in which operators work on them.
-        due: Arc<[Occurrence]>,
-        /// Whether these are all. Otherwise [`Note::Listed`] follows.
-        is_listed: bool,
-    },
-    /// These occurrences may be due, too.
+    /// The slot was opened. The plan announces its occurrences with `Added`.
+    Planned { context: Arc<SlotContext> },
+    /// These occurrences may be due. They are in the order in which operators work on them.
     Added { slot: Slot, due: Arc<[Occurrence]> },
     /// This operator does not run these occurrences, unless a performer proposes them.
     Skipped { slot: Slot, occurrences: Arc<[Occurrence]> },

@@ -140,7 +140,7 @@ impl Actor for Propose {
 
     async fn handle(&mut self, item: ProposeInput, _deadline: Deadline) -> Outcome {
         match item {
-            ProposeInput::Note(Note::Planned { context, due, is_listed }) => {
+            ProposeInput::Note(Note::Planned { context }) => {
                 let Some(rank) = context.own_rank else { return "not_performer" };
                 let slot = context.slot;
                 self.open.retain(|_, open| open.simulating.is_some() || !open.context.results_until.expired());
@@ -151,17 +151,17 @@ impl Actor for Propose {
                     slot,
                     OpenSlot {
                         context,
-                        results: HashMap::with_capacity(due.len()),
+                        results: HashMap::new(),
                         covered: HashMap::new(),
                         rank: rank as u64,
                         completed: None,
                         is_pruned: false,
                         simulating: None,
-                        done: due.is_empty() && is_listed,
-                        announced: due.iter().copied().collect(),
-                        pending: due.iter().copied().collect(),
-                        due: due.to_vec(),
-                        is_listed,
+                        done: false,
+                        announced: HashSet::new(),
+                        pending: HashSet::new(),
+                        due: Vec::new(),
+                        is_listed: false,
                     },
                 );
             }
@@ -296,7 +296,8 @@ impl Propose {
             let mut tasks = simulated.passing.await.unwrap_or_default();
             metrics::counter!("ditto_operator_left_out_total").increment((simulated.candidates - tasks.len()) as u64);
             // After the last restart, others may have proposed some of them.
-            let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &open.context.view());
+            let view = open.context.view();
+            let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &view);
             tasks.retain(|own| !prices.is_proposed(own, &open.covered) && !is_awaited(own));
             return Some(tasks);
         }

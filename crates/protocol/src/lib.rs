@@ -79,6 +79,7 @@ pub mod internal {
     };
     pub use crate::network::route::{Route, adopt_route, announced_route, await_route};
     pub use crate::network::starts::EditionStarts;
+    pub use crate::network::timing::PAUSE_SLOTS;
     pub use crate::proposal::checked_pins;
     pub use crate::proposed_pins::proposed_pins;
     pub use crate::target_pin::pinned_number;

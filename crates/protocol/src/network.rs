@@ -9,7 +9,7 @@ pub(crate) mod batch_gas;
 pub(crate) mod changes;
 pub(crate) mod route;
 pub(crate) mod starts;
-mod timing;
+pub(crate) mod timing;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

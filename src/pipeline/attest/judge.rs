@@ -172,13 +172,10 @@ impl Actor for Judge {
 impl Judge {
     fn note(&mut self, note: Note) {
         match note {
-            Note::Planned { context, due, is_listed } => {
+            Note::Planned { context } => {
                 self.stats.performances.follow(&context.set);
                 let Some(open) = self.slot(context.slot) else { return };
-                open.due = due.iter().copied().collect();
-                open.unfinished = open.due.clone();
                 open.context = Some(context.clone());
-                open.is_listed = is_listed;
                 let unplanned = std::mem::take(&mut open.unplanned);
                 self.last_set = Some(context.set.clone());
                 for (checked, token) in unplanned {
@@ -208,7 +205,7 @@ impl Judge {
                     }
                     open.reruns.ended(occurrence);
                     if let Some(context) = &open.context {
-                        verify(&self.in_flight, occurrence, &result, context);
+                        self.in_flight.verify(occurrence, result.task(), &context.view());
                     }
                     open.results.insert(occurrence, result);
                 }
@@ -223,6 +220,7 @@ impl Judge {
             let Some(context) = open.context.clone() else { continue };
             // After that time, no more results arrive.
             let over = context.results_until.expired();
+            let view = context.view();
             let (ready, waiting) = std::mem::take(&mut open.waiting).into_iter().partition(|checked| {
                 open.reruns.request(&checked.batch, &self.values);
                 over || checked.batch.tasks.iter().all(|Task { occurrence, .. }| {
@@ -253,8 +251,7 @@ impl Judge {
                     let elsewhere = verdict != Verdict::Abstain
                         && *open.said.entry(*hash).or_insert(task.occurrence) != task.occurrence;
                     if verdict == Verdict::Approve && !elsewhere {
-                        self.in_flight.expect(task.occurrence.workflow, context.slot, context.expected_by);
-                        self.in_flight.unexecuted.approved(task, &context.view());
+                        self.in_flight.approve(task, &view);
                         open.unfinished.remove(&task.occurrence);
                         open.reruns.approved(task.occurrence);
                     }
@@ -320,18 +317,6 @@ impl Judge {
         if let Some(token) = token {
             self.transport.report(token, acceptance);
         }
-    }
-}
-
-/// Compares a result with its occurrence's proposed operation, if there is one. The wait for a correct operation begins
-/// here, because the vote on its batch may come after the next plan.
-fn verify(in_flight: &InFlight, occurrence: Occurrence, result: &LocalResult, context: &SlotContext) {
-    let own = match result {
-        LocalResult::Operation { task, .. } => Some(task.as_ref()),
-        LocalResult::Nothing | LocalResult::Refused(_) | LocalResult::Trouble(_) => None,
-    };
-    if in_flight.unexecuted.verify(occurrence, context.slot, own) {
-        in_flight.expect(occurrence.workflow, context.slot, context.expected_by);
     }
 }
 

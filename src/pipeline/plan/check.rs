@@ -104,7 +104,9 @@ impl Plan {
         }
     }
 
-    async fn check(&self, check: TriggerCheck, context: &SlotContext, origin: Origin) -> Checked {
+    async fn check(&self, check: TriggerCheck, queue: &RunQueue, origin: Origin) -> Checked {
+        let context = &queue.context;
+        let _turn = if check.is_heavy { Some(queue.heavy_check.lock().await) } else { None };
         if context.is_pin_assumed && check.workflow.chains().next().is_some() {
             return (check.occurrence, Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger))));
         }
@@ -166,10 +168,9 @@ impl<'a> Part<'a> {
         let start = |checks: Vec<TriggerCheck>, concurrent| {
             let in_time = checks.into_iter().take_while(move |_| !until.expired() && !context.gate.is_void());
             // Boxed, because the stream moves each future several times.
-            let check = move |check| Box::pin(plan.check(check, context, origin));
+            let check = move |check| Box::pin(plan.check(check, queue, origin));
             stream::iter(in_time).map(check).buffer_unordered(concurrent).boxed()
         };
-        // One at a time, which leaves the other processors to cheap calls.
         let heavy = start(checks.extract_if(.., |check| check.is_heavy).collect(), 1);
         let kinds = [Work::Conditions, Work::Events, Work::Schedules]
             .map(|work| start(checks.extract_if(.., |check| check.work() == work).collect(), CONCURRENT));

@@ -19,6 +19,7 @@ use super::stage::Begun;
 use crate::load::control::Deferral;
 use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::messages::{Note, SlotContext};
+use crate::pipeline::unexecuted::SlotView;
 
 /// The list waits for the scheduler during this part of a slot. Workflows that wake later are added to its end.
 const SCHEDULER_PERCENT: u32 = 15;
@@ -40,9 +41,7 @@ impl Plan {
         }
         self.budget.open(&context);
         let queue = self.queues.open(context.clone());
-        self.finish
-            .note(Note::Planned { context: context.clone(), due: Arc::default(), is_listed: false }, &context)
-            .await;
+        self.finish.note(Note::Planned { context: context.clone() }, &context).await;
 
         let (sender, mut woken) = mpsc::unbounded_channel();
         let mut delegating = None;
@@ -70,7 +69,8 @@ impl Plan {
         let context = &queue.context;
         let first = collect_for(self.part_of_slot(SCHEDULER_PERCENT), &mut woken).await;
         let mut postponed = self.list(first, queue);
-        // The earlier slot's runs keep beginning until this one has its first.
+        // The earlier slot's runs keep beginning until this one has its first. Only once, because a later slot may have
+        // arrived before this one's last part.
         let arrival = Once::new();
         let arrive = || arrival.call_once(|| self.budget.control.begin(context.slot));
         if !queue.has_backlog() {
@@ -120,7 +120,8 @@ impl Plan {
     fn list(&self, mut checks: Vec<TriggerCheck>, queue: &RunQueue) -> Vec<TriggerCheck> {
         let context = &queue.context;
         self.order(&mut checks, context);
-        let postponed = checks.extract_if(.., |check| self.time_to_verify(check, context).is_some()).collect();
+        let view = context.view();
+        let postponed = checks.extract_if(.., |check| self.time_to_verify(check, context, &view).is_some()).collect();
         add_to_list(checks, queue);
         postponed
     }
@@ -129,7 +130,8 @@ impl Plan {
     /// vote, nobody else knows yet that they will not execute.
     async fn list_last(&self, mut postponed: Vec<TriggerCheck>, queue: &RunQueue) {
         let context = &queue.context;
-        let left = |check: &TriggerCheck| self.time_to_verify(check, context).unwrap_or_default();
+        let view = context.view();
+        let left = |check: &TriggerCheck| self.time_to_verify(check, context, &view).unwrap_or_default();
         let time_in_slot = context.end.remaining().unwrap_or(Duration::MAX);
         postponed.retain(|check| left(check) < time_in_slot);
         while postponed.iter().any(|check| !left(check).is_zero()) && !context.end.expired() {
@@ -138,11 +140,11 @@ impl Plan {
         add_to_list(postponed, queue);
     }
 
-    fn time_to_verify(&self, check: &TriggerCheck, context: &SlotContext) -> Option<Duration> {
+    fn time_to_verify(&self, check: &TriggerCheck, context: &SlotContext, view: &SlotView) -> Option<Duration> {
         if !check.workflow.is_serial(context.edition) {
             return None;
         }
-        self.finish.in_flight.unexecuted.time_to_verify(check.workflow.id, &context.view())
+        self.finish.in_flight.unexecuted.time_to_verify(check.workflow.id, view)
     }
 
     /// Puts checks in the slot's order. So overloaded operators complete the same ones, and other ones in every slot.

@@ -39,6 +39,8 @@ pub(crate) struct Queues {
 /// The queue of one slot.
 pub(super) struct RunQueue {
     pub context: Arc<SlotContext>,
+    /// Held by a heavy check. One runs at a time, which leaves the other processors to cheap calls.
+    pub heavy_check: tokio::sync::Mutex<()>,
     state: watch::Sender<State>,
     ready: Arc<Notify>,
 }
@@ -133,7 +135,12 @@ impl Queues {
     /// Opens a slot's queue, in place of that of a discarded plan.
     pub(super) fn open(&self, context: Arc<SlotContext>) -> Arc<RunQueue> {
         let slot = context.slot;
-        let queue = Arc::new(RunQueue { context, state: watch::Sender::default(), ready: self.ready.clone() });
+        let queue = Arc::new(RunQueue {
+            context,
+            heavy_check: tokio::sync::Mutex::default(),
+            state: watch::Sender::default(),
+            ready: self.ready.clone(),
+        });
         let mut slots = self.slots.lock();
         slots.retain(|other, queue| other.abs_diff(slot) < OPEN_SLOTS as Slot && queue.is_open());
         slots.insert(slot, queue.clone());
@@ -223,7 +230,10 @@ impl RunQueue {
         let has_ended = |state: &State| origin == Origin::Own && state.is_listed && state.own.unchecked.is_empty();
         let needs_checks =
             |state: &State| !state[origin].unchecked.is_empty() && state[origin].next_part(lookahead()) > 0;
-        if has_ended(&*self.state.subscribe().wait_for(|state| has_ended(state) || needs_checks(state)).await.ok()?) {
+        let mut changes = self.state.subscribe();
+        // This cannot fail, because the sender lives as long as `self`.
+        drop(changes.wait_for(|state| has_ended(state) || needs_checks(state)).await);
+        if has_ended(&self.state.borrow()) {
             return None;
         }
         let lookahead = lookahead();

@@ -32,7 +32,8 @@ impl Selection<'_> {
     /// The tasks that nobody has proposed and that the chain has room for: higher tips first, and equal ones in the fair order.
     pub fn candidates(&self) -> Vec<OwnTask> {
         let context = self.context;
-        let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &context.view());
+        let view = context.view();
+        let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &view);
         let mut routine: Vec<OwnTask> = self.own_tasks().filter(|own| !is_awaited(own)).collect();
         let mut tipped: Vec<OwnTask> = routine.extract_if(.., |(task, _)| context.is_tipped(task)).collect();
         tipped.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));

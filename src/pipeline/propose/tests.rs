@@ -131,7 +131,11 @@ impl Bench {
             ..SlotContext::bare(SLOT)
         });
         let due = (1..=due).map(|workflow| task(workflow).occurrence).collect();
-        self.propose.handle(Note::Planned { context, due, is_listed: true }.into(), Deadline::none()).await
+        let outcome = self.propose.handle(Note::Planned { context }.into(), Deadline::none()).await;
+        for note in [Note::Added { slot: SLOT, due }, Note::Listed { slot: SLOT }] {
+            self.propose.handle(note.into(), Deadline::none()).await;
+        }
+        outcome
     }
 
     async fn find(&mut self, task: Task) {

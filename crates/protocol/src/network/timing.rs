@@ -13,7 +13,7 @@ use crate::clock::Slot;
 use crate::task::{Occurrence, WorkflowId};
 
 /// Slots from an operation's expiry to the next attempt. They cover the pin lag.
-const PAUSE_SLOTS: u64 = 2;
+pub const PAUSE_SLOTS: u64 = 2;
 
 /// The pin times of one chain.
 #[derive(Clone, Copy, Debug)]

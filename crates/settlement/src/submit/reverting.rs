@@ -11,6 +11,7 @@ use alloy::sol_types::SolCall;
 use ditto_chain::internal::{CallSequence, StepResult};
 use ditto_chain::{Request, RpcError};
 use ditto_protocol::clock::{Slot, SlotSchedule};
+use ditto_protocol::internal::PAUSE_SLOTS;
 use ditto_protocol::verdict::Verdict;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -21,8 +22,6 @@ use crate::batch::Certified;
 
 /// The number of retry periods in which operations with one nonce are held back, however often they are attempted.
 const HELD_PERIODS: usize = 3;
-/// A retry period ends this many slots after its first operation has expired.
-const PAUSE_SLOTS: Slot = 2;
 /// A nonce's attempts are forgotten after this many slots: more than the longest pause between two retries.
 const REMEMBERED_SLOTS: Slot = 2_048;
 /// Most nonces that are remembered, in a few megabytes. Further batches are sent.

@@ -10,7 +10,7 @@ use ditto_protocol::task::{Task, TaskHashes};
 use ditto_runtime::stage::Outcome;
 use ditto_settlement::evidence::{Evidence, SignedProposal};
 
-use super::{Checked, Judge, OpenSlot, verify};
+use super::{Checked, Judge, OpenSlot};
 use crate::pipeline::messages::{ProposeInput, SlotContext, Unplanned};
 use crate::pipeline::seen_task::SeenTask;
 
@@ -234,10 +234,11 @@ impl Judge {
     fn cover(&self, context: &SlotContext, open: &OpenSlot, checked: &Checked) {
         // An operator without a part in the slot gets no results to compare.
         if context.unplanned.is_some() {
+            let view = context.view();
             for task in &checked.batch.tasks {
-                self.in_flight.unexecuted.proposed(task, &context.view());
+                self.in_flight.unexecuted.proposed(task, &view);
                 if let Some(result) = open.results.get(&task.occurrence) {
-                    verify(&self.in_flight, task.occurrence, result, context);
+                    self.in_flight.verify(task.occurrence, result.task(), &view);
                 }
             }
         }

@@ -174,7 +174,9 @@ impl Bench {
     async fn plan(&mut self, slot: Slot) {
         let due: Arc<[Occurrence]> = [task(1).occurrence, task(2).occurrence].into();
         let context = context(slot, &self.signers);
-        self.judge.handle(Note::Planned { context, due, is_listed: true }.into(), Deadline::none()).await;
+        for note in [Note::Planned { context }, Note::Added { slot, due }, Note::Listed { slot }] {
+            self.judge.handle(note.into(), Deadline::none()).await;
+        }
     }
 
     fn batch(&self, signer: usize, tasks: Vec<Task>, change: impl FnOnce(&mut ProposedBatch)) -> Box<ProposedBatch> {
