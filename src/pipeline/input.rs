@@ -98,5 +98,7 @@ pub(crate) fn input_of(due: &Due, network: &NetworkConfig, registry: Address) ->
 /// Tells the SDK which items of a list are handled. Earlier SDKs have no lists, and take no additions.
 pub(crate) fn leave_out_handled(input: &mut Input, progress: &Progress) {
     let handled = progress.handled_keys().filter(|_| input.edition >= Edition::Three);
+    // It replaces the keys of the run, which do not apply to the list of later events.
+    input.additions.remove("handled");
     input.additions.extend(handled.map(|(name, keys)| (name, keys.into())));
 }

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
+use ditto_workflow::registry::REVERTS;
 
 use crate::cursor::Cursor;
 use crate::list::Key;
@@ -17,6 +18,9 @@ pub struct Owed {
     pub logs: Arc<[Event]>,
     /// Whether more events wait than it receives.
     pub more: bool,
+    /// The first events that wait behind these, also those of later runs. A list that skips searches them for an item that
+    /// works. Empty for other workflows.
+    pub later: Arc<[Event]>,
     /// Whether the chain must record that these were only some of the events, because the next operation begins after
     /// them.
     pub part: bool,
@@ -58,9 +62,17 @@ pub struct Progress {
     pub follows_reverts: bool,
     /// That of the run's last success.
     pub narrowing: Option<Narrowing>,
+    /// The items of the last operation, if that reverted and the next one may skip an item for it.
+    pub reverted_items: Vec<Key>,
 }
 
 impl Progress {
+    /// Whether so many operations have reverted that the last one had a single item or event, which may now be skipped.
+    pub(crate) fn has_isolated_revert(&self) -> bool {
+        let carried = self.narrowing.map_or(0, |narrowing| usize::from(narrowing.reverts));
+        self.reverts + carried + 1 == REVERTS
+    }
+
     /// Whether this run begins with the rest of an earlier run's list. Of the calls before the items, it repeats only the
     /// redemption, because a grant's amount is for one run.
     pub(crate) fn redeems_again(&self) -> bool {

@@ -26,8 +26,8 @@ pub const DEFAULT_SERVICE_GAS: u16 = 4_000;
 pub struct BatchSize {
     /// The number of its tasks.
     pub tasks: usize,
-    /// Whether its proposal has no other batch. Only then do publications from before the sixth edition pay a
-    /// surcharge.
+    /// Whether its proposal has no other batch. Before the seventh edition, a surcharge that is not binding applies only
+    /// then.
     pub is_only_batch: bool,
 }
 
@@ -49,6 +49,7 @@ pub struct CertificateCost {
     /// The part of it that the usual amount covers.
     usual_share: u64,
     has_surcharge: bool,
+    has_surcharge_when_split: bool,
     has_discount: bool,
     is_binding: bool,
 }
@@ -70,6 +71,7 @@ impl CertificateCost {
             // Gas that governance adds to the terms is for the service fee.
             usual_share: terms.pre_verification_gas.min(usual.pre_verification_gas).saturating_sub(UNMEASURED_GAS),
             has_surcharge: rules.surcharges,
+            has_surcharge_when_split: rules.surcharges_in_split_batches,
             has_discount: rules.discounts,
             is_binding: false,
         }
@@ -117,7 +119,8 @@ impl CertificateCost {
     /// The `preVerificationGas` in a batch, for an operation with this usual amount.
     #[must_use]
     pub fn price(self, usual: u64, batch: BatchSize) -> u64 {
-        let surcharge = if batch.is_only_batch || self.is_binding { self.surcharge(batch.tasks) } else { 0 };
+        let is_surcharged = batch.is_only_batch || self.is_binding || self.has_surcharge_when_split;
+        let surcharge = if is_surcharged { self.surcharge(batch.tasks) } else { 0 };
         usual.saturating_add(surcharge).saturating_sub(self.discount(batch.tasks))
     }
 
@@ -181,6 +184,15 @@ mod tests {
     fn a_proposal_of_several_batches_has_discounts_and_no_surcharge() {
         let price = |tasks| on_ethereum(Edition::Five, USUAL).price(USUAL, BatchSize { tasks, is_only_batch: false });
         assert_eq!([1, 24].map(price), [USUAL, 32_600]);
+    }
+
+    #[test]
+    fn from_the_seventh_edition_on_a_split_batch_costs_what_a_lone_one_does() {
+        let cost = on_ethereum(Edition::Seven, USUAL);
+        for tasks in 1..=MAX_TASKS {
+            let split = cost.price(USUAL, BatchSize { tasks, is_only_batch: false });
+            assert_eq!(split, on_ethereum(Edition::Six, USUAL).price(USUAL, only(tasks)));
+        }
     }
 
     #[test]

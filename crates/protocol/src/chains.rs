@@ -44,6 +44,8 @@ pub struct Chain {
     pub certificate_gas: u64,
     /// The largest transaction that its sequencer accepts, if that is less than geth's limit.
     pub transaction_bytes: Option<usize>,
+    /// The compressed size above which its sequencer accepts a transaction and never includes it. This is no consensus rule.
+    pub compressed_bytes: Option<usize>,
     /// From the fifth edition on, operations are valid for at least this many seconds.
     pub least_validity_seconds: u64,
 }
@@ -89,6 +91,7 @@ const ANVIL: Chain = Chain {
     pyth: None,
     certificate_gas: 275_000,
     transaction_bytes: None,
+    compressed_bytes: None,
     least_validity_seconds: 0,
 };
 
@@ -128,6 +131,8 @@ const BASE: Chain = Chain {
     set_settles_blocks: 9_000,
     confirmations: 20,
     data_price: Some(DataPrice::OpStack),
+    // The default of its batcher, which lowers it further while it throttles.
+    compressed_bytes: Some(20_000),
     // Azul. Beryl, Cobalt and Denim changed contracts and precompiles of the chain, no rules.
     osaka_from: Some(1_779_991_200),
     pyth: Some(address!("8250f4aF4B972684F7b336503E2D6dFeDeB1487a")),

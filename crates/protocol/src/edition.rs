@@ -19,7 +19,7 @@ pub enum Edition {
     Five,
     /// Runs keep executing at high fees, and in competition with each other.
     Six,
-    /// A run without a result is attempted in every slot.
+    /// Owed work is not dropped: it is attempted in every slot, and waits for a paused contract.
     Seven,
 }
 
@@ -137,6 +137,16 @@ pub struct Rules {
     pub idle_forfeits: bool,
     /// A run without a result is attempted in every slot.
     pub attempts_every_slot: bool,
+    /// A list skips an item only on evidence against that item, and pays nothing while it waits for some.
+    pub waiting_lists: bool,
+    /// Publications from before the sixth edition pay a surcharge in any small batch, not only in a proposal's only one.
+    pub surcharges_in_split_batches: bool,
+    /// A new publication's call gets all the gas of its policy, if its work depends on the gas that is left.
+    pub full_call_gas: bool,
+    /// A new publication offers its tip in every block, not only after a crowded one.
+    pub constant_tips: bool,
+    /// Attesters accept small batches that a sequencer's limit on bytes requires.
+    pub splits_by_bytes: bool,
 }
 
 impl Edition {
@@ -204,6 +214,11 @@ impl Edition {
             partial_rewards: sixth,
             idle_forfeits: sixth,
             attempts_every_slot: seventh,
+            waiting_lists: seventh,
+            surcharges_in_split_batches: seventh,
+            full_call_gas: seventh,
+            constant_tips: seventh,
+            splits_by_bytes: seventh,
         }
     }
 }

@@ -169,7 +169,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     fn script_fault(&self, outcome: &Outcome) -> Option<Fault> {
         let is_of_size = matches!(outcome, Outcome::TooManyReads | Outcome::OutputTooLarge);
         let is_of_event = matches!(outcome, Outcome::Threw { .. } | Outcome::BadOutput { .. }) && self.skips_failures();
-        let fault = Fault { refusal: Refusal::Script(outcome.kind()), blame: Blame::Unproven(Failure::ScriptFailed) };
+        let fault = Fault::unproven(Refusal::Script(outcome.kind()), Failure::ScriptFailed);
         (is_of_size || is_of_event).then_some(fault)
     }
 
@@ -237,8 +237,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         };
         // An operation without calls proves nothing about the events that failed.
         let Some(skipped) = passed.skipped(!own.is_empty()) else { return Err(Failed::Nothing) };
-        let work =
-            Work { calls: calls.to_vec(), events: passed.count + count, skipped, spent, reads, ..self.no_work() };
+        let events = passed.count + count;
+        let is_divisible = count > 1 && own.len() > 1;
+        let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.no_work() };
         let is_tried = count > 1 || self.skips_failures() || own.iter().any(may_return_false);
         let each: Vec<&[Call]> = own.iter().filter(|_| is_tried).map(std::slice::from_ref).collect();
         let (built, outcomes) = futures::join!(self.build(session, work), self.try_items(session, &each));
@@ -258,7 +259,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             (Err(Failed::Refused(refusal)), _) if !refusal.depends_on_calls() => Err((Fault::of_run(refusal), None)),
             (Err(Failed::Refused(_)), Some(index)) if index == fitting => Err((fault_at(index), Some(index))),
             (Err(Failed::Refused(refusal)), _) if fitting < each.len() => {
-                Err((Fault { refusal, blame: Blame::Unproven(Failure::TooLarge) }, Some(fitting)))
+                Err((Fault::unproven(refusal, Failure::TooLarge), Some(fitting)))
             }
             (Err(Failed::Refused(refusal)), _) => Err((Fault::of_run(refusal), None)),
             (Err(failed), _) => return Err(failed),

@@ -41,6 +41,8 @@ pub fn lacks_funds(outcome: &Outcome) -> bool {
 pub(super) struct Fault {
     pub refusal: Refusal,
     pub blame: Blame,
+    /// The contract whose call failed for an unknown cause. It may be paused.
+    pub contract: Option<Address>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,7 +57,19 @@ pub(super) enum Blame {
 
 impl Fault {
     pub(super) fn of_run(refusal: Refusal) -> Self {
-        Self { refusal, blame: Blame::Run }
+        Self { refusal, blame: Blame::Run, contract: None }
+    }
+
+    fn of_item(refusal: Refusal, failure: Failure) -> Self {
+        Self { refusal, blame: Blame::Item(failure), contract: None }
+    }
+
+    pub(super) fn unproven(refusal: Refusal, failure: Failure) -> Self {
+        Self { refusal, blame: Blame::Unproven(failure), contract: None }
+    }
+
+    pub(super) fn needs_witness(&self) -> bool {
+        matches!(self.blame, Blame::Unproven(_))
     }
 
     /// The cause for which it may be skipped, given whether another item works.
@@ -81,7 +95,7 @@ impl Fault {
 
     /// The fault of the first item or event once operations with it alone have reverted, although their dry runs succeeded.
     pub(super) fn reverted_on_chain() -> Self {
-        Self { refusal: Refusal::Reverts { data: Bytes::new(), gas: 0 }, blame: Blame::Item(Failure::RevertedOnChain) }
+        Self::of_item(Refusal::Reverts { data: Bytes::new(), gas: 0 }, Failure::RevertedOnChain)
     }
 
     /// The fault in a failed trial of these calls.
@@ -99,15 +113,15 @@ impl Fault {
                 payer: call.and_then(payer_of),
             }),
             TOKEN => Self::of_run(Refusal::TokenStopped { token }),
-            ITEM => Self { refusal, blame: Blame::Item(failure) },
-            _ => Self { refusal, blame: Blame::Unproven(failure) },
+            ITEM => Self::of_item(refusal, failure),
+            _ => Self { contract: call.map(|call| call.to.into()), ..Self::unproven(refusal, failure) },
         }
     }
 
     /// The fault of calls that need more gas than an operation has.
     pub(super) fn too_large(gas: u64, cap: u64) -> Self {
         let refusal = Refusal::Policy(Breach::Gas { gas, cap: cap.into() });
-        Self { refusal, blame: Blame::Unproven(Failure::TooLarge) }
+        Self::unproven(refusal, Failure::TooLarge)
     }
 }
 
@@ -128,7 +142,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
 
     /// What the run has spent after these calls.
     pub(super) fn spend(&self, session: &Session, spent: &Spent, calls: &[Call]) -> Result<Spent, Fault> {
-        let not_allowed = |refusal| Fault { refusal, blame: Blame::Unproven(Failure::NotAllowed) };
+        let not_allowed = |refusal| Fault::unproven(refusal, Failure::NotAllowed);
         self.permit(session, calls).map_err(not_allowed)?;
         match totals_after(&session.policy, &session.limits, spent, calls) {
             Ok(after) => Ok(Spent { has_redeemed: spent.has_redeemed || calls.iter().any(redeems_grant), ..after }),

@@ -1,8 +1,6 @@
 //! Chooses the items of a list for one operation: the first open ones, as many as the limits allow.
 
 use alloy::primitives::B256;
-use ditto_chain::RpcError;
-use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
 use ditto_protocol::proposal::MAX_CALL_DATA;
 use ditto_sandbox_api::Call;
 
@@ -10,13 +8,13 @@ use super::failures::{Blame, Fault, estimated_limit};
 use super::part::{Listed, Work};
 use super::session::Session;
 use super::simulator::{Script, Simulator, redeems_grant};
+use super::trials::Tried;
+use super::witness::Witnesses;
 use super::{Built, Evaluator, Failed};
 use crate::list::{Item, List, MAX_ITEMS};
 use crate::refusal::Refusal;
 use crate::trailer::{Failure, Skipped, Spent};
 
-/// Most reverting items that one operation skips. Each needs its own dry run.
-const MAX_REVERTED: usize = 64;
 /// Most sizes that are tried for one operation. The last is a single item.
 const MAX_SIZES: u32 = 6;
 /// The part of the size by proportion that is tried next, in percent, because an operation also has fixed costs.
@@ -29,15 +27,6 @@ enum Step<'a> {
     /// With what the run has spent afterwards.
     Execute(&'a Item, Spent),
     Skip(Skipped),
-}
-
-/// The result of trying an item after the ones before it.
-enum Tried {
-    /// With its gas.
-    Works(u64),
-    /// It works only as the first of an operation: it needs the account's own code, or an earlier item gets in its way.
-    WorksAlone(u64),
-    Fails(Fault),
 }
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
@@ -109,6 +98,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         }
         let left = open - steps.len();
+        work.is_divisible = executed.len() > 1;
         Work { events: if left == 0 { events } else { 0 }, list: Some(Listed { executed, left, events }), ..work }
     }
 
@@ -118,19 +108,27 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Some(first) = list.items.first() else {
             return if list.further == 0 { Ok(Vec::new()) } else { Err(Refusal::Script("bad_output").into()) };
         };
+        let waits_for_free = self.pricing.edition.rules().waiting_lists;
         if self.skips_first() && !first.key.is_opening() {
+            if waits_for_free && !self.has_reverted_alone(&first.key) {
+                // One more revert would suspend the workflow. An operation without calls starts the count again.
+                return Ok(Vec::new());
+            }
             let skipped = Fault::reverted_on_chain().skipped(first.key.clone(), &first.calls, false);
             return Ok(skipped.map(Step::Skip).into_iter().collect());
         }
         let items = within_call_data(&list.items);
         let mut tried = self.try_list(session, items).await?;
-        let is_proven = self.isolates_failures() && self.proves_failures(session, list, events, &tried).await?;
+        let mut witnesses = Witnesses::default();
         if self.isolates_failures() {
-            self.try_after_failures(session, items, is_proven, &mut tried).await?;
+            let faults: Vec<Option<Fault>> = tried.iter().map(|tried| self.fault_of(session, tried)).collect();
+            witnesses = Box::pin(self.witnesses(session, list, events, &faults)).await?;
+            self.try_after_failures(session, items, &witnesses, &mut tried).await?;
         }
-        let skips_failures = self.skips_failures();
-        // A list that is stuck must not take the grant's amount in every run.
-        let repeated = usize::from(first.key.is_opening() && self.progress().is_some_and(|it| it.redeems_again()));
+        // An opening alone is no progress. Earlier editions know that only of a repeated one, which would take the grant's
+        // amount in every run.
+        let is_repeated = self.progress().is_some_and(|progress| progress.redeems_again());
+        let no_progress = usize::from(first.key.is_opening() && (waits_for_free || is_repeated));
         let mut steps = Vec::new();
         let mut spent = self.no_work().spent;
         let mut gas = 0;
@@ -145,8 +143,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     if limit > session.gas && calls > 0 {
                         break;
                     }
-                    // The estimate is high, so the dry run decides about an item that is near the limit.
-                    if estimated_limit(*own, 0) <= session.gas {
+                    if self.fault_of(session, outcome).is_none() {
                         gas += own;
                         calls += item.calls.len();
                         spent.clone_from(&after);
@@ -159,12 +156,17 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     Fault::too_large(limit, session.gas)
                 }
             };
-            let another_works = is_proven || has_witness(item, &fault, items, &tried);
-            let skipped = fault.skipped(item.key.clone(), &item.calls, another_works);
-            match skipped.filter(|_| skips_failures && !item.key.is_opening()) {
-                Some(skipped) => steps.push(Step::Skip(skipped)),
-                None if steps.len() <= repeated => return Err(fault.refusal.at(item.key.clone()).into()),
-                None => break,
+            let is_proven = witnesses.proves(&fault) || (!waits_for_free && has_witness(item, &fault, items, &tried));
+            let may_skip = self.skips_failures() && !item.key.is_opening();
+            match fault.skipped(item.key.clone(), &item.calls, is_proven) {
+                Some(skipped) if may_skip => steps.push(Step::Skip(skipped)),
+                _ if steps.len() > no_progress => break,
+                _ => {
+                    let may_be_proven = may_skip && waits_for_free && fault.needs_witness();
+                    let is_hopeless = witnesses.rule_out_any() && self.run.owed.logs.is_empty();
+                    let refusal = fault.refusal.at(item.key.clone());
+                    return Err(if may_be_proven && !is_hopeless { Failed::Unproven(refusal) } else { refusal.into() });
+                }
             }
         }
         if steps.is_empty() {
@@ -172,112 +174,6 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             return Err(Failed::Trouble("read_failed"));
         }
         Ok(steps)
-    }
-
-    /// Whether the failures among the `tried` first items are their own, because another one works.
-    async fn proves_failures(
-        &self,
-        session: &Session,
-        list: &List,
-        events: usize,
-        tried: &[Tried],
-    ) -> Result<bool, Failed> {
-        let mut needs_proof = false;
-        for (_, outcome) in list.items.iter().zip(tried).filter(|(item, _)| !item.key.is_opening()) {
-            match outcome {
-                // Such an item fails as too large.
-                Tried::Works(gas) | Tried::WorksAlone(gas) if estimated_limit(*gas, 0) > session.gas => {
-                    needs_proof = true
-                }
-                Tried::Works(_) | Tried::WorksAlone(_) => return Ok(true),
-                Tried::Fails(fault) => needs_proof |= matches!(fault.blame, Blame::Unproven(_)),
-            }
-        }
-        // The list of earlier events gets no further item, and later events wait for its end.
-        let holds_up_events = self.run.owed.more && self.progress().is_some_and(|of| !of.listed_until.is_empty());
-        if !needs_proof || holds_up_events || tried.len() == list.open() {
-            return Ok(holds_up_events);
-        }
-        Box::pin(self.has_working_item(session, list, events)).await
-    }
-
-    /// A few failures that burn their gas end a trial. If it has nothing else, this adds the failures that follow.
-    /// Each is tried alone, which gives the same result while all before it fail.
-    async fn try_after_failures(
-        &self,
-        session: &Session,
-        items: &[Item],
-        is_proven: bool,
-        tried: &mut Vec<Tried>,
-    ) -> Result<(), RpcError> {
-        let is_skipped = |outcome: &Tried| matches!(outcome, Tried::Fails(fault) if fault.failure(is_proven).is_some());
-        if tried.is_empty() || !tried.iter().all(is_skipped) || items[0].key.is_opening() {
-            return Ok(());
-        }
-        let mut trials = Vec::new();
-        for item in items.iter().take(MAX_REVERTED.min(self.most_after_reverts())).skip(tried.len()) {
-            trials.push(self.try_list(session, std::slice::from_ref(item)));
-        }
-        for mut alone in futures::future::try_join_all(trials).await? {
-            let Some(outcome) = alone.pop().filter(is_skipped) else { break };
-            tried.push(outcome);
-        }
-        Ok(())
-    }
-
-    /// Tries the first items in order, leaving out those that the session does not allow.
-    async fn try_list(&self, session: &Session, items: &[Item]) -> Result<Vec<Tried>, RpcError> {
-        let nothing = Spent::default();
-        let faults: Vec<Option<Fault>> =
-            items.iter().map(|item| self.spend(session, &nothing, &item.calls).err()).collect();
-        let allowed = items.iter().zip(&faults).filter(|(_, fault)| fault.is_none());
-        let allowed: Vec<&[Call]> = allowed.map(|(item, _)| &item.calls[..]).collect();
-        let mut outcomes = self.try_items(session, &allowed).await?.into_iter();
-        let mut reverted = 0;
-        let mut gas_left = session.gas;
-        let mut trials = Vec::new();
-        for (item, fault) in items.iter().zip(faults) {
-            let outcome = match fault {
-                Some(fault) => Err(fault),
-                None => match outcomes.next() {
-                    Some(outcome) => Ok(outcome),
-                    None => break,
-                },
-            };
-            if let Ok(Outcome { ok, gasUsed, .. }) = &outcome {
-                let gas: u64 = gasUsed.saturating_to();
-                // It may only have run out of the gas that the items before it left. The next operation shows that.
-                if !ok && gas_left < session.gas && gas >= gas_left / 2 {
-                    break;
-                }
-                gas_left = gas_left.saturating_sub(if *ok { gas } else { 0 });
-            }
-            reverted += usize::from(outcome.as_ref().is_ok_and(|outcome| !outcome.ok));
-            if reverted > MAX_REVERTED {
-                break;
-            }
-            trials.push(self.confirm(session, item, outcome));
-        }
-        futures::future::try_join_all(trials).await
-    }
-
-    /// Confirms a revert with the real account, on the state of the pin.
-    async fn confirm(
-        &self,
-        session: &Session,
-        item: &Item,
-        outcome: Result<Outcome, Fault>,
-    ) -> Result<Tried, RpcError> {
-        let outcome = match outcome {
-            Ok(outcome) if outcome.ok => return Ok(Tried::Works(outcome.gasUsed.saturating_to())),
-            Ok(outcome) => outcome,
-            Err(fault) => return Ok(Tried::Fails(fault)),
-        };
-        let fault = Fault::of_outcome(&outcome, &item.calls, session.gas);
-        if outcome.returnedFalse || fault.blame == Blame::Run {
-            return Ok(Tried::Fails(fault));
-        }
-        Ok(self.gas_alone(session, &item.calls).await?.map_or(Tried::Fails(fault), Tried::WorksAlone))
     }
 }
 
@@ -291,7 +187,7 @@ fn within_call_data(items: &[Item]) -> &[Item] {
     &items[..items.iter().take_while(fits).count().max(1)]
 }
 
-/// Whether another item works. After a revert it must call the same contracts, which then are not paused.
+/// The fifth edition's proof: another item works. After a revert it must call the same contracts, which then are not paused.
 fn has_witness(failed: &Item, fault: &Fault, items: &[Item], tried: &[Tried]) -> bool {
     let needs_target = matches!(fault.blame, Blame::Unproven(Failure::Reverted | Failure::ReturnedFalse));
     let calls_all = |other: &Item| failed.calls.iter().all(|own| other.calls.iter().any(|call| call.to == own.to));

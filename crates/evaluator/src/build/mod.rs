@@ -11,6 +11,7 @@
 //! | a list | as many items as fit: `items` |
 //!
 //! `failures` finds the calls that fail for both, `fee_cap` shrinks them at high fees, and `part` records what the operation leaves.
+//! `trials` tries a list's first items.
 //! `witness` searches for the proof that a failure may be skipped, and `narrowing` isolates one that dry runs do not show.
 
 mod events;
@@ -22,6 +23,7 @@ mod operation;
 mod part;
 mod session;
 pub(crate) mod simulator;
+mod trials;
 mod witness;
 
 use alloy::primitives::{Address, B256};
@@ -86,6 +88,9 @@ pub struct Built {
     pub gas_used: u64,
     /// The gas that its calls used.
     pub call_gas_used: u64,
+    /// Whether its calls' work depends on the gas that is left. A publication of the seventh edition then gets all the gas
+    /// of its policy, and an earlier one may do less than it should.
+    pub depends_on_gas: bool,
     /// [`Ran::reads`] of the run that returned its calls.
     pub reads: B256,
     /// Its calls, and what it records.
@@ -116,6 +121,8 @@ pub struct Evaluator<'a, C, S> {
 /// Why a step has no operation.
 enum Failed {
     Refused(Refusal),
+    /// A refusal that never ends the run, because a later slot may find the proof that its item can be skipped.
+    Unproven(Refusal),
     Nothing,
     Trouble(&'static str),
     Rpc(RpcError),
@@ -169,7 +176,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let building = async {
             let session = self.session(false).await?;
             self.permit(&session, &calls)?;
-            self.assemble(&session, calls, share, trailer).await
+            self.assemble(&session, Work { calls, ..Work::default() }, share, trailer).await
         };
         evaluation_of(building.await)
     }
@@ -286,7 +293,7 @@ fn evaluation_of(built: Result<Built, Failed>) -> Result<Evaluation, RpcError> {
     Ok(match built {
         Ok(built) => Evaluation::Operation(Box::new(built)),
         Err(Failed::Nothing) => Evaluation::Nothing,
-        Err(Failed::Refused(refusal)) => Evaluation::Refused(refusal),
+        Err(Failed::Refused(refusal) | Failed::Unproven(refusal)) => Evaluation::Refused(refusal),
         Err(Failed::Trouble(kind)) => Evaluation::Trouble(kind),
         Err(Failed::Rpc(error)) => return Err(error),
     })

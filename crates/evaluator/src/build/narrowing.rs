@@ -8,6 +8,7 @@ use ditto_workflow::registry::REVERTS;
 use super::Evaluator;
 use super::part::Work;
 use super::simulator::{Script, Simulator};
+use crate::list::Key;
 use crate::trailer::Narrowing;
 
 /// The most items or events of an operation, by the number of operations that have reverted in a row. After one, the dry
@@ -36,6 +37,11 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     pub(super) fn skips_first(&self) -> bool {
         let may_skip = self.progress().is_some_and(|progress| !progress.follows_reverts);
         self.reverts() + 1 == REVERTS && may_skip && self.skips_failures()
+    }
+
+    /// Whether the last operation reverted with only this item. The list may have changed since.
+    pub(super) fn has_reverted_alone(&self, key: &Key) -> bool {
+        self.progress().is_some_and(|progress| progress.reverted_items == std::slice::from_ref(key))
     }
 
     /// The search that continues after this work has succeeded.

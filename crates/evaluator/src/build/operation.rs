@@ -2,7 +2,7 @@
 
 use std::pin::pin;
 
-use alloy::primitives::{B256, Bytes};
+use alloy::primitives::Bytes;
 use ditto_chain::RpcError;
 use ditto_protocol::internal::{CertificateCost, gas_excess};
 use ditto_protocol::proposal::MAX_CALL_DATA;
@@ -31,6 +31,8 @@ const USUAL_CALLS: usize = 4;
 const MAX_VALIDATION_GAS: u64 = 8_000_000;
 /// The measuring operation pays nothing. A real one also pays its prefund, and stores what it took from a daily fee limit.
 const PAYMENT_GAS: u64 = 40_000;
+/// Calls that use this much less under a lower limit have left out some work. Reading one word of storage costs more.
+const LEAST_WORK_GAS: u64 = 2_000;
 
 /// An operation without its gas limits.
 struct Outline<'a> {
@@ -43,6 +45,33 @@ struct Outline<'a> {
 
 /// An operation whose dry runs have succeeded, with its certificate's cost and the gas that it used.
 type Accepted = (Task, CertificateCost, u64);
+
+/// The dry runs of an operation with one gas limit for its calls.
+struct Limited {
+    call_gas: u64,
+    /// `None` if the calls are known to do the same as with all gas.
+    calls: Option<Trial>,
+    whole: Result<Accepted, Failed>,
+}
+
+impl Limited {
+    /// Whether the calls fail, or do less than with all gas, of which they `used` this much.
+    fn is_starved(&self, used: u64) -> bool {
+        match self.calls {
+            Some(Trial::Works { gas }) => gas.saturating_add(LEAST_WORK_GAS) < used,
+            Some(Trial::Fails(_)) => true,
+            None => false,
+        }
+    }
+
+    fn accepted(self) -> Result<Accepted, Failed> {
+        match (self.calls, self.whole) {
+            (_, whole @ Err(Failed::Refused(Refusal::Transaction { .. }))) => whole,
+            (Some(Trial::Fails(data)), _) => Err(Refusal::Reverts { data, gas: self.call_gas }.into()),
+            (_, whole) => whole,
+        }
+    }
+}
 
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The session for a run that may be divided, whose script has returned these calls.
@@ -67,15 +96,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         work.spent.has_several_payers |= session.payers == Payers::Several;
         self.permit(session, &work.calls)?;
         let (share, trailer) = self.record(&work);
-        let built = self.assemble(session, work.calls, share, trailer).await?;
-        Ok(Built { reads: work.reads, ..built })
+        self.assemble(session, work, share, trailer).await
     }
 
-    /// The operation with these calls and this record of its run, if its dry runs succeed.
+    /// The operation with this work's calls and this record of its run, if its dry runs succeed.
     pub(super) async fn assemble(
         &self,
         session: &Session,
-        calls: Vec<Call>,
+        Work { calls, is_divisible, reads, .. }: Work,
         share: Share,
         trailer: Trailer,
     ) -> Result<Built, Failed> {
@@ -110,17 +138,26 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Trial::Works { gas } => gas,
             Trial::Fails(data) => return Err(Refusal::Reverts { data, gas: session.gas }.into()),
         };
-        let call_gas = with_margin(call_gas_used);
-        if call_gas > session.gas {
-            return Err(Refusal::Policy(Breach::Gas { gas: call_gas, cap: session.gas.into() }).into());
+        let may_use_all = self.published_rules().full_call_gas;
+        let with_margin = with_margin(call_gas_used);
+        let lacks_margin = with_margin > session.gas;
+        if lacks_margin && (is_divisible || !may_use_all) {
+            return Err(Refusal::Policy(Breach::Gas { gas: with_margin, cap: session.gas.into() }).into());
         }
-        let call_gas = call_gas.saturating_add(session.spare_call_gas).min(session.gas);
-        let (task, certificate, gas_used) = match speculation.filter(|_| expected == Some(call_gas)) {
-            Some(MaybeDone::Done(tried)) => tried?,
-            Some(MaybeDone::Future(trying)) => trying.await?,
-            _ => self.try_limit(&outline, call_gas, metered.enough_gas, measured).await?,
-        };
-        Ok(Built { task, certificate, gas_used, call_gas_used, reads: B256::ZERO, calls, trailer })
+        let call_gas = with_margin.saturating_add(session.spare_call_gas).min(session.gas);
+        let enough_gas = metered.enough_gas.or(Some(session.gas));
+        let mut tried = match speculation.filter(|_| expected == Some(call_gas)) {
+            Some(MaybeDone::Done(tried)) => tried,
+            Some(MaybeDone::Future(trying)) => trying.await,
+            _ => self.try_limit(&outline, call_gas, enough_gas, measured.clone()).await,
+        }?;
+        let is_starved = tried.is_starved(call_gas_used);
+        if is_starved && may_use_all {
+            tried = Box::pin(self.try_limit(&outline, session.gas, Some(session.gas), measured)).await?;
+        }
+        let (task, certificate, gas_used) = tried.accepted()?;
+        let depends_on_gas = is_starved || lacks_margin;
+        Ok(Built { task, certificate, gas_used, call_gas_used, depends_on_gas, reads, calls, trailer })
     }
 
     /// Tries the calls and the whole operation with this gas limit. The calls are known to work with `enough_gas`, and
@@ -131,15 +168,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         call_gas: u64,
         enough_gas: Option<u64>,
         measured: Option<Result<u64, Refusal>>,
-    ) -> Result<Accepted, Failed> {
-        let limited = async {
+    ) -> Result<Limited, RpcError> {
+        let calls = async {
             if enough_gas.is_some_and(|enough| enough <= call_gas) {
-                return Ok(());
+                return Ok(None);
             }
-            match self.meter(&outline.call_data, call_gas).await?.trial {
-                Trial::Works { .. } => Ok(()),
-                Trial::Fails(data) => Err(Failed::from(Refusal::Reverts { data, gas: call_gas })),
-            }
+            self.meter(&outline.call_data, call_gas).await.map(|metered| Some(metered.trial))
         };
         let whole = async {
             let usual = self.pricing.terms.verification_gas;
@@ -155,11 +189,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             }
         };
         // Both run to their end, so that the result does not depend on which one fails first.
-        match futures::join!(limited, whole) {
-            (_, Err(failed @ (Failed::Rpc(_) | Failed::Refused(Refusal::Transaction { .. })))) | (Err(failed), _) => {
-                Err(failed)
-            }
-            (Ok(()), whole) => whole,
+        match futures::join!(calls, whole) {
+            (_, Err(Failed::Rpc(error))) | (Err(error), _) => Err(error),
+            (Ok(calls), whole) => Ok(Limited { call_gas, calls, whole }),
         }
     }
 
@@ -243,9 +275,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Pricing { edition, terms, base_fee, members, .. } = self.pricing;
         let storage = session.storage.validation_gas(0, false);
         let cost = CertificateCost::new(self.network.target_chain, edition, &terms, base_fee, members, storage);
-        // A workflow pays no more than its author saw, because an edition needs no notice.
-        let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
-        let known = self.network.edition(published.unwrap_or_default()).min(edition).rules();
+        let known = self.published_rules();
         if known.binding_prices {
             return cost.binding();
         }

@@ -23,6 +23,8 @@ pub(super) struct Work {
     pub spent: Spent,
     /// Whether it ends the run although something is left.
     pub gives_up: bool,
+    /// Whether its calls are those of several items or events, so that a smaller operation is possible.
+    pub is_divisible: bool,
     pub reads: B256,
 }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use alloy::primitives::U256;
 use ditto_chain::bindings::validator_module::DittoValidatorModule::Limits;
 use ditto_chain::{RpcError, StoragePrice};
+use ditto_protocol::edition::Rules;
 use ditto_protocol::userop::kernel_key;
 use ditto_workflow::internal::RunOptions;
 use ditto_workflow::policy::Policy;
@@ -97,10 +98,22 @@ impl<C: Simulator, S> Evaluator<'_, C, S> {
         })
     }
 
-    /// The network's tip or, while the pin is crowded, as much of the offered one as the policy's fee cap allows.
+    /// The rules under which the workflow was published. An edition needs no notice, so it raises no price of an earlier
+    /// publication.
+    pub(super) fn published_rules(&self) -> Rules {
+        let published = self.network.schedule().slot_at_ms(self.run.workflow.published_at.saturating_mul(1_000));
+        self.network.edition(published.unwrap_or_default()).min(self.pricing.edition).rules()
+    }
+
+    /// As much of the offered tip as the policy's fee cap allows, and at least the network's. A publication from before the
+    /// seventh edition offers its tip only while the pin is crowded.
     async fn tip(&self, offered: u64, fee_cap: u128) -> Result<u128, RpcError> {
         let usual = u128::from(self.pricing.terms.priority_fee_wei);
         let offered = u128::from(offered).min(fee_cap.saturating_sub(self.pricing.base_fee));
-        Ok(if offered > usual && self.chain.is_crowded().await? { offered } else { usual })
+        if offered <= usual {
+            return Ok(usual);
+        }
+        let is_offered = self.published_rules().constant_tips || self.chain.is_crowded().await?;
+        Ok(if is_offered { offered } else { usual })
     }
 }

@@ -1,50 +1,202 @@
 //! Searches behind a run's failing items or events for one that works, which proves that they may be skipped.
 //!
+//! A contract may be paused. So from the seventh edition on, if other items call the contract at which an item reverts, one
+//! of those must work. They may also belong to later events.
+//!
 //! A failure can burn all gas, so one slot cannot try a whole list. Each slot tries it in another order instead.
 
-use alloy::primitives::{B256, keccak256};
+use std::collections::{HashMap, HashSet};
+
+use alloy::primitives::{Address, B256, keccak256};
 use ditto_chain::RpcError;
 use ditto_chain::bindings::item_meter::ItemMeter;
-use ditto_sandbox_api::Call;
+use ditto_sandbox_api::event::next_run;
 use ditto_sandbox_api::outcome::Outcome;
+use ditto_sandbox_api::{Call, Event};
 use futures::future::try_join_all;
 
-use super::failures::estimated_limit;
+use super::failures::{Fault, estimated_limit};
 use super::session::Session;
 use super::simulator::{Script, Simulator, item_meter_call};
 use super::{Evaluator, Failed, Ran};
-use crate::list::{Item, List};
+use crate::list::{Item, Key, List};
+use crate::owed::Progress;
 use crate::trailer::Spent;
 
-/// The SDK returns at most 512 items at once, so the longest list has 20 pages.
+/// The SDK returns at most 512 items at once, so the longest list has 20 pages. Later events get as many runs again.
 const MAX_PAGES: usize = 20;
 /// Each page is also tried with this fraction of an operation's gas, which gets past as many times more items that burn it.
 const GAS_FRACTION: u64 = 10;
 /// Most events that are tried. Each needs a run of the script.
 const MAX_EVENTS: usize = 8;
 
-impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
-    /// Whether an open item works, in the list that the script returned for this many events.
-    pub(super) async fn has_working_item(&self, session: &Session, list: &List, events: usize) -> Result<bool, Failed> {
-        let owed = self.run.owed;
-        let mut progress = self.progress().cloned().unwrap_or_default();
-        let mut page = list.clone();
-        for _ in 0..MAX_PAGES {
-            if self.any_works(session, &page.items).await? {
-                return Ok(true);
+/// What a search has found out about the items beside the failing ones.
+#[derive(Default)]
+pub(super) struct Witnesses {
+    /// Whether an item works.
+    any: bool,
+    /// The contracts that a working item calls.
+    working: HashSet<Address>,
+    /// The first item that calls each contract.
+    callers: HashMap<Address, Key>,
+    /// The contracts that several items call.
+    shared: HashSet<Address>,
+    /// Whether the search goes on, or has ended early. Any contract may then turn out to be shared.
+    has_unseen_items: bool,
+    /// Whether an item got no trial with all gas.
+    has_untried_items: bool,
+}
+
+impl Witnesses {
+    /// Whether a failure is its item's own.
+    pub(super) fn proves(&self, fault: &Fault) -> bool {
+        let Some(contract) = fault.contract else { return self.any };
+        self.working.contains(&contract) || (self.any && !self.has_unseen_items && !self.shared.contains(&contract))
+    }
+
+    /// Whether all open items are known to fail.
+    pub(super) fn rule_out_any(&self) -> bool {
+        !self.any && !self.has_untried_items
+    }
+
+    fn add_callers(&mut self, items: &[Item]) {
+        for item in items.iter().filter(|item| !item.key.is_opening()) {
+            for contract in contracts(item) {
+                if *self.callers.entry(contract).or_insert_with(|| item.key.clone()) != item.key {
+                    self.shared.insert(contract);
+                }
             }
-            if page.further == 0 {
+        }
+    }
+
+    fn add_working(&mut self, item: &Item) {
+        if !item.key.is_opening() {
+            self.any = true;
+            self.working.extend(contracts(item));
+        }
+    }
+}
+
+/// A search for the witnesses of some failures.
+struct Search<'a> {
+    session: &'a Session,
+    faults: Vec<&'a Fault>,
+    /// Before the seventh edition, any working item proves every failure.
+    is_by_contract: bool,
+    found: Witnesses,
+    /// The runs of the script that it may still make.
+    runs_left: usize,
+}
+
+impl Search<'_> {
+    fn is_done(&self) -> bool {
+        if self.is_by_contract { self.faults.iter().all(|fault| self.found.proves(fault)) } else { self.found.any }
+    }
+
+    /// Whether it would prove more if this item works.
+    fn needs(&self, item: &Item) -> bool {
+        let is_open = |contract: Address| {
+            !self.found.working.contains(&contract) && self.faults.iter().any(|fault| fault.contract == Some(contract))
+        };
+        !self.found.any || item.key.is_opening() || contracts(item).any(is_open)
+    }
+}
+
+impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
+    /// Searches for the witnesses that the `faults` of a list's first items need. The script returned the list for this
+    /// many events.
+    pub(super) async fn witnesses(
+        &self,
+        session: &Session,
+        list: &List,
+        events: usize,
+        faults: &[Option<Fault>],
+    ) -> Result<Witnesses, Failed> {
+        let owed = self.run.owed;
+        let is_by_contract = self.pricing.edition.rules().waiting_lists;
+        let found = Witnesses { has_unseen_items: is_by_contract, ..Witnesses::default() };
+        let mut search = Search { session, faults: Vec::new(), is_by_contract, found, runs_left: MAX_PAGES };
+        for (item, fault) in list.items.iter().zip(faults).filter(|(item, _)| !item.key.is_opening()) {
+            match fault {
+                Some(fault) if fault.needs_witness() => search.faults.push(fault),
+                Some(_) => {}
+                None => search.found.add_working(item),
+            }
+        }
+        // In the sixth edition, the list of earlier events needs no proof once later events wait for its end.
+        if !is_by_contract && owed.more && self.progress().is_some_and(|progress| !progress.listed_until.is_empty()) {
+            search.found.any = true;
+        }
+        if search.faults.is_empty() || search.is_done() {
+            return Ok(search.found);
+        }
+        if is_by_contract {
+            search.found.add_callers(&list.items);
+        }
+        if faults.len() < list.open() {
+            let progress = self.progress().cloned().unwrap_or_default();
+            let more = owed.more || events < owed.logs.len();
+            self.search_list(&mut search, list.clone(), (&owed.logs[..events], more), progress).await?;
+        }
+        if is_by_contract {
+            self.search_later_events(&mut search, &[&owed.logs[events..], &owed.later].concat()).await?;
+            search.found.has_unseen_items = search.is_done();
+        }
+        Ok(search.found)
+    }
+
+    /// Searches a list from this page on. The script returned it for these events, with this `ctx.moreEvents`.
+    async fn search_list(
+        &self,
+        search: &mut Search<'_>,
+        mut page: List,
+        (events, more): (&[Event], bool),
+        mut progress: Progress,
+    ) -> Result<(), Failed> {
+        loop {
+            if search.is_by_contract {
+                search.found.add_callers(&page.items);
+            }
+            self.search_page(search, &page.items).await?;
+            search.runs_left = search.runs_left.saturating_sub(1);
+            if search.is_done() || page.further == 0 {
+                return Ok(());
+            }
+            if search.runs_left == 0 {
                 break;
             }
             progress = progress.after(page.items.iter().map(|item| item.key.clone()).filter(|key| !key.is_opening()));
-            let more = owed.more || events < owed.logs.len();
-            let calls = calls_of(self.script.run_after(&owed.logs[..events], more, &progress).await)?;
+            let calls = calls_of(self.script.run_after(events, more, &progress).await)?;
             match List::read(self.own_calls(&calls)) {
                 Some(next) if next.further < page.further => page = next,
                 _ => break,
             }
         }
-        Ok(false)
+        search.found.has_untried_items = true;
+        Ok(())
+    }
+
+    /// Searches the lists that the script will return for later events.
+    async fn search_later_events(&self, search: &mut Search<'_>, mut later: &[Event]) -> Result<(), Failed> {
+        search.runs_left = MAX_PAGES;
+        let mut most = usize::MAX;
+        while !later.is_empty() && !search.is_done() && search.runs_left > 0 {
+            let (events, rest) = later.split_at(next_run(later).0.len().min(most));
+            let more = !rest.is_empty();
+            let ran = self.script.run_after(events, more, &Progress::default()).await;
+            let has_failed = !matches!(ran.outcome, Outcome::Calls(_) | Outcome::NothingToDo);
+            match List::read(self.own_calls(&calls_of(ran)?)) {
+                Some(list) => self.search_list(search, list, (events, more), Progress::default()).await?,
+                None => search.runs_left -= 1,
+            }
+            // The script may get through fewer events.
+            if has_failed && events.len() > 1 {
+                most = events.len() / 2;
+            } else {
+                later = rest;
+            }
+        }
+        Ok(())
     }
 
     /// Whether the calls for a single event after the first `passed` ones work.
@@ -61,13 +213,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         Ok(try_join_all(trials).await?.iter().flatten().any(|outcome| works(outcome, session)))
     }
 
-    async fn any_works(&self, session: &Session, items: &[Item]) -> Result<bool, RpcError> {
+    async fn search_page(&self, search: &mut Search<'_>, items: &[Item]) -> Result<(), RpcError> {
+        let session = search.session;
         let mut order = Vec::from_iter(0..items.len());
-        order.retain(|index| self.is_allowed(session, &items[*index].calls));
+        order.retain(|index| search.needs(&items[*index]) && self.is_allowed(session, &items[*index].calls));
         order.sort_by_cached_key(|index| (!items[*index].key.is_opening(), self.rank(*index)));
         let calls = Vec::from_iter(order.iter().map(|index| &items[*index].calls[..]));
         if calls.is_empty() {
-            return Ok(false);
+            return Ok(());
         }
         let full = item_meter_call(&calls, session.gas, session.payers.common());
         let reduced = item_meter_call(&calls, session.gas / GAS_FRACTION, session.payers.common());
@@ -75,8 +228,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             self.chain.try_items(self.account(), &full),
             self.chain.try_items(self.account(), &reduced)
         )?;
-        let mut tried = order.iter().zip(&full).chain(order.iter().zip(&reduced));
-        Ok(tried.any(|(index, outcome)| works(outcome, session) && !items[*index].key.is_opening()))
+        search.found.has_untried_items |= full.len() < calls.len();
+        for (index, outcome) in order.iter().zip(&full).chain(order.iter().zip(&reduced)) {
+            if works(outcome, session) {
+                search.found.add_working(&items[*index]);
+            }
+        }
+        Ok(())
     }
 
     fn is_allowed(&self, session: &Session, calls: &[Call]) -> bool {
@@ -87,6 +245,10 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     fn rank(&self, index: usize) -> B256 {
         keccak256([self.pricing.slot.to_be_bytes(), (index as u64).to_be_bytes()].concat())
     }
+}
+
+fn contracts(item: &Item) -> impl Iterator<Item = Address> {
+    item.calls.iter().map(|call| call.to.into())
 }
 
 fn works(outcome: &ItemMeter::Outcome, session: &Session) -> bool {

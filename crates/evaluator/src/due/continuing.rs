@@ -9,15 +9,13 @@ use ditto_workflow::internal::{RunOptions, events_start, finality};
 use ditto_workflow::registry::Workflow;
 
 use super::attempts::{last_chance, last_prompt_slot};
+use super::events::SEARCHED_RUNS;
 use super::history::History;
 use super::past::Past;
 use super::{AtSlot, Decided, NotDue, Stop, require};
 use crate::cursor::Cursor;
 use crate::owed::{Owed, Progress};
 use crate::trailer::Part;
-
-/// A run that continues searches the events of this many runs, to learn whether later ones wait behind its own.
-const SEARCHED_RUNS: usize = 20;
 
 impl<H: History> AtSlot<'_, H> {
     /// The last operation of a run that this version has to continue.
@@ -81,7 +79,7 @@ impl<H: History> AtSlot<'_, H> {
             if waiting.is_listed(&part.listed_until) {
                 listed_until.clone_from(&part.listed_until);
             }
-            owed = waiting.next(&listed_until);
+            owed = waiting.next(&listed_until, self.skips_on_evidence(workflow));
         }
         let has_successor = is_triggered_again && self.may_run_again(workflow, past, part);
         require(self.attempts_rest(workflow, past, due_time), NotDue::BetweenAttempts)?;

@@ -4,13 +4,14 @@
 //! An operation that leaves events spends another kind of number, so that the next one follows. It is made even with
 //! nothing to do, or a few hundred worthless events would hide the ones after them.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
 use ditto_protocol::evidence::{Observation, Observed, PER_TRIGGER, log_digest};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::event::{Event, next_run};
-use ditto_workflow::internal::{events_start, finality};
+use ditto_workflow::internal::{RunOptions, events_start, finality};
 use ditto_workflow::registry::Workflow;
 
 use super::AtSlot;
@@ -19,10 +20,15 @@ use super::past::{Past, version};
 use crate::cursor::{Cursor, Position};
 use crate::owed::Owed;
 
+/// The events of this many runs are searched: for a later event behind a run that continues, or for an item that works.
+pub(super) const SEARCHED_RUNS: usize = 20;
+
 /// The events that wait for a workflow.
 pub(super) struct Waiting {
     /// By chain, block and index: all of them, or more than were asked for.
     pub logs: Vec<Event>,
+    /// Those that [`Self::cut_at`] has left to later runs.
+    pub behind: Vec<Event>,
     /// No earlier event waits.
     pub start: Cursor,
     /// The end of the blocks that its triggers see.
@@ -39,12 +45,11 @@ struct Start {
 }
 
 impl Waiting {
-    /// Drops the events from `end` on, and returns whether there were any.
+    /// Leaves the events from `end` on to later runs, and returns whether there are any.
     pub(super) fn cut_at(&mut self, end: &Cursor) -> bool {
-        let before = self.logs.len();
         self.end = std::mem::take(&mut self.end).not_after(end, &self.start).not_before(&self.start);
-        self.logs.retain(|log| self.end.has_passed(log));
-        self.logs.len() < before
+        self.behind = self.logs.extract_if(.., |log| !self.end.has_passed(log)).collect();
+        !self.behind.is_empty()
     }
 
     /// Whether an event lies before the end of an unfinished list.
@@ -53,15 +58,18 @@ impl Waiting {
     }
 
     /// The next operation's events. While a list is unfinished, the script gets only the events that it was made from.
-    pub(super) fn next(self, listed_until: &Cursor) -> Owed {
+    pub(super) fn next(self, listed_until: &Cursor, keeps_later: bool) -> Owed {
+        let searched = if keeps_later { self.searched() } else { Vec::new() };
         let is_listed = self.is_listed(listed_until);
         let (offered, later): (Vec<Event>, Vec<Event>) =
             self.logs.into_iter().partition(|log| !is_listed || listed_until.has_passed(log));
         let (run, rest) = next_run(&offered);
         let more = !rest.is_empty() || !later.is_empty();
+        let offered: BTreeSet<_> = run.iter().map(place).collect();
         Owed {
             logs: run.into(),
             more,
+            later: searched.into_iter().filter(|log| !offered.contains(&place(log))).collect(),
             part: more,
             follows_backlog: self.follows_backlog,
             cursor: self.end.clone().before(rest.iter().chain(&later)),
@@ -69,12 +77,34 @@ impl Waiting {
             ..Owed::default()
         }
     }
+
+    /// The events of the first [`SEARCHED_RUNS`] runs. All operators have found these, and some have found more.
+    fn searched(&self) -> Vec<Event> {
+        let mut all = [&self.logs[..], &self.behind[..]].concat();
+        all.sort_by_key(place);
+        let mut count = 0;
+        for _ in 0..SEARCHED_RUNS {
+            count += next_run(&all[count..]).0.len();
+        }
+        all.truncate(count);
+        all
+    }
+}
+
+/// An event's place in the order of all events.
+fn place(log: &Event) -> (u64, Position) {
+    (log.chain_id, Position::of(log))
 }
 
 impl<H: History> AtSlot<'_, H> {
     /// Whether this slot's operations record trailers. That needs the edition, and a module that logs them.
     pub(super) async fn has_cursors(&self) -> Result<bool, Unknown> {
         Ok(self.edition.rules().cursors && self.history.logs_trailers().await?)
+    }
+
+    /// Whether a workflow's lists need evidence against the very item that they skip.
+    pub(super) fn skips_on_evidence(&self, workflow: &Workflow) -> bool {
+        self.edition.rules().waiting_lists && RunOptions::of(workflow).skip_failures
     }
 
     /// The waiting events of this age: none unless the event triggers fire. It finds at least those of `runs` runs.
@@ -98,7 +128,7 @@ impl<H: History> AtSlot<'_, H> {
             (false, 0) => end,
             (false, _) => end.not_before(&cursor),
         };
-        Ok(Waiting { logs, start, end, follows_backlog })
+        Ok(Waiting { logs, behind: Vec::new(), start, end, follows_backlog })
     }
 
     /// The first of the events that wait for a workflow's other triggers, or for an operation.
@@ -209,9 +239,9 @@ impl<H: History> AtSlot<'_, H> {
         let waiting = futures::future::try_join_all(triggers).await?;
         let one_suffices = one_suffices || workflow.options.as_ref().is_ok_and(|options| options.any_event);
         let mut logs = if one_suffices || !waiting.iter().any(Vec::is_empty) { waiting.concat() } else { Vec::new() };
-        logs.sort_by_key(|log| (log.chain_id, Position::of(log)));
+        logs.sort_by_key(place);
         // Two triggers may match the same log.
-        logs.dedup_by_key(|log| (log.chain_id, Position::of(log)));
+        logs.dedup_by_key(|log| place(log));
         Ok(logs)
     }
 

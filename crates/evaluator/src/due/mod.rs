@@ -209,10 +209,12 @@ impl<H: History> AtSlot<'_, H> {
             let owed = if age == 0 { self.next_part(workflow, past).await? } else { Owed::default() };
             return Ok((owed, Cursor::default()));
         }
-        let waiting = self.waiting(workflow, past, age, 1, false).await?;
+        let keeps_later = self.skips_on_evidence(workflow);
+        let runs = if keeps_later { events::SEARCHED_RUNS } else { 1 };
+        let waiting = self.waiting(workflow, past, age, runs, false).await?;
         let listed_until = past.part().map(|part| &part.listed_until).filter(|until| waiting.is_listed(until));
         let listed_until = listed_until.cloned().unwrap_or_default();
-        Ok((waiting.next(&listed_until), listed_until))
+        Ok((waiting.next(&listed_until, keeps_later), listed_until))
     }
 
     /// The evidence for a run with these events, if its conditions hold.
@@ -245,6 +247,9 @@ impl<H: History> AtSlot<'_, H> {
         let continues_list = progress.first.is_some() && owed.logs.is_empty();
         if continues_list || !progress.listed_until.is_empty() {
             Box::pin(self.add_handled(workflow, past, &mut progress)).await?;
+        }
+        if self.skips_on_evidence(workflow) && progress.has_isolated_revert() {
+            progress.reverted_items = Box::pin(self.last_items(workflow, past)).await?;
         }
         Ok(Owed { follows_backlog: past.has_backlog(), progress: Some(Arc::new(progress)), ..owed })
     }

@@ -11,7 +11,7 @@ use ditto_workflow::registry::{Publication, REVERTS, Workflow};
 
 use super::AtSlot;
 use super::history::{Execution, History, Unknown};
-use crate::list::MAX_ITEMS;
+use crate::list::{Key, MAX_ITEMS};
 use crate::owed::Progress;
 use crate::trailer::{Part, Trailer};
 
@@ -202,6 +202,17 @@ impl<H: History> AtSlot<'_, H> {
             return Ok(true);
         }
         Ok(self.edition.rules().parts && Box::pin(self.history.has_trailer(workflow.account, of)).await?)
+    }
+
+    /// The items that this version's last operation tried to execute, with any result.
+    pub(super) async fn last_items(&self, workflow: &Workflow, past: &Past) -> Result<Vec<Key>, Unknown> {
+        let Some(slot) = past.last else { return Ok(Vec::new()) };
+        let last = Occurrence { workflow: workflow.id, slot };
+        if !self.history.has_trailer(workflow.account, last).await? {
+            return Ok(Vec::new());
+        }
+        let trailer = self.history.trailer(workflow.account, last).await?;
+        Ok(trailer.part.as_ref().map(|part| part.executed.clone()).unwrap_or_default())
     }
 
     /// Adds the items that the last success and the operations before it have handled. Each names its predecessor, so a

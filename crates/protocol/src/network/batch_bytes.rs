@@ -1,8 +1,22 @@
-//! The limit on the size of a batch's transaction.
+//! The limits on the size of a batch's transaction.
 
 use super::NetworkConfig;
 use crate::chains::Chain;
 use crate::task::Task;
+
+/// The compressed size of a batch's transaction without its operations.
+pub const COMPRESSED_BATCH_BYTES: usize = 480;
+/// That of an operation without its call data.
+const COMPRESSED_OPERATION_BYTES: usize = 65;
+/// The OP stack estimates a compressed size as this part of the size after FastLZ.
+const FAST_LZ_PER_MILLE: usize = 837;
+
+/// An estimate of what an operation with this call data adds to the compressed size of a transaction. Similar operations
+/// add less.
+#[must_use]
+pub fn compressed_bytes(call_data: &[u8]) -> usize {
+    COMPRESSED_OPERATION_BYTES + op_alloy_flz::flz_compress_len(call_data) as usize * FAST_LZ_PER_MILLE / 1_000
+}
 
 /// The largest transaction that the target chain accepts. Performers keep to it in every edition.
 #[must_use]

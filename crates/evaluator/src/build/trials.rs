@@ -1,0 +1,149 @@
+//! Tries the first items of a list in order, and confirms each failure with the real account.
+
+use ditto_chain::RpcError;
+use ditto_chain::bindings::item_meter::ItemMeter::Outcome;
+use ditto_sandbox_api::Call;
+
+use super::Evaluator;
+use super::failures::{Blame, Fault, estimated_limit};
+use super::session::Session;
+use super::simulator::{Script, Simulator};
+use super::witness::Witnesses;
+use crate::list::Item;
+use crate::trailer::Spent;
+
+/// Most reverting items that one operation skips. Each needs its own dry run.
+const MAX_REVERTED: usize = 64;
+
+/// The result of trying an item after the ones before it.
+pub(super) enum Tried {
+    /// With its gas.
+    Works(u64),
+    /// It works only as the first of an operation: it needs the account's own code or all the gas, or an earlier item gets
+    /// in its way.
+    WorksAlone(u64),
+    Fails(Fault),
+}
+
+impl Tried {
+    fn fault(&self) -> Option<&Fault> {
+        match self {
+            Self::Fails(fault) => Some(fault),
+            Self::Works(_) | Self::WorksAlone(_) => None,
+        }
+    }
+}
+
+impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
+    /// A few failures that burn their gas end a trial. If it has nothing else, this adds the failures that follow.
+    /// Each is tried alone, which gives the same result while all before it fail.
+    pub(super) async fn try_after_failures(
+        &self,
+        session: &Session,
+        items: &[Item],
+        witnesses: &Witnesses,
+        tried: &mut Vec<Tried>,
+    ) -> Result<(), RpcError> {
+        let is_skipped =
+            |outcome: &Tried| outcome.fault().is_some_and(|fault| fault.failure(witnesses.proves(fault)).is_some());
+        if tried.is_empty() || !tried.iter().all(is_skipped) || items[0].key.is_opening() {
+            return Ok(());
+        }
+        let mut trials = Vec::new();
+        for item in items.iter().take(MAX_REVERTED.min(self.most_after_reverts())).skip(tried.len()) {
+            trials.push(self.try_list(session, std::slice::from_ref(item)));
+        }
+        for mut alone in futures::future::try_join_all(trials).await? {
+            let Some(outcome) = alone.pop().filter(is_skipped) else { break };
+            tried.push(outcome);
+        }
+        Ok(())
+    }
+
+    /// Tries the first items in order, leaving out those that the session does not allow.
+    pub(super) async fn try_list(&self, session: &Session, items: &[Item]) -> Result<Vec<Tried>, RpcError> {
+        let nothing = Spent::default();
+        let faults: Vec<Option<Fault>> =
+            items.iter().map(|item| self.spend(session, &nothing, &item.calls).err()).collect();
+        let allowed = items.iter().zip(&faults).filter(|(_, fault)| fault.is_none());
+        let allowed: Vec<&[Call]> = allowed.map(|(item, _)| &item.calls[..]).collect();
+        let mut outcomes = self.try_items(session, &allowed).await?.into_iter();
+        let opening = items.first().filter(|first| first.key.is_opening());
+        let mut reverted = 0;
+        let mut gas_left = session.gas;
+        let mut trials = Vec::new();
+        for (item, fault) in items.iter().zip(faults) {
+            let outcome = match fault {
+                Some(fault) => Err(fault),
+                None => match outcomes.next() {
+                    Some(outcome) => Ok(outcome),
+                    None => break,
+                },
+            };
+            if let Ok(Outcome { ok, gasUsed, .. }) = &outcome {
+                let gas: u64 = gasUsed.saturating_to();
+                // It may only have run out of the gas that the items before it left. The next operation shows that.
+                if !ok && gas_left < session.gas && gas >= gas_left / 2 {
+                    break;
+                }
+                gas_left = gas_left.saturating_sub(if *ok { gas } else { 0 });
+            }
+            reverted += usize::from(outcome.as_ref().is_ok_and(|outcome| !outcome.ok));
+            if reverted > MAX_REVERTED {
+                break;
+            }
+            trials.push(self.confirm(session, opening, item, outcome));
+        }
+        futures::future::try_join_all(trials).await
+    }
+
+    /// Confirms a revert with the real account, on the state of the pin.
+    async fn confirm(
+        &self,
+        session: &Session,
+        opening: Option<&Item>,
+        item: &Item,
+        outcome: Result<Outcome, Fault>,
+    ) -> Result<Tried, RpcError> {
+        let outcome = match outcome {
+            Ok(outcome) if outcome.ok => {
+                return self.confirm_size(session, item, outcome.gasUsed.saturating_to()).await;
+            }
+            Ok(outcome) => outcome,
+            Err(fault) => return Ok(Tried::Fails(fault)),
+        };
+        let fault = Fault::of_outcome(&outcome, &item.calls, session.gas);
+        if outcome.returnedFalse || fault.blame == Blame::Run {
+            return Ok(Tried::Fails(fault));
+        }
+        let mut gas = self.gas_alone(session, &item.calls).await?;
+        // The opening no longer executes before an item that fails, so an item that needs it is tried after it.
+        if let Some(opening) = opening
+            && gas.is_none()
+            && !item.key.is_opening()
+            && self.pricing.edition.rules().waiting_lists
+        {
+            gas = self.gas_alone(session, &[&opening.calls[..], &item.calls].concat()).await?;
+        }
+        Ok(gas.map_or(Tried::Fails(fault), Tried::WorksAlone))
+    }
+
+    /// An item that worked with this `gas` may still leave no room for the margin. A new publication executes it alone.
+    async fn confirm_size(&self, session: &Session, item: &Item, gas: u64) -> Result<Tried, RpcError> {
+        if estimated_limit(gas, 0) <= session.gas || !self.published_rules().full_call_gas {
+            return Ok(Tried::Works(gas));
+        }
+        Ok(self.gas_alone(session, &item.calls).await?.map_or(Tried::Works(gas), Tried::WorksAlone))
+    }
+
+    /// The fault of an item that does not work, or that is too large for an operation.
+    pub(super) fn fault_of(&self, session: &Session, tried: &Tried) -> Option<Fault> {
+        match *tried {
+            Tried::Fails(ref fault) => Some(fault.clone()),
+            Tried::WorksAlone(_) if self.published_rules().full_call_gas => None,
+            // The estimate is high, so the dry run decides about an item that is near the limit.
+            Tried::Works(gas) | Tried::WorksAlone(gas) if estimated_limit(gas, 0) <= session.gas => None,
+            Tried::Works(gas) | Tried::WorksAlone(gas) => Some(Fault::too_large(estimated_limit(gas, 1), session.gas)),
+        }
+    }
+}
