@@ -1,7 +1,6 @@
 //! Sends a plan's steps with a key, one after the other.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use alloy::primitives::{Address, B256, U256};
 use alloy::signers::local::PrivateKeySigner;
@@ -15,24 +14,27 @@ use crate::endpoints::{Endpoints, Header};
 use crate::error::{Error, Result};
 use crate::plan::Step;
 
-/// A provider's machines may differ by a block, so an estimate can miss the previous step.
-const ESTIMATE_RETRIES: u32 = 3;
-const RETRY_PAUSE: Duration = Duration::from_secs(1);
-
 pub struct Wallet {
     endpoints: Endpoints,
     key: PrivateKeySigner,
     /// For the first step on each chain. They know the transactions that an interrupted run left pending.
     first_senders: BTreeMap<u64, Sender>,
-    /// The chains that had such a transaction.
+    /// Those of the last step on each chain.
+    last_senders: BTreeMap<u64, Sender>,
+    /// The chains that had a pending transaction.
     interrupted: Vec<u64>,
 }
 
 impl Wallet {
     /// Call this before planning, so that a pending transaction is either part of the fork or known to the wallet.
     pub async fn open(endpoints: &Endpoints, key: PrivateKeySigner) -> Result<Self> {
-        let mut wallet =
-            Self { endpoints: endpoints.clone(), key, first_senders: BTreeMap::new(), interrupted: Vec::new() };
+        let mut wallet = Self {
+            endpoints: endpoints.clone(),
+            key,
+            first_senders: BTreeMap::new(),
+            last_senders: BTreeMap::new(),
+            interrupted: Vec::new(),
+        };
         for chain in endpoints.chains() {
             let sender = wallet.sender(chain).await?;
             wallet.first_senders.insert(chain, sender);
@@ -52,7 +54,11 @@ impl Wallet {
     async fn sender(&self, chain: u64) -> Result<Sender> {
         let rpc = self.endpoints.of(chain)?;
         let base_fee = Header::latest(rpc).await?.base_fee_per_gas;
-        Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map(Sender::for_command).map_err(Error::Send)
+        let sender = Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map_err(Error::Send)?.for_command();
+        Ok(match self.last_senders.get(&chain) {
+            Some(last) => sender.after(last),
+            None => sender,
+        })
     }
 
     /// Checks that the key can pay for all steps, on each chain.
@@ -76,7 +82,8 @@ impl Wallet {
             Some(sender) => sender,
             None => self.sender(step.chain).await?,
         };
-        let gas = match estimate(&sender, step).await {
+        // The node is asked, because a chain may price gas differently from the fork.
+        let gas = match sender.estimate(&step.intent()).await {
             Ok(gas) => gas,
             // An interrupted run's transaction may have been mined since planning. The sender finds its receipt.
             Err(RpcError::Reverted(_)) if self.interrupted.contains(&step.chain) => 0,
@@ -87,6 +94,7 @@ impl Wallet {
         };
         self.interrupted.retain(|chain| *chain != step.chain);
         let receipt = sender.send(&step.intent(), gas.max(gas_limit(step))).await.map_err(Error::Send)?;
+        self.last_senders.insert(step.chain, sender);
         Ok(receipt.transaction_hash)
     }
 
@@ -101,15 +109,4 @@ impl Wallet {
 /// The fork's gas, and a fifth for refunds and for the gas that calls withhold.
 fn gas_limit(step: &Step) -> u64 {
     (step.gas + step.gas / 5).min(TRANSACTION_GAS.max(step.gas))
-}
-
-/// Asks the node, because a chain may price gas differently from the fork.
-async fn estimate(sender: &Sender, step: &Step) -> Result<u64, RpcError> {
-    for _ in 0..ESTIMATE_RETRIES {
-        if let Ok(gas) = sender.estimate(&step.intent()).await {
-            return Ok(gas);
-        }
-        tokio::time::sleep(RETRY_PAUSE).await;
-    }
-    sender.estimate(&step.intent()).await
 }

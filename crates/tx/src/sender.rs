@@ -9,11 +9,12 @@
 mod attempts;
 mod earlier;
 mod follow;
+mod lagging;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::{Address, B256, U64, U256};
+use alloy::primitives::{Address, B256, U256};
 use alloy::rpc::types::TransactionReceipt;
 use alloy::signers::local::PrivateKeySigner;
 use anyhow::{Context, anyhow, bail};
@@ -71,6 +72,8 @@ pub struct Payer {
     address: Address,
     base_fee: u128,
     fees: Fees,
+    /// The block of the last transaction that its sender has seen mined.
+    mined_in: Arc<Mutex<Option<u64>>>,
 }
 
 impl Payer {
@@ -80,7 +83,7 @@ impl Payer {
         // Some clients lack the method. A tip of one gwei is enough on every chain.
         let priority = asked.map_or(1_000_000_000, |wei| wei.saturating_to());
         let fees = Fees::now(base_fee, priority, 0, u64::MAX);
-        Self { rpc, address, base_fee, fees }
+        Self { rpc, address, base_fee, fees, mined_in: Arc::default() }
     }
 
     #[must_use]
@@ -106,8 +109,12 @@ impl Payer {
     /// # Errors
     /// When the transaction would fail.
     pub async fn estimate(&self, intent: &Intent) -> Result<u64, RpcError> {
-        let asked = json!([{ "from": self.address, "to": intent.to, "value": intent.value, "data": intent.data }]);
-        let gas = self.rpc.ask_for::<U64>(Request::new("eth_estimateGas", &asked)).await?.to::<u64>();
+        let call = json!({ "from": self.address, "to": intent.to, "value": intent.value, "data": intent.data });
+        let mined_in = *self.mined_in.lock();
+        let gas = match mined_in {
+            Some(block) => lagging::estimate_after(&self.rpc, &call, block).await?,
+            None => lagging::estimate(&self.rpc, &json!([call])).await?,
+        };
         // The margin must not lift a transaction that fits above the cap.
         let cap = if gas <= TRANSACTION_GAS { TRANSACTION_GAS } else { u64::MAX };
         Ok(gas.saturating_add(gas / 5).min(cap))
@@ -167,6 +174,14 @@ impl Sender {
         Self { attempts: Attempts::of_command(&name), ..self }
     }
 
+    /// Makes its estimates see the transactions of an earlier sender on this chain.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn after(mut self, earlier: &Self) -> Self {
+        self.payer.mined_in = earlier.payer.mined_in.clone();
+        self
+    }
+
     /// The address that it sends from, for estimates.
     #[must_use]
     pub fn payer(&self) -> &Payer {
@@ -224,7 +239,7 @@ impl Sender {
         Ok(Sent { hash: submission.last_hash(), nonce: submission.nonce })
     }
 
-    /// Sends a transaction and waits until it is mined. A stuck one is replaced, at up to twice [`Self::fees`].
+    /// Sends a transaction and waits until the endpoint's latest block has it. A stuck one is replaced, at up to twice [`Self::fees`].
     ///
     /// If another process left a transaction with the same call pending, this waits for that one instead. A sender
     /// that shares an account does not check: the pending transactions are those of its own process.
@@ -252,6 +267,10 @@ impl Sender {
         }
         let receipt = mined?;
         self.attempts.forget();
+        if let Some(block) = receipt.block_number {
+            *self.payer.mined_in.lock() = Some(block);
+            lagging::await_block(&self.rpc, block, self.timing.poll).await;
+        }
         if rival == Some(receipt.transaction_hash) {
             bail!(
                 "{}: transaction {} of the earlier attempt was mined first, and nothing else was. Check what it did \

@@ -1,0 +1,59 @@
+//! Lets a command's next step see its previous one.
+//!
+//! An endpoint with flashblocks serves a receipt up to two seconds before its latest block has the transaction. A provider's
+//! backends may also differ by some blocks.
+
+use std::time::Duration;
+
+use alloy::primitives::U64;
+use ditto_chain::{Request, Rpc, RpcError};
+use ditto_system::internal::{Instant, sleep};
+use serde_json::{Value, json};
+
+/// The longest wait for a block. The transaction is mined, so the command goes on after it.
+const PATIENCE: Duration = Duration::from_secs(15);
+/// This many answers in a row must show the block, because they may come from different backends.
+const AGREEING_ANSWERS: usize = 4;
+/// An estimate is tried this often at a block that a backend may lack.
+const ESTIMATE_TRIES: usize = 6;
+const ESTIMATE_PAUSE: Duration = Duration::from_millis(500);
+
+/// Waits until the endpoint's latest block is at least this one.
+pub(super) async fn await_block(rpc: &Rpc, block: u64, poll: Duration) {
+    let deadline = Instant::now() + PATIENCE;
+    let mut agreeing = 0;
+    while agreeing < AGREEING_ANSWERS && Instant::now() < deadline {
+        match latest(rpc).await {
+            Ok(latest) if latest >= block => agreeing += 1,
+            Ok(_) => {
+                agreeing = 0;
+                sleep(poll).await;
+            }
+            // The next step reports an endpoint that is down.
+            Err(_) => return,
+        }
+    }
+}
+
+/// Estimates a call on a state that has this block. On an earlier one it could fail, or cost too little because its
+/// contract does not exist yet.
+pub(super) async fn estimate_after(rpc: &Rpc, call: &Value, block: u64) -> Result<u64, RpcError> {
+    let block = U64::from(latest(rpc).await?.max(block));
+    for _ in 0..ESTIMATE_TRIES {
+        match estimate(rpc, &json!([call, block])).await {
+            Ok(gas) => return Ok(gas),
+            Err(RpcError::Reverted(_)) => break,
+            Err(_) => sleep(ESTIMATE_PAUSE).await,
+        }
+    }
+    // Some nodes take no block, and a call may need the time of the next one.
+    estimate(rpc, &json!([call])).await
+}
+
+pub(super) async fn estimate(rpc: &Rpc, parameters: &Value) -> Result<u64, RpcError> {
+    Ok(rpc.ask_for::<U64>(Request::new("eth_estimateGas", parameters)).await?.to())
+}
+
+async fn latest(rpc: &Rpc) -> Result<u64, RpcError> {
+    Ok(rpc.ask_for::<U64>(Request::new("eth_blockNumber", &json!([]))).await?.to())
+}
