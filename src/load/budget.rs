@@ -3,8 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use alloy::primitives::Address;
-use ditto_chain::Batcher;
+use ditto_chain::{Batcher, ContractsConfig};
 use ditto_protocol::clock::{Slot, SlotClock};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
@@ -13,6 +12,7 @@ use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::Workflow;
 
 use crate::load::backlog::Backlog;
+use crate::load::byte_limit::{ByteLimit, Review, has_sequencer};
 use crate::load::control::{Deferral, LoadControl, Permit};
 use crate::load::costs::{CostPermit, Costs};
 use crate::load::sponsors::Sponsors;
@@ -32,8 +32,10 @@ const EXECUTION_PERCENT: u64 = 175;
 pub(crate) struct Budget {
     pub network: Arc<NetworkConfig>,
     pub clock: SlotClock,
-    /// The target chain, and the contract whose transactions fill it.
-    pub chain: (Batcher, Address),
+    /// The target chain's endpoints.
+    pub target: Batcher,
+    pub contracts: ContractsConfig,
+    pub byte_limit: Arc<ByteLimit>,
     pub control: Arc<LoadControl>,
     pub costs: Arc<Costs>,
     pub sponsors: Arc<Sponsors>,
@@ -48,6 +50,9 @@ impl Budget {
         if context.edition.rules().quotas {
             self.measure_room(context);
             self.control.allow_waiting(context.slot, context.delay().waiting(), self.last_start(context));
+        }
+        if has_sequencer(&self.network) {
+            self.limit_bytes(context);
         }
         // Operations queue at the submitter for some slots more.
         if context.room.is_scarce() {
@@ -79,13 +84,41 @@ impl Budget {
     /// Reads the chain's room in the background. The previous slot's counts until then.
     fn measure_room(&self, context: &SlotContext) {
         self.control.limit_to(context.slot, context.room.clone(), self.network.validity_in(context.slot));
-        let (room, (node, center)) = (context.room.clone(), self.chain.clone());
+        let room = context.room.clone();
+        let node = self.target.clone();
+        let center = self.contracts.attestation_center;
         let (pin, tip, end) = (context.head, context.terms.priority_fee_wei, context.end);
         let slot = Duration::from_secs(self.network.slot_seconds);
         room.delay(context.extension.div_duration_f64(slot));
         tokio::spawn(async move {
             if let Some(Err(error)) = end.within(room.measure(&node, center, pin, tip, slot)).await {
                 tracing::debug!(%error, "cannot read the chain's room");
+            }
+        });
+    }
+
+    /// Sets the slot's limit on bytes, and reviews the expired batches in the background for the next slot's.
+    fn limit_bytes(&self, context: &SlotContext) {
+        let pin = context.head;
+        let validity = self.network.validity_in(context.slot).saturating_mul(self.network.slot_seconds);
+        context.bytes.get_or_init(|| self.byte_limit.at(&self.network, pin.timestamp, validity));
+        let expired = self.byte_limit.take_expired(pin.timestamp);
+        if expired.is_empty() {
+            return;
+        }
+        let review = Review {
+            node: self.target.clone(),
+            contracts: self.contracts,
+            aggregator: self.network.at(context.slot).aggregator,
+            pin,
+            validity,
+            is_full: context.room.is_scarce(),
+        };
+        let byte_limit = self.byte_limit.clone();
+        let until = context.votes_until;
+        tokio::spawn(async move {
+            if let Some(Err(error)) = until.within(byte_limit.review(&expired, &review)).await {
+                tracing::debug!(%error, "cannot read whether batches have executed");
             }
         });
     }

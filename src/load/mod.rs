@@ -2,6 +2,7 @@
 //!
 //! - [`control`]: begins runs while each `resource` has room for another one;
 //! - [`room`]: the operations that the chain can include;
+//! - `byte_limit`: the size of batches that a sequencer includes;
 //! - [`costs`]: keeps expensive workflows from occupying all processors;
 //! - `sponsors`: the workflows that their paymasters pay for;
 //! - `visits`: how many unchanged workflows the scheduler visits;
@@ -11,6 +12,7 @@
 
 pub(crate) mod backlog;
 pub(crate) mod budget;
+pub(crate) mod byte_limit;
 pub mod control;
 pub mod costs;
 pub mod offers;

@@ -1,8 +1,8 @@
 //! The messages between stages, in the order of the [pipeline](crate::pipeline). Stages share only these types.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use alloy::primitives::{B256, Bytes, U256};
@@ -30,6 +30,7 @@ use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 
 use crate::feeds::{Added, Inputs, Refusal};
+use crate::load::byte_limit::SlotBytes;
 use crate::load::control::{DEFERRED, Permit};
 use crate::load::room::Room;
 use crate::load::sponsors::Sponsors;
@@ -75,6 +76,8 @@ pub struct SlotContext {
     pub funds: Mutex<BTreeMap<Payer, U256>>,
     /// The chain's room for its operations.
     pub room: Arc<Room>,
+    /// What a sequencer includes. Set when its plan begins, if the chain has one.
+    pub bytes: OnceLock<SlotBytes>,
     /// The chain reads of the slot's runs.
     pub reads: Arc<SlotReads>,
     /// The time that is added to `end`, `proposed_until` and the last proposal.
@@ -189,6 +192,7 @@ impl SlotContext {
             early_until: None,
             is_pin_assumed: false,
             gate: Arc::default(),
+            bytes: OnceLock::new(),
             derived: DerivedCell::default(),
             nonces: CheckedNonces::default(),
             hints: Arc::default(),

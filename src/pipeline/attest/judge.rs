@@ -36,6 +36,7 @@ use super::compare;
 use super::partial_votes::Voted;
 use super::reruns::Reruns;
 use super::splits::Splits;
+use crate::load::byte_limit::ByteLimit;
 use crate::observe::slot_stats::SlotStats;
 use crate::pipeline::engines::Engines;
 use crate::pipeline::in_flight::InFlight;
@@ -61,6 +62,8 @@ pub struct Judge {
     pub transport: Arc<dyn Transport>,
     /// The workflows with an operation in flight.
     pub in_flight: Arc<InFlight>,
+    /// Learns from the approved batches what a sequencer includes.
+    pub(crate) byte_limit: Arc<ByteLimit>,
     /// Records which operators this one agrees and disagrees with.
     pub stats: Arc<SlotStats>,
     /// Stores proofs of performers' faults; `None` when they cannot be stored on disk.
@@ -258,6 +261,11 @@ impl Judge {
                     if elsewhere { Verdict::Abstain } else { verdict }
                 };
                 let verdicts = VerdictVector(batch.tasks.iter().zip(hashes.iter()).map(verdict).collect());
+                if context.bytes.get().is_some() {
+                    let judged = batch.tasks.iter().zip(&verdicts.0);
+                    let approved = judged.filter(|(_, verdict)| **verdict == Verdict::Approve).map(|(task, _)| task);
+                    self.byte_limit.approved(&Vec::from_iter(approved), context.head);
+                }
                 let first = context.ranks.first().and_then(|first| context.set.members.get(*first));
                 if let Some(first) = first.filter(|first| first.signer == batch.proposal.performer) {
                     self.stats.performances.judged(first.controller, context.slot, &verdicts);

@@ -16,8 +16,9 @@ use crate::pipeline::messages::SlotContext;
 const ECONOMIC_TASKS: usize = 5;
 /// Every performer is expected to send messages of this size: a quarter of the default.
 const MESSAGE_BYTES: usize = 64 * 1024;
-/// Two batches count as fitting within this part of the gas limit, because operators' estimates of the room differ.
-const GAS_PERCENT: u64 = 50;
+/// Two batches count as fitting within one of this many parts of the limits on gas and on compressed bytes, because
+/// operators' estimates of those differ.
+const ESTIMATE_PARTS: u16 = 2;
 
 /// The accepted batches of a slot.
 #[derive(Default)]
@@ -55,9 +56,14 @@ impl Shape {
         let first = tasks.first().filter(|_| context.edition.rules().binding_prices)?;
         let limits = Load::limits(rules, context, first, MESSAGE_BYTES);
         let tip = first.op.max_priority_fee;
+        let compressed_bytes = if context.edition.rules().splits_by_bytes {
+            limits.compressed_bytes / usize::from(ESTIMATE_PARTS)
+        } else {
+            usize::MAX
+        };
         Some(Self {
             load: tasks.iter().fold(Load::empty(), |load, task| load.with(rules, task)),
-            limits: Load { gas: limits.gas / 100 * GAS_PERCENT, ..limits },
+            limits: Load { gas: limits.gas / u64::from(ESTIMATE_PARTS), compressed_bytes, ..limits },
             tip: tasks.iter().all(|task| task.op.max_priority_fee == tip).then_some(tip),
             is_last,
         })

@@ -62,6 +62,7 @@ impl Plan {
             self.work_on_list(woken.fuse(), &queue).boxed(),
             self.check_lane(&queue, Origin::Proposed, &|| ()),
             self.read_funds_of_feeds(&context).boxed(),
+            self.find_open_runs(&context).boxed(),
         );
     }
 

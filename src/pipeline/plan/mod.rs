@@ -25,6 +25,7 @@ mod early;
 mod funds;
 mod list;
 mod open;
+mod open_runs;
 mod pins;
 mod prefetch;
 mod proposed;

@@ -227,6 +227,7 @@ impl Opener {
             early_until: None,
             is_pin_assumed: slot != 0 && self.assumed_empty.load(Ordering::Relaxed) == slot,
             gate: Arc::default(),
+            bytes: Default::default(),
             derived: Default::default(),
             nonces: Default::default(),
             hints: Arc::default(),

@@ -5,11 +5,15 @@ use std::sync::Arc;
 
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
+use ditto_workflow::registry::Workflow;
+use futures::future::join_all;
+use futures::{FutureExt, StreamExt, stream};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
 use super::Plan;
 use super::due::{Origin, TriggerCheck};
+use super::queue::RunQueue;
 use crate::pipeline::messages::{LocalResult, SlotContext, Trouble, Unplanned};
 
 /// Proposed batches that wait until their occurrences are queued. The judge abstains from further ones.
@@ -17,15 +21,17 @@ pub const PROPOSED_QUEUE: usize = 512;
 
 /// Queues the occurrences for which the judge needs results.
 pub async fn evaluate_proposed(plan: Arc<Plan>, mut proposed: mpsc::Receiver<Unplanned>, stopping: CancellationToken) {
-    while let Some(Some(unplanned)) = stopping.run_until_cancelled(proposed.recv()).await {
-        plan.add_proposed(unplanned).await;
-    }
+    let proposed = stream::poll_fn(move |task| proposed.poll_recv(task));
+    // A batch that waits for the endpoint does not delay the next ones.
+    let adding = proposed.for_each_concurrent(PROPOSED_QUEUE, |unplanned| plan.add_proposed(unplanned)).boxed();
+    stopping.run_until_cancelled(adding).await;
 }
 
 impl Plan {
     async fn add_proposed(&self, Unplanned { context, occurrences }: Unplanned) {
         let Some(queue) = self.queues.get(context.slot) else { return };
         let mut proposed = Vec::new();
+        let mut without_record = Vec::new();
         for (occurrence, inputs) in occurrences {
             if !inputs.is_empty()
                 && !context.hints.is_listed(occurrence)
@@ -38,18 +44,54 @@ impl Plan {
             }
             // A worker's empty result then closes no due time.
             context.hints.is_new(occurrence);
-            proposed.push((occurrence, self.proposed_check(occurrence, &context)));
+            match (self.proposed_check(occurrence, &context), self.with_possible_parts(occurrence, &context)) {
+                (None, Some(workflow)) => without_record.push((occurrence, workflow)),
+                (check, _) => proposed.push((occurrence, check)),
+            }
         }
+        self.queue_proposed(proposed, &queue, true).await;
+
+        let mut reads = Vec::new();
+        for (occurrence, workflow) in without_record {
+            reads.push(self.queue_after_reading(occurrence, workflow, &queue));
+        }
+        join_all(reads).await;
+    }
+
+    /// Reads a workflow's executions, which may show that this slot continues its run.
+    async fn queue_after_reading(&self, occurrence: Occurrence, workflow: Arc<Workflow>, queue: &RunQueue) {
+        let context = &queue.context;
+        let past = context.results_until.within(self.occurrences.past(&workflow, context)).await;
+        let proposed = vec![(occurrence, self.proposed_check(occurrence, context))];
+        self.queue_proposed(proposed, queue, matches!(past, Some(Ok(_)))).await;
+    }
+
+    /// Queues the checks, and answers for the occurrences without one. A rejection needs their executions to be known.
+    async fn queue_proposed(
+        &self,
+        proposed: Vec<(Occurrence, Option<TriggerCheck>)>,
+        queue: &RunQueue,
+        knows_executions: bool,
+    ) {
+        let context = &queue.context;
         for occurrence in queue.propose(proposed) {
             // The scheduler and the records may have changed since the slot's list was made.
-            let is_unknown = self.has_passed(&context)
+            let is_unknown = !knows_executions
+                || self.has_passed(context)
                 || context.hints.is_listed(occurrence)
                 || self.scheduler.is_uncertain(occurrence.workflow)
-                || self.may_rest_on_worker(occurrence, &context);
+                || self.may_rest_on_worker(occurrence, context);
             let result =
                 if is_unknown { LocalResult::Trouble(Trouble::Trigger) } else { LocalResult::Refused(Reason::NotDue) };
-            self.finish.answer(occurrence, result, &context).await;
+            self.finish.answer(occurrence, result, context).await;
         }
+    }
+
+    /// The workflow of an occurrence that may continue a run which the index does not show.
+    fn with_possible_parts(&self, occurrence: Occurrence, context: &SlotContext) -> Option<Arc<Workflow>> {
+        let workflow = self.scheduler.workflow(occurrence.workflow)?;
+        let has_parts = context.edition.rules().parts && workflow.is_serial(context.edition);
+        (has_parts && workflow.is_scheduled() && occurrence.slot == context.slot).then_some(workflow)
     }
 
     /// `None` if the slot does not attempt the occurrence.

@@ -34,6 +34,7 @@ use crate::pipeline::in_flight::InFlight;
 use crate::pipeline::messages::{Due, SlotContext, Unplanned};
 use crate::pipeline::plan::due::Occurrences;
 use crate::pipeline::plan::open::NoPlan;
+use crate::pipeline::plan::open_runs::OpenRuns;
 use crate::pipeline::plan::queue::Queues;
 use crate::pipeline::plan::sleep::Reserved;
 use crate::pipeline::plan::{Ahead, Opener, Scheduler, funds};
@@ -82,6 +83,7 @@ pub struct Plan {
     pub(crate) finish: Finish,
     /// The runs of the open slots that have not begun.
     pub(crate) queues: Queues,
+    pub(crate) open_runs: OpenRuns,
     /// Receives proposed occurrences that have no result yet.
     pub(crate) unplanned: mpsc::Sender<Unplanned>,
     /// Receives the open slots, whose work may outlast them.

@@ -34,7 +34,8 @@ impl Selection<'_> {
         let context = self.context;
         let view = context.view();
         let is_awaited = |(task, _): &OwnTask| self.in_flight.unexecuted.is_awaited(task, &view);
-        let mut routine: Vec<OwnTask> = self.own_tasks().filter(|own| !is_awaited(own)).collect();
+        let fits = |(task, _): &OwnTask| context.bytes.get().is_none_or(|bytes| bytes.allows(task));
+        let mut routine: Vec<OwnTask> = self.own_tasks().filter(|own| !is_awaited(own) && fits(own)).collect();
         let mut tipped: Vec<OwnTask> = routine.extract_if(.., |(task, _)| context.is_tipped(task)).collect();
         tipped.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
         let tipped_room = context.room.fitting_tipped(tipped.iter().map(|(task, _)| task));

@@ -27,6 +27,8 @@ pub struct Batch {
     pub is_only_batch: bool,
     /// The batches before and after it in its proposal.
     pub neighbours: Vec<Shape>,
+    /// Whether a transaction of the aggregator was recently cancelled or has reverted. Batches may be smaller then.
+    pub follows_cancellation: bool,
     pub executed: Vec<Operation>,
     pub receipt: Receipt,
 }
@@ -65,7 +67,11 @@ pub struct Operation {
     pub payments: usize,
     /// The gas of its calls at the pin; `None` without calls.
     pub measured_gas: Option<u64>,
+    /// Whether its calls do less work with little gas.
+    pub depends_on_gas: bool,
     pub call_gas: u64,
+    /// Whether its publication knew of surcharges.
+    pub knows_surcharges: bool,
     /// Its `preVerificationGas`, without that for its call data.
     pub price: u64,
     /// The sum of its gas limits.
@@ -97,13 +103,17 @@ impl History {
         if batch.executed.iter().any(|operation| operation.tip != batch.shape.tip) {
             return Err(BatchViolation::MixedTips);
         }
-        if batch.neighbours.iter().any(|neighbour| batch.should_join(*neighbour)) {
+        if !batch.follows_cancellation && batch.neighbours.iter().any(|neighbour| batch.should_join(*neighbour)) {
             return Err(BatchViolation::NeedlessSplit);
         }
         let Receipt { base_fee, gas_used, earned } = batch.receipt;
         let cost = u128::from(gas_used) * base_fee;
         // The base fee may pass an operation's limit after its transaction was sent.
-        let repays = |operation: &Operation| self.is_binding(operation) && operation.max_fee >= base_fee;
+        let repays = |operation: &Operation| {
+            let has_surcharge =
+                self.is_binding(operation) || (operation.knows_surcharges && self.has_seventh(batch.slot));
+            has_surcharge && operation.max_fee >= base_fee
+        };
         let is_whole = batch.executed.len() as u64 == batch.shape.operations;
         if is_whole && batch.executed.iter().all(repays) && earned < cost {
             return Err(BatchViolation::NotRepaid { earned, cost });
@@ -113,7 +123,8 @@ impl History {
 
     fn check_operation(&self, batch: &Batch, operation: &Operation) -> Result<(), BatchViolation> {
         let Operation { id, tip, call_gas, price, .. } = *operation;
-        let owed = operation.owed_tip(batch.pin);
+        let is_new = self.has_seventh(self.slot_at(operation.published));
+        let owed = operation.owed_tip(batch.pin, is_new);
         if tip != owed {
             return Err(BatchViolation::WrongTip { id, paid: tip, owed });
         }
@@ -121,10 +132,11 @@ impl History {
         if !(fee..=operation.allowed_fee).contains(&operation.max_fee) {
             return Err(BatchViolation::WrongMaxFee { id });
         }
-        if let Some(owed) = operation.owed_call_gas().filter(|owed| *owed != call_gas) {
+        if let Some(owed) = operation.owed_call_gas(is_new).filter(|owed| *owed != call_gas) {
             return Err(BatchViolation::WrongCallGas { id, given: call_gas, owed });
         }
-        let size = PricedBatch { operations: batch.shape.operations, is_only_batch: batch.is_only_batch };
+        let has_surcharge = batch.is_only_batch || self.has_seventh(batch.slot);
+        let size = PricedBatch { operations: batch.shape.operations, has_surcharge };
         if !size.fair_prices(self.is_binding(operation)).contains(&price) {
             return Err(BatchViolation::WrongPrice { id, paid: price });
         }
@@ -151,14 +163,18 @@ impl Batch {
 }
 
 impl Operation {
-    fn owed_tip(&self, pin: Pin) -> u128 {
+    /// A publication `is_new` from the seventh edition on.
+    fn owed_tip(&self, pin: Pin, is_new: bool) -> u128 {
         let is_crowded = 100 * pin.gas_used >= CROWDED_PERCENT * pin.gas_limit;
-        let offered = if is_crowded { u128::from(self.urgency.tip) } else { 0 };
+        let offered = if is_new || is_crowded { u128::from(self.urgency.tip) } else { 0 };
         offered.min(self.allowed_fee.saturating_sub(pin.base_fee)).max(pin.usual_tip)
     }
 
     /// The usual margin is a quarter and 10,000 gas, rounded up to 5,000.
-    fn owed_call_gas(&self) -> Option<u64> {
+    fn owed_call_gas(&self, is_new: bool) -> Option<u64> {
+        if is_new && self.depends_on_gas {
+            return Some(self.allowed_call_gas);
+        }
         let usual = (self.measured_gas? * 5 / 4 + 10_000).next_multiple_of(5_000);
         Some((usual + self.urgency.spare_gas).min(self.allowed_call_gas))
     }

@@ -130,6 +130,10 @@ pub struct Version {
     /// Whether it declares its calls. They execute once for all waiting events.
     pub has_steps: bool,
     pub payments: Payments,
+    /// Whether its script returns its payments as items, after the call that takes the grant's amount.
+    pub has_items: bool,
+    /// The multiples of this number are paid at a second contract, which never fails. 0: none is.
+    pub paid_elsewhere: u64,
     /// Whether a payment that fails is skipped.
     pub skips_failures: bool,
     /// Whether several of its operations may be in flight.
@@ -163,7 +167,7 @@ pub struct Version {
 /// The options of the sixth edition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Urgency {
-    /// What it offers while the pin is crowded, in wei per gas.
+    /// What it offers, in wei per gas. A publication from before the seventh edition does so only on a crowded pin.
     pub tip: u64,
     /// Call gas beyond the usual margin.
     pub spare_gas: u64,
@@ -294,6 +298,10 @@ impl History {
 
     pub(crate) fn has_sixth(&self, slot: u64) -> bool {
         self.sixth.is_some_and(|from| from <= slot)
+    }
+
+    pub(crate) fn has_seventh(&self, slot: u64) -> bool {
+        self.seventh.is_some_and(|from| from <= slot)
     }
 
     /// Whether a slot's runs can have several operations.

@@ -59,6 +59,7 @@ impl History {
                 }
                 ledger.reverts.push(execution.id);
                 ledger.reverted_in = slot;
+                ledger.reverted_payees = run.paid_by(execution).to_vec();
             } else {
                 self.settle(&mut ledger, execution, &run);
                 handled.extend(run.consumed_by(execution));

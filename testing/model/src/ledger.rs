@@ -35,6 +35,8 @@ pub(crate) struct Ledger {
     pub reverts: Vec<u64>,
     /// The slot of the last revert.
     pub reverted_in: u64,
+    /// Its payments.
+    pub reverted_payees: Vec<u64>,
     /// The version of the last success, if one more revert would have suspended or paused it.
     pub spared: Option<u64>,
     pub saves: u64,

@@ -224,6 +224,10 @@ impl Moment<'_> {
         let suspects = open.and_then(|open| open.suspects).filter(|_| isolates_failures);
         let reverts = ledger.reverts_of(id) + suspects.map_or(0, |suspects| suspects.reverts);
         let release = history.release(version, slot);
+        let own = if version.payments == Payments::PerItem { list.events.clone() } else { fresh().events };
+        let mut later: Vec<u64> = self.waiting(&self.horizon(None)).iter().map(|event| event.id).collect();
+        later.retain(|event| !own.contains(event));
+        let has_later_list = version.payments == Payments::PerItem && !later.is_empty();
         Run {
             id,
             release: release.map(|(number, _)| number),
@@ -247,6 +251,8 @@ impl Moment<'_> {
                 && version.skips_failures
                 && reverts + 1 == REVERTS
                 && (isolates_failures || ledger.spared != Some(id)),
+            waits_for_evidence: history.has_seventh(slot) && version.has_items,
+            later_payees: if has_later_list { standing.list.to_vec() } else { later },
         }
     }
 

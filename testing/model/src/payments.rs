@@ -11,6 +11,8 @@ const AFTER_REVERTS: [(usize, usize); 2] = [(2, 8), (3, 1)];
 const SUSPECTS: [(usize, usize); 2] = [(2, 512), (3, 8)];
 /// Operators try this many later events in a slot, to prove that a failure is an event's own.
 const SAMPLED_EVENTS: usize = 8;
+/// Operators try this many payments that burn their gas in every slot, and a sample of more.
+const TRIED_BURNING: usize = 2;
 
 impl Token {
     fn refuses(self, payee: u64) -> bool {
@@ -23,6 +25,11 @@ impl Version {
     #[must_use]
     pub fn is_oversized(&self, payee: u64) -> bool {
         self.oversized != 0 && payee.is_multiple_of(self.oversized)
+    }
+
+    #[must_use]
+    pub fn is_paid_elsewhere(&self, payee: u64) -> bool {
+        self.paid_elsewhere != 0 && payee.is_multiple_of(self.paid_elsewhere)
     }
 }
 
@@ -86,16 +93,58 @@ impl Run {
             || self.is_spent()
             || is_day_spent
             || (self.fails(first) && !self.version.skips_failures)
-            || (self.payees().iter().any(|payee| self.needs_proof(*payee)) && !self.has_working_payee())
+            || self
+                .payees()
+                .iter()
+                .any(|payee| self.needs_proof(*payee) && !self.has_witness(*payee) && !self.is_reached_later(*payee))
+    }
+
+    /// Whether a payment that works comes before this one.
+    fn is_reached_later(&self, payee: u64) -> bool {
+        self.payees().iter().take_while(|other| **other != payee).any(|other| !self.fails(*other))
     }
 
     fn fails(&self, payee: u64) -> bool {
-        self.token.refuses(payee) || self.needs_proof(payee)
+        (self.token.refuses(payee) && !self.version.is_paid_elsewhere(payee)) || self.needs_proof(payee)
     }
 
     /// Whether a payment fails, and is skipped only if another one works. Otherwise the limit or the contract may be at fault.
     fn needs_proof(&self, payee: u64) -> bool {
-        self.version.is_oversized(payee) || (self.token.lapsed != 0 && !payee.is_multiple_of(self.token.lapsed))
+        self.version.is_oversized(payee) || self.is_lapsed(payee)
+    }
+
+    fn is_lapsed(&self, payee: u64) -> bool {
+        self.token.lapsed != 0 && !payee.is_multiple_of(self.token.lapsed) && !self.version.is_paid_elsewhere(payee)
+    }
+
+    /// The manual: "A reverting item is skipped only if another item works at the same contract, also among later events.
+    /// If no other item calls that contract, or the item is forbidden or too large, any working item suffices."
+    fn has_witness(&self, payee: u64) -> bool {
+        if !self.waits_for_evidence {
+            return self.has_working_payee();
+        }
+        let mut others = [self.payees(), self.later_payees.clone()].concat();
+        others.retain(|other| *other != payee);
+        let is_beside = |other: &u64| !self.version.is_paid_elsewhere(*other);
+        if !self.version.is_oversized(payee) && others.iter().any(is_beside) {
+            others.retain(is_beside);
+        }
+        !self.token.is_stopped && others.iter().any(|other| !self.fails(*other))
+    }
+
+    /// Whether a list stands at an item that it would skip if it had a witness.
+    fn awaits_witness(&self) -> bool {
+        let is_unproven = |first: u64| {
+            self.version.is_oversized(first) || (self.is_lapsed(first) && !self.token.is_stopped && !self.is_spent())
+        };
+        self.waits_for_evidence
+            && self.version.skips_failures
+            && self.payees().first().copied().is_some_and(is_unproven)
+    }
+
+    /// Whether such a list may make way for the next run: it has no events, and all of its open items fail.
+    fn is_hopeless(&self) -> bool {
+        self.awaits_witness() && self.has_successor && self.events.is_empty() && !self.has_working_payee()
     }
 
     /// A success does not end the search for the payment that has caused reverts, until all suspects are paid.
@@ -116,6 +165,10 @@ impl Run {
     /// Whether it is blocked and has to make way for the next run. Without events, that run would pay the first items
     /// again and stop at the same place, unless it is the budget that is missing, or that run can skip the item.
     pub(crate) fn must_end(&self) -> bool {
+        if self.awaits_witness() {
+            let burning = self.payees().iter().filter(|payee| self.is_lapsed(**payee)).count();
+            return self.is_blocked() && self.is_hopeless() && burning <= TRIED_BURNING;
+        }
         let is_at_oversized = self.payees().first().is_some_and(|first| self.version.is_oversized(*first));
         let is_at_lapsed =
             self.payees().first().is_some_and(|first| self.needs_proof(*first)) && !self.token.is_stopped;
@@ -126,6 +179,9 @@ impl Run {
 
     /// Whether it may make way for the next run, because a slot's sample of its events may hold none that works.
     pub(crate) fn may_lack_proof(&self) -> bool {
+        if self.waits_for_evidence {
+            return self.is_hopeless();
+        }
         let payees = self.payees();
         let failing = payees.iter().filter(|payee| self.fails(**payee)).count();
         let is_sampled = self.version.payments == Payments::PerEvent && failing > SAMPLED_EVENTS;
@@ -153,15 +209,30 @@ impl Run {
             self.check_items(execution)?;
         }
         let first = self.payees().first().copied();
-        // The rest of an earlier run's list needs no proof once it holds up later events.
-        let holds_up_events = self.isolates_failures && self.open.is_none() && ledger.backlog.is_some();
-        let is_own_failure = |payee: u64| match self.needs_proof(payee) {
-            true => self.has_working_payee() || holds_up_events,
-            false => self.token.refuses(payee) && !self.token.is_stopped,
+        // In the sixth edition, the rest of an earlier run's list needs no proof once it holds up later events.
+        let holds_up_events =
+            self.isolates_failures && !self.waits_for_evidence && self.open.is_none() && ledger.backlog.is_some();
+        let is_own_failure = |payee: u64| {
+            if self.needs_proof(payee) {
+                return self.has_witness(payee) || holds_up_events;
+            }
+            self.fails(payee) && !self.token.is_stopped
         };
-        let may_skip = |payee: u64| {
-            self.version.skips_failures && (is_own_failure(payee) || (self.gives_up && first == Some(payee)))
+        let has_reverted = |payee: u64| {
+            self.gives_up && first == Some(payee) && (!self.waits_for_evidence || ledger.reverted_payees == [payee])
         };
+        let may_skip = |payee: u64| self.version.skips_failures && (is_own_failure(payee) || has_reverted(payee));
+        let is_stuck = first.is_some_and(|first| self.token.is_stopped || (self.fails(first) && !may_skip(first)));
+        // After reverts, an operation has only one step.
+        if self.waits_for_evidence
+            && is_stuck
+            && self.reverts == 0
+            && execution.part.redemptions > 0
+            && paid.is_empty()
+            && skipped.is_empty()
+        {
+            return Err(Violation::PaidForWaiting { slot });
+        }
         if let Some(&payee) = skipped.iter().find(|payee| !may_skip(**payee)) {
             return Err(Violation::SkippedWithoutFault { slot, payee });
         }

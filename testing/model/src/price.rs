@@ -17,8 +17,8 @@ const PAYMASTER_GAS: u64 = 1_000;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PricedBatch {
     pub operations: u64,
-    /// Whether its proposal had no other batch.
-    pub is_only_batch: bool,
+    /// Whether older publications pay a surcharge in it: in a proposal's only batch, and in any of the seventh edition.
+    pub has_surcharge: bool,
 }
 
 impl PricedBatch {
@@ -30,7 +30,7 @@ impl PricedBatch {
         let share = |certificate: &u64| certificate / self.operations + OWN_GAS;
         let least = (share(CERTIFICATE_GAS.start()) + MARGIN_GAS).min(USUAL_GAS);
         let least = if is_binding { least.max(share(CERTIFICATE_GAS.start())) } else { least };
-        let most = if self.is_only_batch || is_binding { share(CERTIFICATE_GAS.end()) } else { 0 };
+        let most = if self.has_surcharge || is_binding { share(CERTIFICATE_GAS.end()) } else { 0 };
         least..=most.max(USUAL_GAS) + PAYMASTER_GAS
     }
 }

@@ -54,6 +54,10 @@ pub(crate) struct Run {
     pub isolates_failures: bool,
     /// Whether it skips its first payment, because that has reverted alone.
     pub gives_up: bool,
+    /// Whether it is a list under the seventh edition's rules.
+    pub waits_for_evidence: bool,
+    /// The payments of later events, which are not part of it.
+    pub later_payees: Vec<u64>,
 }
 
 #[derive(Clone, Debug, Default)]

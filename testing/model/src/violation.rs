@@ -51,6 +51,10 @@ pub enum Violation {
         slot: u64,
         payee: u64,
     },
+    /// The operation made only the call before a list's items, although the first item had to wait.
+    PaidForWaiting {
+        slot: u64,
+    },
     /// The token refused this payment at the pin already.
     FailingPayment {
         slot: u64,

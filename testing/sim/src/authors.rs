@@ -19,7 +19,7 @@ use crate::chain::{AdminAction, Chain, FINALITY, SELECTIVE, SPONSOR, TARGET};
 use crate::plan::DEEPEST;
 use crate::sessions;
 use crate::story::Act;
-use crate::workflows::{self, Spec};
+use crate::workflows::{self, Script, Spec};
 
 /// The authors of all workflows.
 pub struct Authors {
@@ -120,6 +120,7 @@ impl Authors {
         let (mut spec, network) = (spec.clone(), &target.terms.network);
         spec.version.has_steps = spec.script == workflows::Script::Steps;
         spec.version.payments = spec.script.payments();
+        spec.version.has_items = matches!(spec.script, Script::EventItems | Script::List);
         spec.version.waits_for_finality = spec.version.finality >= FINALITY;
         spec.version.keeps_state &= !spec.version.has_steps;
         let slot = network.schedule().slot_at_ms(now * 1_000).unwrap_or_default();

@@ -33,6 +33,8 @@ const STOP: u64 = 200;
 /// No other events have this topic.
 const TOPIC: u64 = TOPICS;
 const LIST: u64 = FIRST_NAME;
+/// Under a limit on bytes, this workflow's call is never included.
+const LARGE: u64 = LIST - 1;
 /// The list outlasts a burst of a thousand.
 const PAYEES: u64 = 120;
 /// A run gets this many slots for each thousand stop-losses, and four times as many at a provider's rate.
@@ -78,6 +80,9 @@ impl Burst {
         let mut acts = vec![Act::Token(LIST, Change::List((1..=PAYEES).collect())), Act::Publish(LIST, list.into())];
         let names = (LIST + 1..).take(self.stop_losses as usize);
         acts.extend(names.map(|name| Act::Publish(name, self.stop_loss(name).into())));
+        if self.data_limit.is_some() {
+            acts.push(Act::Publish(LARGE, Spec { script: Script::Large, ..self.stop_loss(LARGE) }.into()));
+        }
         let mut story: Vec<Step> = acts.into_iter().map(|act| Step { second: EARLY, act }).collect();
         if self.trigger == Trigger::Event {
             for slot in (self.crash()..).take(self.steady_slots.unwrap_or(1) as usize) {
@@ -114,6 +119,7 @@ impl Burst {
 
     /// Schedules the new price, in the block that is pinned a second before its slot.
     pub fn plan(self, world: &mut World) {
+        world.chain.market.data_limit = self.data_limit;
         world.after((self.crash() * self.slot_seconds - 1) * SECOND - MS, |world| world.chain.is_steady = true);
     }
 
@@ -131,7 +137,9 @@ impl Burst {
         let slots = (end - crash).div_ceil(self.slot_seconds);
         let in_blocks = |slot| sales.iter().filter(|sale| slots_after(sale) == slot).count();
         let requests = world.nodes[1].machine.as_ref().map_or(0, |machine| machine.requests(crash..end));
-        let (paid, earned) = world.submitters_balance();
+        let (paid, earned) = world.submitters_balance(0);
+        let receipts = world.chain.blocks.iter().flat_map(|block| &block.receipts);
+        let cancellations = receipts.filter(|receipt| receipt.transaction.data.is_empty()).count();
         let figures = serde_json::json!({
             "slots": slots,
             "by_slot": (0..=last).map(in_slot).collect::<Vec<_>>(),
@@ -142,10 +150,11 @@ impl Burst {
             "limited_slots": by_label(metrics, "ditto_operator_limited_slots_total", "resource"),
             "tasks": by_label(metrics, "ditto_aggregator_tasks_total", "state"),
             "submitted_duplicates": world.submitted_duplicates(),
+            "cancellations": cancellations,
             "income_percent": earned * 100 / paid.max(1),
         });
         println!("burst {figures}");
-        let mut missed = world.submitters_losses();
+        let mut missed = world.submitters_losses(0);
         if self.steady_slots.is_none() && sales.len() as u64 != self.stop_losses {
             missed.push(format!("{} of {} stop-losses executed", sales.len(), self.stop_losses));
         }

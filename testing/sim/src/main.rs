@@ -131,6 +131,9 @@ struct Options {
     /// With `--burst`, the requests per second that each node's provider allows.
     #[arg(long, requires = "burst", value_parser = clap::value_parser!(u32).range(1..))]
     rate: Option<u32>,
+    /// With `--burst`, let the sequencer skip transactions above this many compressed bytes, and add a call of 8 KiB.
+    #[arg(long, requires = "burst")]
+    data_limit: Option<usize>,
     /// With `--burst`, add this many milliseconds to the first operator's round trips. `--rate` then limits it alone.
     #[arg(long, requires = "burst")]
     first_remote: Option<u64>,
@@ -184,6 +187,7 @@ impl Options {
             steady_slots: self.steady,
             slot_seconds: self.slot_seconds,
             rate: self.rate,
+            data_limit: self.data_limit,
         };
         burst.setting(network)
     }

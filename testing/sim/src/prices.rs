@@ -7,7 +7,7 @@ use ditto_model::{Batch, History, Operation, Pin, Shape};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 
-use crate::chain::{Block, Executed, Log, Receipt, TARGET, token};
+use crate::chain::{Block, Executed, Log, Receipt, TARGET, exchange, token};
 use crate::sessions::MAX_CALL_GAS;
 use crate::workflows::max_fee;
 use crate::world::World;
@@ -16,6 +16,8 @@ use crate::world::World;
 const BYTE_GAS: u64 = 16;
 /// Operators estimate the chain's room from fewer blocks than this.
 const RECENT_BLOCKS: usize = 8;
+/// After a cancellation, batches regain their full size within this many validities.
+const SMALLER_VALIDITIES: u64 = 12;
 
 impl World {
     /// What is wrong with the batches on the final chain.
@@ -41,9 +43,10 @@ impl World {
         wrong
     }
 
-    /// The wei that the submitters paid for their transactions, and those that operations paid them.
-    pub fn submitters_balance(&self) -> (u128, u128) {
-        let receipts = || self.chain.blocks.iter().flat_map(|block| &block.receipts);
+    /// The wei that the submitters paid for their transactions from this Unix time on, and those that operations paid them.
+    pub fn submitters_balance(&self, since: u64) -> (u128, u128) {
+        let receipts =
+            || self.chain.blocks.iter().filter(|block| block.time >= since).flat_map(|block| &block.receipts);
         let paid = receipts().map(|receipt| u128::from(receipt.gas_used) * receipt.gas_price).sum();
         (paid, receipts().map(|receipt| receipt.earned).sum())
     }
@@ -57,11 +60,12 @@ impl World {
         approved.saturating_sub(self.chain.latest().state.executed.len())
     }
 
-    /// What went wrong for the submitters of a network without faults.
-    pub fn submitters_losses(&self) -> Vec<String> {
-        let (paid, earned) = self.submitters_balance();
+    /// What went wrong for the submitters of a network without faults, from this Unix time on.
+    pub fn submitters_losses(&self, since: u64) -> Vec<String> {
+        let (paid, earned) = self.submitters_balance(since);
         let refused = self.chain.market.refused;
-        let loss = (earned <= paid).then(|| format!("NoGain: submitters paid {paid} wei, and earned {earned}"));
+        let loss =
+            (paid > 0 && earned <= paid).then(|| format!("NoGain: submitters paid {paid} wei, and earned {earned}"));
         let refusals = (refused > 0).then(|| format!("OverPoolLimit: the pool refused {refused} transactions"));
         loss.into_iter().chain(refusals).collect()
     }
@@ -76,12 +80,23 @@ impl World {
             shape: shape(proposed),
             is_only_batch: proposed.batch_hashes.len() == 1,
             neighbours: index.checked_sub(1).into_iter().chain([index + 1]).filter_map(at).map(shape).collect(),
+            follows_cancellation: self.follows_cancellation(block),
             executed: executed.iter().map(|executed| self.operation(proposed, executed)).collect::<Option<_>>()?,
             receipt: ditto_model::Receipt {
                 base_fee: block.base_fee,
                 gas_used: receipt.gas_used,
                 earned: receipt.earned,
             },
+        })
+    }
+
+    fn follows_cancellation(&self, block: &Block) -> bool {
+        let network = &self.chain.terms.network;
+        let since = block.time.saturating_sub(SMALLER_VALIDITIES * network.validity_slots * network.slot_seconds);
+        let replaced = self.chain.replaced.iter().map(|(_, block)| block);
+        let recent = self.chain.blocks.iter().chain(replaced).filter(|other| (since..block.time).contains(&other.time));
+        recent.flat_map(|other| &other.receipts).any(|receipt| {
+            receipt.transaction.from == network.aggregator && (!receipt.ok || receipt.transaction.data.is_empty())
         })
     }
 
@@ -109,6 +124,8 @@ impl World {
         let op = &own.find(|task| self.chain.terms.domain.user_op_hash(task) == executed.hash)?.op;
         let (_, spec) = self.authors.get(id)?;
         let (published, _) = self.chain.publication(id)?;
+        let network = &self.chain.terms.network;
+        let published_in = network.schedule().slot_at_ms(published * 1_000).unwrap_or_default();
         Some(Operation {
             id,
             published,
@@ -117,7 +134,9 @@ impl World {
             allowed_call_gas: MAX_CALL_GAS,
             payments: token::payees(&executed.calls).count(),
             measured_gas: (!executed.calls.is_empty()).then(|| token::call_gas(&executed.calls)),
+            depends_on_gas: executed.calls.contains(&exchange::settlement()),
             call_gas: op.call_gas,
+            knows_surcharges: network.edition(published_in).rules().surcharges,
             price: op.pre_verification_gas.saturating_sub(BYTE_GAS * op.call_data.len() as u64),
             gas: op.gas(),
             tip: op.max_priority_fee,

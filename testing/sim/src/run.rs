@@ -79,6 +79,8 @@ pub fn run(setting: &Setting, directory: &Path, verbose: bool) -> anyhow::Result
                         process.stop(at);
                     }
                 }
+                // It may not exist yet.
+                Order::LoseIndex(at) => drop(std::fs::remove_file(directory.join(at.to_string()).join("index.redb"))),
                 Order::Look => {
                     for (at, process) in processes.iter_mut().enumerate() {
                         if process.as_ref().is_some_and(Process::has_ended) {
@@ -360,6 +362,8 @@ impl World {
                 self.orders.push(Order::Stop(at));
             }
             FaultEvent::Start(at) => self.nodes[at].wanted = true,
+            FaultEvent::LoseIndex(at) => self.orders.push(Order::LoseIndex(at)),
+            FaultEvent::DataLimit(limit) => self.chain.market.data_limit = limit,
             FaultEvent::Parts(sides) => {
                 for (at, node) in self.nodes.iter_mut().enumerate() {
                     node.side = u8::from(sides >> at & 1 == 1);

@@ -8,15 +8,15 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry::stateOfCall;
 use ditto_operator::pipeline::simulate::{Done, Runs};
 use ditto_sandbox::{
-    Busy, Input, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report,
+    Busy, Call, Input, Job, Limits, Observed, Outcome, Read, ReadAnswer, ReadReply, ReadRequest, Reads, Report,
 };
 use ditto_workflow::state::Store;
 use tokio::sync::oneshot;
 
-use crate::chain::token::{LARGE_PAYMENT, TOKEN, payeesOfCall, payment, redemption};
+use crate::chain::token::{LARGE_PAYMENT, OTHER_TOKEN, TOKEN, payeesOfCall, payment, redemption};
 use crate::chain::{Chain, GAUGE, REGISTRY, TARGET, exchange};
 use crate::invariants::Ran;
-use crate::workflows::{LEAST, PAYEE, Script, Spec, items, outcome_of};
+use crate::workflows::{LEAST, PAYEE, Script, Spec, items, large_call, outcome_of};
 use crate::world::with;
 use crate::{os, sessions};
 
@@ -107,6 +107,9 @@ impl Run {
             }
             // Each of the two calls alone would fit a run's budget.
             true => vec![payment(payee, version.per_run, 0), payment(payee, 1, 0)],
+            false if version.is_paid_elsewhere(payee) => {
+                vec![Call { to: OTHER_TOKEN.into_array(), ..payment(payee, amount, value) }]
+            }
             false => vec![payment(payee, amount, value)],
         };
         let opening = self.spec.version.has_grant.then(redemption);
@@ -118,6 +121,8 @@ impl Run {
             Script::List => Outcome::Calls(items(&self.payees().await?, &self.handled(), opening, pay)),
             Script::Sells => Outcome::Calls(vec![exchange::sale()]),
             Script::Swaps => Outcome::Calls(vec![exchange::swap()]),
+            Script::Loops => Outcome::Calls(vec![exchange::settlement()]),
+            Script::Large => Outcome::Calls(vec![large_call()]),
             script => outcome_of((id, script), occurrence, self.input.timestamp_ms, &balance, &events),
         };
         let mut state = None;

@@ -10,7 +10,7 @@ use ditto_workflow::curated::Follow;
 use ditto_workflow::policy::{Policy, Rule};
 
 use crate::chain::REGISTRY;
-use crate::chain::token::{GRANTS, TOKEN, redeemDelegationsCall, transferCall};
+use crate::chain::token::{GRANTS, OTHER_TOKEN, TOKEN, redeemDelegationsCall, transferCall};
 
 /// The usual limits of a policy: in gas, and in wei per gas.
 pub const MAX_CALL_GAS: u64 = 1_000_000;
@@ -54,6 +54,7 @@ pub fn release_of(code: &[u8]) -> Option<u64> {
 fn policy(max_value: u64) -> Policy {
     let rules = vec![
         Rule { target: TOKEN, selector: transferCall::SELECTOR.into(), maxValue: U256::from(max_value) },
+        Rule { target: OTHER_TOKEN, selector: transferCall::SELECTOR.into(), maxValue: U256::ZERO },
         Rule { target: GRANTS, selector: redeemDelegationsCall::SELECTOR.into(), maxValue: U256::ZERO },
         Rule { target: REGISTRY, selector: saveStateCall::SELECTOR.into(), maxValue: U256::ZERO },
     ];

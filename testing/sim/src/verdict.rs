@@ -111,11 +111,26 @@ impl World {
             }
         }
         let mut wrong = self.wrong_batches(&history);
-        if setting.is_healthy && history.sixth == Some(0) {
-            wrong.extend(self.submitters_losses());
+        if setting.is_healthy
+            && let Some(since) = self.repaid_since(setting, &history)
+        {
+            wrong.extend(self.submitters_losses(since));
         }
         wrong.into_iter().for_each(|what| self.checker.violation(what));
         first.unwrap_or_default()
+    }
+
+    /// The Unix time from which all operations repay their submitter: the sixth edition's publications always do, and those of
+    /// the fourth and the fifth do in the seventh.
+    fn repaid_since(&self, setting: &Setting, history: &History) -> Option<u64> {
+        if history.sixth == Some(0) {
+            return Some(0);
+        }
+        if setting.age.fourth_edition_after.is_some() {
+            return None;
+        }
+        let last_of_sixth = history.seventh?.saturating_sub(1);
+        Some(self.chain.terms.network.valid_until(last_of_sixth) + 1)
     }
 
     /// Whether a workflow's operation can rest on a replaced block that the contract does not check: in earlier contracts

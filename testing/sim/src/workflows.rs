@@ -22,7 +22,7 @@ use ditto_workflow::registry::triggers::{
     Comparison, Condition, EventFilter, KIND_CONDITION, KIND_CRON, KIND_EVENT, KIND_INTERVAL, KIND_LIMIT, Reading,
 };
 
-use crate::chain::exchange::{EXCHANGE, sellCall, swapCall};
+use crate::chain::exchange::{EXCHANGE, sellCall, settleCall, swapCall};
 use crate::chain::token::{TOKEN, transferCall};
 use crate::chain::{BELL, GAUGE, REGISTRY, REVERTS, SOURCE, SPONSORS, TARGET, rings};
 use crate::random::mix;
@@ -94,13 +94,17 @@ pub enum Script {
     Sells,
     /// Reverts in every block, unless it has spare gas.
     Swaps,
+    /// Does its work only while much gas is left.
+    Loops,
+    /// Makes a call whose data does not compress.
+    Large,
 }
 
 impl Script {
     /// Whether its calls depend on the balance that it reads.
     #[must_use]
     pub fn uses_balance(self) -> bool {
-        self.payments() == Payments::Once && !matches!(self, Self::Sells | Self::Swaps)
+        self.payments() == Payments::Once && !matches!(self, Self::Sells | Self::Swaps | Self::Loops | Self::Large)
     }
 
     #[must_use]
@@ -265,7 +269,7 @@ pub fn policy(session: Address) -> Bytes {
     let sponsors = SPONSORS.map(|sponsor| (sponsor, validatePaymasterUserOpCall::SELECTOR));
     let rules = [(PAYEE, SELECTOR), (REGISTRY, saveStateCall::SELECTOR), (TOKEN, transferCall::SELECTOR)]
         .into_iter()
-        .chain([(EXCHANGE, sellCall::SELECTOR), (EXCHANGE, swapCall::SELECTOR)])
+        .chain([(EXCHANGE, sellCall::SELECTOR), (EXCHANGE, swapCall::SELECTOR), (EXCHANGE, settleCall::SELECTOR)])
         .chain(sponsors);
     let rules = rules.map(|(target, selector)| Rule { target, selector: FixedBytes(selector), maxValue: U256::ZERO });
     Policy {
@@ -292,6 +296,13 @@ pub fn code(script: Script) -> Bytes {
 #[must_use]
 pub fn steps() -> [Call; 1] {
     [Call { to: PAYEE.into_array(), value: [0; 32], data: SELECTOR.to_vec() }]
+}
+
+/// The call of [`Script::Large`], with 8 KiB of data.
+#[must_use]
+pub fn large_call() -> Call {
+    let noise = (0..=u8::MAX).flat_map(|index| keccak256([index]).0);
+    Call { to: PAYEE.into_array(), value: [0; 32], data: SELECTOR.into_iter().chain(noise).chain([0]).collect() }
 }
 
 /// The calls that the SDK returns for a list of payees, of which earlier operations have handled these keys.

@@ -36,6 +36,8 @@ pub enum Order {
     Kill(usize),
     /// Signals a node to end, so that it drains.
     Stop(usize),
+    /// Deletes a node's index.
+    LoseIndex(usize),
     /// Starts the nodes that should run and do not.
     Look,
     /// Commits an operator set with these members: a bit for each node.

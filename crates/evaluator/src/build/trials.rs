@@ -68,7 +68,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let allowed = items.iter().zip(&faults).filter(|(_, fault)| fault.is_none());
         let allowed: Vec<&[Call]> = allowed.map(|(item, _)| &item.calls[..]).collect();
         let mut outcomes = self.try_items(session, &allowed).await?.into_iter();
-        let opening = items.first().filter(|first| first.key.is_opening());
+        // From the seventh edition on, the opening does not execute before an item that fails. So that item is judged now.
+        let waits_for_free = self.pricing.edition.rules().waiting_lists;
+        let opening = items.first().filter(|first| waits_for_free && first.key.is_opening());
         let mut reverted = 0;
         let mut gas_left = session.gas;
         let mut trials = Vec::new();
@@ -83,7 +85,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             if let Ok(Outcome { ok, gasUsed, .. }) = &outcome {
                 let gas: u64 = gasUsed.saturating_to();
                 // It may only have run out of the gas that the items before it left. The next operation shows that.
-                if !ok && gas_left < session.gas && gas >= gas_left / 2 {
+                let follows_cheap_opening = opening.is_some() && trials.len() == 1 && gas_left >= session.gas / 4 * 3;
+                if !ok && gas_left < session.gas && gas >= gas_left / 2 && !follows_cheap_opening {
                     break;
                 }
                 gas_left = gas_left.saturating_sub(if *ok { gas } else { 0 });
@@ -97,7 +100,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         futures::future::try_join_all(trials).await
     }
 
-    /// Confirms a revert with the real account, on the state of the pin.
+    /// Confirms a revert with the real account, on the state of the pin, and after the `opening` that it may need.
     async fn confirm(
         &self,
         session: &Session,
@@ -117,11 +120,9 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             return Ok(Tried::Fails(fault));
         }
         let mut gas = self.gas_alone(session, &item.calls).await?;
-        // The opening no longer executes before an item that fails, so an item that needs it is tried after it.
         if let Some(opening) = opening
             && gas.is_none()
             && !item.key.is_opening()
-            && self.pricing.edition.rules().waiting_lists
         {
             gas = self.gas_alone(session, &[&opening.calls[..], &item.calls].concat()).await?;
         }

@@ -150,6 +150,7 @@ impl Bench {
         pipeline.actor(to_propose, Collector(notifications.clone()));
         let transport = Arc::new(NullTransport::default());
         let judge = Judge {
+            byte_limit: Arc::default(),
             network,
             clock: slots,
             domain,

@@ -194,6 +194,16 @@ impl Occurrences {
         self.executions.take_with_parts()
     }
 
+    /// Adds a workflow to those.
+    pub(crate) fn wake_with_parts(&self, workflow: WorkflowId) {
+        self.executions.add_with_parts(workflow);
+    }
+
+    /// How often the index of executions has lost blocks since the start; `None` until it has reached a pin.
+    pub(crate) fn index_gaps(&self) -> Option<u64> {
+        self.executions.gaps()
+    }
+
     /// Lets the indexes follow a slot's pins.
     pub(crate) fn follow(&self, context: &SlotContext) {
         if context.edition.rules().one_in_flight {

@@ -79,6 +79,11 @@ impl Occurrences {
         self.known_part(workflow, slot).is_some_and(|last| last.is_unfinished)
     }
 
+    /// Whether a scheduled workflow is known to have a run that this slot or a later one may continue.
+    pub(crate) fn may_go_on(&self, workflow: &Workflow, slot: Slot) -> bool {
+        self.last_part(workflow, slot).is_some_and(|last| slot <= self.last_slot_after(workflow, last))
+    }
+
     /// Whether a slot attempts the rest of a run, or a due time that had to wait for its end.
     pub(super) fn goes_on(&self, workflow: &Workflow, last: LastPart, slot: Slot, known: AttemptInputs) -> bool {
         slot <= self.last_slot_after(workflow, last) && self.is_continued(workflow.id, last.slot, slot, known)

@@ -188,6 +188,11 @@ impl Scheduler {
         self.agenda.lock().with_feeds.values().cloned().collect()
     }
 
+    /// The published workflows that have a schedule.
+    pub(super) fn scheduled(&self) -> Vec<Arc<Workflow>> {
+        self.agenda.lock().workflows().filter(|workflow| workflow.is_scheduled()).cloned().collect()
+    }
+
     /// The sleepers that the next plan will probably evaluate in full.
     pub(super) fn next_rechecked(&self) -> Vec<Arc<Workflow>> {
         self.agenda.lock().next_rechecked(self.config.recheck.min(EARLY_RECHECKS))

@@ -18,7 +18,7 @@ use ditto_settlement::submit::call::intrinsic_gas;
 
 use super::submit::{NO_CODE, failed_op, refused};
 use super::token::{self, payeesOfCall};
-use super::{Block, Chain, GAUGE, State, market, operation, sequence};
+use super::{Block, Chain, GAUGE, State, exchange, market, operation, sequence};
 
 #[allow(missing_docs, clippy::pub_underscore_fields)]
 mod probe {
@@ -287,7 +287,8 @@ impl Chain {
                 let call = decoded::<CallMeter::meterCall>(data)?;
                 let tried = |execution: &CallMeter::Execution| {
                     let (calls, _) = operation::read(&execution.callData);
-                    let gas = U256::from(token::call_gas(&calls));
+                    let is_starved = exchange::is_starved(&calls, execution.gasCap.saturating_to());
+                    let gas = U256::from(token::call_gas(&calls) / if is_starved { 2 } else { 1 });
                     let ok = gas <= execution.gasCap && !state.payer(execution.account).reverts(&calls, None);
                     CallMeter::Tried { ok, gasUsed: gas.min(execution.gasCap), reason: Bytes::new() }
                 };

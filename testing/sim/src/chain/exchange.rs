@@ -8,6 +8,8 @@ alloy::sol! {
     function sell();
     /// Needs more gas in a block than in any simulation, like a swap that crosses a tick.
     function swap();
+    /// Works only while much gas is left, like an upkeep's loop.
+    function settle();
 }
 
 pub const EXCHANGE: Address = Address::repeat_byte(0xec);
@@ -15,6 +17,8 @@ pub const EXCHANGE: Address = Address::repeat_byte(0xec);
 pub const DEPTH: u64 = 2;
 /// What a swap needs in a block beyond its simulation: more than the usual margin.
 pub const HIDDEN_GAS: u64 = 80_000;
+/// The gas that `settle` needs to have left: more than its own with the usual margin.
+const RESERVED_GAS: u64 = 200_000;
 
 #[must_use]
 pub fn sale() -> Call {
@@ -24,6 +28,16 @@ pub fn sale() -> Call {
 #[must_use]
 pub fn swap() -> Call {
     Call { data: swapCall {}.abi_encode(), ..sale() }
+}
+
+#[must_use]
+pub fn settlement() -> Call {
+    Call { data: settleCall {}.abi_encode(), ..sale() }
+}
+
+/// Whether these calls succeed without doing their work, under this gas limit.
+pub(super) fn is_starved(calls: &[Call], gas: u64) -> bool {
+    calls.contains(&settlement()) && gas < RESERVED_GAS
 }
 
 /// The gas that these calls need only in a block.

@@ -4,6 +4,7 @@ use alloy::primitives::{Address, LogData, U64, U256};
 use alloy::sol_types::SolEvent;
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::PackedUserOperation;
+use ditto_protocol::internal::compressed_bytes;
 use serde_json::{Value, json};
 
 use super::{Block, Key, Transaction};
@@ -35,12 +36,21 @@ pub struct Market {
     pub refused: usize,
     /// Other people's demand in every block, the highest tip first.
     pub traffic: Vec<Demand>,
+    /// The compressed bytes above which a transaction stays in the pool.
+    pub data_limit: Option<usize>,
 }
 
 impl Default for Market {
     fn default() -> Self {
         // Ethereum's blocks, and reth's pool.
-        Self { block_gas: 60_000_000, pool_limit: 16, aggregator: Key::Usual, refused: 0, traffic: Vec::new() }
+        Self {
+            block_gas: 60_000_000,
+            pool_limit: 16,
+            aggregator: Key::Usual,
+            refused: 0,
+            traffic: Vec::new(),
+            data_limit: None,
+        }
     }
 }
 
@@ -49,6 +59,10 @@ impl Market {
     pub(super) fn includes(&self, included: &[Demand], limit: Demand) -> bool {
         let before = included.iter().chain(self.traffic.iter().filter(|other| other.tip >= limit.tip));
         before.map(|demand| demand.gas).sum::<u64>() + limit.gas <= self.block_gas
+    }
+
+    pub(super) fn skips(&self, transaction: &Transaction) -> bool {
+        self.data_limit.is_some_and(|limit| compressed_bytes(&transaction.data) > limit)
     }
 
     /// Fills the rest of a block with other people's traffic, and sorts it by tip.

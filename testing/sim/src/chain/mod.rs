@@ -357,7 +357,8 @@ impl Chain {
                 continue;
             }
             let tip = transaction.tip(self.base_fee);
-            let has_room = self.market.includes(&demand, Demand { tip, gas: transaction.gas });
+            let has_room =
+                self.market.includes(&demand, Demand { tip, gas: transaction.gas }) && !self.market.skips(&transaction);
             if transaction.nonce > next || transaction.max_fee < self.base_fee || !has_room {
                 self.pool.push(transaction);
                 continue;

@@ -20,6 +20,8 @@ alloy::sol! {
 }
 
 pub const TOKEN: Address = Address::repeat_byte(0x70);
+/// A second token, whose transfers never fail.
+pub const OTHER_TOKEN: Address = Address::repeat_byte(0x72);
 /// The contract at which accounts redeem grants.
 pub const GRANTS: Address = Address::repeat_byte(0x71);
 /// Payments of this many units are charged to a second budget, which is too small for them.
@@ -145,7 +147,8 @@ impl Payer {
 
     /// Whether calls revert: in a block of this fork, or without one in a dry run.
     pub(super) fn reverts(&self, calls: &[Call], fork: Option<u64>) -> bool {
-        payees(calls).any(|payee| match self.refusal_of(payee) {
+        let of_token = calls.iter().filter(|call| call.to == TOKEN.into_array());
+        of_token.filter_map(|call| payee(&call.data)).any(|payee| match self.refusal_of(payee) {
             _ if self.stop.is_some() => true,
             Some(Refusal::Reverts | Refusal::Lapsed) => true,
             Some(Refusal::OnChain) => fork.is_some(),
@@ -202,6 +205,8 @@ impl Payer {
         for item in &call.items {
             let paid: Vec<u64> = item.iter().filter_map(|call| payee(&call.data)).collect();
             let gas = OTHER_GAS.max(TRANSFER_GAS * paid.len() as u64);
+            let is_of_token = item.iter().any(|call| call.target == TOKEN);
+            let paid = if is_of_token { paid } else { Vec::new() };
             let refusal = paid.iter().find_map(|payee| self.refusal_of(*payee).filter(|how| how.shows_in_dry_runs()));
             let cause = match self.stop.filter(|_| !paid.is_empty()) {
                 Some(Stop::NoFunds) => Some(FUNDS),

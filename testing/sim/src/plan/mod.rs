@@ -5,6 +5,7 @@ mod catching_up;
 mod faults;
 mod fifth;
 mod options;
+mod owed;
 mod seventh;
 mod sixth;
 mod upgrade;
@@ -30,6 +31,10 @@ pub enum FaultEvent {
     Stop(usize),
     /// Starts it again.
     Start(usize),
+    /// Deletes the index of a node that is down.
+    LoseIndex(usize),
+    /// Lets the sequencer skip transactions above this many compressed bytes.
+    DataLimit(Option<usize>),
     /// Partitions the network: each node's bit selects its side. 0 ends the partition.
     Parts(u64),
     /// Changes a node's disk.
@@ -76,6 +81,7 @@ impl FaultEvent {
             Self::Start(_)
             | Self::Parts(0)
             | Self::Crowd(None)
+            | Self::DataLimit(None)
             | Self::AggregatorKey(Key::Usual)
             | Self::SourceOutage(0)
             | Self::Disk(_, Disk::Works)
@@ -132,6 +138,8 @@ pub struct Burst {
     pub slot_seconds: u64,
     /// The requests per second that a provider allows. The nodes behind it are configured with it.
     pub rate: Option<u32>,
+    /// The compressed bytes above which the sequencer skips a transaction.
+    pub data_limit: Option<usize>,
 }
 
 /// The settings of a run.

@@ -53,6 +53,7 @@ impl Setting {
         if has_rush {
             self.add_rush(random);
         }
+        self.add_owed_work(&mut Random::new(self.seed, 71));
     }
 
     /// The slots for which a workflow of the rush may stay owed.

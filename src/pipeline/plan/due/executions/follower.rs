@@ -158,7 +158,10 @@ impl Follower {
     /// Continues after this block. A record that lacks an execution stays behind its lane's nonce, so it is not used.
     async fn skip(&self, pin: BlockNumHash, last_final: u64) -> Result<u64, RpcError> {
         let last = self.node.rpc().ancestor(pin, last_final).await?;
-        self.index.send_modify(|index| index.reached(last, last_final));
+        self.index.send_modify(|index| {
+            index.reached(last, last_final);
+            index.gaps += 1;
+        });
         Ok(last_final)
     }
 

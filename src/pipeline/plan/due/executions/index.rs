@@ -49,6 +49,8 @@ pub(super) struct Index {
     pub finished: Option<BlockNumHash>,
     /// The workflows with a new operation that may be one of several in its run, until the scheduler takes them.
     pub with_parts: BTreeSet<WorkflowId>,
+    /// How often it has skipped blocks, or dropped all records, since the start.
+    pub gaps: u64,
 }
 
 impl Index {
@@ -61,6 +63,7 @@ impl Index {
             anchor: None,
             finished: None,
             with_parts: BTreeSet::new(),
+            gaps: 0,
         }
     }
 
@@ -119,7 +122,8 @@ impl Index {
         if self.checkpoints.is_empty() {
             self.records.reset();
             self.settled = None;
+            self.gaps += 1;
         }
-        *self = Self::new(self.records.clone(), self.settled);
+        *self = Self { gaps: self.gaps, ..Self::new(self.records.clone(), self.settled) };
     }
 }

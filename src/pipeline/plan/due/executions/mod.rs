@@ -180,6 +180,20 @@ impl Executions {
         workflows
     }
 
+    pub(super) fn add_with_parts(&self, workflow: WorkflowId) {
+        self.index.send_if_modified(|index| {
+            index.with_parts.insert(workflow);
+            // No check waits for this.
+            false
+        });
+    }
+
+    /// [`Index::gaps`], once the index has reached a pin, or will not soon.
+    pub(super) fn gaps(&self) -> Option<u64> {
+        let index = self.index.borrow();
+        index.finished.is_some().then_some(index.gaps)
+    }
+
     /// The modules of the networks that this one succeeds, the newest first. They cannot change once it is announced.
     pub(super) async fn predecessors(&self, context: &SlotContext) -> Result<&[Address], Unknown> {
         let of = |module| async move {

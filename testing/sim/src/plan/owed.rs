@@ -1,0 +1,148 @@
+//! Adds to a seed what could make a network of the seventh edition drop work that it owes, or pay for nothing: a paused
+//! contract, a lost index, a sequencer's limit on bytes, a call that depends on its gas, and older publications.
+
+use ditto_model::{Filter, Schedule};
+
+use super::{FaultEvent, Setting, USUAL_FEE};
+use crate::age::{FIRST_SLOT, NEVER};
+use crate::chain::token::{Change, Refusal, Stop};
+use crate::chain::{LogFaults, TARGET};
+use crate::random::Random;
+use crate::sessions;
+use crate::story::{Act, EARLY, FIRST_NAME, Step, TOPICS};
+use crate::workflows::{Script, Spec};
+
+/// The names follow those of the urgent workflows, and precede the rush.
+const ORDERS: u64 = FIRST_NAME + 50;
+const PAYROLL: u64 = ORDERS + 1;
+const UPKEEP: u64 = ORDERS + 2;
+/// No other events have this topic.
+const ORDER_TOPIC: u64 = TOPICS + 2;
+/// No payee is a multiple of this, so all of them revert for an unknown cause.
+const PAUSED: Change = Change::Refuse(Some((u64::MAX, Refusal::Lapsed)));
+/// The payroll is due in the first of these slots, and lacks funds from the second on. Its due time has closed by the third,
+/// in which the operators restart. The funds arrive in the fourth.
+const PAYROLL_SLOTS: [u64; 4] = [3, 5, 16, 19];
+/// Enough for one ordinary operation in a transaction, and for about four.
+const DATA_LIMITS: [usize; 2] = [1_100, 1_500];
+
+impl Setting {
+    pub(super) fn add_owed_work(&mut self, random: &mut Random) {
+        let is_new = self.age.seventh_edition_after.is_none();
+        if self.age.seventh_edition_after == Some(NEVER) {
+            return;
+        }
+        if is_new && !self.age.has_old_module && random.happens(300) {
+            self.add_paused_orders(random);
+        }
+        if is_new && !self.age.has_old_module && !self.is_healthy && self.slot_seconds < 12 && random.happens(120) {
+            self.add_lost_index();
+        }
+        // At the highest fees, a transaction with all the gas of a policy exceeds the cap on fees.
+        let has_high_fees = self.happenings.iter().any(|(_, fault)| matches!(fault, FaultEvent::Fee(_)));
+        if random.happens(300) && self.base_fee == USUAL_FEE && !has_high_fees {
+            self.add_upkeep(random);
+        }
+        if !self.is_healthy && random.happens(120) {
+            let end = self.slots * self.slot_seconds * 1_000 - 1;
+            self.happenings.push((random.within(0, end / 4), FaultEvent::DataLimit(Some(random.pick(&DATA_LIMITS)))));
+            self.happenings.push((end, FaultEvent::DataLimit(None)));
+        }
+        // Both editions then begin with the run, so its workflows are older publications.
+        if is_new && self.is_healthy && !self.has_announcements && random.happens(300) {
+            self.age.sixth_edition_after = Some(0);
+            self.age.seventh_edition_after = Some(0);
+        }
+        self.story.sort_by_key(|step| step.second);
+        self.happenings.sort_by_key(|(time, _)| *time);
+    }
+
+    /// Orders arrive in every slot, also while their contract is paused. Some are for a second contract.
+    fn add_paused_orders(&mut self, random: &mut Random) {
+        let mut spec = Spec { script: Script::EventItems, ..Spec::new(ORDERS) };
+        let version = &mut spec.version;
+        version.filters.push(Filter { chain: TARGET, topics: vec![ORDER_TOPIC] });
+        version.skips_failures = true;
+        version.has_grant = random.happens(600);
+        version.paid_elsewhere = random.pick(&[0, 3]);
+        spec.session = sessions::key(version);
+        self.add_step(EARLY, Act::Publish(ORDERS, spec.into()));
+        for slot in 0..self.slots {
+            // A large first list is still open when the pause begins.
+            let count = if slot == 0 { random.pick(&[1, 20]) } else { 1 };
+            self.add_step(self.second(slot), Act::Emit(TARGET, ORDER_TOPIC, count));
+        }
+        let pauses = random.within(0, self.slots / 2);
+        self.add_step(self.second(pauses), Act::Token(ORDERS, PAUSED));
+        self.add_step(self.second(self.slots - 1), Act::Token(ORDERS, Change::Refuse(None)));
+    }
+
+    /// While a payroll waits for funds, all operators lose their index, and rebuild it from an endpoint whose logs are behind.
+    fn add_lost_index(&mut self) {
+        let [due, stops, restarts, resumes] = PAYROLL_SLOTS;
+        self.slots = self.slots.max(resumes + 1);
+        let mut spec = Spec { script: Script::List, ..Spec::new(PAYROLL) };
+        let due = FIRST_SLOT + self.age.seconds / self.slot_seconds + due;
+        spec.version.schedule = Some(Schedule::Every { slots: FIRST_SLOT, phase: due % FIRST_SLOT });
+        spec.version.late_hours = 0;
+        self.add_step(EARLY, Act::Token(PAYROLL, Change::List((1..=60).collect())));
+        self.add_step(EARLY, Act::Publish(PAYROLL, spec.into()));
+        self.add_step(self.second(stops), Act::Token(PAYROLL, Change::Stop(Some(Stop::NoFunds))));
+        self.add_step(self.second(resumes), Act::Token(PAYROLL, Change::Stop(None)));
+
+        let ms = restarts * self.slot_seconds * 1_000;
+        let late = (restarts * self.slot_seconds / self.block_seconds) as usize;
+        for at in 1..=self.operators {
+            self.happenings.push((ms, FaultEvent::Kill(at)));
+            self.happenings.push((ms + 100, FaultEvent::LoseIndex(at)));
+            self.happenings.push((ms + 500, FaultEvent::Start(at)));
+        }
+        self.happenings.push((ms, FaultEvent::Logs(LogFaults { late, ..LogFaults::default() })));
+        self.happenings.push((ms + 2 * self.slot_seconds * 1_000, FaultEvent::Logs(LogFaults::default())));
+    }
+
+    /// It may be published before the edition, and then again.
+    fn add_upkeep(&mut self, random: &mut Random) {
+        let mut spec = Spec { script: Script::Loops, ..Spec::new(UPKEEP) };
+        spec.version.schedule = Some(Schedule::Every { slots: 4, phase: 0 });
+        self.add_step(EARLY, Act::Publish(UPKEEP, spec.clone().into()));
+        if random.happens(500) {
+            self.add_step(self.second(self.slots - 1), Act::Publish(UPKEEP, spec.into()));
+        }
+    }
+
+    fn second(&self, slot: u64) -> i64 {
+        (slot * self.slot_seconds).cast_signed()
+    }
+
+    fn add_step(&mut self, second: i64, act: Act) {
+        self.story.push(Step { second, act });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_seeds_of_a_test_have_each_way_to_lose_owed_work() {
+        let all: Vec<Setting> = (1..=200).map(Setting::of).collect();
+        let count = |has: &dyn Fn(&Setting) -> bool| all.iter().filter(|setting| has(setting)).count();
+        let publishes = |name| {
+            count(&|setting| setting.story.iter().any(|step| matches!(step.act, Act::Publish(own, _) if own == name)))
+        };
+        let has_limit = |setting: &Setting| setting.happenings.iter().any(|(_, of)| *of == FaultEvent::DataLimit(None));
+        for (what, count) in [
+            ("a paused contract", publishes(ORDERS)),
+            ("a lost index", publishes(PAYROLL)),
+            ("an upkeep", publishes(UPKEEP)),
+            ("a limit on bytes", count(&has_limit)),
+            (
+                "older publications",
+                count(&|setting| setting.is_healthy && setting.age.seventh_edition_after == Some(0)),
+            ),
+        ] {
+            assert!(count >= 3, "{count} of 200 have {what}");
+        }
+    }
+}
