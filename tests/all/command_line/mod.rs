@@ -3,6 +3,7 @@
 
 mod config;
 mod doctor;
+mod dry_runs;
 mod environment;
 mod instances;
 mod keys;

@@ -126,6 +126,19 @@ impl Rules {
         self.edition_since(first)
     }
 
+    /// Since when new publications may get their policy's whole gas, and always offer their tip, if they do.
+    pub(crate) fn full_offers_since(&self) -> Option<u64> {
+        let (first, _) = self.starts.iter().find(|(edition, _)| has_full_offers(*edition))?;
+        self.edition_since(first)
+    }
+
+    /// Whether a publication of this edition keeps rules for its gas or its tip that the network has since replaced.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_replaced_offers(&self, published: Edition) -> bool {
+        has_full_offers(self.edition) && !has_full_offers(published)
+    }
+
     /// The start of the sixth edition, if it has begun.
     #[doc(hidden)]
     #[must_use]
@@ -163,6 +176,10 @@ impl Rules {
         }
         self
     }
+}
+
+fn has_full_offers(edition: Edition) -> bool {
+    edition.rules().full_call_gas && edition.rules().constant_tips
 }
 
 /// The time of a block, in Unix seconds.

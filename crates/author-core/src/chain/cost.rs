@@ -13,6 +13,7 @@ use serde_json::json;
 
 use crate::chain::block::{Block, Rules};
 use crate::model::amount::Amount;
+use crate::model::manifest::Manifest;
 
 /// Gas that an operation uses besides its calls and `preVerificationGas`, measured with DittoAccount: 34,000 for
 /// validation, nonce and payment, and the rest for a new word of spent occurrences. Older modules need one for every daily
@@ -58,6 +59,26 @@ pub(crate) fn granted_transfer_gas(block: &Block, is_first: bool) -> u64 {
 #[must_use]
 pub(crate) fn least_fee(block: &Block) -> u128 {
     block.rules.terms.least_fee(block.base_fee_per_gas.unwrap_or_default())
+}
+
+/// The block with the tip that every run of a new publication of this manifest pays.
+#[must_use]
+pub fn tipped(block: &Block, manifest: &Manifest) -> Block {
+    match manifest.tip {
+        Some(tip) if block.rules.edition.rules().constant_tips => {
+            with_tip(block, tip.0.saturating_to(), manifest.policy.max_fee_per_gas.0.saturating_to())
+        }
+        _ => *block,
+    }
+}
+
+/// The block with as much of a tip as a cap on the fee allows, and at least the network's.
+pub(crate) fn with_tip(block: &Block, tip: u64, cap: u128) -> Block {
+    let room = cap.saturating_sub(block.base_fee_per_gas.unwrap_or_default());
+    let offered = tip.min(u64::try_from(room).unwrap_or(u64::MAX));
+    let mut tipped = *block;
+    tipped.rules.terms.priority_fee_wei = offered.max(block.rules.terms.priority_fee_wei);
+    tipped
 }
 
 fn certificate_cost(block: &Block) -> CertificateCost {
@@ -251,6 +272,15 @@ mod tests {
         let most = most_of_run(&block, (500_000, 1 << 30), Some(&transfer), None);
         assert_eq!(most, U256::from((500_000_u64 + 200_000 + 80_000 + 223_600 + 16 * 228) << 30));
         assert!(most_of_run(&block, (500_000, 1 << 30), None, None) > most);
+    }
+
+    #[test]
+    fn a_tip_raises_the_fee_up_to_the_cap() {
+        let block = block(Rules::default());
+        let fee = |tip, cap| least_fee(&with_tip(&block, tip, cap));
+        assert_eq!(fee(40_000_000_000, u128::MAX), 41_000_000_000);
+        assert_eq!(fee(40_000_000_000, 9_000_000_000), 9_000_000_000);
+        assert_eq!(fee(1, u128::MAX), least_fee(&block));
     }
 
     #[test]

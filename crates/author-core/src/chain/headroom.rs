@@ -37,7 +37,7 @@ pub struct Headroom {
     /// Without a measured run, the call gas that is assumed.
     assumed_call_gas: Option<u64>,
     base_fee: u128,
-    /// In a crowded block, as it is while fees rise.
+    /// Earlier publications offer it too while fees rise, because blocks are then crowded.
     tip: u128,
     cap: u128,
     /// Whether it waits for a market: it has a condition or a tip.
@@ -200,8 +200,14 @@ mod tests {
     use crate::chain::block::Rules;
 
     const GWEI: u128 = 1_000_000_000;
-    const SALE: RunGas =
-        RunGas { prefunded: 1_000_000, charged: 500_000, transaction: 1_000_000, sent: U256::ZERO, parts: None };
+    const SALE: RunGas = RunGas {
+        prefunded: 1_000_000,
+        charged: 500_000,
+        transaction: 1_000_000,
+        sent: U256::ZERO,
+        parts: None,
+        full_prefund: None,
+    };
     const TIPPED: &str = r#"{"$ditto":{"tip_wei":3000000000}}"#;
 
     fn block(base_fee: u128) -> Block {

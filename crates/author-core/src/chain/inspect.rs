@@ -217,7 +217,8 @@ impl WorkflowStatus {
     /// The number of runs that the account, or its paymaster, can still pay for.
     #[must_use]
     pub fn runs_left(&self) -> Option<U256> {
-        (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, self.prefund))
+        let prefund = self.run_gas.and_then(|gas| gas.full_prefund).unwrap_or(self.prefund);
+        (!self.run_wei.is_zero()).then(|| cost::runs(self.found.funds(), self.run_wei, prefund))
     }
 }
 
@@ -475,7 +476,8 @@ fn evaluate(
     let has_unknown_results = looked_into.iter().any(|one| one.ended == Ended::Unknown);
     let paid = looked_into.iter().filter_map(|execution| execution.cost_wei).max();
     let paymaster = found.options().paymaster.filter(|_| found.paymaster.is_some());
-    let run_wei = paid.unwrap_or_else(|| cost::of_run(&network.block, cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
+    let run_wei = paid
+        .unwrap_or_else(|| cost::of_run(&found.tipped(&network.block), cost::LEAST_CALL_GAS, &[], paymaster.as_ref()));
     let own = |execution: &Execution| execution.workflow == found.id;
     let executed = acted.occurrences.iter().filter(|occurrence| occurrence.workflow == found.id).count() as u64;
     let executed_earlier = acted.occurrences.len() as u64 - executed + acted.elsewhere;

@@ -108,6 +108,15 @@ pub async fn publication_time(network: &Network, found: &Found) -> Option<u64> {
     Some(network.schedule?.start_seconds(operations.first()?.0.slot))
 }
 
+/// The edition in which a workflow was published; `None` if the endpoint does not show when that was.
+pub async fn edition(network: &Network, id: WorkflowId) -> Option<Edition> {
+    let rules = network.block.rules;
+    if rules.edition_at(0) == rules.edition {
+        return Some(rules.edition);
+    }
+    Some(rules.edition_at(exact(network, id).await?))
+}
+
 /// What operators keep of a replaced version, without its time of publication.
 pub(crate) async fn as_publication(network: &Network, id: WorkflowId) -> Result<Publication, RpcError> {
     let request = WorkflowRegistry::workflowOfCall { id };
@@ -253,9 +262,19 @@ impl Found {
         is_earlier.then_some(start)
     }
 
-    /// The block with the edition whose prices it pays.
+    /// The block with the tip that each of its runs pays.
+    pub(crate) fn tipped(&self, block: &Block) -> Block {
+        match (RunOptions::of(&self.for_operators()).tip_wei, &self.policy) {
+            (Some(tip), Some(policy)) if block.rules.edition_at(self.published_at).rules().constant_tips => {
+                cost::with_tip(block, tip, policy.maxFeePerGas)
+            }
+            _ => *block,
+        }
+    }
+
+    /// The block with the edition whose prices it pays, and with its tip.
     pub(crate) fn priced_at(&self, block: &Block) -> Block {
-        let mut priced = *block;
+        let mut priced = self.tipped(block);
         if self.predates_binding_prices(block).is_some() {
             priced.rules.edition = Edition::Five;
         }
@@ -265,7 +284,9 @@ impl Found {
     /// The workflow with the latest time of publication at which it would need the same funds.
     #[doc(hidden)]
     pub fn for_dry_run(&self, block: &Block) -> Workflow {
-        let published_at = self.predates_binding_prices(block).map_or(block.timestamp, |start| start - 1);
+        let later_offers = block.rules.full_offers_since().filter(|start| self.published_at < *start);
+        let published_at =
+            self.predates_binding_prices(block).or(later_offers).map_or(block.timestamp, |start| start - 1);
         Workflow { published_at, ..self.for_operators() }
     }
 
@@ -477,9 +498,11 @@ impl Following {
 pub(crate) mod tests {
     use alloy::primitives::{Address, Uint};
     use alloy::sol_types::SolValue;
+    use ditto_protocol::internal::EditionStarts;
     use ditto_workflow::registry::triggers::{KIND_INTERVAL, KIND_LIMIT};
 
     use super::*;
+    use crate::chain::block::Rules;
 
     const NOW: u64 = 1_000;
 
@@ -528,6 +551,16 @@ pub(crate) mod tests {
             ..session
         });
         found
+    }
+
+    #[test]
+    fn a_dry_run_keeps_the_edition_of_the_publication() {
+        let starts = EditionStarts::from_fn(|edition| Some(if edition == Edition::Seven { 500 } else { 0 }));
+        let rules = Rules { edition: Edition::Seven, starts, ..Rules::default() };
+        let block = Block { number: 1, hash: B256::ZERO, timestamp: NOW, base_fee_per_gas: None, rules };
+        let edition =
+            |published_at| rules.edition_at(Found { published_at, ..twice() }.for_dry_run(&block).published_at);
+        assert_eq!([499, 500].map(edition), [Edition::Six, Edition::Seven]);
     }
 
     #[test]

@@ -176,10 +176,12 @@ pub(crate) async fn without_further_operation(
 }
 
 /// A call that reverts after a Unix time. Like `StateGuard`, which cannot read the time, its contract removes itself, so
-/// that nobody can block the batch by creating it first.
-pub(crate) fn not_after(time: u64) -> Call {
+/// that nobody can block the batch by creating it first. Its address stays taken until the transaction ends, so the workflow
+/// is its salt: one transaction may have the edits of several.
+pub(crate) fn not_after(workflow: WorkflowId, time: u64) -> Call {
+    let salt = B256::from(U256::from(workflow));
     // PUSH8 time, TIMESTAMP, GT, PUSH1 16, JUMPI, CALLER, SELFDESTRUCT; at 16: JUMPDEST, PUSH0, PUSH0, REVERT
-    let data = [B256::ZERO.as_slice(), &hex!("67"), &time.to_be_bytes(), &hex!("421160105733ff5b5f5ffd")].concat();
+    let data = [salt.as_slice(), &hex!("67"), &time.to_be_bytes(), &hex!("421160105733ff5b5f5ffd")].concat();
     Call { to: DEPLOYER.into(), value: [0; 32], data }
 }
 
@@ -189,4 +191,18 @@ fn nonce(network: &Network, account: Address, key: Address) -> Call {
 
 fn lane(key: Address) -> U192 {
     U192::from_be_slice(&[&LANE_TAG, key.as_slice()].concat())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_guards_of_two_workflows_with_one_deadline_have_different_addresses() {
+        let address = |workflow| {
+            let data = not_after(workflow, 1_800_000_000).data;
+            DEPLOYER.create2_from_code(B256::from_slice(&data[..32]), &data[32..])
+        };
+        assert_ne!(address(1), address(2));
+    }
 }

@@ -23,6 +23,8 @@ pub struct RunGas {
     /// The ether that its calls send, in wei.
     pub(crate) sent: U256,
     pub(crate) parts: Option<Parts>,
+    /// Its prefund in wei, if its calls get the policy's whole limit because their work depends on the gas that is left.
+    pub full_prefund: Option<U256>,
 }
 
 /// How a run splits into more operations as fees rise.
@@ -76,7 +78,7 @@ impl RunGas {
         }
         let sent =
             built.calls.iter().map(|call| U256::from_be_bytes(call.value)).fold(U256::ZERO, U256::saturating_add);
-        Self { prefunded, charged: 0, transaction, sent, parts }
+        Self { prefunded, charged: 0, transaction, sent, parts, full_prefund: None }
     }
 
     /// The whole run's cost in wei, at this fee per gas.

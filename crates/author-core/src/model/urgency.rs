@@ -8,6 +8,11 @@ use ditto_workflow::internal::RunOptions;
 use crate::model::amount::Amount;
 use crate::model::manifest::{AfterReverts, Manifest, ManifestError};
 
+/// Arbitrum One, Nova and Sepolia. Their headers show a gas limit that no block approaches.
+const NEVER_CROWDED: [u64; 3] = [42_161, 42_170, 421_614];
+/// Polygon and Amoy, whose base fee aims at blocks that are 65% full.
+const USUALLY_CROWDED: [u64; 2] = [137, 80_002];
+
 /// The keys that the manifest sets.
 fn keys(manifest: &Manifest) -> Vec<&'static str> {
     let all = [
@@ -82,6 +87,20 @@ pub fn remove_unsupported(manifest: &mut Manifest, edition: Edition) -> Option<D
     Some(warning)
 }
 
+/// When a publication of this edition offers its tip on this chain.
+#[must_use]
+pub fn when_tipped(published: Edition, chain: u64) -> &'static str {
+    if published.rules().constant_tips {
+        "in every run"
+    } else if NEVER_CROWDED.contains(&chain) {
+        "only after a crowded block (over 60% full), and Arbitrum never counts as crowded"
+    } else if USUALLY_CROWDED.contains(&chain) {
+        "only after a crowded block (over 60% full), and Polygon usually counts as crowded"
+    } else {
+        "only after a crowded block (over 60% full)"
+    }
+}
+
 /// Reports values that do not have their full effect on a network with this edition and this tip of its own.
 pub(crate) fn warnings(manifest: &Manifest, edition: Edition, usual_tip: u64) -> Vec<Diagnostic> {
     if let Some(unsupported) = unsupported(manifest, edition) {
@@ -93,7 +112,7 @@ pub(crate) fn warnings(manifest: &Manifest, edition: Edition, usual_tip: u64) ->
         format!("`tip` is {tip}, and every operation already offers {usual}: write more, such as \"3 gwei\"")
     });
     let too_high = manifest.tip.filter(|tip| *tip >= cap).map(|tip| {
-        format!("`tip` is {tip}, so a run in a crowded block pays all of `policy.max_fee_per_gas` ({cap}), and no more")
+        format!("`tip` is {tip}, so a run that offers it pays all of `policy.max_fee_per_gas` ({cap}), and no more")
     });
     let too_much = manifest.spare_call_gas.filter(|spare| *spare >= manifest.policy.max_call_gas).map(|spare| {
         format!("`spare_call_gas` is {spare}, but the calls never get more than `policy.max_call_gas` in all")
@@ -152,6 +171,14 @@ mod tests {
         assert!(warning.message.ends_with("`tip`, `spare_call_gas`, `after_reverts`"), "{warning}");
         assert_eq!(published(&manifest), published(&with("")));
         assert_eq!(remove_unsupported(&mut manifest, Edition::Five), None);
+    }
+
+    #[test]
+    fn only_an_earlier_publication_s_tip_depends_on_the_chain() {
+        assert_eq!([1, 42_161, 137].map(|chain| when_tipped(Edition::Seven, chain)), ["in every run"; 3]);
+        assert!(when_tipped(Edition::Six, 421_614).contains("Arbitrum never"));
+        assert!(when_tipped(Edition::Six, 137).contains("Polygon usually"));
+        assert!(when_tipped(Edition::Six, 1).ends_with("(over 60% full)"));
     }
 
     #[test]

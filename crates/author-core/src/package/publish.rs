@@ -144,8 +144,9 @@ pub(super) async fn plan(network: &Network, description: &Description, asked: Pu
         let workflow = Workflow::new(0, plan.wanted.workflow.clone(), 0);
         let steps = project.declared.as_ref();
         let slot_seconds = network.schedule.map_or(1, |schedule| schedule.slot_seconds);
+        let edition = plan.edition(network).await;
         planned.permits.push(sentence::of(&workflow, steps.map(|steps| &steps.calls[..]), slot_seconds, &known));
-        planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits())?);
+        planned.permits.extend(permitted::sentences(manifest, &known.units, plan.enforced.limits(), edition)?);
         planned.permits.push(format!("The first run {}.", first_run.text));
         warnings.extend(Code::SessionLimits.warnings(plan.enforced.warning()));
         warnings.extend(checks::lacks_gas(inputs, missing));
@@ -233,6 +234,7 @@ async fn mistakes(
     let mut warnings =
         Code::ScriptFails.warnings(broken.map(|error| format!("operators cannot run the code: {error}")));
     warnings.extend(hazards::of_written(project, written).iter().map(|hazard| hazard.diagnostic(project)));
+    warnings.extend(hazards::editions::skipping_manifest(manifest, &project.code, block.rules.edition));
     let mut for_triggers = known.clone();
     let (doubts, of_network, of_triggers, tried) = futures::join!(
         checks::doubts(network, manifest),

@@ -54,7 +54,7 @@ pub struct OnChain {
     pub before: Successes,
     /// The publications that equal the wanted one and are suspended because their operations reverted.
     pub resting: Vec<WorkflowId>,
-    /// Those that equal the wanted one and are published again to get the current SDK.
+    /// Those that equal the wanted one and are published again to get the current SDK and rules.
     pub outdated: Vec<WorkflowId>,
 }
 

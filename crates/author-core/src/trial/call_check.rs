@@ -38,6 +38,8 @@ pub(crate) struct CheckedCalls {
     /// Whether the policy's breach includes a limit on arguments, or a budget.
     pub breaks_limits: bool,
     pub trial: Trial,
+    /// The gas limit that the calls need; `None` if that is unknown, or the evaluator has found them within the policy's.
+    needed_gas: Option<u64>,
     /// Why operators would refuse the calls, if the policy or the trial fails.
     pub refusal: Code,
     pub events: Vec<EventReport>,
@@ -52,7 +54,7 @@ pub(crate) struct CheckedCalls {
 impl CheckedCalls {
     /// Says whose policy refuses a follower's calls, and returns that if it stops the run. `calls` are all of the run's.
     pub(crate) fn attribute(&mut self, manifest: &Manifest, calls: &[Call], block: &Block) -> Option<Refuser> {
-        let call_gas = self.trial.gas.map_or(0, with_margin);
+        let call_gas = self.needed_gas.unwrap_or_default();
         let demand = Demand { calls, call_gas, fee_per_gas: cost::least_fee(block) };
         let followed = manifest.followed_policy.as_ref()?;
         // Only the follower has limits on arguments and budgets.
@@ -77,6 +79,7 @@ impl CheckedCalls {
             policy: Verdict { allowed: true, breach: None, fix: None },
             breaks_limits: false,
             trial: Trial { works: Some(true), gas: None, explanation, failure: Vec::new() },
+            needed_gas: None,
             refusal: Code::Reverts,
             events: Vec::new(),
             changes: Vec::new(),
@@ -102,6 +105,7 @@ pub(crate) async fn of(
         policy: policy_check::policy(manifest, policy, calls, known),
         breaks_limits: !policy_check::limit_breaches(manifest, calls, known).is_empty(),
         trial: Trial { works: None, gas: None, explanation, failure: Vec::new() },
+        needed_gas: None,
         refusal: Code::Reverts,
         events: Vec::new(),
         changes: Vec::new(),
@@ -146,7 +150,10 @@ pub(crate) async fn of(
         let approvals = hazards::approvals::remaining(rpc, (block.hash, block.timestamp + 1), account, calls).await;
         checked.warnings = Code::ApprovalRemains.warnings(approvals);
     }
-    policy_check::caps(&mut checked.policy, policy, checked.trial.gas.map(with_margin), cost::least_fee(block));
+    if checked.trial.gas != measured {
+        checked.needed_gas = checked.trial.gas.map(with_margin);
+    }
+    policy_check::caps(&mut checked.policy, policy, checked.needed_gas, cost::least_fee(block));
     if !checked.policy.allowed {
         checked.refusal = Code::Policy;
     }
@@ -259,7 +266,8 @@ async fn costs(
     let named = manifest.paymaster.as_ref();
     let data = ditto_workflow::policy::account::execute(calls);
     let for_limits = limits::enforced::gas(manifest, context.block.rules.validation_room());
-    let run_wei = cost::of_run(context.block, gas.saturating_add(for_limits), &data, named);
+    let tipped = cost::tipped(context.block, manifest);
+    let run_wei = cost::of_run(&tipped, gas.saturating_add(for_limits), &data, named);
     let policy = &manifest.policy;
     let fee = policy.max_fee_per_gas.0.saturating_to();
     let most_wei = cost::most_of_run(context.block, (policy.max_call_gas, fee), Some(&data), named);
@@ -272,7 +280,7 @@ async fn costs(
         None => None,
     };
     let funds = paymaster.map_or(deposit_wei.saturating_add(balance_wei), |paymaster| paymaster.deposit_wei);
-    let runs = cost::runs(funds, run_wei, cost::prefund(context.block, gas, &data, named));
+    let runs = cost::runs(funds, run_wei, cost::prefund(&tipped, gas, &data, named));
     Some(Cost { run_wei, most_wei, deposit_wei, balance_wei, paymaster, runs })
 }
 

@@ -110,7 +110,12 @@ pub async fn of<R: Runner>(project: &Project, block: &Block, feeds: FeedFlags, r
     let paymaster = project.manifest.paymaster.as_ref();
     let limits = (policy.max_call_gas, policy.max_fee_per_gas.0.saturating_to());
     Expected {
-        run_wei: cost::of_run(block, cost::LEAST_CALL_GAS, data.unwrap_or_default(), paymaster),
+        run_wei: cost::of_run(
+            &cost::tipped(block, &project.manifest),
+            cost::LEAST_CALL_GAS,
+            data.unwrap_or_default(),
+            paymaster,
+        ),
         most_wei: cost::most_of_run(block, limits, data, paymaster),
         gas,
         sponsor: None,

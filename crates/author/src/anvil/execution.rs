@@ -8,7 +8,7 @@ use anyhow::{Context, bail, ensure};
 use clap::Args;
 use ditto_chain::bindings::hook::DittoHook::handoverCall;
 use ditto_chain::{ContractsConfig, OperationFailure, OutcomeDecoder};
-use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, MAX_ITEMS};
+use ditto_evaluator::internal::{Built, Code, Diagnostic, Evaluation, Join, MAX_ITEMS};
 use ditto_protocol::consent::SigningDomain;
 use ditto_protocol::task::WorkflowId;
 use serde::Serialize;
@@ -27,6 +27,7 @@ use crate::model::project::Project;
 use crate::model::units::digits;
 use crate::system;
 use crate::trial::ScriptRunner;
+use crate::trial::hazards::size;
 use crate::trial::notes::Notes;
 use crate::trial::report::{self, CallReport};
 use crate::trial::simulation::actual::{DueRun, skip_warning};
@@ -159,6 +160,7 @@ impl Test<'_> {
         self.report.logs.extend_from_slice(&evaluated.run.report.logs);
         match &evaluated.evaluation {
             Evaluation::Operation(built) => {
+                self.add_differences(network.rpc.chain(), built);
                 self.report.outcome = self.execute(&network, built).await?;
                 return Ok(self.report.outcome == Outcome::Executed && built.task.terms.share.leaves_events());
             }
@@ -171,6 +173,18 @@ impl Test<'_> {
             _ => {}
         }
         Ok(false)
+    }
+
+    /// Reports why a real network may treat an operation differently: anvil has the newest rules, and no sequencer.
+    fn add_differences(&mut self, chain: u64, built: &Built) {
+        let mut found = Vec::from_iter(size::above_limit(chain, &built.task.op.call_data));
+        if built.depends_on_gas {
+            let message = "its calls depend on the gas that is left, so they get all of `policy.max_call_gas`";
+            let remedy = "That needs a publication in the seventh edition; `workflow run` checks your network";
+            found.push(Code::NeedsEdition.note(message).remedy(Join::Sentence, remedy));
+        }
+        found.retain(|new| self.report.diagnostics.iter().all(|known| known.code != new.code));
+        self.report.diagnostics.extend(found);
     }
 
     /// Hands an operation to the hook at the start of its slot, as a batch of its own.

@@ -29,6 +29,7 @@ use crate::model::units::date;
 use crate::model::{describe, session};
 use crate::system::{PROGRAM, println};
 use crate::trial::assessment::Verdict;
+use crate::trial::hazards::editions::is_about_call_gas;
 use crate::trial::log_notes;
 use crate::trial::losses::{self, Losses};
 use crate::trial::status::{FullStatus, Status};
@@ -74,6 +75,9 @@ struct Report<'a> {
     /// The highest base fee at which its funds suffice.
     #[serde(skip_serializing_if = "Option::is_none")]
     funded_base_fee_wei: Option<String>,
+    /// Its own tip, and when it is offered.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tip: Option<&'a str>,
 }
 
 /// Reads and prints the state, and returns whether nothing prevents the workflow from running.
@@ -122,6 +126,7 @@ pub(crate) async fn run_with(options: &StatusOptions, later: &CsvFlag, only_acti
             losses,
             diagnostics,
             funded_base_fee_wei,
+            tip: full.tip.as_deref(),
         };
         println!("{}", serde_json::to_string_pretty(&report)?);
     } else {
@@ -235,6 +240,7 @@ fn show(network: &Network, full: &FullStatus) {
     };
     entry("gas", &format!("{has}{left}"));
     full.headroom.iter().for_each(|headroom| entry("", &headroom.in_words()));
+    full.tip.iter().for_each(|tip| entry("tip", tip));
     grant.iter().for_each(|grant| entry("grant", &grant.in_words));
     let (end, now) = (status.session_until, network.block.timestamp);
     let session = match status.session_open {
@@ -376,6 +382,9 @@ fn while_waiting(full: &FullStatus) -> Option<String> {
         }
         _ if full.diagnostics.iter().any(is_above_transaction_cap) => {
             (WARNING, "default nodes refuse its transaction at the present fee: see `warning` above")
+        }
+        _ if full.diagnostics.iter().any(is_about_call_gas) => {
+            (WARNING, "its calls get too little gas for their work: see `warning` above")
         }
         _ if status.feeds.iter().any(|feed| feed.state != "current") => {
             (WARNING, "it runs only with signed values: see `feed` above")

@@ -1,6 +1,7 @@
 //! `workflow test`: executes what is due on the developer's anvil.
 
 use ditto_core::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
+use ditto_evaluator::internal::Severity;
 
 use crate::anvil::execution::{self, Outcome, Report, TestOptions};
 use crate::model::units::{counted, date};
@@ -42,9 +43,10 @@ fn show(report: &Report) {
         line(GOOD, "done", &operation.transaction.to_string());
     }
     for diagnostic in &report.diagnostics {
-        match diagnostic.is_error() {
-            true => line(BAD, "error", &diagnostic.to_string()),
-            false => line(WARNING, "warning", &diagnostic.to_string()),
+        match diagnostic.severity {
+            Severity::Error => line(BAD, "error", &diagnostic.to_string()),
+            Severity::Warning => line(WARNING, "warning", &diagnostic.to_string()),
+            Severity::Note => line(DIM, "note", &diagnostic.to_string()),
         }
     }
     if let Some(time) = report.next_time {

@@ -63,7 +63,7 @@ pub struct PublishOptions {
     /// File with another key that sends the transactions, and pays for code, policy and deposit
     #[arg(long, value_name = "FILE")]
     pub payer_key: Option<PathBuf>,
-    /// Publish an unchanged workflow again if it runs with the SDK of an earlier edition
+    /// Publish an unchanged workflow again if it keeps the SDK or the rules of an earlier edition
     #[arg(long)]
     pub renew: bool,
     /// Clear the saved state, which otherwise stays through edits

@@ -15,7 +15,7 @@ use crate::model::limits::enforced::Enforced;
 use crate::model::manifest::{AllowTable, Manifest};
 use crate::model::tokens::Units;
 use crate::model::units::{counted, date, grouped};
-use crate::model::{due, limits, sentence};
+use crate::model::{due, limits, sentence, urgency};
 use crate::send::onchain::OnChain;
 use crate::send::preview::Preview;
 use crate::send::retries::Retries;
@@ -40,8 +40,11 @@ pub(crate) struct Permits {
     most_wei: U256,
     retries: Retries,
     tip: Option<Amount>,
-    /// What the tip adds to a run in a crowded block.
+    /// What the tip adds to a run that offers it.
     tip_wei: U256,
+    when_tipped: &'static str,
+    /// The prefund of a run, if its calls get all of `max_call_gas`.
+    full_prefund: Option<U256>,
     spare_call_gas: Option<u64>,
     /// How far the base fee can rise, if the funds are known.
     pub headroom: Option<Headroom>,
@@ -90,7 +93,12 @@ impl Permits {
                 .collect()
         });
         let paymaster = manifest.paymaster.as_ref();
-        let prefund = cost::offered(block, cost::LEAST_CALL_GAS, &[], paymaster, manifest.policy.max_fee_per_gas.0);
+        let tipped = cost::tipped(block, manifest);
+        let least = cost::offered(&tipped, cost::LEAST_CALL_GAS, &[], paymaster, manifest.policy.max_fee_per_gas.0);
+        let full_prefund = match expected.gas {
+            Some(gas) if block.rules.edition.rules().full_call_gas => gas.full_prefund,
+            _ => None,
+        };
         let tip = manifest.tip.unwrap_or_default().min(manifest.policy.max_fee_per_gas);
         let sponsored = expected.sponsor.map(|sponsor| sponsor.deposit_wei);
         let funds = match paymaster {
@@ -114,11 +122,13 @@ impl Permits {
             limits: on_chain,
             until: (until != 0).then_some(until),
             run_wei: expected.run_wei,
-            busy_wei: cost::in_full_batch(block, expected.run_wei),
+            busy_wei: cost::in_full_batch(&tipped, expected.run_wei),
             most_wei: expected.most_wei,
             retries: Retries::of(manifest, held.as_ref(), repeats, expected.most_wei),
             tip: manifest.tip,
-            tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(block))),
+            tip_wei: tip.0.saturating_mul(U256::from(expected.charged_gas(&tipped))),
+            when_tipped: urgency::when_tipped(block.rules.edition, manifest.target_chain),
+            full_prefund,
             spare_call_gas: manifest.spare_call_gas,
             headroom: None,
             preview: None,
@@ -127,7 +137,7 @@ impl Permits {
             deposit: found.deposit,
             balance: found.balance,
             paymaster: paymaster.map(|paymaster| (paymaster.address, sponsored)),
-            runs: cost::runs(funds, expected.run_wei, prefund),
+            runs: cost::runs(funds, expected.run_wei, full_prefund.unwrap_or(least)),
         }
     }
 
@@ -161,7 +171,14 @@ impl Permits {
         }
         if let Some(tip) = self.tip {
             let cost = Amount(self.tip_wei).rounded();
-            lines.push(("", format!("while blocks are crowded, it pays a tip of {tip} per gas: about {cost} a run")));
+            lines.push(("", format!("it pays a tip of {tip} per gas, or about {cost}, {}", self.when_tipped)));
+        }
+        if let Some(prefund) = self.full_prefund {
+            let prefund = Amount(prefund).rounded();
+            lines.push((
+                "",
+                format!("its calls depend on the gas that is left, so they get all of `max_call_gas`. A run needs {prefund} in advance, which counts against `max_fees_per_day`"),
+            ));
         }
         if let Some(spare) = self.spare_call_gas.map(grouped) {
             lines.push(("", format!("its calls get {spare} spare gas; it pays for a tenth of what they do not use")));
@@ -358,7 +375,14 @@ mod tests {
         let limited = GOOD.replace("[policy]", "[policy]\nmax_fees_per_day = '2 ether'");
         let urgent = format!("tip = '3 gwei'\nspare_call_gas = 150000\nafter_reverts = 'pause'\n{limited}");
         let text = summary_of(&permits(&urgent, 0));
-        for part in ["a tip of 3 gwei", "150,000 spare gas", "the workflow pauses", "2 ether a day", "after 128"] {
+        for part in [
+            "a tip of 3 gwei",
+            "in every run",
+            "150,000 spare gas",
+            "the workflow pauses",
+            "2 ether a day",
+            "after 128",
+        ] {
             assert!(text.contains(part), "{part}: {text}");
         }
     }

@@ -159,7 +159,21 @@ impl Prepared {
         if !prepared.steps.all.is_empty() {
             prepared.try_run(&everywhere, options).await?;
         }
+        prepared.check_kept_gas(options).await;
         Ok(prepared)
+    }
+
+    /// An unchanged workflow keeps the rules of its publication, which the dry run of a new one does not show.
+    async fn check_kept_gas(&mut self, options: &PublishOptions) {
+        let Self { network, plan, steps, warnings, .. } = self;
+        let Some(id) = plan.published else { return };
+        let published = plan.edition(network).await;
+        let is_tried = !steps.all.is_empty() && !network.block.rules.has_replaced_offers(published);
+        if published.rules().full_call_gas || is_tried {
+            return;
+        }
+        // Without a dry run there is nothing to warn of, and `status` says why.
+        warnings.extend(renewal::call_gas(network, id, &options.rpc).await.unwrap_or_default());
     }
 
     /// Makes a dry run on all of its chains, and compares the session's permissions with the result.
@@ -187,7 +201,12 @@ impl Prepared {
         let repeats =
             network.block.rules.edition.rules().one_in_flight && !manifest.overlap && manifest.late_hours != Some(0);
         let session = (plan.wanted.account, plan.session_until);
-        let mut permits = Permits::of(manifest, session, found, &expected, (block, repeats), &plan.enforced, known);
+        let mut priced = *block;
+        let published = plan.edition(network).await;
+        if block.rules.has_replaced_offers(published) {
+            priced.rules.edition = published;
+        }
+        let mut permits = Permits::of(manifest, session, found, &expected, (&priced, repeats), &plan.enforced, known);
         let deposit = found.deposit.saturating_add(options.added_deposit(found.deposit));
         // The account pays for publishing from its deposit first.
         let from_balance = steps.account_pays().saturating_sub(deposit);

@@ -42,7 +42,7 @@ use crate::trial::simulation::{Published, RunOptions, simulate_with};
 
 /// A dry run's warnings that the run would not begin, or not finish. They do not prevent a publication, because the author
 /// may still remove the cause.
-const STOPS_RUN: [Code; 4] = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit, Code::Reverts];
+const STOPS_RUN: [Code; 5] = [Code::NoGasFunds, Code::LacksFunds, Code::RunLimit, Code::Reverts, Code::TooLarge];
 
 /// Runs the workflow as of now, or as of a slot of the last minutes.
 ///

@@ -10,6 +10,7 @@ use ditto_evaluator::internal::{Code, Diagnostic, Severity, rendered};
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::WorkflowId;
 use ditto_workflow::history::recent::Run;
+use ditto_workflow::internal::RunOptions;
 use ditto_workflow::registry::triggers::Trigger;
 use ditto_workflow::state::Store;
 use serde::Serialize;
@@ -27,15 +28,18 @@ use crate::chain::nodes::RpcFlag;
 use crate::chain::published::{self, Found, is_failing};
 use crate::chain::sponsor::Sponsor;
 use crate::chain::{operator, outdated, saved_state};
+use crate::model::amount::Amount;
 use crate::model::decoder::Decoder;
-use crate::model::describe;
 use crate::model::due_dates::DueDates;
 use crate::model::outcome::Attempt;
 use crate::model::session::Opening;
 use crate::model::state::State;
 use crate::model::units::{digits, maybe_digits};
+use crate::model::{describe, urgency};
+use crate::system::PROGRAM;
 use crate::trial::assessment::{Assessment, Attempted, Memory, RunScript, Scope, Verdict, assess};
 use crate::trial::attempt;
+use crate::trial::hazards::editions;
 use crate::trial::losses::{Losses, Search};
 use crate::trial::summary::{REPEATED, Summary};
 
@@ -166,6 +170,8 @@ pub(crate) struct FullStatus {
     /// `None` for a workflow that has ended.
     pub summary: Option<Summary>,
     pub headroom: Option<Headroom>,
+    /// Its own tip, and when it is offered.
+    pub tip: Option<String>,
 }
 
 impl FullStatus {
@@ -226,6 +232,7 @@ impl FullStatus {
         }
         let (feeds, mut warnings) = outside_data(network, &status).await;
         status.add_hindrances(feeds.iter().filter_map(FeedStatus::problem));
+        warnings.extend(skipping_list(network, &status, code.as_ref().map_or(&[], |code| code)));
         status.diagnostics.extend(warnings.iter().cloned());
         warnings.extend(status.diagnostics.iter().filter(|found| found.code == Code::OldState).cloned());
         verdict.include(&status.diagnostics);
@@ -237,6 +244,7 @@ impl FullStatus {
         let budget_renews = is_spent_today && budgets_renew;
         let attempt = tried.map(|tried| tried.map(|tried| add_attempt(&mut status, tried, budget_renews)));
         let headroom = status.headroom(network);
+        let tip = tip(network, &status);
         // Health needs the latest executions, also if none is shown.
         status.executions.truncate(last);
         status.earlier.truncate(last);
@@ -273,6 +281,7 @@ impl FullStatus {
             budget_renews,
             summary,
             headroom,
+            tip,
         })
     }
 
@@ -347,6 +356,35 @@ async fn outside_data(network: &Network, status: &WorkflowStatus) -> (Vec<FeedSt
     let at = (network.block.hash, network.block.timestamp);
     let outdated = outdated::warnings(&network.rpc, at, &found.workflow.triggers, &found.options()).await;
     (feeds, Code::Outdated.warnings(outdated))
+}
+
+fn skipping_list(network: &Network, status: &WorkflowStatus, code: &[u8]) -> Option<Diagnostic> {
+    let workflow = status.found.for_operators();
+    let skips_events = RunOptions::of(&workflow).skip_failures && workflow.events().next().is_some();
+    if status.state.is_over() || !skips_events {
+        return None;
+    }
+    editions::skipping_list(&String::from_utf8_lossy(code), network.block.rules.edition)
+}
+
+fn tip(network: &Network, status: &WorkflowStatus) -> Option<String> {
+    if status.state.is_over() {
+        return None;
+    }
+    let found = &status.found;
+    let tip = Amount(U256::from(RunOptions::of(&found.for_operators()).tip_wei?));
+    let rules = network.block.rules;
+    let published = rules.edition_at(found.published_at);
+    let offer = format!("{tip} per gas {}", urgency::when_tipped(published, network.rpc.chain()));
+    Some(if !rules.has_replaced_offers(published) {
+        offer
+    } else if found.published_at == 0 {
+        format!(
+            "{offer}; or in every run, if it was published in the seventh edition, which the endpoint does not show"
+        )
+    } else {
+        format!("{offer}. After `{PROGRAM} publish --renew`, every run offers it")
+    })
 }
 
 async fn saved_state(network: &Network, found: &Found) -> anyhow::Result<Option<String>> {

@@ -108,7 +108,7 @@ pub struct Manifest {
     /// sizes the budget of `[payments]`. A written `per_day` is only checked against it. Default: 1.
     #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "attempts")]
     pub attempts: Option<std::num::NonZero<u8>>,
-    /// The tip for each unit of gas while blocks are crowded, such as `3 gwei`. Default: the network's.
+    /// The tip for each unit of gas, such as `3 gwei`. Every run of a new publication pays it. Default: the network's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tip: Option<Amount>,
     /// Gas for the calls beyond the usual margin, within `policy.max_call_gas`.

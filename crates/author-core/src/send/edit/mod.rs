@@ -117,7 +117,7 @@ impl Edit<'_> {
         if needs_guards && !old.has_ended {
             let until = old.unchanged_until(&new);
             review.guards.push(revision::without_further_operation(network, new.account, found.id).await?);
-            review.guards.extend(until.map(revision::not_after));
+            review.guards.extend(until.map(|until| revision::not_after(found.id, until)));
             review.warnings.push(expires(found.id, until));
         }
         Ok(review)

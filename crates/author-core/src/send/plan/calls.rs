@@ -105,7 +105,7 @@ impl Plan {
         let (mut calls, mut parts) = self.session(inputs).await?;
         let wanted = &self.wanted;
         let keep_earlier = inputs.options.keep_earlier;
-        // Only a new version ends a suspension, or changes the SDK.
+        // Only a new version ends a suspension, or changes the SDK and the rules.
         let is_stale = |old: &Earlier| found.resting.contains(&old.id) || found.outdated.contains(&old.id);
         let mut running = found.earlier.iter().rev().filter(|earlier| !is_stale(earlier));
         let same = running.find(|earlier| is_same(&earlier.workflow, &wanted.workflow));
@@ -116,7 +116,7 @@ impl Plan {
             calls.push(call_to(contracts.registry, WorkflowRegistry::cancelCall { id: old.id }.abi_encode()));
             let state = match old.id {
                 id if found.resting.contains(&id) => "which is suspended, and which",
-                id if found.outdated.contains(&id) => "which has an earlier edition's SDK, and which",
+                id if found.outdated.contains(&id) => "which has an earlier edition's SDK or rules, and which",
                 _ => "which",
             };
             parts.push(format!("cancel workflow {}, {state} this replaces", old.id));

@@ -8,11 +8,13 @@ use alloy::sol_types::SolCall;
 use ditto_chain::bindings::registry::WorkflowRegistry;
 use ditto_chain::internal::Intent;
 use ditto_evaluator::internal::Diagnostic;
+use ditto_protocol::network::Edition;
 use ditto_sandbox_api::Call;
 
 pub use self::calls::is_same;
 pub use self::target::{Target, wanted};
 use crate::chain::network::Network;
+use crate::chain::published;
 use crate::chain::wallet::Maker;
 use crate::model::decoder::Decoder;
 use crate::model::limits::enforced::Enforced;
@@ -171,5 +173,12 @@ impl Plan {
                 }
             }
         }
+    }
+
+    /// The edition of the workflow's publication after this plan. Like a dry run, it assumes the first if that is unknown.
+    pub async fn edition(&self, network: &Network) -> Edition {
+        let rules = network.block.rules;
+        let Some(id) = self.published else { return rules.edition };
+        published::edition(network, id).await.unwrap_or(rules.edition_at(0))
     }
 }

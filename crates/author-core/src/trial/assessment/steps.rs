@@ -2,7 +2,7 @@
 //! the funds for gas.
 
 use alloy::primitives::U256;
-use ditto_evaluator::internal::{Code, Diagnostic, Join, Refusal};
+use ditto_evaluator::internal::{Code, Diagnostic, Join, Refusal, Severity};
 use ditto_protocol::proposal::Pin;
 use ditto_sandbox_api::Call;
 use ditto_workflow::internal::with_margin;
@@ -18,6 +18,7 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::Demand;
 use crate::trial::call_check::RunContext;
 use crate::trial::evaluation::{self, Case, Subject};
+use crate::trial::hazards::size;
 use crate::trial::operation::{self, TrialContext, Tried};
 use crate::trial::policy_check;
 
@@ -92,6 +93,8 @@ impl Steps<'_> {
             (Some(refusal), None) => Some(refusal.code().error(evaluation::in_words(refusal, &permissions.known))),
             (None, _) => found.lacks_prefund(network, prefund),
         });
+        let too_large = built.and_then(|built| size::above_limit(rpc.chain(), &built.task.op.call_data));
+        problems.extend(too_large.map(|warning| warning.with_severity(Severity::Error)));
         Ok(Judged { problems, gas: evaluated.run_gas(block, None), is_incomplete })
     }
 

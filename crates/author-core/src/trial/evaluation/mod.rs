@@ -35,6 +35,7 @@ use crate::model::limits::enforced;
 use crate::model::manifest::Manifest;
 use crate::model::publication::{self, Beside};
 use crate::trial::call_check::RunContext;
+use crate::trial::hazards::editions::CallGas;
 
 /// Stands in for a network's slots if the manifest has none. They only number the operation and end its validity.
 const USUAL_SLOTS: SlotSchedule = SlotSchedule { genesis_seconds: 0, slot_seconds: 12 };
@@ -118,6 +119,7 @@ pub(crate) struct Evaluated {
     limits: Limits,
     /// What its earlier operations have spent.
     spent: Spent,
+    call_gas: CallGas,
 }
 
 /// Tells a run in progress from a prediction.
@@ -226,6 +228,7 @@ async fn evaluate(case: &Case<'_>, script: &impl Script, outcome: Outcome, is_de
         has_begun: subject.has_begun(),
         limits: limits.clone(),
         spent: owed.progress.as_ref().map(|progress| progress.spent.clone()).unwrap_or_default(),
+        call_gas: CallGas::new(workflow, policy, &block.rules),
     })
 }
 
@@ -257,7 +260,13 @@ impl Evaluated {
             0 => built.calls.len(),
             keys => keys,
         };
-        Some(RunGas::of(built, items, block).costing(run_wei.unwrap_or_default(), built, block))
+        let gas = RunGas::of(built, items, block).costing(run_wei.unwrap_or_default(), built, block);
+        Some(RunGas { full_prefund: self.gets_all_gas().then(|| cost::lone_prefund(built)), ..gas })
+    }
+
+    /// Whether its calls get the policy's whole limit, because their work depends on the gas that is left.
+    fn gets_all_gas(&self) -> bool {
+        self.call_gas.may_use_all() && self.operation().is_some_and(|built| built.depends_on_gas)
     }
 
     /// Whether the first operation skips an item or event.

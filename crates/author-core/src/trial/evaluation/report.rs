@@ -15,8 +15,9 @@ use crate::model::decoder::Decoder;
 use crate::model::manifest::Manifest;
 use crate::model::publication;
 use crate::model::sentence::Payments;
-use crate::model::units::counted;
+use crate::model::units::{counted, grouped};
 use crate::trial::call_check::{self, CheckedCalls, RunContext};
+use crate::trial::hazards::size;
 use crate::trial::policy_check;
 
 /// Most skipped items that a report names.
@@ -69,6 +70,7 @@ pub(crate) async fn check_calls(
         Evaluation::Refused(refusal) => add_refusal(&mut checked, evaluated, refusal, returned.len(), known),
         Evaluation::Nothing | Evaluation::Trouble(_) => {}
     }
+    checked.warnings.extend(evaluated.call_gas.warning(&evaluated.evaluation));
     checked
 }
 
@@ -249,6 +251,13 @@ fn add_operation(
     if !evaluated.is_validated && checked.trial.works == Some(true) {
         checked.trial.explanation += "; the account's validation of the operation could not be tried";
     }
+    if evaluated.gets_all_gas() {
+        checked.trial.explanation += &format!(
+            ". Their work depends on the gas that is left, so they get all {}, which counts against `max_fees_per_day`",
+            grouped(built.task.op.call_gas)
+        );
+    }
+    checked.warnings.extend(size::above_limit(context.rpc.chain(), &built.task.op.call_data));
     let lacks_deposit =
         checked.cost.as_ref().is_some_and(|cost| cost.paymaster.is_none() && cost.deposit_wei.is_zero());
     let excess = if lacks_deposit && evaluated.is_validated { EMPTY_DEPOSIT_GAS } else { 0 };
@@ -333,7 +342,7 @@ fn of_run(refusal: &Refusal, has_begun: bool, skips_failures: bool, known: &Deco
     let is_own = matches!(cause, Refusal::Reverts { .. } | Refusal::ReturnsFalse { .. });
     let remedy = match (is_own, skips_failures) {
         (false, _) => "",
-        (true, true) => ". It is skipped only once another open item works",
+        (true, true) => ". It is skipped only once another item works, at the same contract if others call that",
         (true, false) => {
             ". An item is skipped only with `on_failure = \"skip\"`, and only if the other items do not fail likewise"
         }

@@ -16,7 +16,7 @@ use crate::model::project::Project;
 use crate::model::tokens::LOGGED_ETHER;
 use crate::model::{due, limits, publication, urgency};
 use crate::system::PROGRAM;
-use crate::trial::hazards::{interval, payments, written};
+use crate::trial::hazards::{editions, interval, payments, written};
 
 /// A fee cap above this multiple of the current fee is a mistake.
 const TOO_HIGH: u128 = 100;
@@ -35,7 +35,9 @@ pub async fn of_project(project: &Project, rpc: &Rpc, block: &Block) -> Vec<Diag
     };
     let written = written::file(&project.manifest_path);
     let chains = announced.map(|announced| announced.chains);
-    of_network((&project.manifest, &written), rpc, block, chains.as_deref()).await
+    let mut warnings = of_network((&project.manifest, &written), rpc, block, chains.as_deref()).await;
+    warnings.extend(editions::skipping_manifest(&project.manifest, &project.code, block.rules.edition));
+    warnings
 }
 
 /// Finds features that the workflow uses but its network lacks: options of later editions, and chains other than the
@@ -95,7 +97,8 @@ pub(crate) async fn of_network(
 fn daily_fees(manifest: &Manifest, block: &Block) -> Option<String> {
     let limit = manifest.policy.max_fees_per_day?;
     let cap = manifest.policy.max_fee_per_gas.0;
-    let offered = cost::offered(block, cost::LEAST_CALL_GAS, &[], manifest.paymaster.as_ref(), cap);
+    let offered =
+        cost::offered(&cost::tipped(block, manifest), cost::LEAST_CALL_GAS, &[], manifest.paymaster.as_ref(), cap);
     let covered: u64 = limit.0.checked_div(offered)?.saturating_to();
     let consequence = if covered == 0 {
         "none can execute".to_owned()
