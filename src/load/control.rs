@@ -99,7 +99,8 @@ struct SlotState {
     /// A run that is still waiting then would miss the last performer's proposal.
     last_start: Option<Deadline>,
     begun: usize,
-    has_deferred: bool,
+    /// The resource that was short, if it has deferred runs.
+    shortage: Option<Resource>,
     ended: usize,
     /// How long its runs have waited for each resource.
     waited: BTreeMap<Resource, Duration>,
@@ -227,7 +228,7 @@ impl LoadControl {
         let is_congested = self.endpoint.as_deref().is_some_and(is_congested);
         let mut state = self.state.lock();
         let of_slot = state.slot(slot);
-        if std::mem::replace(&mut of_slot.has_deferred, true) {
+        if of_slot.shortage.is_some() {
             return;
         }
         let longest = of_slot.waited.iter().max_by_key(|(_, time)| **time).map(|(resource, _)| *resource);
@@ -238,21 +239,32 @@ impl LoadControl {
             None if is_congested => Resource::Endpoint,
             None => Resource::Processor,
         };
+        of_slot.shortage = Some(resource);
         resource.count(1);
     }
 
     /// Whether a recent slot deferred runs, for lack of time or of room on the chain.
     pub(crate) fn has_recently_deferred(&self) -> bool {
+        !self.recent_shortages().is_empty()
+    }
+
+    fn recent_shortages(&self) -> Vec<Resource> {
         let newest = *self.newest.borrow();
         let state = self.state.lock();
-        state.slots.iter().any(|(slot, of_slot)| of_slot.has_deferred && slot.abs_diff(newest) <= OVERLOADED_SLOTS)
+        let recent = state.slots.iter().filter(|(slot, _)| slot.abs_diff(newest) <= OVERLOADED_SLOTS);
+        recent.filter_map(|(_, of_slot)| of_slot.shortage).collect()
     }
 
     /// How many runs should be checked before their turn, so that the gate never waits for a check.
     pub(crate) fn lookahead(&self) -> usize {
-        let travelling = self.machine.most_travelling(self.travel());
+        let travel = self.travel();
+        // Checks beyond a busy processor's rate only take time from its runs. At an endpoint's rate, they share requests.
+        let shortages = self.recent_shortages();
+        if shortages.contains(&Resource::Processor) && !shortages.contains(&Resource::Endpoint) {
+            return LEAST_LOOKAHEAD.max(self.state.lock().draining(self.slot / 2 + travel, self.slot));
+        }
         let half_a_slot = self.state.lock().draining(self.slot / 2, self.slot);
-        LEAST_LOOKAHEAD.max(travelling).max(half_a_slot)
+        LEAST_LOOKAHEAD.max(self.machine.most_travelling(travel)).max(half_a_slot)
     }
 
     /// Waits until an occurrence may begin. `useful` is the time until which a performer may still propose its

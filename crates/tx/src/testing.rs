@@ -152,6 +152,9 @@ async fn answer(anvil: &Rpc, faults: &Mutex<Faults>, request: Value) -> Result<V
         _ => {}
     }
     if let Some(block) = now.behind_at {
+        if method == "eth_blockNumber" {
+            return Ok(json!(U64::from(block)));
+        }
         let named = params.as_array_mut().into_iter().flatten().filter(|param| **param == "latest");
         named.for_each(|param| *param = json!(U64::from(block)));
     }

@@ -80,10 +80,12 @@ impl Plan {
             self.finish.note(Note::Added { slot: context.slot, due }, context).await;
         }
         on_ready();
+        let pending = part.pending.len();
+        let found = due.len();
         // Code that is slow to arrive does not stop the lane.
         let mut readying = Box::pin(part.make_ready(due));
         let is_ready = tokio::time::timeout(self.part_of_slot(CHECKS_PERCENT), &mut readying).await.is_ok();
-        queue.end_part(origin, in_order.len());
+        queue.end_part(origin, in_order.len(), if is_ready { pending } else { pending + found });
         if !is_ready {
             readying.as_mut().await;
         }

@@ -11,11 +11,11 @@ use futures::{FutureExt, Stream, StreamExt, stream};
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 
-use super::Plan;
 use super::check::collect_for;
 use super::due::{Origin, TriggerCheck, sort};
 use super::queue::{LARGEST_PART, RunQueue};
 use super::stage::Begun;
+use super::{Plan, open_runs};
 use crate::load::control::Deferral;
 use crate::pipeline::delay::OPEN_SLOTS;
 use crate::pipeline::messages::{Note, SlotContext};
@@ -56,13 +56,20 @@ impl Plan {
         let woken = stream::poll_fn(move |task| {
             woken.try_recv().map_or_else(|_| woken.poll_recv(task), |check| Poll::Ready(Some(check)))
         });
+        let open_runs = open_runs::Search {
+            open_runs: &self.open_runs,
+            network: &self.network,
+            rpc: self.target.rpc(),
+            scheduler: &self.scheduler,
+            occurrences: &self.occurrences,
+        };
         tokio::join!(
             scheduler.run(&self.occurrences, &self.budget.visits, &context, sender).boxed(),
             OptionFuture::from(delegating),
             self.work_on_list(woken.fuse(), &queue).boxed(),
             self.check_lane(&queue, Origin::Proposed, &|| ()),
             self.read_funds_of_feeds(&context).boxed(),
-            self.find_open_runs(&context).boxed(),
+            open_runs.run(&context).boxed(),
         );
     }
 

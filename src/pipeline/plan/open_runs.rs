@@ -7,13 +7,16 @@
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 
+use ditto_chain::Rpc;
 use ditto_chain::internal::yield_to_due_work;
 use ditto_protocol::clock::Slot;
+use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::WorkflowId;
 use futures::StreamExt;
 use parking_lot::Mutex;
 
-use super::Plan;
+use super::due::Occurrences;
+use super::sleep::Scheduler;
 use crate::pipeline::messages::SlotContext;
 
 /// Ten thousand workflows take ten minutes, and little of an endpoint's rate.
@@ -41,9 +44,18 @@ struct Entry {
     pause: Slot,
 }
 
-impl Plan {
+/// One slot's part of the search.
+pub(super) struct Search<'a> {
+    pub open_runs: &'a OpenRuns,
+    pub network: &'a NetworkConfig,
+    pub rpc: &'a Rpc,
+    pub scheduler: &'a Scheduler,
+    pub occurrences: &'a Occurrences,
+}
+
+impl Search<'_> {
     /// Reads the executions of the next workflows, and wakes those whose run goes on.
-    pub(super) async fn find_open_runs(&self, context: &SlotContext) {
+    pub(super) async fn run(&self, context: &SlotContext) {
         let Some(gaps) = self.occurrences.index_gaps() else { return };
         if !context.edition.rules().parts {
             return;
@@ -86,7 +98,7 @@ impl Plan {
         if self.occurrences.may_go_on(&workflow, context.slot) {
             return false;
         }
-        yield_to_due_work(self.target.rpc()).await;
+        yield_to_due_work(self.rpc).await;
         if self.occurrences.past(&workflow, context).await.is_err() || context.gate.is_void() {
             return false;
         }

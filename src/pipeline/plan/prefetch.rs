@@ -18,6 +18,8 @@ use crate::pipeline::messages::{Due, SlotContext};
 
 /// Most checks whose runs' state is read before they are known to be due: two batches.
 const FEW_CHECKS: usize = 64;
+/// Where the node runs the calls, up to this many checks read their own nonces. More would use up an endpoint's rate.
+const FEW_NONCES: usize = 4;
 /// Most checks whose funds and nonces are read that early. A slot rarely has time for more.
 const MOST_CHECKS: usize = 4_096;
 /// The storage slot of the validator module's `_grants`. With another layout, a run only takes a round trip more.
@@ -64,7 +66,8 @@ impl Plan {
             check.workflow.is_serial(context.edition) && !context.hints.is_rechecked(check.workflow.id)
         };
         let serial: Vec<&TriggerCheck> = checks.iter().filter(is_read).take(MOST_CHECKS).collect();
-        if serial.len() <= FEW_CHECKS {
+        let few = if self.target.runs_calls() { FEW_CHECKS } else { FEW_NONCES };
+        if serial.len() <= few {
             return;
         }
         let slots = serial.iter().flat_map(|check| self.nonce_slots(&check.workflow, check.occurrence, context));

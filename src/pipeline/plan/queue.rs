@@ -66,7 +66,7 @@ struct Lane {
     unchecked: VecDeque<TriggerCheck>,
     /// The number of checks in progress.
     checking: usize,
-    /// The numbers of checks so far, and of the runs that they found.
+    /// The number of checks that ended in time for their part, and that of the runs that any have found.
     checked: usize,
     found: usize,
     /// The order in which its runs begin.
@@ -126,7 +126,7 @@ impl Lane {
         if waiting > lookahead / 2 {
             return 0;
         }
-        let size = (lookahead - waiting).saturating_mul(self.checked + 1) / (self.found + 1);
+        let size = (lookahead - waiting).saturating_mul(self.checked.max(self.found) + 1) / (self.found + 1);
         size.min(LARGEST_PART).min(self.unchecked.len())
     }
 }
@@ -259,11 +259,12 @@ impl RunQueue {
         }))
     }
 
-    /// Records that a part of this many checks has had its time.
-    pub(super) fn end_part(&self, origin: Origin, checks: usize) {
+    /// Records that a part of this many checks has had its time. Those that are `pending` say nothing about how many of
+    /// the next ones will find a run.
+    pub(super) fn end_part(&self, origin: Origin, checks: usize, pending: usize) {
         self.change(|state| {
             state[origin].checking -= checks;
-            state[origin].checked += checks;
+            state[origin].checked += checks - pending;
         });
     }
 

@@ -117,6 +117,7 @@ impl Fixture {
             is_pin_assumed: false,
             gate: Arc::default(),
             sponsors: Arc::default(),
+            bytes: Default::default(),
             derived: Default::default(),
             nonces: Default::default(),
             hints: Arc::default(),

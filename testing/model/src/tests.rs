@@ -1,5 +1,6 @@
 //! Each violation is found in a small history, and its corrected form passes.
 
+mod seventh;
 mod sixth;
 
 use crate::*;

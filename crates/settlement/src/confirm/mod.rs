@@ -39,7 +39,7 @@ use crate::config::SubmissionConfig;
 use crate::governance::Governance;
 use crate::ledger::{Ledger, LedgerError};
 use crate::report::Report;
-use crate::submit::pin::may_resend;
+use crate::submit::pin::may_resend_each;
 use crate::submit::{InFlight, Order, Watch};
 use crate::tx::Costs;
 use crate::verify::SharedVotePool;
@@ -431,7 +431,8 @@ impl Confirm {
                 || submission.signed.last().is_none_or(|last| self.broadcast.block_of(last).is_none())
         });
         // One whose pin was replaced gets stuck, and is then cancelled.
-        let mut allowed = join_all(due.iter().map(|due| may_resend(&self.rpc, &due.flight))).await.into_iter();
+        let flights: Vec<&InFlight> = due.iter().map(|due| &due.flight).collect();
+        let mut allowed = may_resend_each(&self.rpc, &flights).await.into_iter();
         due.retain(|_| allowed.next() == Some(true));
         if due.is_empty() {
             return;

@@ -92,11 +92,22 @@ fn compare(pin: &Pin, canonical: Option<Block>) -> Result<(), SubmitError> {
 }
 
 /// Whether a submission's last transaction is a cancellation, or its pin is known to be canonical.
-pub(crate) async fn may_resend(rpc: &Rpc, flight: &InFlight) -> bool {
-    match &flight.certified {
-        Some(certified) if flight.submission.signed.last().is_some_and(|last| !last.cancels) => {
-            ensure_canonical(rpc, certified).await.is_ok()
-        }
-        _ => true,
+pub(super) async fn may_resend(rpc: &Rpc, flight: &InFlight) -> bool {
+    may_resend_each(rpc, &[flight]).await == [true]
+}
+
+/// The same for several, in one batch. Otherwise an answer would age while another request times out.
+pub(crate) async fn may_resend_each(rpc: &Rpc, flights: &[&InFlight]) -> Vec<bool> {
+    let pins: Vec<Option<&Pin>> = flights.iter().map(|flight| pin_to_check(rpc.chain(), flight)).collect();
+    let requests = pins.iter().flatten().map(|pin| Request::block(pin.number)).collect();
+    let mut answers = rpc.ask_all(requests).await.into_iter();
+    let mut is_canonical = |pin: &Pin| decode(rpc, answers.next()).is_ok_and(|block| compare(pin, block).is_ok());
+    pins.into_iter().map(|pin| pin.is_none_or(&mut is_canonical)).collect()
+}
+
+fn pin_to_check(chain: u64, flight: &InFlight) -> Option<&Pin> {
+    if flight.submission.signed.last()?.cancels {
+        return None;
     }
+    target_pin(chain, flight.certified.as_ref()?)
 }

@@ -4,7 +4,7 @@
 use alloy::consensus::{Transaction, TxEnvelope};
 use alloy::eips::eip2718::Decodable2718;
 
-use alloy::primitives::Bytes;
+use alloy::primitives::{Bytes, U64};
 use ditto_testing::PATIENCE;
 
 use super::*;
@@ -59,6 +59,25 @@ async fn a_late_receipt_is_waited_for() {
     };
     send(&sender(&node).await, meanwhile).await.unwrap();
     assert_eq!((node.paid().await, offers(&node).len()), (100, 1));
+}
+
+#[tokio::test]
+async fn the_next_step_sees_a_transaction_whose_receipt_came_before_its_block() {
+    let node = Node::start().await;
+    node.faults().behind_at = Some(0);
+    let meanwhile = async {
+        mine_when_pending(&node, 1).await;
+        node.until_asked("eth_blockNumber", 8).await;
+        node.faults().behind_at = None;
+    };
+    let sender = sender(&node).await;
+    send(&sender, meanwhile).await.unwrap();
+    assert!(node.requests("eth_blockNumber").len() > 8);
+
+    // Another backend is still behind.
+    node.faults().behind_at = Some(0);
+    sender.estimate(&deposit()).await.unwrap();
+    assert_eq!(node.requests("eth_estimateGas").last().unwrap()[1], "0x1");
 }
 
 #[tokio::test]

@@ -20,7 +20,7 @@ pub struct RunOptions {
     /// The Unix time up to which the replaced version's events had expired. Later ones keep waiting after an edit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unexpired_since: Option<u64>,
-    /// The tip of its operations while the pin is crowded, in wei per gas.
+    /// The tip of its operations, in wei per gas. Publications from before the seventh edition offer it only on a crowded pin.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tip_wei: Option<u64>,
     /// Call gas beyond the usual margin, for calls whose gas depends on a market.

@@ -113,6 +113,7 @@ fn context(slot: Slot, signers: &[PrivateKeySigner]) -> Arc<SlotContext> {
         own_eligibility: ditto_protocol::committee::Eligibility::Attests,
         funds: Default::default(),
         room: Arc::default(),
+        bytes: Default::default(),
         derived: Default::default(),
         sponsors: Arc::default(),
         end: later(),

@@ -36,7 +36,7 @@ fn check(queue: &RunQueue, origin: Origin, is_due: impl Fn(u64) -> bool) -> Vec<
         events: Events::default(),
     };
     queue.add(origin, part.iter().filter(|check| is_due(check.workflow.id)).map(run).collect());
-    queue.end_part(origin, part.len());
+    queue.end_part(origin, part.len(), 0);
     part.iter().map(|check| check.workflow.id).collect()
 }
 

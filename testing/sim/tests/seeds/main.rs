@@ -86,6 +86,18 @@ fn a_burst_fills_the_chain_from_its_first_slot_and_a_list_continues() {
     }
 }
 
+/// The sequencer skips a batch of the 20 stop-losses, and one with the large call.
+#[test]
+fn a_call_that_a_sequencer_skips_fails_alone_and_batches_shrink_to_its_limit() {
+    let flags = "20 --operators 4 --slot-seconds 1 --validity 14 --steady 70 --data-limit 2000";
+    for edition in ["", "--sixth-edition"] {
+        let figures = burst(&Vec::from_iter(flags.split(' ').chain(edition.split_whitespace())));
+        let included: Vec<u64> = serde_json::from_value(figures["by_inclusion"].clone()).unwrap();
+        assert!(included[55..70].iter().sum::<u64>() >= 100, "{figures}");
+        assert!(figures["cancellations"].as_u64().unwrap() <= 12, "{figures}");
+    }
+}
+
 #[test]
 fn deferred_events_run_in_the_next_slots() {
     let figures = burst(&["1000", "--by-event"]);

@@ -11,8 +11,8 @@ const TRIGGERS: [&str; 3] = ["--trigger condition", "--trigger event", "--trigge
 const QUORUMS: [&str; 5] = ["40,40,40,0", "40,120,120,0", "40,400,400,0", "40,40,120,120", "40,40,120,120,400,0,0"];
 /// The first operator's endpoint is far away, or also has a rate limit.
 const ENDPOINTS: [&str; 2] = ["--first-remote 200", "--first-remote 200 --rate 25"];
-/// A steady load is measured after its first quarter.
-const STEADY_SLOTS: usize = 24;
+/// A steady load is measured after its first quarter. On a rollup, an overloaded quorum's operations take ten slots.
+const STEADY_SLOTS: usize = 48;
 
 fn figures(workflows: u64, speeds: &str, flags: &str) -> Value {
     let line = format!("{workflows} --speeds {speeds} {flags}");

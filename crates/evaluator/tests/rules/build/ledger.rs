@@ -61,6 +61,8 @@ pub enum Behaviour {
     RevertsOnAccount,
     /// It reverts unless it has all of [`OPERATION_GAS`].
     NeedsAllGas,
+    /// Without all of that gas, it succeeds and uses half of its own.
+    IdlesWithLessGas,
 }
 
 type Validation = dyn Fn(&UserOperation) -> Option<Bytes>;
@@ -256,7 +258,8 @@ impl Ledger {
             reason: failure.reason,
         };
         for (index, call) in calls.iter().enumerate() {
-            used += gas_of(call);
+            let has_idle_loop = call.data.starts_with(&WORK) && call.data[12] == Behaviour::IdlesWithLessGas as u8;
+            used += if has_idle_loop && gas < OPERATION_GAS { gas_of(call) / 2 } else { gas_of(call) };
             if used > gas {
                 return outcome(used, index, reverted(if call.to == TOKEN { ITEM } else { UNKNOWN }, b""));
             }
@@ -275,7 +278,8 @@ impl Ledger {
         if call.data.starts_with(&WORK) {
             let is_on_account = caller == Caller::Account;
             // In the order of `Behaviour`.
-            let works = [true, false, is_on_account, !is_on_account, gas >= OPERATION_GAS][usize::from(call.data[12])];
+            let works =
+                [true, false, is_on_account, !is_on_account, gas >= OPERATION_GAS, true][usize::from(call.data[12])];
             return if works { Ok(()) } else { Err(reverted(UNKNOWN, &[0xee; 120])) };
         }
         let address = |word: usize| Address::from_slice(&call.data[16 + 32 * word..][..20]);

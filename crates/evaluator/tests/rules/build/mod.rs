@@ -3,6 +3,7 @@
 mod events;
 mod failures;
 mod fee_cap;
+mod full_gas;
 mod gas;
 mod isolation;
 mod items;
@@ -13,4 +14,5 @@ mod parts;
 mod run;
 mod session;
 mod urgency;
+mod waiting;
 mod without_script;

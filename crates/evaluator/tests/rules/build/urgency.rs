@@ -3,6 +3,7 @@
 use ditto_protocol::network::Edition;
 use serde_json::{Value, json};
 
+use super::full_gas::published_at;
 use super::ledger::{BASE_FEE, OPERATION_GAS, work};
 use super::run::{Run, each, payments};
 
@@ -29,6 +30,15 @@ fn a_tip_applies_only_while_the_pin_is_crowded() {
     assert_eq!(fees(&run), [TIP, 2 * BASE_FEE + TIP]);
     run.ledger.is_crowded = Some(false);
     assert_eq!(fees(&run), [USUAL, 2 * BASE_FEE + USUAL]);
+}
+
+#[test]
+fn a_publication_of_the_seventh_edition_always_offers_its_tip() {
+    for (second, tip) in [(49, USUAL), (50, TIP)] {
+        let mut run = published_at(second, with(json!({ "tip_wei": TIP })));
+        run.ledger.is_crowded = Some(false);
+        assert_eq!(fees(&run)[0], tip);
+    }
 }
 
 #[test]
