@@ -20,6 +20,7 @@ from scenarios.chaos.audit import VALIDITY_SLOTS
 from scenarios.chaos.chain import MinedChain
 from scenarios.chaos.machine import NAMES, OPERATORS, Machine
 from scenarios.chaos.monitor import Monitor
+from scenarios.chaos.payroll import EMPLOYEES, Payroll
 from scenarios.chaos.report import report
 from scenarios.chaos.workload import Workload
 from scenarios.jobs.old_network import BLOCK_MS
@@ -71,6 +72,8 @@ class Soak:
         self.workload = Workload(network, self.chain, founding)
         self.nodes = {name: Machine(name, network, options.old, self.chain) for name in NAMES}
         self.workload.publish(options.old / "ditto-operator")
+        self.payroll = Payroll(self.workload)
+        self.payroll.begin(options.old / "ditto-operator")
         first = self.slots.now() + VALIDITY_SLOTS
         self.last = first + options.minutes * 60 // SLOT_SECONDS
         self.due = range(first, self.last - FINAL_SLOTS // 2)
@@ -85,6 +88,11 @@ class Soak:
             try:
                 upgrade = self.upgrade()
                 rounds = self.rounds(upgrade.end + faults.CALM_SLOTS)
+                self.wait(upgrade.end)
+                self.payroll.at_edition = self.payroll.balances()
+                self.wait(rounds[0].start)
+                # Enough to pay everybody twice.
+                self.payroll.fund(2 * len(EMPLOYEES))
                 for one in rounds:
                     self.disturb(one)
                 self.wait(self.last)
@@ -93,7 +101,7 @@ class Soak:
         for node in self.nodes.values():
             node.stop(signal.SIGKILL)
             shutil.copytree(node.state, self.options.dir / node.name)
-        return report(self.workload, monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
+        return report(self.workload, self.payroll, monitors, [upgrade, *rounds], self.due, self.last - VALIDITY_SLOTS)
 
     def rounds(self, first: int) -> list[faults.Round]:
         """All operators restart in the first round. After it, one of them keeps running, so that a leak would show."""

@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from statistics import median
 
 from scenarios.chain import Slots
+from scenarios.chaos.payroll import SALARY
 from scenarios.chaos.workload import PERIOD_SLOTS, PHASES, PRICE, Holder, Transfer
 
 RECOVERY_SLOTS = 5
@@ -64,6 +65,15 @@ def executions(transfers: list[Transfer], slots: range) -> Executions:
     result.wrong += [f"event {event} never happened" for event in received[Holder.OUTBOX] if event not in received[Holder.INBOX]]
     result.wrong += ["a call outside the policy" for _ in received[Holder.THIEF]]
     return result
+
+
+def was_open(before_upgrade: list[int], at_edition: list[int]) -> bool:
+    """Whether the earlier release paid a part of the list, and the rest was still owed when the edition began."""
+    return set(before_upgrade) == {0, SALARY} and at_edition == before_upgrade
+
+
+def paid_once(balances: list[int]) -> bool:
+    return set(balances) == {SALARY}
 
 
 def on_time(transfers: list[Transfer], slots: Slots) -> set[int]:

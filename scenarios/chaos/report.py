@@ -10,6 +10,7 @@ from scenarios.chaos.faults import NO_AGGREGATOR, Round
 from scenarios.chaos.governance import EDITION_KEY
 from scenarios.chaos.machine import OPERATORS
 from scenarios.chaos.monitor import Monitor
+from scenarios.chaos.payroll import Payroll
 from scenarios.chaos.workload import Transfer, Workload
 
 
@@ -25,7 +26,9 @@ def has_adopted_edition(monitor: Monitor) -> bool:
     return re.search(rf"adopted the announced rules.*{EDITION_KEY}\W+\d", log) is not None
 
 
-def report(workload: Workload, monitors: list[Monitor], rounds: list[Round], due: range, last: int) -> dict[str, Any]:
+def report(
+    workload: Workload, payroll: Payroll, monitors: list[Monitor], rounds: list[Round], due: range, last: int
+) -> dict[str, Any]:
     transfers = workload.transfers()
     on_time = audit.on_time(transfers, monitors[0].slots)
 
@@ -47,6 +50,7 @@ def report(workload: Workload, monitors: list[Monitor], rounds: list[Round], due
         if 2 * len(longest) >= len(due):
             memory[name] = audit.Growth.of([usage.memory_bytes for usage in longest])
     served = without_aggregator(transfers, monitors, rounds)
+    salaries = payroll.balances()
     checks = {
         "nothing_lost": not executions.lost,
         "nothing_twice": not executions.twice,
@@ -56,6 +60,8 @@ def report(workload: Workload, monitors: list[Monitor], rounds: list[Round], due
         "flat_memory": bool(memory) and all(growth.is_flat() for growth in memory.values()),
         "flat_files": all(growth.is_flat() for growth in files.values()),
         "edition_adopted": all(map(has_adopted_edition, monitors)),
+        "list_open_at_edition": audit.was_open(payroll.before_upgrade, payroll.at_edition),
+        "list_paid_once": audit.paid_once(salaries),
         "served_without_aggregator": all(served),
         "recovered": all(slots is not None and slots <= audit.RECOVERY_SLOTS for slots in recoveries),
     }
@@ -63,6 +69,7 @@ def report(workload: Workload, monitors: list[Monitor], rounds: list[Round], due
         "ok": all(checks.values()),
         "checks": checks,
         "executions": asdict(executions),
+        "list_balances": {"before_upgrade": payroll.before_upgrade, "at_edition": payroll.at_edition, "at_end": salaries},
         "verdicts": sum(len(monitor.verdicts) for monitor in monitors),
         "slots_served_without_aggregator": served,
         "replaced_pins": workload.chain.replaced_pins,

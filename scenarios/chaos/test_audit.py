@@ -4,6 +4,7 @@ import unittest
 
 from scenarios.chain import Slots
 from scenarios.chaos import audit, faults
+from scenarios.chaos.payroll import SALARY
 from scenarios.chaos.workload import PRICE, Holder, Transfer
 
 
@@ -28,6 +29,16 @@ class AuditTest(unittest.TestCase):
             self.assertEqual(findings([*OWED, one]), (0, 1, 0))
         for wrong in (run(Holder.HEARTBEAT, 30, price=1), Transfer(Holder.OUTBOX, 34, 0), Transfer(Holder.THIEF, 1, 0)):
             self.assertEqual(findings([*OWED, wrong]), (0, 0, 1))
+
+    def test_a_list_is_open_only_if_it_was_begun_and_then_waited(self) -> None:
+        self.assertTrue(audit.was_open([SALARY, 0], [SALARY, 0]))
+        self.assertFalse(audit.was_open([0, 0], [0, 0]))
+        self.assertFalse(audit.was_open([0, 0], [SALARY, 0]))
+        self.assertFalse(audit.was_open([SALARY, 0], [SALARY, SALARY]))
+        self.assertFalse(audit.was_open([SALARY, SALARY], [SALARY, SALARY]))
+
+    def test_a_lost_or_repeated_item_is_found(self) -> None:
+        self.assertEqual([audit.paid_once([SALARY, times * SALARY]) for times in range(3)], [False, True, False])
 
     def test_a_retry_is_not_normal_service(self) -> None:
         beats = [run(Holder.HEARTBEAT, slot, 4 * slot + (21 if slot in (10, 12) else 1)) for slot in range(10, 16)]

@@ -37,6 +37,8 @@ class Holder(IntEnum):
     THIEF = 0x80000
     # Plus the schedule's phase.
     PAYEE = 0x90000
+    # Plus the position in the payroll.
+    EMPLOYEE = 0xA0000
 
 
 @dataclass(frozen=True)
@@ -56,6 +58,8 @@ class Workload:
         # Strangers used the token before it.
         self.first_block = chain.block().number
         self.is_hostile = False
+        # The tables that tell a manifest of the network.
+        self.connection = ""
         for holder in Holder:
             chain.ask("anvil_impersonateAccount", address(holder))
             chain.fund(address(holder))
@@ -76,16 +80,9 @@ class Workload:
         template = self.network.directory / "template"
         self.network.run(operator, "workflow", "new", template, "--network", self.founding.file, "--account", self.account)
         tables = re.split(r"^(?=\[)", (template / "workflow.toml").read_text(), flags=re.MULTILINE)
-        connection = "".join(table for table in tables if table.startswith(("[network", "[chains")))
+        self.connection = "".join(table for table in tables if table.startswith(("[network", "[chains")))
         for kind, to, trigger in workflows:
-            folder = self.network.directory / "workflows" / f"{kind}-{to:x}"
-            folder.mkdir(parents=True)
-            shutil.copy(Path(__file__).with_name("hostile.ts" if kind == "hostile" else "honest.ts"), folder / "workflow.ts")
-            manifest = f"""name = "{folder.name}"
-                code = "workflow.ts"
-                account = "{self.account}"
-                target_chain = {CHAIN_ID}
-                overlap = {json.dumps(kind == "heartbeat")}
+            manifest = f"""overlap = {json.dumps(kind == "heartbeat")}
                 [[triggers]]
                 {trigger}
                 [args]
@@ -100,8 +97,19 @@ class Workload:
                 target = "{self.token}"
                 call = "mint(address to, uint256 amount)"
                 """
-            (folder / "workflow.toml").write_text(manifest + connection)
-            self.network.run(operator, "workflow", "publish", folder, "--yes", "--beside", "--key", self.founding.owner_key)
+            self.publish_one(operator, f"{kind}-{to:x}", "hostile.ts" if kind == "hostile" else "honest.ts", manifest)
+
+    def publish_one(self, operator: Path, name: str, script: str, manifest: str) -> None:
+        folder = self.network.directory / "workflows" / name
+        folder.mkdir(parents=True)
+        shutil.copy(Path(__file__).with_name(script), folder / "workflow.ts")
+        header = f"""name = "{name}"
+            code = "workflow.ts"
+            account = "{self.account}"
+            target_chain = {CHAIN_ID}
+            """
+        (folder / "workflow.toml").write_text(header + manifest + self.connection)
+        self.network.run(operator, "workflow", "publish", folder, "--yes", "--beside", "--key", self.founding.owner_key)
 
     def condition(self, holder: Holder, comparison: str) -> str:
         return f"""onchain.target = "{self.token}"
@@ -129,7 +137,7 @@ class Workload:
         with self.chain.lock:
             self.chain.ask("eth_sendTransaction", call)
 
-    def balance(self, holder: Holder) -> int:
+    def balance(self, holder: int) -> int:
         with self.chain.lock:
             return int(read(self.chain, self.token, "balanceOf(address) returns uint256", address(holder)))
 
