@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass, field
 
 from scenarios.abi import calldata
+from scenarios.chain import GWEI
 from scenarios.jobs.contracts import Sender, Token, addresses
 from scenarios.jobs.network import AGE_DAYS, DAY, OTHER_CHAIN_ID, JobNetwork
 from scenarios.jobs.operations import operations, submission
@@ -26,6 +27,8 @@ REAL_SECONDS = 300
 TRANSFERS_PER_BLOCK = 50
 # Leaves the command 100 s beyond the ten slots that nodes need, and still ends during a run.
 TIP_NOTICE_SLOTS = 60
+# The example's own, which it offers in every run.
+STOP_LOSS_TIP = 40 * GWEI
 
 
 def age_in_days(text: str) -> int:
@@ -116,13 +119,15 @@ class OldNetwork(JobNetwork):
         self.lower_tip_from = self.announce(f"priority_fee_wei = {self.founding_tip() - 1}", TIP_NOTICE_SLOTS)
 
     def check_tips(self) -> int:
-        """Fails unless every operation paid its slot's tip. Returns the number of batches with the lower one."""
+        """Fails unless every operation paid its slot's tip or its own. Returns the number of batches with the lower one."""
         lowered = 0
         for operation in {one.transaction: one for one in operations(self)}.values():
             call = submission(self, operation)
             is_lower = call["proposal"]["slot"] >= self.lower_tip_from
             announced = self.founding_tip() - is_lower
             tips = {int.from_bytes(one["gasFees"][:16]) for one in call["batch"]["approved"]}
+            if tips == {STOP_LOSS_TIP}:
+                continue
             if tips != {announced}:
                 raise Failure(f"{operation.transaction} paid tips of {tips} wei, but {announced} was in force")
             lowered += is_lower

@@ -24,7 +24,7 @@ use parking_lot::Mutex;
 
 pub(crate) use self::review::Review;
 
-/// An operation is always proposed if it fits a batch of this size. If such a batch expires, its size is hardly the cause.
+/// An operation is always proposed if it fits a batch of this size. If it expires alone, its size is hardly the cause.
 const SMALL_BYTES: usize = 1_000;
 /// A submitter cancels a transaction when it expires, and a block shows that within this time.
 const CANCELLATION_SECONDS: u64 = 3;
@@ -82,6 +82,8 @@ struct Observation {
 
 #[derive(Clone, Copy, Debug)]
 struct Wait {
+    /// The size of the operation that expired.
+    bytes: usize,
     seconds: u64,
     until: u64,
 }
@@ -129,13 +131,8 @@ impl ByteLimit {
     pub(crate) fn at(&self, network: &NetworkConfig, time: u64, validity: u64) -> SlotBytes {
         let state = self.0.lock();
         let known = Chain::of(network.target_chain).and_then(|chain| chain.compressed_bytes).unwrap_or(usize::MAX);
-        let lowered = state.lowered.map_or(usize::MAX, |lowered| {
-            let validities = time.saturating_sub(lowered.time) / validity.max(1);
-            let doublings = (validities + 1).saturating_sub(PAUSE_VALIDITIES);
-            lowered.bytes.saturating_mul(2_usize.saturating_pow(doublings.try_into().unwrap_or(u32::MAX)))
-        });
         let waiting = state.waiting.iter().filter(|(_, wait)| time < wait.until).map(|(workflow, _)| *workflow);
-        SlotBytes { waiting: waiting.collect(), ..SlotBytes::new(known.min(lowered)) }
+        SlotBytes { waiting: waiting.collect(), ..SlotBytes::new(known.min(state.limit(time, validity))) }
     }
 
     /// Removes the batches that have expired by this time, and returns them, the largest first. Those from before the limit
@@ -172,6 +169,13 @@ impl ByteLimit {
 }
 
 impl State {
+    fn limit(&self, time: u64, validity: u64) -> usize {
+        let Some(lowered) = self.lowered else { return usize::MAX };
+        let validities = time.saturating_sub(lowered.time) / validity.max(1);
+        let doublings = (validities + 1).saturating_sub(PAUSE_VALIDITIES);
+        lowered.bytes.saturating_mul(2_usize.saturating_pow(doublings.try_into().unwrap_or(u32::MAX)))
+    }
+
     /// The size of the largest batch that was seen to execute within a validity.
     fn included(&self, time: u64, validity: u64) -> usize {
         self.included.filter(|included| time <= included.time + validity).map_or(0, |included| included.bytes)
@@ -181,8 +185,9 @@ impl State {
         if batch.bytes >= self.included(time, validity) {
             self.included = Some(Observation { bytes: batch.bytes, time });
         }
-        if batch.largest.bytes > SMALL_BYTES {
-            self.waiting.remove(&batch.largest.workflow);
+        let Operation { workflow, bytes, .. } = batch.largest;
+        if self.waiting.get(&workflow).is_some_and(|wait| bytes >= wait.bytes) {
+            self.waiting.remove(&workflow);
         }
     }
 
@@ -193,7 +198,7 @@ impl State {
         if is_outdated || batch.bytes <= included {
             return;
         }
-        let limit = included.max(batch.bytes / 2);
+        let limit = included.max(self.limit(time, validity).min(batch.bytes / 2));
         self.lowered = Some(Observation { bytes: limit, time });
         tracing::warn!(bytes = batch.bytes, limit, "a batch has expired; proposing smaller ones for a while");
         if batch.largest.bytes <= limit.max(SMALL_BYTES) {
@@ -203,7 +208,8 @@ impl State {
         let last = self.waiting.get(&batch.largest.workflow);
         let seconds = last.map_or(PAUSE_VALIDITIES * validity, |last| 2 * last.seconds).min(LONGEST_WAIT_SECONDS);
         if last.is_some() || self.waiting.len() < MOST_RECORDS {
-            self.waiting.insert(batch.largest.workflow, Wait { seconds, until: time + seconds });
+            self.waiting
+                .insert(batch.largest.workflow, Wait { bytes: batch.largest.bytes, seconds, until: time + seconds });
         }
     }
 }

@@ -6,7 +6,6 @@ use std::sync::Arc;
 use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_sandbox_api::Event;
-use ditto_workflow::registry::REVERTS;
 
 use crate::cursor::Cursor;
 use crate::list::Key;
@@ -64,13 +63,14 @@ pub struct Progress {
     pub narrowing: Option<Narrowing>,
     /// The items of the last operation, if that reverted and the next one may skip an item for it.
     pub reverted_items: Vec<Key>,
+    /// Whether the run's last success handled no item, and only started the count of reverts again.
+    pub follows_restart: bool,
 }
 
 impl Progress {
-    /// Whether so many operations have reverted that the last one had a single item or event, which may now be skipped.
-    pub(crate) fn has_isolated_revert(&self) -> bool {
-        let carried = self.narrowing.map_or(0, |narrowing| usize::from(narrowing.reverts));
-        self.reverts + carried + 1 == REVERTS
+    /// The reverts that the failing item has caused, with those before the last successes.
+    pub(crate) fn narrowed_reverts(&self) -> usize {
+        self.reverts + self.narrowing.map_or(0, |narrowing| usize::from(narrowing.reverts))
     }
 
     /// Whether this run begins with the rest of an earlier run's list. Of the calls before the items, it repeats only the

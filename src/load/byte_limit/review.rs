@@ -38,7 +38,8 @@ impl Review {
         if block.number >= pin.number || !self.node.rpc().is_ancestor(block, pin).await? {
             return Ok(false);
         }
-        let (before, after) = futures::try_join!(self.nonce_at(block.number), self.nonce_at(pin.number))?;
+        let before = self.nonce_at(block.number).await?;
+        let after = self.nonce_at(pin.number).await?;
         if before >= after {
             return Ok(false);
         }

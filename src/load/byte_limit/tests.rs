@@ -61,6 +61,14 @@ fn batches_that_waited_behind_the_expired_one_do_not_count() {
 }
 
 #[test]
+fn another_performer_s_large_batch_does_not_raise_the_limit() {
+    let limit = ByteLimit::default();
+    let half = expire(&limit, &small_tasks(20, 100)) / 2;
+    expire(&limit, &small_tasks(100, 115));
+    assert_eq!(limit.at(&base(), 125, VALIDITY).limit, half);
+}
+
+#[test]
 fn a_batch_is_not_too_large_if_one_of_its_size_has_just_executed() {
     let limit = ByteLimit::default();
     let executed = expired(&limit, &small_tasks(20, 99)).unwrap();
@@ -81,6 +89,9 @@ fn a_call_that_is_never_included_is_tried_ever_more_rarely_and_small_ones_always
         if bytes.allows(&task(1, 10_000, time)) {
             tries += 1;
             expire(&limit, &[task(1, 10_000, time)]);
+            // A smaller operation that executes does not end its wait.
+            let smaller = expired(&limit, &[task(1, 1_100, time + 11)]).unwrap();
+            limit.0.lock().include(&smaller, time, VALIDITY);
         }
         time += VALIDITY;
     }

@@ -108,7 +108,9 @@ impl Plan {
 
     async fn check(&self, check: TriggerCheck, queue: &RunQueue, origin: Origin) -> Checked {
         let context = &queue.context;
-        let _turn = if check.is_heavy { Some(queue.heavy_check.lock().await) } else { None };
+        // With a limit, because the check that has the turn is not polled while its part fetches code.
+        let turn = || tokio::time::timeout(self.part_of_slot(CHECKS_PERCENT), queue.heavy_check.lock());
+        let _turn = if check.is_heavy { Some(turn().await) } else { None };
         if context.is_pin_assumed && check.workflow.chains().next().is_some() {
             return (check.occurrence, Err(Ending::Result(LocalResult::Trouble(Trouble::Trigger))));
         }

@@ -95,12 +95,11 @@ impl Search<'_> {
     /// Whether that is certain. A run that was found stays in the queue, because a reorganisation drops what was read.
     async fn has_no_open_run(&self, id: WorkflowId, context: &SlotContext) -> bool {
         let Some(workflow) = self.scheduler.workflow(id) else { return true };
-        if self.occurrences.may_go_on(&workflow, context.slot) {
-            return false;
-        }
-        yield_to_due_work(self.rpc).await;
-        if self.occurrences.past(&workflow, context).await.is_err() || context.gate.is_void() {
-            return false;
+        if !self.occurrences.may_go_on(&workflow, context.slot) {
+            yield_to_due_work(self.rpc).await;
+            if self.occurrences.past(&workflow, context).await.is_err() || context.gate.is_void() {
+                return false;
+            }
         }
         let may_go_on = self.occurrences.may_go_on(&workflow, context.slot);
         if may_go_on {

@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use ditto_chain::internal::yield_to_due_work;
 use ditto_protocol::task::Occurrence;
 use ditto_protocol::verdict::Reason;
 use ditto_workflow::registry::Workflow;
@@ -49,7 +50,9 @@ impl Plan {
                 (check, _) => proposed.push((occurrence, check)),
             }
         }
-        self.queue_proposed(proposed, &queue, true).await;
+        for occurrence in queue.propose(proposed) {
+            self.answer_without_check(occurrence, &context).await;
+        }
 
         let mut reads = Vec::new();
         for (occurrence, workflow) in without_record {
@@ -61,30 +64,32 @@ impl Plan {
     /// Reads a workflow's executions, which may show that this slot continues its run.
     async fn queue_after_reading(&self, occurrence: Occurrence, workflow: Arc<Workflow>, queue: &RunQueue) {
         let context = &queue.context;
-        let past = context.results_until.within(self.occurrences.past(&workflow, context)).await;
+        let reading = async {
+            let _turn = queue.history_reads.acquire().await;
+            yield_to_due_work(self.target.rpc()).await;
+            self.occurrences.past(&workflow, context).await
+        };
+        let knows_executions = matches!(context.results_until.within(reading).await, Some(Ok(_)));
         let proposed = vec![(occurrence, self.proposed_check(occurrence, context))];
-        self.queue_proposed(proposed, queue, matches!(past, Some(Ok(_)))).await;
+        for occurrence in queue.propose(proposed) {
+            if knows_executions {
+                self.answer_without_check(occurrence, context).await;
+            } else {
+                self.finish.answer(occurrence, LocalResult::Trouble(Trouble::Trigger), context).await;
+            }
+        }
     }
 
-    /// Queues the checks, and answers for the occurrences without one. A rejection needs their executions to be known.
-    async fn queue_proposed(
-        &self,
-        proposed: Vec<(Occurrence, Option<TriggerCheck>)>,
-        queue: &RunQueue,
-        knows_executions: bool,
-    ) {
-        let context = &queue.context;
-        for occurrence in queue.propose(proposed) {
-            // The scheduler and the records may have changed since the slot's list was made.
-            let is_unknown = !knows_executions
-                || self.has_passed(context)
-                || context.hints.is_listed(occurrence)
-                || self.scheduler.is_uncertain(occurrence.workflow)
-                || self.may_rest_on_worker(occurrence, context);
-            let result =
-                if is_unknown { LocalResult::Trouble(Trouble::Trigger) } else { LocalResult::Refused(Reason::NotDue) };
-            self.finish.answer(occurrence, result, context).await;
-        }
+    /// Rejects an occurrence that the slot does not attempt, if that is certain.
+    async fn answer_without_check(&self, occurrence: Occurrence, context: &SlotContext) {
+        // The scheduler and the records may have changed since the slot's list was made.
+        let is_unknown = self.has_passed(context)
+            || context.hints.is_listed(occurrence)
+            || self.scheduler.is_uncertain(occurrence.workflow)
+            || self.may_rest_on_worker(occurrence, context);
+        let result =
+            if is_unknown { LocalResult::Trouble(Trouble::Trigger) } else { LocalResult::Refused(Reason::NotDue) };
+        self.finish.answer(occurrence, result, context).await;
     }
 
     /// The workflow of an occurrence that may continue a run which the index does not show.

@@ -17,7 +17,7 @@ use ditto_protocol::clock::Slot;
 use ditto_protocol::task::Occurrence;
 use ditto_workflow::registry::Workflow;
 use parking_lot::Mutex;
-use tokio::sync::{Notify, watch};
+use tokio::sync::{Notify, Semaphore, watch};
 
 use super::due::{Origin, TriggerCheck};
 use crate::pipeline::delay::OPEN_SLOTS;
@@ -25,6 +25,8 @@ use crate::pipeline::messages::{Due, SlotContext};
 
 /// Most checks of one part.
 pub(super) const LARGEST_PART: usize = 4_096;
+/// Enough reads at a time to share requests. Only an operator with an incomplete index, or a faulty performer, needs any.
+const HISTORY_READS: usize = 16;
 /// The time from a run's start to its result, on a busy machine.
 const BUSY_RUN: Duration = Duration::from_secs(1);
 
@@ -41,6 +43,8 @@ pub(super) struct RunQueue {
     pub context: Arc<SlotContext>,
     /// Held by a heavy check. One runs at a time, which leaves the other processors to cheap calls.
     pub heavy_check: tokio::sync::Mutex<()>,
+    /// Limits the reads of executions for proposed occurrences that seem not to be due.
+    pub history_reads: Semaphore,
     state: watch::Sender<State>,
     ready: Arc<Notify>,
 }
@@ -138,6 +142,7 @@ impl Queues {
         let queue = Arc::new(RunQueue {
             context,
             heavy_check: tokio::sync::Mutex::default(),
+            history_reads: Semaphore::new(HISTORY_READS),
             state: watch::Sender::default(),
             ready: self.ready.clone(),
         });

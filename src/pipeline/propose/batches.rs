@@ -32,13 +32,8 @@ impl Cutter<'_> {
     /// The batches by falling tip, and then in the tasks' order. Tasks beyond the last allowed batch are carried over.
     pub fn cut(&self, mut tasks: Vec<OwnTask>) -> Vec<Vec<OwnTask>> {
         tasks.sort_by_key(|(task, _)| Reverse(task.op.max_priority_fee));
-        let limit = self.context.bytes.get().map_or(usize::MAX, |bytes| bytes.limit);
-        let mut batches = self.by_tip(&tasks, limit);
-        // Attesters of earlier editions would take the further ones for needless.
-        let may_split = self.context.edition.rules().splits_by_bytes || limit == usize::MAX;
-        if !may_split && batches.len() > 1 && batches.len() > self.by_tip(&tasks, usize::MAX).len() {
-            batches.truncate(1);
-        }
+        let by_tip = tasks.chunk_by(|(one, _), (next, _)| one.op.max_priority_fee == next.op.max_priority_fee);
+        let mut batches: Vec<_> = by_tip.flat_map(|tasks| self.of_one_tip(tasks)).collect();
         if batches.len() > MAX_BATCHES {
             let left: usize = batches.drain(MAX_BATCHES..).map(|batch| batch.len()).sum();
             tracing::warn!(
@@ -49,19 +44,18 @@ impl Cutter<'_> {
         batches
     }
 
-    fn by_tip(&self, tasks: &[OwnTask], compressed_bytes: usize) -> Vec<Vec<OwnTask>> {
-        let by_tip = tasks.chunk_by(|(one, _), (next, _)| one.op.max_priority_fee == next.op.max_priority_fee);
-        by_tip.flat_map(|tasks| self.of_one_tip(tasks, compressed_bytes)).collect()
-    }
-
-    fn of_one_tip(&self, tasks: &[OwnTask], compressed_bytes: usize) -> Vec<Vec<OwnTask>> {
+    fn of_one_tip(&self, tasks: &[OwnTask]) -> Vec<Vec<OwnTask>> {
         let Some((first, _)) = tasks.first() else { return Vec::new() };
-        let mut limits =
-            Load { compressed_bytes, ..Load::limits(self.rules, self.context, first, self.max_message_bytes) };
+        let mut limits = Load::limits(self.rules, self.context, first, self.max_message_bytes);
         // Attesters enforce this limit on the priced batch. Twice the surcharge also covers its margins.
         limits.gas =
             limits.gas.min(self.rules.batch_gas.max(NetworkConfig::TRANSACTION_GAS).saturating_sub(2 * self.surcharge));
         let mut batches = self.fill(limits, tasks);
+        // Attesters of earlier editions would take the further batches for needless.
+        let may_split = self.context.edition.rules().splits_by_bytes || limits.compressed_bytes == usize::MAX;
+        if !may_split && batches.len() > self.fill(Load { compressed_bytes: usize::MAX, ..limits }, tasks).len() {
+            batches.truncate(1);
+        }
         let ends_short = matches!(&batches[..], [.., before, last] if last.len() < before.len());
         if ends_short && batches.len() > FEW_BATCHES && self.context.room.is_full() && !self.context.is_tipped(first) {
             batches.pop();

@@ -8,6 +8,9 @@ use crate::run::Run;
 /// Consecutive reverts that suspend even a version that pauses.
 const MOST_REVERTS: usize = 128;
 
+/// The most events that a script receives, so that a run with more has several operations.
+const SCRIPT_EVENTS: usize = 500;
+
 impl History {
     /// The slots from the last of these reverts until the next attempt; `None` if they suspend the version.
     ///
@@ -27,7 +30,8 @@ impl History {
     pub(crate) fn is_retried_early(&self, workflow: &Workflow, run: &Run, ledger: &Ledger, slot: u64) -> bool {
         let version = &run.version;
         let is_polled = version.schedule.is_none() && (version.condition.is_some() || version.waits_for_finality);
-        let has_own_pace = is_polled || version.follows_feed || run.rearms || ledger.busy_until.is_some();
+        let has_parts = ledger.busy_until.is_some() || run.events.len() > SCRIPT_EVENTS;
+        let has_own_pace = is_polled || version.follows_feed || run.rearms || has_parts;
         if has_own_pace || self.seventh.is_none_or(|from| run.due < from) {
             return false;
         }

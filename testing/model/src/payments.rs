@@ -219,7 +219,9 @@ impl Run {
             self.fails(payee) && !self.token.is_stopped
         };
         let has_reverted = |payee: u64| {
-            self.gives_up && first == Some(payee) && (!self.waits_for_evidence || ledger.reverted_payees == [payee])
+            let is_cause =
+                if self.waits_for_evidence { ledger.reverted_payees == [payee] } else { first == Some(payee) };
+            self.gives_up && is_cause
         };
         let may_skip = |payee: u64| self.version.skips_failures && (is_own_failure(payee) || has_reverted(payee));
         let is_stuck = first.is_some_and(|first| self.token.is_stopped || (self.fails(first) && !may_skip(first)));

@@ -238,7 +238,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         // An operation without calls proves nothing about the events that failed.
         let Some(skipped) = passed.skipped(!own.is_empty()) else { return Err(Failed::Nothing) };
         let events = passed.count + count;
-        let is_divisible = count > 1 && own.len() > 1;
+        let is_divisible = count > 1;
         let work = Work { calls: calls.to_vec(), events, skipped, spent, is_divisible, reads, ..self.no_work() };
         let is_tried = count > 1 || self.skips_failures() || own.iter().any(may_return_false);
         let each: Vec<&[Call]> = own.iter().filter(|_| is_tried).map(std::slice::from_ref).collect();

@@ -160,8 +160,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 
     /// The gas of calls if the real account makes them alone; `None` if they revert.
-    pub(super) async fn gas_alone(&self, session: &Session, calls: &[Call]) -> Result<Option<u64>, RpcError> {
-        Ok(match self.meter(&account::execute(calls), session.gas).await?.trial {
+    pub(super) async fn gas_alone(&self, calls: &[Call], limit: u64) -> Result<Option<u64>, RpcError> {
+        Ok(match self.meter(&account::execute(calls), limit).await?.trial {
             Trial::Works { gas } => Some(gas),
             Trial::Fails(_) => None,
         })

@@ -53,7 +53,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     too_many = size;
                     smallest = Some(Box::new(built));
                 }
-                Err(Failed::Nothing | Failed::Refused(_)) => too_few = size,
+                Err(Failed::Nothing | Failed::Refused(_) | Failed::Unproven(_)) => too_few = size,
                 Err(failed) => return Err(failed),
             }
         }

@@ -108,14 +108,17 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let Some(first) = list.items.first() else {
             return if list.further == 0 { Ok(Vec::new()) } else { Err(Refusal::Script("bad_output").into()) };
         };
-        let waits_for_free = self.pricing.edition.rules().waiting_lists;
+        let waiting_lists = self.pricing.edition.rules().waiting_lists;
         if self.skips_first() && !first.key.is_opening() {
-            if waits_for_free && !self.has_reverted_alone(&first.key) {
-                // One more revert would suspend the workflow. An operation without calls starts the count again.
+            if let Some(item) = self.reverted_item(list) {
+                let skipped = Fault::reverted_on_chain().skipped(item.key.clone(), &item.calls, false);
+                return Ok(skipped.map(Step::Skip).into_iter().collect());
+            }
+            // One more revert would suspend the workflow. An operation without calls starts the count again, but not twice
+            // in a row: a list whose keys keep changing would pay without end.
+            if !self.progress().is_some_and(|progress| progress.follows_restart) {
                 return Ok(Vec::new());
             }
-            let skipped = Fault::reverted_on_chain().skipped(first.key.clone(), &first.calls, false);
-            return Ok(skipped.map(Step::Skip).into_iter().collect());
         }
         let items = within_call_data(&list.items);
         let mut tried = self.try_list(session, items).await?;
@@ -128,7 +131,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         // An opening alone is no progress. Earlier editions know that only of a repeated one, which would take the grant's
         // amount in every run.
         let is_repeated = self.progress().is_some_and(|progress| progress.redeems_again());
-        let no_progress = usize::from(first.key.is_opening() && (waits_for_free || is_repeated));
+        let no_progress = usize::from(first.key.is_opening() && (waiting_lists || is_repeated));
         let mut steps = Vec::new();
         let mut spent = self.no_work().spent;
         let mut gas = 0;
@@ -156,13 +159,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
                     Fault::too_large(limit, session.gas)
                 }
             };
-            let is_proven = witnesses.proves(&fault) || (!waits_for_free && has_witness(item, &fault, items, &tried));
+            let is_proven = witnesses.proves(&fault) || (!waiting_lists && has_witness(item, &fault, items, &tried));
             let may_skip = self.skips_failures() && !item.key.is_opening();
             match fault.skipped(item.key.clone(), &item.calls, is_proven) {
                 Some(skipped) if may_skip => steps.push(Step::Skip(skipped)),
                 _ if steps.len() > no_progress => break,
                 _ => {
-                    let may_be_proven = may_skip && waits_for_free && fault.needs_witness();
+                    let may_be_proven = may_skip && waiting_lists && fault.needs_witness();
                     let is_hopeless = witnesses.rule_out_any() && self.run.owed.logs.is_empty();
                     let refusal = fault.refusal.at(item.key.clone());
                     return Err(if may_be_proven && !is_hopeless { Failed::Unproven(refusal) } else { refusal.into() });

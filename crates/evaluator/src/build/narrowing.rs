@@ -8,7 +8,7 @@ use ditto_workflow::registry::REVERTS;
 use super::Evaluator;
 use super::part::Work;
 use super::simulator::{Script, Simulator};
-use crate::list::Key;
+use crate::list::{Item, List};
 use crate::trailer::Narrowing;
 
 /// The most items or events of an operation, by the number of operations that have reverted in a row. After one, the dry
@@ -20,8 +20,8 @@ const LARGEST_OPERATION: usize = 512;
 impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     /// The reverts that the failing item has caused.
     fn reverts(&self) -> usize {
-        let carried = self.carried().map_or(0, |narrowing| narrowing.reverts);
-        self.progress().map_or(0, |progress| progress.reverts) + usize::from(carried)
+        let Some(progress) = self.progress() else { return 0 };
+        if self.isolates_failures() { progress.narrowed_reverts() } else { progress.reverts }
     }
 
     fn carried(&self) -> Option<Narrowing> {
@@ -39,9 +39,14 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         self.reverts() + 1 == REVERTS && may_skip && self.skips_failures()
     }
 
-    /// Whether the last operation reverted with only this item. The list may have changed since.
-    pub(super) fn has_reverted_alone(&self, key: &Key) -> bool {
-        self.progress().is_some_and(|progress| progress.reverted_items == std::slice::from_ref(key))
+    /// The item that is skipped after the reverts. The list may have changed since, so from the seventh edition on that is
+    /// the one which reverted alone, if it is still open.
+    pub(super) fn reverted_item<'l>(&self, list: &'l List) -> Option<&'l Item> {
+        if !self.pricing.edition.rules().waiting_lists {
+            return list.items.first();
+        }
+        let [key] = &self.progress()?.reverted_items[..] else { return None };
+        list.items.iter().find(|item| item.key == *key && !key.is_opening())
     }
 
     /// The search that continues after this work has succeeded.

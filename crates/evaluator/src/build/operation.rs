@@ -31,6 +31,8 @@ const USUAL_CALLS: usize = 4;
 const MAX_VALIDATION_GAS: u64 = 8_000_000;
 /// The measuring operation pays nothing. A real one also pays its prefund, and stores what it took from a daily fee limit.
 const PAYMENT_GAS: u64 = 40_000;
+/// An operation can exceed `batch_gas` and a transaction's limit, and the latter again with its surcharge.
+const TRANSACTION_LIMITS: usize = 3;
 /// Calls that use this much less under a lower limit have left out some work. Reading one word of storage costs more.
 const LEAST_WORK_GAS: u64 = 2_000;
 
@@ -139,25 +141,39 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             Trial::Fails(data) => return Err(Refusal::Reverts { data, gas: session.gas }.into()),
         };
         let may_use_all = self.published_rules().full_call_gas;
-        let with_margin = with_margin(call_gas_used);
-        let lacks_margin = with_margin > session.gas;
+        let usual = with_margin(call_gas_used);
+        let lacks_margin = usual > session.gas;
         if lacks_margin && (is_divisible || !may_use_all) {
-            return Err(Refusal::Policy(Breach::Gas { gas: with_margin, cap: session.gas.into() }).into());
+            return Err(Refusal::Policy(Breach::Gas { gas: usual, cap: session.gas.into() }).into());
         }
-        let call_gas = with_margin.saturating_add(session.spare_call_gas).min(session.gas);
+        let call_gas = usual.saturating_add(session.spare_call_gas).min(session.gas);
         let enough_gas = metered.enough_gas.or(Some(session.gas));
         let mut tried = match speculation.filter(|_| expected == Some(call_gas)) {
             Some(MaybeDone::Done(tried)) => tried,
             Some(MaybeDone::Future(trying)) => trying.await,
             _ => self.try_limit(&outline, call_gas, enough_gas, measured.clone()).await,
         }?;
-        let is_starved = tried.is_starved(call_gas_used);
-        if is_starved && may_use_all {
-            tried = Box::pin(self.try_limit(&outline, session.gas, Some(session.gas), measured)).await?;
+        let depends_on_gas = lacks_margin || tried.is_starved(call_gas_used);
+        if depends_on_gas && may_use_all {
+            tried = Box::pin(self.try_all_gas(&outline, measured)).await?;
         }
         let (task, certificate, gas_used) = tried.accepted()?;
-        let depends_on_gas = is_starved || lacks_margin;
         Ok(Built { task, certificate, gas_used, call_gas_used, depends_on_gas, reads, calls, trailer })
+    }
+
+    /// Tries the calls with all gas of the policy, less what a lone operation would exceed a transaction's limit by.
+    async fn try_all_gas(
+        &self,
+        outline: &Outline<'_>,
+        measured: Option<Result<u64, Refusal>>,
+    ) -> Result<Limited, RpcError> {
+        let all = outline.session.gas;
+        let mut tried = self.try_limit(outline, all, Some(all), measured.clone()).await?;
+        for _ in 0..TRANSACTION_LIMITS {
+            let Err(Failed::Refused(Refusal::Transaction { gas, most })) = tried.whole else { break };
+            tried = self.try_limit(outline, tried.call_gas.saturating_sub(gas - most), None, measured.clone()).await?;
+        }
+        Ok(tried)
     }
 
     /// Tries the calls and the whole operation with this gas limit. The calls are known to work with `enough_gas`, and

@@ -14,6 +14,9 @@ use crate::trailer::Spent;
 
 /// Most reverting items that one operation skips. Each needs its own dry run.
 const MAX_REVERTED: usize = 64;
+/// An opening is cheap if it uses at most one of this many parts of an operation's gas. The item after it is tried with that
+/// much more, because it may have an operation of its own.
+const OPENING_PARTS: u64 = 4;
 
 /// The result of trying an item after the ones before it.
 pub(super) enum Tried {
@@ -69,8 +72,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         let allowed: Vec<&[Call]> = allowed.map(|(item, _)| &item.calls[..]).collect();
         let mut outcomes = self.try_items(session, &allowed).await?.into_iter();
         // From the seventh edition on, the opening does not execute before an item that fails. So that item is judged now.
-        let waits_for_free = self.pricing.edition.rules().waiting_lists;
-        let opening = items.first().filter(|first| waits_for_free && first.key.is_opening());
+        let waiting_lists = self.pricing.edition.rules().waiting_lists;
+        let opening = items.first().filter(|first| waiting_lists && first.key.is_opening());
         let mut reverted = 0;
         let mut gas_left = session.gas;
         let mut trials = Vec::new();
@@ -85,7 +88,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             if let Ok(Outcome { ok, gasUsed, .. }) = &outcome {
                 let gas: u64 = gasUsed.saturating_to();
                 // It may only have run out of the gas that the items before it left. The next operation shows that.
-                let follows_cheap_opening = opening.is_some() && trials.len() == 1 && gas_left >= session.gas / 4 * 3;
+                let follows_cheap_opening =
+                    opening.is_some() && trials.len() == 1 && session.gas - gas_left <= session.gas / OPENING_PARTS;
                 if !ok && gas_left < session.gas && gas >= gas_left / 2 && !follows_cheap_opening {
                     break;
                 }
@@ -119,12 +123,13 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if outcome.returnedFalse || fault.blame == Blame::Run {
             return Ok(Tried::Fails(fault));
         }
-        let mut gas = self.gas_alone(session, &item.calls).await?;
+        let mut gas = self.gas_alone(&item.calls, session.gas).await?;
         if let Some(opening) = opening
             && gas.is_none()
             && !item.key.is_opening()
         {
-            gas = self.gas_alone(session, &[&opening.calls[..], &item.calls].concat()).await?;
+            let calls = [&opening.calls[..], &item.calls].concat();
+            gas = self.gas_alone(&calls, session.gas + session.gas / OPENING_PARTS).await?;
         }
         Ok(gas.map_or(Tried::Fails(fault), Tried::WorksAlone))
     }
@@ -134,7 +139,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if estimated_limit(gas, 0) <= session.gas || !self.published_rules().full_call_gas {
             return Ok(Tried::Works(gas));
         }
-        Ok(self.gas_alone(session, &item.calls).await?.map_or(Tried::Works(gas), Tried::WorksAlone))
+        Ok(self.gas_alone(&item.calls, session.gas).await?.map_or(Tried::Works(gas), Tried::WorksAlone))
     }
 
     /// The fault of an item that does not work, or that is too large for an operation.

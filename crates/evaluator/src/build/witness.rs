@@ -19,7 +19,7 @@ use super::failures::{Fault, estimated_limit};
 use super::session::Session;
 use super::simulator::{Script, Simulator, item_meter_call};
 use super::{Evaluator, Failed, Ran};
-use crate::list::{Item, Key, List};
+use crate::list::{Item, List};
 use crate::owed::Progress;
 use crate::trailer::Spent;
 
@@ -33,16 +33,18 @@ const MAX_EVENTS: usize = 8;
 /// What a search has found out about the items beside the failing ones.
 #[derive(Default)]
 pub(super) struct Witnesses {
+    /// Before the seventh edition, any working item proves every failure.
+    is_by_contract: bool,
     /// Whether an item works.
     any: bool,
     /// The contracts that a working item calls.
     working: HashSet<Address>,
-    /// The first item that calls each contract.
-    callers: HashMap<Address, Key>,
+    /// The first item that calls each contract. Another list may use its key for other calls.
+    callers: HashMap<Address, Item>,
     /// The contracts that several items call.
     shared: HashSet<Address>,
-    /// Whether the search goes on, or has ended early. Any contract may then turn out to be shared.
-    has_unseen_items: bool,
+    /// Whether the search has gone as far as it may. Until then, any contract may turn out to be shared.
+    is_exhausted: bool,
     /// Whether an item got no trial with all gas.
     has_untried_items: bool,
 }
@@ -50,8 +52,12 @@ pub(super) struct Witnesses {
 impl Witnesses {
     /// Whether a failure is its item's own.
     pub(super) fn proves(&self, fault: &Fault) -> bool {
-        let Some(contract) = fault.contract else { return self.any };
-        self.working.contains(&contract) || (self.any && !self.has_unseen_items && !self.shared.contains(&contract))
+        match fault.contract {
+            Some(contract) if self.is_by_contract => {
+                self.working.contains(&contract) || (self.any && self.is_exhausted && !self.shared.contains(&contract))
+            }
+            _ => self.any,
+        }
     }
 
     /// Whether all open items are known to fail.
@@ -62,7 +68,7 @@ impl Witnesses {
     fn add_callers(&mut self, items: &[Item]) {
         for item in items.iter().filter(|item| !item.key.is_opening()) {
             for contract in contracts(item) {
-                if *self.callers.entry(contract).or_insert_with(|| item.key.clone()) != item.key {
+                if *self.callers.entry(contract).or_insert_with(|| item.clone()) != *item {
                     self.shared.insert(contract);
                 }
             }
@@ -81,8 +87,6 @@ impl Witnesses {
 struct Search<'a> {
     session: &'a Session,
     faults: Vec<&'a Fault>,
-    /// Before the seventh edition, any working item proves every failure.
-    is_by_contract: bool,
     found: Witnesses,
     /// The runs of the script that it may still make.
     runs_left: usize,
@@ -90,7 +94,7 @@ struct Search<'a> {
 
 impl Search<'_> {
     fn is_done(&self) -> bool {
-        if self.is_by_contract { self.faults.iter().all(|fault| self.found.proves(fault)) } else { self.found.any }
+        self.faults.iter().all(|fault| self.found.proves(fault))
     }
 
     /// Whether it would prove more if this item works.
@@ -114,8 +118,8 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     ) -> Result<Witnesses, Failed> {
         let owed = self.run.owed;
         let is_by_contract = self.pricing.edition.rules().waiting_lists;
-        let found = Witnesses { has_unseen_items: is_by_contract, ..Witnesses::default() };
-        let mut search = Search { session, faults: Vec::new(), is_by_contract, found, runs_left: MAX_PAGES };
+        let found = Witnesses { is_by_contract, ..Witnesses::default() };
+        let mut search = Search { session, faults: Vec::new(), found, runs_left: MAX_PAGES };
         for (item, fault) in list.items.iter().zip(faults).filter(|(item, _)| !item.key.is_opening()) {
             match fault {
                 Some(fault) if fault.needs_witness() => search.faults.push(fault),
@@ -127,20 +131,21 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         if !is_by_contract && owed.more && self.progress().is_some_and(|progress| !progress.listed_until.is_empty()) {
             search.found.any = true;
         }
-        if search.faults.is_empty() || search.is_done() {
+        if search.is_done() {
             return Ok(search.found);
-        }
-        if is_by_contract {
-            search.found.add_callers(&list.items);
         }
         if faults.len() < list.open() {
             let progress = self.progress().cloned().unwrap_or_default();
             let more = owed.more || events < owed.logs.len();
-            self.search_list(&mut search, list.clone(), (&owed.logs[..events], more), progress).await?;
+            self.search_list(&mut search, list.clone(), &owed.logs[..events], more, progress).await?;
+        } else {
+            search.found.add_callers(&list.items);
         }
         if is_by_contract {
             self.search_later_events(&mut search, &[&owed.logs[events..], &owed.later].concat()).await?;
-            search.found.has_unseen_items = search.is_done();
+        }
+        if !search.is_done() {
+            search.found.is_exhausted = true;
         }
         Ok(search.found)
     }
@@ -150,13 +155,12 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         &self,
         search: &mut Search<'_>,
         mut page: List,
-        (events, more): (&[Event], bool),
+        events: &[Event],
+        more: bool,
         mut progress: Progress,
     ) -> Result<(), Failed> {
         loop {
-            if search.is_by_contract {
-                search.found.add_callers(&page.items);
-            }
+            search.found.add_callers(&page.items);
             self.search_page(search, &page.items).await?;
             search.runs_left = search.runs_left.saturating_sub(1);
             if search.is_done() || page.further == 0 {
@@ -186,7 +190,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
             let ran = self.script.run_after(events, more, &Progress::default()).await;
             let has_failed = !matches!(ran.outcome, Outcome::Calls(_) | Outcome::NothingToDo);
             match List::read(self.own_calls(&calls_of(ran)?)) {
-                Some(list) => self.search_list(search, list, (events, more), Progress::default()).await?,
+                Some(list) => self.search_list(search, list, events, more, Progress::default()).await?,
                 None => search.runs_left -= 1,
             }
             // The script may get through fewer events.

@@ -93,6 +93,7 @@ impl<H: History> AtSlot<'_, H> {
             listed_until,
             has_successor,
             narrowing: part.narrowing,
+            follows_restart: part.left > 0 && part.keys().next().is_none(),
             ..self.beginning(past, part.due)
         };
         Ok(Decided { due_slot: part.due, evidence, owed: self.with_progress(workflow, past, owed, progress).await? })

@@ -4,7 +4,6 @@
 //! An operation that leaves events spends another kind of number, so that the next one follows. It is made even with
 //! nothing to do, or a few hundred worthless events would hide the ones after them.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use ditto_protocol::clock::Slot;
@@ -59,36 +58,31 @@ impl Waiting {
 
     /// The next operation's events. While a list is unfinished, the script gets only the events that it was made from.
     pub(super) fn next(self, listed_until: &Cursor, keeps_later: bool) -> Owed {
-        let searched = if keeps_later { self.searched() } else { Vec::new() };
         let is_listed = self.is_listed(listed_until);
         let (offered, later): (Vec<Event>, Vec<Event>) =
             self.logs.into_iter().partition(|log| !is_listed || listed_until.has_passed(log));
         let (run, rest) = next_run(&offered);
         let more = !rest.is_empty() || !later.is_empty();
-        let offered: BTreeSet<_> = run.iter().map(place).collect();
-        Owed {
-            logs: run.into(),
-            more,
-            later: searched.into_iter().filter(|log| !offered.contains(&place(log))).collect(),
-            part: more,
-            follows_backlog: self.follows_backlog,
-            cursor: self.end.clone().before(rest.iter().chain(&later)),
-            end: self.end,
-            ..Owed::default()
-        }
+        let cursor = self.end.clone().before(rest.iter().chain(&later));
+        let logs: Arc<[Event]> = run.into();
+        let later = if keeps_later { searched_after(&logs, [offered, later, self.behind]) } else { Vec::new() };
+        let follows_backlog = self.follows_backlog;
+        Owed { logs, more, later: later.into(), part: more, follows_backlog, cursor, end: self.end, ..Owed::default() }
     }
+}
 
-    /// The events of the first [`SEARCHED_RUNS`] runs. All operators have found these, and some have found more.
-    fn searched(&self) -> Vec<Event> {
-        let mut all = [&self.logs[..], &self.behind[..]].concat();
-        all.sort_by_key(place);
-        let mut count = 0;
-        for _ in 0..SEARCHED_RUNS {
-            count += next_run(&all[count..]).0.len();
-        }
-        all.truncate(count);
-        all
+/// The events of the first [`SEARCHED_RUNS`] runs, without those of this `run`. All operators have found these, and some have
+/// found more.
+fn searched_after(run: &[Event], waiting: [Vec<Event>; 3]) -> Vec<Event> {
+    let mut all: Vec<Event> = waiting.into_iter().flatten().collect();
+    all.sort_by_key(place);
+    let mut count = 0;
+    for _ in 0..SEARCHED_RUNS {
+        count += next_run(&all[count..]).0.len();
     }
+    all.truncate(count);
+    all.retain(|log| run.binary_search_by_key(&place(log), place).is_err());
+    all
 }
 
 /// An event's place in the order of all events.

@@ -29,8 +29,8 @@ use ditto_protocol::evidence::Observation;
 use ditto_protocol::network::{Edition, NetworkConfig, PinTimes};
 use ditto_protocol::proposal::Pin;
 use ditto_workflow::internal::finality;
-use ditto_workflow::registry::Workflow;
 use ditto_workflow::registry::due_slots::Pace;
+use ditto_workflow::registry::{REVERTS, Workflow};
 
 pub use self::conditions::{Fired, all_fired};
 use self::history::{History, Unknown};
@@ -248,7 +248,7 @@ impl<H: History> AtSlot<'_, H> {
         if continues_list || !progress.listed_until.is_empty() {
             Box::pin(self.add_handled(workflow, past, &mut progress)).await?;
         }
-        if self.skips_on_evidence(workflow) && progress.has_isolated_revert() {
+        if self.skips_on_evidence(workflow) && progress.narrowed_reverts() + 1 == REVERTS {
             progress.reverted_items = Box::pin(self.last_items(workflow, past)).await?;
         }
         Ok(Owed { follows_backlog: past.has_backlog(), progress: Some(Arc::new(progress)), ..owed })

@@ -14,9 +14,6 @@ use serde_json::{Value, json};
 const PATIENCE: Duration = Duration::from_secs(15);
 /// This many answers in a row must show the block, because they may come from different backends.
 const AGREEING_ANSWERS: usize = 4;
-/// An estimate is tried this often at a block that a backend may lack.
-const ESTIMATE_TRIES: usize = 6;
-const ESTIMATE_PAUSE: Duration = Duration::from_millis(500);
 
 /// Waits until the endpoint's latest block is at least this one.
 pub(super) async fn await_block(rpc: &Rpc, block: u64, poll: Duration) {
@@ -39,15 +36,12 @@ pub(super) async fn await_block(rpc: &Rpc, block: u64, poll: Duration) {
 /// contract does not exist yet.
 pub(super) async fn estimate_after(rpc: &Rpc, call: &Value, block: u64) -> Result<u64, RpcError> {
     let block = U64::from(latest(rpc).await?.max(block));
-    for _ in 0..ESTIMATE_TRIES {
-        match estimate(rpc, &json!([call, block])).await {
-            Ok(gas) => return Ok(gas),
-            Err(RpcError::Reverted(_)) => break,
-            Err(_) => sleep(ESTIMATE_PAUSE).await,
-        }
+    // The client repeats a request whose block a backend lacks.
+    match estimate(rpc, &json!([call, block])).await {
+        // Some nodes take no block.
+        Err(RpcError::Node { .. }) => estimate(rpc, &json!([call])).await,
+        estimate => estimate,
     }
-    // Some nodes take no block, and a call may need the time of the next one.
-    estimate(rpc, &json!([call])).await
 }
 
 pub(super) async fn estimate(rpc: &Rpc, parameters: &Value) -> Result<u64, RpcError> {

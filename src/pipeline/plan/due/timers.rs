@@ -72,7 +72,9 @@ impl Occurrences {
         let every = self.network.attempt_every_in(open.unwrap_or(from));
         let mut slots = from..=due.unwrap_or(from + every * (1 + MAX_BACKOFF_PERIODS));
         let last_part = self.last_part(workflow, from).filter(|last| from <= self.last_slot_after(workflow, *last));
-        let known = AttemptInputs { origin: Origin::Own, executed: None };
+        // A slow check can end the wait for an operation at any time, so that wait must not delay the timer.
+        let executed = if context.edition.rules().attempts_every_slot { Some(None) } else { None };
+        let known = AttemptInputs { origin: Origin::Own, executed };
         // A served due time needs only its regular attempts, because a reorganisation makes the scheduler ask again.
         let is_served = context.edition.rules().attempts_every_slot
             && open.is_some_and(|due_slot| self.executions.served_in(workflow, due_slot, context).is_some());

@@ -44,6 +44,14 @@ fn a_call_without_room_for_the_margin_gets_all_gas_and_others_keep_their_limit()
 }
 
 #[test]
+fn the_limit_leaves_room_for_the_rest_of_the_transaction() {
+    let mut run = published_at(SEVENTH, Run::of_calls(vec![call(VAULT, 100_000, Behaviour::NeedsAllGas)]));
+    run.ledger.policy.maxCallGas = 30_000_000;
+    let built = run.built();
+    assert!(built.task.op.call_gas > 13_000_000 && run.network.fits(&[built.task]));
+}
+
+#[test]
 fn items_and_events_keep_their_margin_unless_one_needs_all_gas() {
     let calls = || each([work(300_000), work(300_000), work(690_000)]);
     let mut list = published_at(SEVENTH, Run::of_items(calls()));

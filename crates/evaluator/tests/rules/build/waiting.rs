@@ -103,7 +103,13 @@ fn reverts_on_the_chain_skip_only_the_item_that_caused_them() {
     run.progress.reverted_items = vec![Key::new("0")];
     assert_skips(&run.built(), &[("0", Failure::RevertedOnChain)]);
 
+    run.progress.reverted_items = vec![Key::new("1")];
+    assert_skips(&run.built(), &[("1", Failure::RevertedOnChain)]);
+
     run.progress.reverted_items = vec![Key::new("another")];
+    run.progress.follows_restart = true;
+    assert_eq!(executed(&run.built()), "0", "a second restart could repeat for ever");
+    run.progress.follows_restart = false;
     let restart = run.step();
     assert!(restart.calls.is_empty() && part(&restart).skipped.is_empty());
     run.progress.reverts = 0;
