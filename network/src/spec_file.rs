@@ -26,6 +26,9 @@ const VAULT_SLOT_MS: u64 = 96_000;
 const LEAST_DEADLINE: u64 = 3;
 /// Seconds for which an event can trigger a workflow with `overlap`: several attempts.
 const EVENT_CATCH_UP: u64 = 90;
+/// How far a new file's first block lies before the latest one. A provider may answer the next command from a backend
+/// that lags, and a first block above that backend's latest one is refused.
+const BACKEND_LAG_BLOCKS: u64 = 16;
 const GAS_TERMS_HEADING: &str = "\
 # The gas that a submission reserves. This chain has Glamsterdam's storage prices, so the contract's defaults are too low.
 [gas_terms]";
@@ -58,7 +61,8 @@ pub fn init(planner: &mut Planner, founding: &Founding) -> Result<String> {
         "{name} is chain {chain}, but `--node-url` is on chain {found}; change one of them"
     );
     let head = planner.head(chain)?;
-    let text = adapt_to_node(planner, template(founding, head.number, head.timestamp))?;
+    let first_block = head.number.saturating_sub(BACKEND_LAG_BLOCKS);
+    let text = adapt_to_node(planner, template(founding, first_block, head.timestamp))?;
     parse(Path::new("the new file"), &text)?;
     if is_for_tests(founding.preset) {
         planner.note("`sets.settle_seconds` is 0, so governance gives no notice; keep only test funds in this network");

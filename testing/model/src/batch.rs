@@ -29,6 +29,8 @@ pub struct Batch {
     pub neighbours: Vec<Shape>,
     /// Whether a transaction of the aggregator was recently cancelled or has reverted. Batches may be smaller then.
     pub follows_cancellation: bool,
+    /// Whether its performer is a liar that changes prices. It may waive the surcharge of older publications.
+    pub may_waive: bool,
     pub executed: Vec<Operation>,
     pub receipt: Receipt,
 }
@@ -110,8 +112,8 @@ impl History {
         let cost = u128::from(gas_used) * base_fee;
         // The base fee may pass an operation's limit after its transaction was sent.
         let repays = |operation: &Operation| {
-            let has_surcharge =
-                self.is_binding(operation) || (operation.knows_surcharges && self.has_seventh(batch.slot));
+            let is_charged = operation.knows_surcharges && self.has_seventh(batch.slot) && !batch.may_waive;
+            let has_surcharge = self.is_binding(operation) || is_charged;
             has_surcharge && operation.max_fee >= base_fee
         };
         let is_whole = batch.executed.len() as u64 == batch.shape.operations;

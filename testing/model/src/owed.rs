@@ -310,16 +310,23 @@ impl Moment<'_> {
 
     /// A backlog expires with its last success, and not event by event.
     fn has_backlog(&self) -> bool {
-        let is_recent = |last, chain| self.history.pin_time_on(chain, last) > self.unexpired_since(chain);
-        self.ledger.backlog.is_some_and(|last| self.running.version.filters.iter().any(|of| is_recent(last, of.chain)))
+        self.ledger.backlog.is_some_and(|last| self.is_recent(last))
+    }
+
+    /// Whether the pins of a slot lie after the start and the expiry.
+    fn is_recent(&self, slot: u64) -> bool {
+        let is_after = |chain| self.history.pin_time_on(chain, slot) > self.unexpired_since(chain);
+        self.running.version.filters.iter().any(|filter| is_after(filter.chain))
     }
 
     /// The matching events between the cursor and a horizon that have not expired, by chain and position.
     fn waiting(&self, horizon: &Positions) -> Vec<Waiting> {
         let Running { version, events_since, .. } = self.running;
+        // The events that arrived during a run in several operations also expire with its last success.
+        let are_kept = self.ledger.backlog.or(self.ledger.busy_until).is_some_and(|last| self.is_recent(last));
         let mut waiting = Vec::new();
         for (&chain, &end) in horizon {
-            let since = if self.has_backlog() { events_since } else { self.unexpired_since(chain) };
+            let since = if are_kept { events_since } else { self.unexpired_since(chain) };
             let blocks = self.history.blocks(chain, self.slot, 0);
             let all = blocks.flat_map(|block| block.events.iter().map(|event| (block.time, event)));
             let cursor = self.ledger.cursor.get(&chain).copied().unwrap_or(0);

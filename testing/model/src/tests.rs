@@ -357,3 +357,12 @@ fn with_overlap_count_and_interval_hold() {
     assert_eq!(with(3, 0, &[7, 11, 15]), Err(Violation::NotOwed { slot: 15, reason: Reason::Served }));
     assert_eq!(with(2, 0, &[7]), Err(Violation::Missed { slot: 22, due: 10 }));
 }
+
+#[test]
+fn an_event_that_arrives_during_a_long_run_expires_with_its_last_success() {
+    let actions = [publish(1, 1, Version { late_hours: 0, payments: Payments::PerEvent, ..on(&[]) })];
+    let history = fifth(0, &[2, 3, 4, 6]);
+    let patience = Patience { healthy: 0..0, ..PATIENCE };
+    let parts = [paid(1, 5, &[2]), paid(1, 250, &[3]), paid(1, 500, &[4]), paid(1, 502, &[6])];
+    assert_eq!(history.judge(&workflow(&actions, &parts), &patience), Ok(()));
+}

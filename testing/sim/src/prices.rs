@@ -1,5 +1,6 @@
 //! Checks what accounts paid and submitters earned, by translating each executed batch for the [model](ditto_model).
 
+use alloy::primitives::Address;
 use alloy::sol_types::{SolCall, SolEvent};
 use ditto_chain::bindings::EntryPoint::UserOperationEvent;
 use ditto_chain::bindings::attestation_center::AttestationCenter::submitCall;
@@ -8,6 +9,7 @@ use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::proposal::{BatchId, ProposedBatch};
 
 use crate::chain::{Block, Executed, Log, Receipt, TARGET, exchange, token};
+use crate::liar::Lie;
 use crate::sessions::MAX_CALL_GAS;
 use crate::workflows::max_fee;
 use crate::world::World;
@@ -81,6 +83,7 @@ impl World {
             is_only_batch: proposed.batch_hashes.len() == 1,
             neighbours: index.checked_sub(1).into_iter().chain([index + 1]).filter_map(at).map(shape).collect(),
             follows_cancellation: self.follows_cancellation(block),
+            may_waive: self.is_greedy(proposed.proposal.performer),
             executed: executed.iter().map(|executed| self.operation(proposed, executed)).collect::<Option<_>>()?,
             receipt: ditto_model::Receipt {
                 base_fee: block.base_fee,
@@ -88,6 +91,11 @@ impl World {
                 earned: receipt.earned,
             },
         })
+    }
+
+    fn is_greedy(&self, performer: Address) -> bool {
+        let mut liars = self.nodes.iter().filter_map(|node| node.liar.as_ref());
+        liars.any(|liar| liar.lie == Lie::Greedy && liar.signer.address() == performer)
     }
 
     fn follows_cancellation(&self, block: &Block) -> bool {

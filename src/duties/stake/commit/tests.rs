@@ -32,7 +32,7 @@ impl Script for Chain {
             "eth_call" => json!(Bytes::from(jailedCall::abi_encode_returns(&self.jailed))),
             "eth_estimateGas" if self.refuses => return Err("execution reverted"),
             "eth_estimateGas" => json!("0x5208"),
-            "eth_maxPriorityFeePerGas" => json!("0x1"),
+            "eth_blockNumber" | "eth_maxPriorityFeePerGas" => json!("0x1"),
             "eth_getTransactionCount" => json!(U64::from(self.sent)),
             "eth_sendRawTransaction" => {
                 self.sent += 1;

@@ -56,8 +56,9 @@ impl Announcement {
         ];
         lines.extend((3..=5).map(|edition| format!("#: network.edition_{edition}_from = 0")));
         lines.extend(postponed.or(network.edition_6_from).map(|from| format!("{SIXTH_EDITION} = {from}")));
-        let seventh = network.edition_7_from.filter(|from| *from == 0);
-        lines.extend(seventh.map(|from| format!("#: network.edition_7_from = {from}")));
+        if postponed.is_none() {
+            lines.extend(network.edition_7_from.map(|from| format!("#: network.edition_7_from = {from}")));
+        }
         lines.push(more.to_owned());
         let founding_tip = network.terms(network.edition(0)).priority_fee_wei;
         Self { text: lines.join("\n"), time, founding_tip, lower_from: None }

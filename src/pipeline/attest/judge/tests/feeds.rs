@@ -77,6 +77,7 @@ async fn judge(
     let context =
         Arc::new(SlotContext { edition: Edition::Three, ..Arc::into_inner(context(SLOT, &bench.signers)).unwrap() });
     let due = is_due.then_some(occurrence).into_iter().collect();
+    bench.judge.open.clear();
     bench.judge.note(Note::Planned { context: context.clone() });
     bench.judge.note(Note::Added { slot: SLOT, due });
     bench.judge.note(Note::Listed { slot: SLOT });
