@@ -60,11 +60,14 @@ impl Budget {
         }
     }
 
-    /// Records that a slot has runs for which it lacks time or room. The next slot leaves out those that it began,
-    /// because their operations may not be proposed yet.
+    /// Records that a slot has runs for which it lacks time or room. After a lack of time, the next slot leaves out those
+    /// that it began, because their operations may not be proposed yet.
     pub(crate) fn note_shortage(&self, slot: Slot, deferral: Deferral) {
         self.control.note_shortage(slot, deferral);
-        self.in_flight.overloaded(slot);
+        match deferral {
+            Deferral::NoTime => self.in_flight.lacked_time(slot),
+            Deferral::NoRoom => self.in_flight.overloaded(slot),
+        }
     }
 
     /// The latest time at which a run can begin under load. It must reach the first performer's proposal, or a later one

@@ -61,6 +61,8 @@ struct Records {
     begun: HashMap<WorkflowId, Slot>,
     /// The last slot that had more work than time or room.
     overloaded: Option<Slot>,
+    /// The last slot that had more work than time.
+    late: Option<Slot>,
     nothing: HashMap<WorkflowId, Slot>,
     /// The recent changes of `nothing`, in order: the slot whose pin they rest on, the workflow, and its record before.
     undo: VecDeque<(Slot, WorkflowId, Slot)>,
@@ -172,7 +174,7 @@ impl InFlight {
 
     /// Records the workflows that this operator attempts in an overloaded slot.
     pub fn attempts(&self, slot: Slot, workflows: impl IntoIterator<Item = WorkflowId>) {
-        self.overloaded(slot);
+        self.lacked_time(slot);
         workflows.into_iter().for_each(|workflow| self.began(workflow, slot));
     }
 
@@ -189,15 +191,22 @@ impl InFlight {
         *last = Some(last.map_or(slot, |last| newer(last, slot)));
     }
 
+    /// As [`Self::overloaded`], for a lack of time. The slot's last operations are then proposed after the next plan.
+    pub(crate) fn lacked_time(&self, slot: Slot) {
+        self.overloaded(slot);
+        let last = &mut self.known().late;
+        *last = Some(last.map_or(slot, |last| newer(last, slot)));
+    }
+
     /// Whether this slot or a later one was overloaded.
     pub(super) fn was_overloaded(&self, since: Slot) -> bool {
         self.known().overloaded >= Some(since)
     }
 
-    /// Whether the previous slot was overloaded, and began a run of a workflow that the chain does not show yet.
+    /// Whether the previous slot lacked time, and began a run of a workflow that the chain does not show yet.
     pub(super) fn was_just_attempted(&self, workflow: WorkflowId, slot: Slot) -> bool {
         let known = self.known();
-        known.begun.get(&workflow).is_some_and(|begun| begun + 1 == slot && known.overloaded >= Some(*begun))
+        known.begun.get(&workflow).is_some_and(|begun| begun + 1 == slot && known.late >= Some(*begun))
     }
 
     /// Whether a workflow's check in a slot will probably find an operation that is in flight, or has just executed.
@@ -417,6 +426,8 @@ mod tests {
         let in_flight = InFlight::default();
         in_flight.began(7, 20);
         assert!(!in_flight.was_just_attempted(7, 21));
+        in_flight.overloaded(20);
+        assert!(!in_flight.was_just_attempted(7, 21), "a full chain delays no proposal");
         in_flight.attempts(20, [8]);
         in_flight.executed(7, Some(17));
         assert_eq!([7, 8, 9].map(|workflow| in_flight.was_just_attempted(workflow, 21)), [true, true, false]);
