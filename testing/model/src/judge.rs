@@ -164,7 +164,7 @@ impl History {
             let may_end = is_finished || is_refused || (run.has_successor && has_nothing_to_run);
             return if run.open.is_some() && may_end { Ok(()) } else { Err(Violation::WrongEffect { slot, effect }) };
         }
-        let leaves_events = self.check_events(execution, run)?;
+        let leaves_events = self.check_events(execution, run, ledger)?;
         // A module without cursors records every part of a backlog, also the last one.
         let ends_backlog = ledger.backlog.is_some() && self.fifth.is_some_and(|fifth| !fifth.has_parts);
         if run.rearms != (effect == Effect::Rearmed) || (effect == Effect::Idle && !leaves_events && !ends_backlog) {
@@ -178,7 +178,7 @@ impl History {
     }
 
     /// Checks that an execution takes the oldest events of each chain, and returns whether it leaves any.
-    fn check_events(&self, execution: &Execution, run: &Run) -> Result<bool, Violation> {
+    fn check_events(&self, execution: &Execution, run: &Run, ledger: &Ledger) -> Result<bool, Violation> {
         let slot = execution.slot;
         let consumed = run.consumed_by(execution);
         if let Some(&event) = consumed.iter().find(|id| run.events.iter().all(|event| event.id != **id)) {
@@ -188,8 +188,11 @@ impl History {
             run.events.iter().partition(|event| consumed.contains(&event.id));
         // The call that precedes a list's items can have an operation of its own.
         let does_other_work = run.has_items_after(execution) || execution.part.redemptions > 0;
+        // So can the new count of reverts, if the item that reverted last has left the list.
+        let has_left = |payee: &u64| run.events.iter().all(|event| event.id != *payee);
+        let counts_again = run.gives_up && run.waits_for_evidence && ledger.reverted_payees.iter().all(has_left);
         let is_passed = |event: &&&Waiting| {
-            (taken.is_empty() && !does_other_work)
+            (taken.is_empty() && !does_other_work && !counts_again)
                 || taken.iter().any(|other| other.chain == event.chain && other.position > event.position)
         };
         if let Some(event) = left.iter().find(is_passed) {
