@@ -316,7 +316,7 @@ impl Propose {
         };
         let tasks = selection.candidates();
         let candidates = tasks.len();
-        let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(steps, &tasks) };
+        let earlier = if tasks.is_empty() { Vec::new() } else { selection.earlier(steps) };
         let Some(sequencer) = self.sequencer.clone().filter(|_| candidates + earlier.len() > 1) else {
             return Some(tasks);
         };

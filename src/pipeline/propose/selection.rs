@@ -46,9 +46,9 @@ impl Selection<'_> {
         covered(tasks, context, |task| self.prices.binding_surcharge(task))
     }
 
-    /// Of the operations in flight, those that may execute before these candidates.
-    pub fn earlier(&self, mut steps: Vec<Earlier>, candidates: &[OwnTask]) -> Vec<Earlier> {
-        let mut nonces: HashSet<_> = candidates.iter().map(|(task, _)| (task.op.sender, task.op.nonce)).collect();
+    /// Of the operations in flight, those that may execute before this proposal: one for each nonce.
+    pub fn earlier(&self, mut steps: Vec<Earlier>) -> Vec<Earlier> {
+        let mut nonces = HashSet::new();
         steps.retain(|Earlier { workflow, step, .. }| {
             !self.never_executes(*workflow) && nonces.insert((step.account, step.nonce))
         });

@@ -3,6 +3,8 @@
 //! Each operation has passed its dry run alone, but many may sell into one pool or spend one balance. Those that would
 //! revert are left out, and wait for a later slot. This decides no verdict.
 
+use std::collections::HashSet;
+
 use alloy::primitives::{Address, B256, Bytes, U256};
 use ditto_chain::internal::CallSequence::{self, Step};
 use ditto_chain::internal::StepResult;
@@ -59,8 +61,10 @@ impl Sequencer {
         Ok(())
     }
 
-    /// The candidates that succeed after the `earlier` operations and each other. They may overtake those with a lower tip,
-    /// so they must also succeed without them.
+    /// The candidates that succeed after the `earlier` operations and each other.
+    ///
+    /// A candidate may repeat an earlier operation that is overdue. That one can still execute even if the candidate is left
+    /// out, so it keeps its place against all new ones.
     pub(super) async fn passing(
         &self,
         earlier: Vec<Earlier>,
@@ -68,6 +72,32 @@ impl Sequencer {
         pin: B256,
         until: Deadline,
     ) -> Vec<OwnTask> {
+        let own_nonce = |(task, _): &OwnTask| (task.op.sender, task.op.nonce);
+        let earlier_nonce = |other: &Earlier| (other.step.account, other.step.nonce);
+        let in_flight: HashSet<_> = earlier.iter().map(earlier_nonce).collect();
+        let proposed: HashSet<_> = candidates.iter().map(own_nonce).collect();
+        let (repeats, new) = candidates.iter().cloned().partition(|own| in_flight.contains(&own_nonce(own)));
+        let unrepeated = earlier.iter().filter(|other| !proposed.contains(&earlier_nonce(other))).cloned().collect();
+        let (repeats, new) = futures::join!(
+            self.passing_by_tip(unrepeated, repeats, pin, until),
+            self.passing_by_tip(earlier, new, pin, until)
+        );
+        let passing: HashSet<_> = repeats.iter().chain(&new).map(|(task, _)| task.occurrence).collect();
+        candidates.retain(|(task, _)| passing.contains(&task.occurrence));
+        candidates
+    }
+
+    /// Candidates may overtake the earlier operations with a lower tip, so they must also succeed without those.
+    async fn passing_by_tip(
+        &self,
+        earlier: Vec<Earlier>,
+        mut candidates: Vec<OwnTask>,
+        pin: B256,
+        until: Deadline,
+    ) -> Vec<OwnTask> {
+        if candidates.is_empty() {
+            return candidates;
+        }
         let tip = candidates.iter().map(|(task, _)| task.op.max_priority_fee).max().unwrap_or_default();
         if earlier.iter().any(|other| other.tip < tip) {
             let ahead = earlier.iter().filter(|other| other.tip >= tip).map(|other| other.step.clone()).collect();

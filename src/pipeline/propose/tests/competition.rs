@@ -9,6 +9,7 @@ use ditto_workflow::dry_run::{BENEFICIARY, DryRuns};
 use serde_json::{Value, json};
 
 use super::*;
+use crate::pipeline::unexecuted::SlotView;
 
 /// An endpoint at which the first three operations of a sequence succeed.
 #[derive(Debug)]
@@ -36,6 +37,10 @@ impl MockTransport for ShallowPool {
 
 /// The proposal of a rank for which five operations are due.
 async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<Vec<u64>> {
+    in_shallow_pool_after(SlotContext::bare(SLOT - 1).view(), rank, in_flight, seen).await
+}
+
+async fn in_shallow_pool_after(earlier: SlotView, rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<Vec<u64>> {
     let mut config = ChainConfig::new(vec!["http://127.0.0.1:1".into()]);
     config.evm.calls = CallsAt::Node;
     config.timeout_ms = ditto_testing::PATIENCE_MS;
@@ -46,7 +51,6 @@ async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<
     let dry_runs = DryRuns::start(&node, contracts, BENEFICIARY);
     let mut bench = Bench::new(rank, 5).await;
     bench.propose.sequencer = Some(Sequencer { node, dry_runs, entry_point: Address::repeat_byte(2) });
-    let earlier = SlotContext::bare(SLOT - 1).view();
     in_flight.iter().for_each(|task| bench.propose.in_flight.unexecuted.approved(task, &earlier));
     for workflow in 1..=5 {
         bench.find(task(workflow)).await;
@@ -62,6 +66,7 @@ async fn in_shallow_pool(rank: usize, in_flight: &[Task], seen: &[Task]) -> Vec<
 }
 
 #[tokio::test]
+#[test_fork::fork]
 async fn every_rank_leaves_out_what_would_revert() {
     let counted = || ditto_core::telemetry::measured("ditto_operator_left_out_total", &[]) as u64;
     let before = counted();
@@ -70,6 +75,13 @@ async fn every_rank_leaves_out_what_would_revert() {
     assert_eq!(in_shallow_pool(0, &[task(1), task(9)], &[]).await, [[2]], "operations in flight keep their places");
     assert_eq!(in_shallow_pool(1, &[], &[task(2), task(5)]).await, [[1]]);
     assert!(in_shallow_pool(1, &[], &[task(3), task(4), task(5)]).await.is_empty());
+}
+
+#[tokio::test]
+async fn an_overdue_operation_keeps_its_place_when_it_is_proposed_again() {
+    let overdue = || SlotView { expected_by: 0, ..SlotContext::bare(SLOT - 1).view() };
+    assert_eq!(in_shallow_pool_after(overdue(), 0, &[task(3), task(4), task(5)], &[]).await, [[3, 4, 5]]);
+    assert_eq!(in_shallow_pool_after(overdue(), 0, &[task(5), task(9)], &[]).await, [[1, 5]]);
 }
 
 #[tokio::test]
