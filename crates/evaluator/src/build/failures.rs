@@ -141,6 +141,7 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
     }
 
     /// What the run has spent after these calls.
+    #[expect(clippy::result_large_err, reason = "callers keep the fault by value, as an item's result")]
     pub(super) fn spend(&self, session: &Session, spent: &Spent, calls: &[Call]) -> Result<Spent, Fault> {
         let not_allowed = |refusal| Fault::unproven(refusal, Failure::NotAllowed);
         self.permit(session, calls).map_err(not_allowed)?;

@@ -71,13 +71,13 @@ async fn the_next_step_sees_a_transaction_whose_receipt_came_before_its_block() 
         node.faults().behind_at = None;
     };
     let sender = sender(&node).await;
-    send(&sender, meanwhile).await.unwrap();
+    let block = send(&sender, meanwhile).await.unwrap().block_number.unwrap();
     assert!(node.requests("eth_blockNumber").len() > 8);
 
     // Another backend is still behind.
     node.faults().behind_at = Some(0);
     sender.estimate(&deposit()).await.unwrap();
-    assert_eq!(node.requests("eth_estimateGas").last().unwrap()[1], "0x1");
+    assert_eq!(node.requests("eth_estimateGas").last().unwrap()[1], json!(U64::from(block)));
 }
 
 #[tokio::test]
