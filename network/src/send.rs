@@ -19,8 +19,8 @@ pub struct Wallet {
     key: PrivateKeySigner,
     /// For the first step on each chain. They know the transactions that an interrupted run left pending.
     first_senders: BTreeMap<u64, Sender>,
-    /// Those of the last step on each chain.
-    last_senders: BTreeMap<u64, Sender>,
+    /// The block of the last step on each chain.
+    last_blocks: BTreeMap<u64, u64>,
     /// The chains that had a pending transaction.
     interrupted: Vec<u64>,
 }
@@ -32,7 +32,7 @@ impl Wallet {
             endpoints: endpoints.clone(),
             key,
             first_senders: BTreeMap::new(),
-            last_senders: BTreeMap::new(),
+            last_blocks: BTreeMap::new(),
             interrupted: Vec::new(),
         };
         for chain in endpoints.chains() {
@@ -55,8 +55,8 @@ impl Wallet {
         let rpc = self.endpoints.of(chain)?;
         let base_fee = Header::latest(rpc).await?.base_fee_per_gas;
         let sender = Sender::new(rpc.clone(), self.key.clone(), base_fee).await.map_err(Error::Send)?.for_command();
-        Ok(match self.last_senders.get(&chain) {
-            Some(last) => sender.after(last),
+        Ok(match self.last_blocks.get(&chain) {
+            Some(&block) => sender.after_block(block),
             None => sender,
         })
     }
@@ -94,7 +94,9 @@ impl Wallet {
         };
         self.interrupted.retain(|chain| *chain != step.chain);
         let receipt = sender.send(&step.intent(), gas.max(gas_limit(step))).await.map_err(Error::Send)?;
-        self.last_senders.insert(step.chain, sender);
+        if let Some(block) = receipt.block_number {
+            self.last_blocks.insert(step.chain, block);
+        }
         Ok(receipt.transaction_hash)
     }
 

@@ -16,7 +16,7 @@ use std::collections::{HashMap, HashSet};
 use alloy::eips::BlockNumHash;
 use alloy::primitives::{Address, U256};
 use ditto_chain::{Head, RpcError};
-use ditto_protocol::internal::{COMPRESSED_BATCH_BYTES, Chain, compressed_bytes};
+use ditto_protocol::internal::{COMPRESSED_BATCH_BYTES, Chain, compressed_bytes, compressed_bytes_alone};
 use ditto_protocol::network::NetworkConfig;
 use ditto_protocol::task::{ConsentTerms, Task, WorkflowId};
 use futures::future::try_join_all;
@@ -55,7 +55,7 @@ impl SlotBytes {
     }
 
     pub(crate) fn allows(&self, task: &Task) -> bool {
-        let bytes = COMPRESSED_BATCH_BYTES + compressed_bytes(&task.op.call_data);
+        let bytes = compressed_bytes_alone(&task.op.call_data);
         bytes <= SMALL_BYTES || (bytes <= self.limit && !self.waiting.contains(&task.occurrence.workflow))
     }
 }
@@ -111,12 +111,12 @@ impl ByteLimit {
     /// Watches the approved tasks of a batch.
     pub(crate) fn approved(&self, tasks: &[&Task], pin: Head) {
         let sizes: Vec<usize> = tasks.iter().map(|task| compressed_bytes(&task.op.call_data)).collect();
-        let Some((task, size)) = tasks.iter().zip(&sizes).max_by_key(|(_, size)| **size) else { return };
+        let Some((task, _)) = tasks.iter().zip(&sizes).max_by_key(|(_, size)| **size) else { return };
         let largest = Operation {
             workflow: task.occurrence.workflow,
             account: task.op.sender,
             nonce: task.op.nonce,
-            bytes: COMPRESSED_BATCH_BYTES + size,
+            bytes: compressed_bytes_alone(&task.op.call_data),
         };
         let bytes = COMPRESSED_BATCH_BYTES + sizes.iter().sum::<usize>();
         let mut state = self.0.lock();

@@ -187,15 +187,13 @@ impl InFlight {
 
     /// Records that a slot had more work than time or room.
     pub(crate) fn overloaded(&self, slot: Slot) {
-        let last = &mut self.known().overloaded;
-        *last = Some(last.map_or(slot, |last| newer(last, slot)));
+        advance(&mut self.known().overloaded, slot);
     }
 
     /// As [`Self::overloaded`], for a lack of time. The slot's last operations are then proposed after the next plan.
     pub(crate) fn lacked_time(&self, slot: Slot) {
         self.overloaded(slot);
-        let last = &mut self.known().late;
-        *last = Some(last.map_or(slot, |last| newer(last, slot)));
+        advance(&mut self.known().late, slot);
     }
 
     /// Whether this slot or a later one was overloaded.
@@ -349,6 +347,11 @@ impl InFlight {
 /// The later of two slots whose work overlaps. A much earlier `new` one means that the clock was set back.
 fn newer(known: Slot, new: Slot) -> Slot {
     if (new..new + OPEN_SLOTS as Slot).contains(&known) { known } else { new }
+}
+
+/// Records a slot, unless the recorded one is [`newer`].
+fn advance(last: &mut Option<Slot>, slot: Slot) {
+    *last = Some(last.map_or(slot, |last| newer(last, slot)));
 }
 
 #[cfg(test)]

@@ -72,7 +72,9 @@ pub mod internal {
     pub use crate::chains::{BASE_ID, CHAINS, Chain};
     pub use crate::edition::list::{EDITIONS, edition_number};
     pub use crate::fee_cap::FeeCap;
-    pub use crate::network::batch_bytes::{COMPRESSED_BATCH_BYTES, compressed_bytes, largest_transaction};
+    pub use crate::network::batch_bytes::{
+        COMPRESSED_BATCH_BYTES, compressed_bytes, compressed_bytes_alone, largest_transaction,
+    };
     pub use crate::network::batch_gas::{batched_gas, gas_excess};
     pub use crate::network::changes::{
         added_chains, adopt_founding_chains, announced_chains, knows_rules, reads_chain, set_rules_unknown_from,

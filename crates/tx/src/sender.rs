@@ -174,11 +174,11 @@ impl Sender {
         Self { attempts: Attempts::of_command(&name), ..self }
     }
 
-    /// Makes its estimates see the transactions of an earlier sender on this chain.
+    /// Makes its estimates see a transaction that was mined in this block.
     #[doc(hidden)]
     #[must_use]
-    pub fn after(mut self, earlier: &Self) -> Self {
-        self.payer.mined_in = earlier.payer.mined_in.clone();
+    pub fn after_block(self, block: u64) -> Self {
+        *self.payer.mined_in.lock() = Some(block);
         self
     }
 

@@ -38,7 +38,7 @@ pub(crate) async fn in_words(
     } else if let Some(seconds) = manifest.confirmation_seconds {
         lines.push(format!("its triggers wait {seconds} seconds; this run did not"));
     } else if triggers.iter().any(Trigger::reads_a_chain) {
-        lines.push("it sleeps until its triggers fire; operators record no runs meanwhile".to_owned());
+        lines.push("between runs, it sleeps until its triggers fire; operators record nothing meanwhile".to_owned());
     }
     if is_rare {
         lines.push("it sleeps between its due times".to_owned());

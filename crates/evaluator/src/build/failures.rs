@@ -41,8 +41,6 @@ pub fn lacks_funds(outcome: &Outcome) -> bool {
 pub(super) struct Fault {
     pub refusal: Refusal,
     pub blame: Blame,
-    /// The contract whose call failed for an unknown cause. It may be paused.
-    pub contract: Option<Address>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,34 +48,46 @@ pub(super) enum Blame {
     /// The item's own, for certain.
     Item(Failure),
     /// The item's own, if another one works.
-    Unproven(Failure),
+    Unproven {
+        failure: Failure,
+        /// The contract whose call failed for an unknown cause. It may be paused.
+        contract: Option<Address>,
+    },
     /// Any item would fail.
     Run,
 }
 
 impl Fault {
     pub(super) fn of_run(refusal: Refusal) -> Self {
-        Self { refusal, blame: Blame::Run, contract: None }
+        Self { refusal, blame: Blame::Run }
     }
 
-    fn of_item(refusal: Refusal, failure: Failure) -> Self {
-        Self { refusal, blame: Blame::Item(failure), contract: None }
+    fn certain(refusal: Refusal, failure: Failure) -> Self {
+        Self { refusal, blame: Blame::Item(failure) }
     }
 
     pub(super) fn unproven(refusal: Refusal, failure: Failure) -> Self {
-        Self { refusal, blame: Blame::Unproven(failure), contract: None }
+        Self { refusal, blame: Blame::Unproven { failure, contract: None } }
+    }
+
+    /// The contract that may be paused.
+    pub(super) fn contract(&self) -> Option<Address> {
+        match self.blame {
+            Blame::Unproven { contract, .. } => contract,
+            Blame::Item(_) | Blame::Run => None,
+        }
     }
 
     pub(super) fn needs_witness(&self) -> bool {
-        matches!(self.blame, Blame::Unproven(_))
+        matches!(self.blame, Blame::Unproven { .. })
     }
 
     /// The cause for which it may be skipped, given whether another item works.
     pub(super) fn failure(&self, another_works: bool) -> Option<Failure> {
         match self.blame {
             Blame::Item(failure) => Some(failure),
-            Blame::Unproven(failure) if another_works => Some(failure),
-            Blame::Unproven(_) | Blame::Run => None,
+            Blame::Unproven { failure, .. } if another_works => Some(failure),
+            Blame::Unproven { .. } | Blame::Run => None,
         }
     }
 
@@ -95,7 +105,7 @@ impl Fault {
 
     /// The fault of the first item or event once operations with it alone have reverted, although their dry runs succeeded.
     pub(super) fn reverted_on_chain() -> Self {
-        Self::of_item(Refusal::Reverts { data: Bytes::new(), gas: 0 }, Failure::RevertedOnChain)
+        Self::certain(Refusal::Reverts { data: Bytes::new(), gas: 0 }, Failure::RevertedOnChain)
     }
 
     /// The fault in a failed trial of these calls.
@@ -113,8 +123,8 @@ impl Fault {
                 payer: call.and_then(payer_of),
             }),
             TOKEN => Self::of_run(Refusal::TokenStopped { token }),
-            ITEM => Self::of_item(refusal, failure),
-            _ => Self { contract: call.map(|call| call.to.into()), ..Self::unproven(refusal, failure) },
+            ITEM => Self::certain(refusal, failure),
+            _ => Self { refusal, blame: Blame::Unproven { failure, contract: call.map(|call| call.to.into()) } },
         }
     }
 

@@ -192,7 +192,8 @@ fn within_call_data(items: &[Item]) -> &[Item] {
 
 /// The fifth edition's proof: another item works. After a revert it must call the same contracts, which then are not paused.
 fn has_witness(failed: &Item, fault: &Fault, items: &[Item], tried: &[Tried]) -> bool {
-    let needs_target = matches!(fault.blame, Blame::Unproven(Failure::Reverted | Failure::ReturnedFalse));
+    let needs_target =
+        matches!(fault.blame, Blame::Unproven { failure: Failure::Reverted | Failure::ReturnedFalse, .. });
     let calls_all = |other: &Item| failed.calls.iter().all(|own| other.calls.iter().any(|call| call.to == own.to));
     let is_witness = |(other, tried): (&Item, &Tried)| {
         let works = matches!(tried, Tried::Works(_) | Tried::WorksAlone(_));

@@ -148,11 +148,16 @@ impl<C: Simulator, S: Script> Evaluator<'_, C, S> {
         }
         let call_gas = usual.saturating_add(session.spare_call_gas).min(session.gas);
         let enough_gas = metered.enough_gas.or(Some(session.gas));
-        let mut tried = match speculation.filter(|_| expected == Some(call_gas)) {
-            Some(MaybeDone::Done(tried)) => tried,
-            Some(MaybeDone::Future(trying)) => trying.await,
-            _ => self.try_limit(&outline, call_gas, enough_gas, measured.clone()).await,
-        }?;
+        let is_expected = expected == Some(call_gas);
+        let mut tried = match speculation {
+            Some(MaybeDone::Done(tried)) if is_expected => tried?,
+            Some(MaybeDone::Future(trying)) if is_expected => trying.await?,
+            other => {
+                // A trial with another limit must not keep its requests waiting.
+                drop(other);
+                self.try_limit(&outline, call_gas, enough_gas, measured.clone()).await?
+            }
+        };
         let depends_on_gas = lacks_margin || tried.is_starved(call_gas_used);
         if depends_on_gas && may_use_all {
             tried = Box::pin(self.try_all_gas(&outline, measured)).await?;

@@ -52,7 +52,7 @@ pub(super) struct Witnesses {
 impl Witnesses {
     /// Whether a failure is its item's own.
     pub(super) fn proves(&self, fault: &Fault) -> bool {
-        match fault.contract {
+        match fault.contract() {
             Some(contract) if self.is_by_contract => {
                 self.working.contains(&contract) || (self.any && self.is_exhausted && !self.shared.contains(&contract))
             }
@@ -100,7 +100,8 @@ impl Search<'_> {
     /// Whether it would prove more if this item works.
     fn needs(&self, item: &Item) -> bool {
         let is_open = |contract: Address| {
-            !self.found.working.contains(&contract) && self.faults.iter().any(|fault| fault.contract == Some(contract))
+            !self.found.working.contains(&contract)
+                && self.faults.iter().any(|fault| fault.contract() == Some(contract))
         };
         !self.found.any || item.key.is_opening() || contracts(item).any(is_open)
     }

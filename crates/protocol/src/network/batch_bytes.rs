@@ -18,6 +18,12 @@ pub fn compressed_bytes(call_data: &[u8]) -> usize {
     COMPRESSED_OPERATION_BYTES + op_alloy_flz::flz_compress_len(call_data) as usize * FAST_LZ_PER_MILLE / 1_000
 }
 
+/// An estimate of the compressed size of a batch whose only operation has this call data.
+#[must_use]
+pub fn compressed_bytes_alone(call_data: &[u8]) -> usize {
+    COMPRESSED_BATCH_BYTES + compressed_bytes(call_data)
+}
+
 /// The largest transaction that the target chain accepts. Performers keep to it in every edition.
 #[must_use]
 pub fn largest_transaction(network: &NetworkConfig) -> usize {

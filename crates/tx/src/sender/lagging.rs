@@ -27,7 +27,7 @@ pub(super) async fn await_block(rpc: &Rpc, block: u64, poll: Duration) {
                 sleep(poll).await;
             }
             // The next step reports an endpoint that is down.
-            Err(_) => return,
+            Err(error) => return tracing::debug!(%error, block, "cannot tell whether the endpoint has the block"),
         }
     }
 }
@@ -38,7 +38,7 @@ pub(super) async fn estimate_after(rpc: &Rpc, call: &Value, block: u64) -> Resul
     let block = U64::from(latest(rpc).await?.max(block));
     // The client repeats a request whose block a backend lacks.
     match estimate(rpc, &json!([call, block])).await {
-        // Some nodes take no block.
+        // Some nodes take no block, and their errors differ. A revert is not such an error.
         Err(RpcError::Node { .. }) => estimate(rpc, &json!([call])).await,
         estimate => estimate,
     }

@@ -1,7 +1,7 @@
 //! Finds operations that the chain's sequencer never includes, so that operators do not propose them.
 
 use ditto_evaluator::internal::{Code, Diagnostic, Join};
-use ditto_protocol::internal::{COMPRESSED_BATCH_BYTES, Chain, compressed_bytes};
+use ditto_protocol::internal::{Chain, compressed_bytes_alone};
 
 use crate::model::units::grouped;
 
@@ -10,7 +10,7 @@ use crate::model::units::grouped;
 pub fn above_limit(chain: u64, call_data: &[u8]) -> Option<Diagnostic> {
     let chain = Chain::of(chain)?;
     let limit = chain.compressed_bytes?;
-    let bytes = COMPRESSED_BATCH_BYTES + compressed_bytes(call_data);
+    let bytes = compressed_bytes_alone(call_data);
     if bytes <= limit {
         return None;
     }
