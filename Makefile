@@ -157,7 +157,7 @@ released: setup-scenarios programs
 
 # The third tier.
 
-FULL := sim forks guide small-jobs stake networks alerts clippy-wasm npm doc-tests
+FULL := sim forks guide small-jobs stake nat networks alerts clippy-wasm npm doc-tests
 .PHONY: test-full
 test-full: $(FULL)
 
@@ -192,6 +192,12 @@ small-jobs: setup-scenarios programs
 stake: setup-scenarios programs
 	$(PYTHON) -m scenarios.stake.faults
 	$(PYTHON) -m scenarios.stake.arrears
+
+# Operators behind routers, in network namespaces.
+.PHONY: nat
+nat: programs
+	@scripts/setup.sh chaos
+	$(PYTHON) -m scenarios.nat
 
 .PHONY: e2e
 e2e: networks alerts

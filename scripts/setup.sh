@@ -8,7 +8,7 @@
 #                                     units: also systemd's tools
 #                                     prove: also halmos
 #                                     scenarios: also the Python packages that scenarios/ imports
-#                                     chaos: those, iproute2 and libfaketime
+#                                     chaos: those, iproute2, nftables and libfaketime
 #                                     geth: also geth, and Go to build it
 #                                     ethrex: also OpenSSL's headers
 #                                     browser: also Chromium, for the tests of the web page
@@ -39,6 +39,7 @@ fi
 if [ "${1:-}" = chaos ]; then
   command -v ip >/dev/null || packages+=(iproute2)
   compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' >/dev/null || packages+=(libfaketime)
+  PATH="$PATH:/usr/sbin" command -v nft >/dev/null || packages+=(nftables)
 fi
 if [ "${1:-}" = geth ]; then
   command -v geth go >/dev/null || packages+=(golang-go ca-certificates)

@@ -281,6 +281,14 @@ groups:
           summary: "{{ $labels.instance }} is connected to other operators, but not to the aggregator"
           runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittoaggregatorlost"
 
+      - alert: DittoNoOtherOperator
+        expr: ditto_warning{job="ditto-operator",check="peers"} == 1
+        for: 5m
+        labels: *warning
+        annotations:
+          summary: "{{ $labels.instance }} is connected to the aggregator, but to no other operator"
+          runbook: "{{ $externalLabels.runbooks }}docs/runbook.md#dittonootheroperator"
+
       # Abstentions that the operator has configured do not count. Releases up to 0.4 do not report them.
       - alert: DittoAbstaining
         expr: |

@@ -491,6 +491,30 @@ tests:
             exp_annotations:
               summary: bad is connected to other operators, but not to the aggregator
               runbook: docs/runbook.md#dittoaggregatorlost
+  - name: 'DittoNoOtherOperator: an operator whose only peer is the aggregator'
+    interval: 1m
+    input_series:
+      - series: ditto_warning{job="ditto-operator",instance="bad",check="peers"}
+        values: 0 1x9
+      - series: ditto_warning{job="ditto-operator",instance="good",check="peers"}
+        values: 0 1 0x8
+      - *bad-operator
+      - *good-operator
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: DittoNoOtherOperator
+      - eval_time: 7m
+        alertname: DittoNoOtherOperator
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              check: peers
+              job: ditto-operator
+              instance: bad
+              target_chain: "1"
+            exp_annotations:
+              summary: bad is connected to the aggregator, but to no other operator
+              runbook: docs/runbook.md#dittonootheroperator
   - name: 'DittoWrongSigner: an operator whose signer is not the registered one, and nobody is woken as for one that cannot vote'
     interval: 1m
     input_series:

@@ -149,7 +149,7 @@ class Soak:
 def main() -> int:
     options = arguments()
     system.libfaketime()
-    system.isolate()
+    system.isolate("scenarios.chaos")
     options.dir.mkdir(parents=True)
     print(f"Founding a network for the earlier release. Logs are in {options.dir}")
     # anvil writes old states below HOME, which ends with the namespaces. So do the processes.

@@ -23,15 +23,15 @@ def ip(arguments: str) -> None:
     run("ip", *arguments.split())
 
 
-def isolate() -> None:
-    """Restarts this program in its own namespaces. When it ends, the kernel removes its processes, links and mounts."""
+def isolate(module: str) -> None:
+    """Restarts this program, which is `module`, in its own namespaces. When it ends, the kernel removes its processes, links and mounts."""
     if INSIDE not in os.environ:
         user = ["--map-root-user"] if os.geteuid() else []
         unshare = ["unshare", *user, "--net", "--pid", "--mount-proc", "--kill-child"]
         # The user's own DITTO_ settings and proxies must not reach the nodes.
         environment = {INSIDE: "1", "PATH": os.environ["PATH"] + ":/usr/sbin:/sbin"}
         # The shell is process 1, and reaps the sandboxes of killed operators.
-        program = [sys.executable, "-Bu", "-m", "scenarios.chaos", *sys.argv[1:]]
+        program = [sys.executable, "-Bu", "-m", module, *sys.argv[1:]]
         os.execvpe("unshare", [*unshare, "sh", "-c", '"$@"; exit', "sh", *program], environment)
     # For the names of namespaces, and libfaketime's semaphores.
     for directory in ("/run", "/dev/shm"):

@@ -63,7 +63,7 @@ impl Joined {
         tokio::spawn(signer::watch(admitted.clone(), key, keys.signer.address(), ready.signer.clone(), stop.clone()));
         tokio::spawn(suspension::watch(admitted.clone(), key, ready.turns.clone(), stop.clone()));
         tokio::spawn(slot_stats::watch_load(stats.clone(), ready.load.clone(), stop.clone()));
-        let met = (local.neighbour.clone(), network.watch_peers());
+        let met = (local.neighbour.clone(), network.watch_peers_and_copy());
         let (journal, alone) = (journal.clone(), ready.alone.clone());
         tokio::spawn(doppelganger::watch(met, admitted.clone(), key, journal, clock.clone(), alone, stop.clone()));
         if config.stake.is_some() {

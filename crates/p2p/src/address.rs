@@ -1,5 +1,7 @@
 //! The addresses that a node listens on, dials and shares.
 
+use std::net::IpAddr;
+
 use libp2p::multiaddr::Protocol;
 use libp2p::{Multiaddr, PeerId};
 
@@ -30,6 +32,15 @@ pub(super) fn dialable(address: &Multiaddr, loopback: bool) -> bool {
         Some(_) => false,
     };
     host && transport && end
+}
+
+/// The host, unless it is a DNS name.
+pub(super) fn ip_address(address: &Multiaddr) -> Option<IpAddr> {
+    match address.iter().next()? {
+        Protocol::Ip4(ip) => Some(ip.into()),
+        Protocol::Ip6(ip) => Some(ip.into()),
+        _ => None,
+    }
 }
 
 /// Splits off a trailing `/p2p/<peer id>`.

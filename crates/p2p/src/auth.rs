@@ -231,15 +231,7 @@ pub fn binding_digest(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimK
 }
 
 fn binding_message(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimKind) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(192);
-    bytes.extend_from_slice(b"DITTO-V02-PEER");
-    bytes.extend_from_slice(&(network.len() as u64).to_be_bytes());
-    bytes.extend_from_slice(network.as_bytes());
-    bytes.extend_from_slice(&chain_id.to_be_bytes());
-    for peer in [ends.from, ends.to].map(|peer| peer.to_bytes()) {
-        bytes.extend_from_slice(&(peer.len() as u64).to_be_bytes());
-        bytes.extend_from_slice(&peer);
-    }
+    let mut bytes = Realm { network: network.to_owned(), chain_id }.bound_message(b"DITTO-V02-PEER", ends);
     bytes.push(kind.code());
     bytes
 }
@@ -247,6 +239,19 @@ fn binding_message(network: &str, chain_id: u64, ends: Ends<'_>, kind: ClaimKind
 impl Realm {
     pub(crate) fn is_valid(&self) -> bool {
         !self.network.is_empty() && self.network.len() <= MAX_NETWORK_NAME
+    }
+
+    /// The beginning of a signed message that is valid only in this realm and between these peers.
+    pub(crate) fn bound_message(&self, domain: &[u8], ends: Ends<'_>) -> Vec<u8> {
+        let mut bytes = domain.to_vec();
+        bytes.extend_from_slice(&(self.network.len() as u64).to_be_bytes());
+        bytes.extend_from_slice(self.network.as_bytes());
+        bytes.extend_from_slice(&self.chain_id.to_be_bytes());
+        for peer in [ends.from, ends.to].map(|peer| peer.to_bytes()) {
+            bytes.extend_from_slice(&(peer.len() as u64).to_be_bytes());
+            bytes.extend_from_slice(&peer);
+        }
+        bytes
     }
 
     /// Makes and encodes this identity's claim. `None` without a key and a signature of valid sizes.

@@ -13,6 +13,7 @@ use libp2p::{StreamProtocol, Swarm, SwarmBuilder, identify, noise, quic, tcp, ya
 use super::auth::{MAX_CLAIM_BYTES, Realm};
 use super::codec::FrameCodec;
 use super::config::P2pConfig;
+use super::copy_proof;
 use super::gossip::{self, Gossip};
 use super::peers::MAX_LIST_BYTES;
 use ditto_protocol::wire::MAX_VOTE_BYTES;
@@ -21,7 +22,7 @@ pub(super) type Requests = request_response::Behaviour<FrameCodec>;
 
 /// Most vote streams per connection, both directions together.
 pub(super) const MAX_STREAMS: usize = 64;
-/// The same for claims, and for liveness requests: one of each is in flight, plus one whose answer was late.
+/// The same for claims, liveness requests and proofs of copies: one of each is in flight, plus one whose answer was late.
 const FEW_STREAMS: usize = 8;
 /// Most streams of all protocols per TCP connection; yamux ends a connection that exceeds it. yamux accepts 256 KiB
 /// per stream before the first read, so this bounds the memory that an unknown peer can use. Honest peers need the
@@ -41,6 +42,7 @@ pub(super) struct Behaviour {
     pub auth: Requests,
     pub votes: Requests,
     pub peers: Requests,
+    pub copies: Requests,
     pub gossip: Gossip,
     pub identify: identify::Behaviour,
 }
@@ -116,6 +118,8 @@ fn behaviour(config: &P2pConfig, realm: &Realm, keypair: &Keypair) -> Result<Beh
     let identify = identify::Config::new("ditto/1".into(), keypair.public())
         .with_agent_version(concat!("ditto/", env!("CARGO_PKG_VERSION")).into())
         .with_push_listen_addr_updates(true)
+        // Peers keep only a few addresses, so those of the interfaces must not displace the configured ones.
+        .with_hide_listen_addrs(!config.external.is_empty())
         .with_interval(Duration::from_secs(300))
         .with_cache_size(0);
     Ok(Behaviour {
@@ -125,6 +129,7 @@ fn behaviour(config: &P2pConfig, realm: &Realm, keypair: &Keypair) -> Result<Beh
         // Read before the sender is checked, so the limit is as small as a vote.
         votes: requests("/ditto/vote/1", MAX_STREAMS, MAX_VOTE_BYTES, 1),
         peers: requests("/ditto/peers/1", FEW_STREAMS, 2, MAX_LIST_BYTES),
+        copies: requests("/ditto/copy/1", FEW_STREAMS, copy_proof::MAX_REQUEST_BYTES, copy_proof::MAX_RESPONSE_BYTES),
         gossip: gossip::build(config, realm).map_err(BuildError::Gossip)?,
         identify: identify::Behaviour::new(identify),
     })

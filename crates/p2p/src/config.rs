@@ -14,7 +14,8 @@ pub struct P2pConfig {
     /// Addresses to listen on: `/ip4/…/tcp/…` and `/ip4/…/udp/…/quic-v1`.
     #[schemars(with = "Vec<String>")]
     pub listen: Vec<Multiaddr>,
-    /// Addresses at which others reach this node, if they differ from `listen` (NAT, port forwarding).
+    /// The only addresses that this node advertises. Behind NAT, set them if the public port differs from that of `listen`, or
+    /// if outgoing connections come from another IP address.
     #[schemars(with = "Vec<String>")]
     pub external: Vec<Multiaddr>,
     /// Nodes to dial until they answer: the aggregator. May end in `/p2p/<peer id>`, which requires that key; operators

@@ -6,7 +6,7 @@ use futures::io::Cursor;
 use libp2p::{Multiaddr, PeerId};
 
 use super::auth::{self, Realm};
-use super::{Claim, Ends, Identity, Refusal, VoteReceipt, VoteRefusal, codec, peers, vote};
+use super::{Claim, Ends, Identity, Refusal, VoteReceipt, VoteRefusal, codec, copy_proof, peers, vote};
 
 /// Decodes a frame of at most `max` bytes.
 #[must_use]
@@ -53,6 +53,12 @@ pub fn receipt(bytes: &[u8]) -> (Result<VoteReceipt, VoteRefusal>, Vec<u8>) {
 #[must_use]
 pub fn question(bytes: &[u8]) -> Option<Vec<u8>> {
     peers::Question::decode(bytes).map(peers::Question::encode)
+}
+
+/// Decodes a request of the check for copies, and encodes it again.
+#[must_use]
+pub fn copy_request(bytes: &[u8]) -> Option<Vec<u8>> {
+    copy_proof::Request::decode(bytes).map(|request| request.encode())
 }
 
 /// Decodes a peer list.

@@ -146,6 +146,7 @@ pub struct Network {
     pub(super) commands: mpsc::Sender<Command>,
     pub(super) controls: mpsc::Sender<Control>,
     pub(super) peers: watch::Receiver<Arc<[PeerInfo]>>,
+    pub(super) peers_and_copy: watch::Receiver<Arc<[PeerInfo]>>,
     pub(super) listening: watch::Receiver<Arc<[Multiaddr]>>,
     pub(super) others_rules: watch::Receiver<OthersRules>,
 }
@@ -230,6 +231,13 @@ impl Network {
     #[must_use]
     pub fn watch_peers(&self) -> watch::Receiver<Arc<[PeerInfo]>> {
         self.peers.clone()
+    }
+
+    /// The same, with a copy of this operator that is not connected, but has just proven its key through a common peer.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn watch_peers_and_copy(&self) -> watch::Receiver<Arc<[PeerInfo]>> {
+        self.peers_and_copy.clone()
     }
 
     /// The addresses on which this node listens, with their actual ports.

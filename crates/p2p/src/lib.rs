@@ -10,7 +10,8 @@
 //! - *proposals* (and votes that cannot be sent directly) are gossiped: anonymous, content-addressed, and forwarded only after the
 //!   application answered the [`MessageToken`] with [`Acceptance::Accept`];
 //! - *votes* are sent directly to the aggregator and answered at once: queued, duplicate, or refused;
-//! - peers exchange peer lists, so operators find each other through the bootstrap node (the aggregator).
+//! - peers exchange peer lists, so operators find each other through the bootstrap node (the aggregator), also behind NAT;
+//! - a node that has admitted two processes of one operator relays proofs between them, so that both stop signing.
 //!
 //! Received messages become [`Event`]s. The service redials a lost or absent peer with increasing pauses, and a
 //! bootstrap node forever. Operators also save their peers' addresses, and need no bootstrap node after a restart.
@@ -35,6 +36,7 @@ mod auth;
 mod behaviour;
 mod codec;
 mod config;
+mod copy_proof;
 mod describe;
 #[doc(hidden)]
 pub mod fuzz_api;
@@ -43,6 +45,7 @@ mod handle;
 mod host;
 mod keyfile;
 mod limits;
+mod nat;
 mod null_transport;
 mod over;
 mod peer_file;

@@ -30,7 +30,8 @@ impl Network {
         let (controls, _) = mpsc::channel(1);
         let (_, listening) = watch::channel(Arc::from([]));
         let (_, others_rules) = watch::channel(OthersRules::Unknown);
-        Self { local, max_message_bytes, commands, controls, peers, listening, others_rules }
+        let peers_and_copy = peers.clone();
+        Self { local, max_message_bytes, commands, controls, peers, peers_and_copy, listening, others_rules }
     }
 }
 

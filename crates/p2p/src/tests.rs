@@ -1,8 +1,9 @@
 //! Attacks by a hostile peer: a bare swarm that speaks our protocols and ignores their rules. `bounds` tests how
-//! much memory it can make a node use, `unadmitted` what an unadmitted peer learns, and `real_time` the limits that
+//! much memory it can make a node use, `unadmitted` what an unadmitted peer learns, `copies` whether it can stop an operator, and `real_time` the limits that
 //! depend on time.
 
 mod bounds;
+mod copies;
 mod real_time;
 mod unadmitted;
 

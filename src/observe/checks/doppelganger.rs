@@ -2,9 +2,9 @@
 //! contradict each other. When they detect each other, on this machine ([`super::neighbour`]) or on the network,
 //! neither signs until the other is gone.
 //!
-//! On the network they meet as peers: every process has a peer id of its own, even in a copy of a whole machine, and the first node
-//! that admits a new process names all others to it. Both then prove that they have the key, so nobody without it can keep an
-//! operator silent. After a pause, an operator gives this some seconds before it signs. Reasons:
+//! On the network, a copy counts if it has proven the key to this process: on a connection, or by signing a challenge that a
+//! common peer relays. So nobody without the key can keep an operator silent. Every process has a peer id of its own, even in
+//! a copy of a whole disk. After a pause, an operator gives the proof some seconds before it signs. Reasons:
 //! `docs/decisions/0023-copies-of-an-operator-meet.md`.
 
 use std::sync::Arc;
@@ -24,7 +24,7 @@ use crate::slashing_protection::Journal;
 /// Pause between two checks: a part of the shortest slot.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
-/// Time that a new process needs to connect to the other nodes after its first peer: peer list, dialling and handshake.
+/// Time that a new process needs after its first peer to get the proof of a copy, or to connect to it.
 const MEETING: Duration = Duration::from_secs(3);
 
 /// Checks for a doppelganger until `stop`, and updates `check`.

@@ -1,16 +1,24 @@
 //! The readiness check `peers`: whether this operator has the voting power that peers require, and is
-//! connected to the aggregator.
+//! connected to the aggregator. It warns if no other operator is connected, because standbys then get no votes.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use ditto_core::doctor::ports::NOT_IN_THE_SET;
 use ditto_core::telemetry::Check;
 use ditto_p2p::admission::AcceptedSets;
-use ditto_p2p::{Network, PeerInfo};
+use ditto_p2p::{Network, PeerInfo, Role};
 use ditto_protocol::bls::PublicKey;
+use ditto_protocol::operators::OperatorSet;
 use ditto_runtime::internal::{Condition, Wait};
 use tokio::sync::{Notify, watch};
+use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
+
+/// Operators that can reach each other connect within this time, also when one of them restarts.
+const CONNECTING: Duration = Duration::from_secs(20);
+const ISOLATED: &str = "not connected to any other operator, so nothing executes if the aggregator stops. Open the port of \
+    `p2p.listen` for TCP and UDP; if the public port differs, set `p2p.external`";
 
 /// Keeps the readiness check for peers up to date, and checks peers again when the set changes.
 pub(crate) fn follow(
@@ -22,17 +30,38 @@ pub(crate) fn follow(
 ) {
     tokio::spawn(async move {
         let mut peers = network.watch_peers();
+        let mut warns_at: Option<Instant> = None;
         loop {
-            let power = sets.get().current().and_then(|set| Some(set.by_key(&key)?.1.power));
-            ready.change(condition(power, &peers.borrow_and_update(), apart.borrow_and_update().as_deref()));
+            let set = sets.get().current().cloned();
+            let power = set.as_ref().and_then(|set| Some(set.by_key(&key)?.1.power));
+            let connected = peers.borrow_and_update().clone();
+            let now = Instant::now();
+            if set.is_some_and(|set| is_isolated(&set, &key, &connected)) {
+                warns_at.get_or_insert(now + CONNECTING);
+            } else {
+                warns_at = None;
+            }
+            let warns = warns_at.is_some_and(|time| time <= now);
+            ready.change(match condition(power, &connected, apart.borrow_and_update().as_deref()) {
+                Condition::Ready if warns => Condition::Warns(ISOLATED.to_owned()),
+                condition => condition,
+            });
             tokio::select! {
                 () = stop.cancelled() => return,
+                () = sleep_until(warns_at.unwrap_or(now)), if warns_at.is_some() && !warns => {}
                 () = set_changed.notified() => network.recheck(),
                 changed = peers.changed() => if changed.is_err() { return },
                 Ok(()) = apart.changed() => {}
             }
         }
     });
+}
+
+/// Whether this operator has a peer, and the set has other members with power, but none of them is connected.
+fn is_isolated(set: &OperatorSet, key: &PublicKey, peers: &[PeerInfo]) -> bool {
+    let others = set.members.iter().filter(|member| member.key != *key && member.power > 0);
+    let roles: Vec<Role> = others.map(|member| Role::Operator(member.controller.into_array())).collect();
+    !peers.is_empty() && !roles.is_empty() && !peers.iter().any(|peer| roles.contains(&peer.role))
 }
 
 /// `power`: in the current set. `apart`: the rules that keep this node from connecting.
@@ -63,9 +92,23 @@ fn condition(power: Option<u128>, peers: &[PeerInfo], apart: Option<&str>) -> Co
 
 #[cfg(test)]
 mod tests {
-    use ditto_p2p::{Multiaddr, PeerId, Role};
+    use ditto_p2p::{Multiaddr, PeerId};
+    use ditto_testing::{controller, operator_set, secret};
 
     use super::*;
+
+    #[test]
+    fn an_operator_is_isolated_if_no_other_member_is_connected() {
+        let peer = |role| PeerInfo { peer_id: PeerId::random(), role, address: Multiaddr::empty() };
+        let operator = |index| peer(Role::Operator(controller(index).into_array()));
+        let aggregator = peer(Role::Aggregator([9; 20]));
+        let key = secret(0).public();
+        let set = operator_set(&[1, 1, 0]);
+        assert!(is_isolated(&set, &key, std::slice::from_ref(&aggregator)));
+        assert!(is_isolated(&set, &key, &[operator(0), operator(2)]), "its own copy, and a jailed operator");
+        assert!(!is_isolated(&set, &key, &[operator(1)]));
+        assert!(!is_isolated(&operator_set(&[1, 0]), &key, &[aggregator]), "it has all voting power");
+    }
 
     #[test]
     fn a_connected_operator_without_power_is_not_ready() {

@@ -103,6 +103,7 @@ fn fix_of_warning(check: &str) -> &'static str {
         "executor" => "Do what it says. The runbook has more, under DittoExecutorHindered.",
         "configuration" => "Correct the file and reload, or restart; the runbook says more under DittoReloadRefused.",
         "endpoints" => "Correct the list, and reload. The runbook has more, under DittoEndpointDown.",
+        "peers" => "The runbook says what to do, under DittoNoOtherOperator.",
         "load" => "The runbook says what to do, under DittoOverloaded.",
         "turns" => "The runbook says what to do, under DittoLosesTurns.",
         _ => "The runbook says what to do by check, under DittoNotReady.",

@@ -195,11 +195,17 @@ impl Service {
         match auth::decode_answer(bytes) {
             Ok(()) => {
                 entry.accepted = true;
+                self.last_refusal = None;
                 self.announce(peer);
             }
             Err(Refusal::Busy) => {}
             Err(refusal) => {
-                tracing::warn!(%peer, address = %entry.address, "this node is not admitted by a peer: {refusal}");
+                // An operator that waits for voting power is refused at every attempt, for days.
+                if self.last_refusal.replace(refusal) == Some(refusal) {
+                    tracing::debug!(%peer, address = %entry.address, "this node is still not admitted: {refusal}");
+                } else {
+                    tracing::warn!(%peer, address = %entry.address, "this node is not admitted by a peer: {refusal}");
+                }
                 entry.deadline = entry.deadline.min(Instant::now() + GRACE);
             }
         }
@@ -224,6 +230,7 @@ impl Service {
         self.publish_snapshot();
         self.emit(Event::PeerAdmitted { peer, role });
         self.ask(peer);
+        self.start_rounds(Instant::now());
     }
 
     /// Revokes a peer's admission immediately; the caller handles its connection.
@@ -268,5 +275,6 @@ impl Service {
         metrics::gauge!("ditto_p2p_peers", "role" => "standby").set(of(|role| matches!(role, Role::Standby(_))));
         metrics::gauge!("ditto_p2p_peers", "role" => "operator").set(of(|role| matches!(role, Role::Operator(_))));
         self.snapshot.send_replace(peers);
+        self.publish_peers_and_copy();
     }
 }

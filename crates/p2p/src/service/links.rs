@@ -12,10 +12,11 @@ use libp2p::{Multiaddr, PeerId, identify};
 use super::Service;
 use super::table::Peer;
 use crate::address::{dialable, split_peer};
-use crate::address_book::{DueDial, MAX_ADDRESSES, MAX_DIALS_PER_TICK};
+use crate::address_book::{DueDial, MAX_DIALS_PER_TICK};
 use crate::behaviour::BehaviourEvent;
 use crate::gossip;
 use crate::handle::Event;
+use crate::nat::likeliest_addresses;
 use crate::peers::{self, Question};
 
 /// Unanswered liveness requests after which a connection counts as dead.
@@ -123,6 +124,8 @@ impl Service {
         for peer in quiet {
             self.ask(peer);
         }
+        self.start_rounds(now);
+        self.expire_copy(now);
         self.dial_due(now);
         self.dial_remembered(now);
         metrics::gauge!("ditto_p2p_connected_peers").set(self.peers.len() as f64);
@@ -204,10 +207,11 @@ impl Service {
         let Some(entry) = self.peers.get_mut(&peer_id) else { return };
         let loopback = self.config.allow_loopback_colocation;
         // Ignore addresses that name another peer: they would misdirect our dials.
-        let addresses = info.listen_addrs.into_iter().take(4 * MAX_ADDRESSES).map(split_peer);
+        let addresses = info.listen_addrs.into_iter().map(split_peer);
         let addresses = addresses.filter(|(_, named)| named.is_none_or(|named| named == peer_id));
         let addresses = addresses.map(|(address, _)| address).filter(|address| dialable(address, loopback));
-        entry.listens = addresses.take(MAX_ADDRESSES).collect();
+        let reported: Vec<Multiaddr> = addresses.collect();
+        entry.listens = likeliest_addresses(&entry.address, &reported, loopback);
         self.record_addresses(peer_id);
     }
 

@@ -2,9 +2,11 @@
 //!
 //! One loop handles swarm events, commands of the handles, verdicts and answers of the application, finished
 //! admissions, and a slow tick for timeouts. Nothing in it blocks; signing and verifying claims runs on blocking
-//! threads. `admit` handles admission, `links` connections, `traffic` gossip and votes.
+//! threads. `admit` handles admission, `links` connections, `traffic` gossip and votes, and `copies` the
+//! processes that share a consensus key.
 
 mod admit;
+mod copies;
 mod links;
 mod table;
 mod traffic;
@@ -25,11 +27,12 @@ use tokio::task::{JoinHandle, JoinSet};
 use tokio_util::sync::CancellationToken;
 
 use self::admit::Judgement;
+use self::copies::Copies;
 use self::table::Peer;
 use self::traffic::VotesOut;
 use super::address::split_peer;
 use super::address_book::Book;
-use super::auth::{Admission, Ends, Identity, MAX_NETWORK_NAME, Realm};
+use super::auth::{Admission, Ends, Identity, MAX_NETWORK_NAME, Realm, Refusal};
 use super::behaviour::{self, Behaviour, BehaviourEvent};
 use super::config::{ConfigError, P2pConfig};
 use super::gossip::{self, Judged, Topic};
@@ -88,6 +91,9 @@ pub(super) struct Service {
     claims: JoinSet<(PeerId, Option<Vec<u8>>)>,
     judgements: JoinSet<Judgement>,
     recheck: VecDeque<PeerId>,
+    /// Why the last peer refused this node, unless one has admitted it since.
+    last_refusal: Option<Refusal>,
+    copies: Copies,
     votes_out: VotesOut,
     /// The rate limit of gossiped votes that this node forwards.
     votes_passed_on: Bucket,
@@ -98,6 +104,7 @@ pub(super) struct Service {
     verdicts: (mpsc::Sender<Judged>, mpsc::Receiver<Judged>),
     answers: (mpsc::Sender<Answered>, mpsc::Receiver<Answered>),
     snapshot: watch::Sender<Arc<[PeerInfo]>>,
+    peers_and_copy: watch::Sender<Arc<[PeerInfo]>>,
     listening: watch::Sender<Arc<[Multiaddr]>>,
     others_rules: watch::Sender<OthersRules>,
     shutdown: CancellationToken,
@@ -153,6 +160,7 @@ pub fn spawn_with_state(
     let (command_sender, commands) = mpsc::channel(COMMANDS);
     let (control_sender, controls) = mpsc::channel(CONTROLS);
     let (snapshot, peers) = watch::channel(Arc::from([]));
+    let (peers_and_copy, peers_and_copy_receiver) = watch::channel(Arc::from([]));
     let (listening, listening_receiver) = watch::channel(Arc::from([]));
     let (others_rules, others_rules_receiver) = watch::channel(OthersRules::Unknown);
     let network = Network {
@@ -161,6 +169,7 @@ pub fn spawn_with_state(
         commands: command_sender,
         controls: control_sender,
         peers,
+        peers_and_copy: peers_and_copy_receiver,
         listening: listening_receiver,
         others_rules: others_rules_receiver,
     };
@@ -172,6 +181,8 @@ pub fn spawn_with_state(
         claims: JoinSet::new(),
         judgements: JoinSet::new(),
         recheck: VecDeque::new(),
+        last_refusal: None,
+        copies: Copies::default(),
         votes_out: VotesOut::default(),
         votes_passed_on: Bucket::new(config.gossip_rate_per_second.div_ceil(2), Instant::now()),
         verdicts: mpsc::channel(config.max_pending_validations),
@@ -187,6 +198,7 @@ pub fn spawn_with_state(
         commands,
         controls,
         snapshot,
+        peers_and_copy,
         listening,
         others_rules,
         shutdown,
@@ -246,6 +258,7 @@ impl Service {
                 Some(answered) = self.answers.1.recv() => self.on_answered(answered),
                 Some(claim) = self.claims.join_next() => self.on_own_claim(claim.ok()),
                 Some(judgement) = self.judgements.join_next() => self.on_judgement(judgement.ok()),
+                Some(finished) = self.copies.tasks.join_next() => self.on_copy_task(finished),
                 _ = tick.tick() => self.on_tick(),
             }
         }
@@ -288,6 +301,7 @@ impl Service {
                 Exchange::OutboundFailure { peer, error, .. } => self.on_silence(peer, &error),
                 Exchange::InboundFailure { .. } | Exchange::ResponseSent { .. } => {}
             },
+            SwarmEvent::Behaviour(BehaviourEvent::Copies(event)) => self.on_copy_event(event),
             other => self.on_link(other),
         }
     }

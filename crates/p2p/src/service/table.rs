@@ -7,6 +7,7 @@ use libp2p::{Multiaddr, PeerId};
 
 use crate::auth::{Claim, Role};
 use crate::config::P2pConfig;
+use crate::copy_proof::Challenge;
 use crate::handle::PeerInfo;
 use crate::limits::Bucket;
 
@@ -24,7 +25,7 @@ pub(super) struct Peer {
     pub address: Multiaddr,
     /// Whether we dialled it, so that `address` can be dialled again.
     pub dialled: bool,
-    /// The listen addresses that it reports.
+    /// The addresses at which it probably listens, the likeliest first.
     pub listens: Vec<Multiaddr>,
 
     /// Its role, once admitted here, and the claim that proved it.
@@ -45,6 +46,11 @@ pub(super) struct Peer {
     pub asked_at: Instant,
     pub unanswered: u32,
     pub questions: u32,
+
+    /// When this node may next relay a proof to it, if its operator has another process.
+    pub next_round: Instant,
+    /// The last challenge that it got from this node for such a proof, and the time of that.
+    pub challenge: Option<(Challenge, Instant)>,
 
     pub votes: Bucket,
     pub gossip: Bucket,
@@ -79,6 +85,8 @@ impl Peer {
             asked_at: now,
             unanswered: 0,
             questions: 0,
+            next_round: now,
+            challenge: None,
             votes: Bucket::new(config.vote_rate_per_second, now),
             gossip: Bucket::new(config.gossip_rate_per_second, now),
             excess_votes: Bucket::new(config.vote_rate_per_second, now),
@@ -95,18 +103,24 @@ impl Peer {
         self.role.filter(|_| self.announced)
     }
 
+    /// The same, if it is an operator.
+    pub(crate) fn operator(&self) -> Option<Role> {
+        self.partner().filter(|role| matches!(role, Role::Operator(_)))
+    }
+
     /// Its role and state, if it is admitted here.
     pub(crate) fn speaking(&mut self) -> Option<(Role, &mut Self)> {
         self.role.map(|role| (role, self))
     }
 
-    /// Its addresses to dial: the one that we reached, then the listen addresses that it reports. Of these,
-    /// the connection's host comes first, because the others may be private.
+    /// Its addresses to dial, beginning with the one that we reached.
     pub(crate) fn dialable(&self) -> Vec<Multiaddr> {
-        let reached = self.dialled.then(|| self.address.clone());
-        let mut listens = self.listens.clone();
-        listens.sort_by_key(|address| address.iter().next() != self.address.iter().next());
-        reached.into_iter().chain(listens).collect()
+        let mut addresses = self.listens.clone();
+        if self.dialled {
+            addresses.retain(|address| *address != self.address);
+            addresses.insert(0, self.address.clone());
+        }
+        addresses
     }
 }
 

@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 
 use ditto_p2p::{Ends, Identity, Keypair, Multiaddr, PeerId, fuzz_api};
+use ditto_protocol::wire::VERSION;
 
 const NETWORK: (&str, u64) = ("fuzz", 31337);
 /// The largest requests and responses of all protocols have about this size.
@@ -41,6 +42,8 @@ pub(super) fn examples() -> Vec<Vec<u8>> {
         vec![3, 1],
         vec![4, 3, 1],
         [&[5][..], &fuzz_api::peer_list_of(&list)].concat(),
+        [&[6, VERSION, 1][..], &[7; 32], &36_u32.to_le_bytes(), &PEER.to_bytes()].concat(),
+        [&[6, VERSION, 2][..], &[12_u32, 50, 50].map(u32::to_le_bytes).concat(), &PEER.to_bytes(), &[7; 96]].concat(),
     ]
 }
 
@@ -78,6 +81,10 @@ pub(super) fn run(data: &[u8]) {
             assert!(list.len() <= 128 && list.iter().all(|(_, addresses)| addresses.len() <= 64));
             let again = fuzz_api::peer_list_of(&list);
             assert_eq!(fuzz_api::peer_list(&again, false), Some(list));
+        }
+        6 => {
+            let Some(again) = fuzz_api::copy_request(bytes) else { return };
+            assert_eq!(fuzz_api::copy_request(&again), Some(again));
         }
         _ => {}
     }
