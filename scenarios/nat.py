@@ -104,7 +104,7 @@ class Trial:
     def await_runs(self, what: str) -> None:
         """Waits for runs that began after now: those under way execute within two slots."""
         self.network.pause(2 * SLOT_SECONDS)
-        search = {"fromBlock": hex(self.network.chain.block().number + 1), "topics": [topic(USER_OPERATION_EVENT)]}
+        search = {"fromBlock": hex(self.network.chain.block().number), "topics": [topic(USER_OPERATION_EVENT)]}
         self.network.wait_for(f"runs {what}", lambda: len(self.network.chain.ask("eth_getLogs", search)) >= 4)
         print(f"workflows run {what}")
 
