@@ -24,6 +24,7 @@ ROUTER = "192.168.0.1"
 # With Docker's networks, a server has more addresses than its peers keep.
 EXTRA_INTERFACES = 12
 OTHER_PORT = 19100
+COPY_WARNING = "another process runs"
 
 
 @dataclass
@@ -130,10 +131,10 @@ class Trial:
         copy.settings["state_dir"] = str(state)
         original.start()
         self.await_runs("after a crash")
-        if "another process" in self.network.log(original.name):
+        if COPY_WARNING in self.network.log(original.name):
             raise Failure("the restarted operator took its crashed process for a copy")
         copy.start()
-        self.network.wait_for("the copies", lambda: all("another process" in one.complaint("alone") for one in (original, copy)))
+        self.network.wait_for("the copies", lambda: all(COPY_WARNING in one.complaint("alone") for one in (original, copy)))
         if copy.public not in original.complaint("alone") or original.operators() or copy.operators():
             raise Failure(f"the copies must learn of each other without a connection: {original.status()}")
         print("both copies stop signing, although neither can dial the other")
