@@ -18,6 +18,15 @@ pub(super) enum Change {
 }
 
 impl Change {
+    /// Whether it shows an operation that may be one of several in its run.
+    fn has_part(&self) -> bool {
+        let is_part = |execution: &Execution| execution.share != Share::Whole;
+        match self {
+            Self::Operation(_, execution) => is_part(execution),
+            Self::Seed(seed) => seed.executed.recent.iter().any(is_part),
+        }
+    }
+
     fn apply(&self, record: &mut Record) {
         match self {
             // A seed is wrong if the endpoint answered one of its reads from a later block. It is then read again.
@@ -80,7 +89,7 @@ impl Index {
     }
 
     pub(super) fn add(&mut self, key: Key, block: u64, change: Change) {
-        if matches!(change, Change::Operation(_, execution) if execution.share != Share::Whole) {
+        if change.has_part() {
             self.with_parts.insert(key.0);
         }
         self.recent.entry(key).or_default().push((block, change));
