@@ -3,7 +3,7 @@
 
 use ditto_model::{Filter, Schedule};
 
-use super::{FaultEvent, Setting, USUAL_FEE};
+use super::{Distance, FaultEvent, LinkQuality, Setting, USUAL_FEE, VALIDITY_SLOTS};
 use crate::age::{FIRST_SLOT, NEVER};
 use crate::chain::token::{Change, Refusal, Stop};
 use crate::chain::{LogFaults, TARGET};
@@ -20,9 +20,10 @@ const UPKEEP: u64 = ORDERS + 2;
 const ORDER_TOPIC: u64 = TOPICS + 2;
 /// No payee is a multiple of this, so all of them revert for an unknown cause.
 const PAUSED: Change = Change::Refuse(Some((u64::MAX, Refusal::Lapsed)));
-/// The payroll is due in the first of these slots, and lacks funds from the second on. Its due time has closed by the third,
-/// in which the operators restart. The funds arrive in the fourth.
-const PAYROLL_SLOTS: [u64; 4] = [3, 5, 16, 19];
+/// The payroll is due in this slot, and lacks funds two slots later.
+const PAYROLL_SLOT: u64 = 3;
+/// Operators read this many blocks again after a start, so their index can only lack older ones.
+const RECENT_BLOCKS: u64 = 64;
 /// Enough for one ordinary operation in a transaction, and for about four.
 const DATA_LIMITS: [usize; 2] = [1_100, 1_500];
 
@@ -35,7 +36,7 @@ impl Setting {
         if is_new && !self.age.has_old_module && random.happens(300) {
             self.add_paused_orders(random);
         }
-        if is_new && !self.age.has_old_module && !self.is_healthy && self.slot_seconds < 12 && random.happens(120) {
+        if is_new && !self.age.has_old_module && self.can_begin_payroll() && random.happens(700) {
             self.add_lost_index();
         }
         // At the highest fees, a transaction with all the gas of a policy exceeds the cap on fees.
@@ -77,13 +78,26 @@ impl Setting {
         self.add_step(self.second(self.slots - 1), Act::Token(ORDERS, Change::Refuse(None)));
     }
 
-    /// While a payroll waits for funds, all operators lose their index, and rebuild it from an endpoint whose logs are behind.
+    /// Whether a seed with faults lets a payroll begin in time, and has enough blocks in few slots.
+    fn can_begin_payroll(&self) -> bool {
+        let is_prompt = self.distance == Distance::default() && self.validity_slots == VALIDITY_SLOTS;
+        let is_honest = self.liars.is_empty() && !self.mute;
+        !self.is_healthy && is_prompt && is_honest && self.age.seconds == 0 && self.block_seconds < self.slot_seconds
+    }
+
+    /// While a payroll waits for funds, all operators lose their index, and their endpoints have pruned its first operation.
+    /// This replaces the seed's other faults, which would keep the payroll from beginning.
     fn add_lost_index(&mut self) {
-        let [due, stops, restarts, resumes] = PAYROLL_SLOTS;
+        self.happenings.clear();
+        self.link_quality = LinkQuality::default();
+        let stops = PAYROLL_SLOT + 2;
+        let pruned_seconds = EARLY.unsigned_abs() + (stops + VALIDITY_SLOTS) * self.slot_seconds;
+        let restarts = (pruned_seconds + RECENT_BLOCKS * self.block_seconds).div_ceil(self.slot_seconds);
+        let resumes = restarts + VALIDITY_SLOTS;
         self.slots = self.slots.max(resumes + 1);
+
         let mut spec = Spec { script: Script::List, ..Spec::new(PAYROLL) };
-        let due = FIRST_SLOT + self.age.seconds / self.slot_seconds + due;
-        spec.version.schedule = Some(Schedule::Every { slots: FIRST_SLOT, phase: due % FIRST_SLOT });
+        spec.version.schedule = Some(Schedule::Every { slots: FIRST_SLOT, phase: PAYROLL_SLOT });
         spec.version.late_hours = 0;
         self.add_step(EARLY, Act::Token(PAYROLL, Change::List((1..=60).collect())));
         self.add_step(EARLY, Act::Publish(PAYROLL, spec.into()));
@@ -91,14 +105,14 @@ impl Setting {
         self.add_step(self.second(resumes), Act::Token(PAYROLL, Change::Stop(None)));
 
         let ms = restarts * self.slot_seconds * 1_000;
-        let late = (restarts * self.slot_seconds / self.block_seconds) as usize;
         for at in 1..=self.operators {
             self.happenings.push((ms, FaultEvent::Kill(at)));
             self.happenings.push((ms + 100, FaultEvent::LoseIndex(at)));
             self.happenings.push((ms + 500, FaultEvent::Start(at)));
         }
-        self.happenings.push((ms, FaultEvent::Logs(LogFaults { late, ..LogFaults::default() })));
-        self.happenings.push((ms + 2 * self.slot_seconds * 1_000, FaultEvent::Logs(LogFaults::default())));
+        let pruned = (pruned_seconds / self.block_seconds) as usize;
+        self.happenings.push((ms, FaultEvent::Logs(LogFaults { late: 0, pruned, admits_pruning: true })));
+        self.happenings.push((resumes * self.slot_seconds * 1_000, FaultEvent::Logs(LogFaults::default())));
     }
 
     /// It may be published before the edition, and then again.
