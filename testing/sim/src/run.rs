@@ -261,8 +261,12 @@ fn plan(world: &mut World, setting: &Setting, trouble: u64) {
         // After the second's block.
         world.after(step.second.cast_unsigned() * SECOND + MS, move |world| world.act(&step.act));
     }
-    let goal =
-        Goal { operations: if setting.workflows > 0 { ENOUGH } else { 0 }, pays_debts: !setting.is_under_load() };
+    let restarts = setting.happenings.iter().any(|(_, fault)| matches!(fault, FaultEvent::Start(1..)));
+    let goal = Goal {
+        operations: if setting.workflows > 0 { ENOUGH } else { 0 },
+        pays_debts: !setting.is_under_load(),
+        starting_slots: if restarts { setting.remote_start_slots() } else { 0 },
+    };
     world.end_faults(trouble, wrong, goal);
 }
 
@@ -273,6 +277,8 @@ struct Goal {
     operations: usize,
     /// Execute what the model says is owed.
     pays_debts: bool,
+    /// The slots for which restarted operators may still wait for remote endpoints.
+    starting_slots: u64,
 }
 
 impl World {
@@ -321,7 +327,7 @@ impl World {
                 && now <= shown + self.scaled(PATIENCE_SLOTS) + 1
                 && (now < shown || self.has_debts(since, now))
         };
-        if if well { owes() } else { now < since + self.scaled(RECOVERY_SLOTS) } {
+        if if well { owes() } else { now < since + goal.starting_slots + self.scaled(RECOVERY_SLOTS) } {
             self.after(slot * SECOND, move |world| world.await_recovery(since, goal));
             return;
         }

@@ -17,8 +17,6 @@ use crate::world::World;
 
 /// The slots in which the operators of a healthy network start.
 const STARTING_SLOTS: u64 = 4;
-/// The consecutive requests that they make meanwhile.
-const STARTING_ROUND_TRIPS: u64 = 30;
 /// The age in slots up to which a run is retried in every period, before the fifth edition.
 const RETRIED_SLOTS: u64 = 300;
 /// The runs that an operator may spend on a workflow for which nobody pays, to learn whether its paymaster does.
@@ -69,8 +67,6 @@ impl World {
         let mut history = self.history();
         let has_any_outage = setting.happenings.iter().any(|(_, fault)| matches!(fault, FaultEvent::SourceOutage(1..)));
         let has_outage = setting.happenings.iter().any(|(_, fault)| *fault == FaultEvent::SourceOutage(u64::MAX));
-        let remote_start =
-            (STARTING_ROUND_TRIPS * setting.distance.round_trip_ms).div_ceil(setting.slot_seconds * 1_000);
         let mut first = None;
         for workflow in &mut std::mem::take(&mut history.workflows) {
             for execution in &workflow.executions {
@@ -90,7 +86,7 @@ impl World {
             // The other operators make up for one that is cut off.
             let is_affected = (has_outage && reads_source) || setting.has_limited_aggregator();
             let since = if setting.is_healthy && !is_affected {
-                first_slot + STARTING_SLOTS + remote_start
+                first_slot + STARTING_SLOTS + setting.remote_start_slots()
             } else {
                 self.healthy.start
             };

@@ -231,6 +231,8 @@ const PIN_LAG: u64 = 1;
 const ETHEREUM: (u64, u64, u64) = (12, 12, 16);
 /// Enough slots for a performer whose proposals are all wrong to be elected often enough to be detected.
 const DETECTION_SLOTS: u64 = 40;
+/// The consecutive requests that an operator makes while it starts.
+const STARTING_ROUND_TRIPS: u64 = 30;
 
 impl Setting {
     /// The settings for a seed.
@@ -239,6 +241,12 @@ impl Setting {
         let mut setting = Self::before_seventh(seed);
         setting.add_seventh_edition(&mut Random::new(seed, 70));
         setting
+    }
+
+    /// The slots that the distance to its endpoint adds to an operator's start.
+    #[must_use]
+    pub fn remote_start_slots(&self) -> u64 {
+        (STARTING_ROUND_TRIPS * self.distance.round_trip_ms).div_ceil(self.slot_seconds * 1_000)
     }
 
     /// The settings for a seed, in a network of equal operators that never begins the seventh edition.
