@@ -55,7 +55,8 @@ pub enum Fault {
     Ended(&'static str),
     /// A store's disk failed. After a restart it may work again.
     #[error(
-        "{0} (in `state_dir`) accepts no more changes; the log above says why: is the disk full, or broken? Start again"
+        "{0} (in `state_dir`) accepts no more changes; the log above says why: is the disk full or broken, or the \
+         directory gone? Correct that, and start again"
     )]
     Disk(&'static str),
 }

@@ -30,6 +30,7 @@ use ditto_runtime::store::{
 use tokio_util::sync::CancellationToken;
 
 use crate::slashing_protection::first_slot::{AHEAD, ClockBehind, Since, latest};
+use crate::slashing_protection::location::Location;
 use crate::slashing_protection::owner_file;
 use crate::slashing_protection::record::Record;
 
@@ -49,6 +50,7 @@ pub(super) const HIGH: &str = "high";
 pub(super) const RETIRED: &str = "retired";
 /// The file name in the state directory.
 const FILE: &str = "journal.redb";
+const MARKS_FILE: &str = "journal.redb.marks";
 /// An empty file beside a retired journal. It still shows that the key moved when the journal is damaged, lost, or
 /// replaced by an older copy.
 const NOTE: &str = "journal.redb.retired";
@@ -167,6 +169,8 @@ fn network_label(network: &str, target_chain: u64) -> String {
 pub struct Journal {
     writer: Writer,
     since: Since,
+    /// Of the journal and its marks. Empty on a simulated disk.
+    locations: Arc<[Location]>,
 }
 
 /// A verdict to record.
@@ -216,7 +220,9 @@ impl Journal {
             note_retired(store.path());
             return Err(JournalError::Retired { path: store.path().to_owned() });
         }
-        Ok(Self::over(Writer::start("journal", Arc::new(store), config)?, now)?)
+        let locations = [Location::record(state_dir.join(FILE))?, Location::record(state_dir.join(MARKS_FILE))?];
+        let journal = Self::over(Writer::start("journal", Arc::new(store), config)?, now)?;
+        Ok(Self { locations: Arc::new(locations), ..journal })
     }
 
     /// Opens the store, for reading.
@@ -306,7 +312,20 @@ impl Journal {
     /// When it cannot be read.
     pub fn over(writer: Writer, now: Slot) -> Result<Self, StoreError> {
         let high = writer.store().get(MARKS, HIGH, |high| high)?.unwrap_or_default();
-        Ok(Self { writer, since: Since::opened(high, now) })
+        Ok(Self { writer, since: Since::opened(high, now), locations: Arc::default() })
+    }
+
+    /// Fails if the journal or its marks have left their path, and then cancels [`Self::failed`].
+    fn verify_location(&self) -> Result<(), StoreError> {
+        let failed = self.failed();
+        let verified = self.locations.iter().try_for_each(Location::verify);
+        if let Err(error) = &verified
+            && !failed.is_cancelled()
+        {
+            tracing::error!(%error, "the journal has vanished: restore `state_dir`, or see docs/troubleshooting.md");
+            failed.cancel();
+        }
+        verified
     }
 
     /// Pauses until slot `now` plus [`AHEAD`], because another process with its own journal may be signing.
@@ -330,6 +349,7 @@ impl Journal {
     /// # Errors
     /// When nothing can be signed for some time, with the reason and a remedy.
     pub fn update_time(&self, clock: Slot, block: Slot) -> Result<(), JournalError> {
+        self.verify_location()?;
         self.since.update_time(clock, block)?;
         let first = self.opens()?;
         if first > latest(clock, block) {
@@ -353,7 +373,7 @@ impl Journal {
         self.writer.store()
     }
 
-    /// Cancelled when the journal cannot be written any more, so that nothing can be signed; see
+    /// Cancelled when the journal cannot be written any more or has vanished, so that nothing can be signed; see
     /// [`Writer::failed`].
     #[must_use]
     pub fn failed(&self) -> CancellationToken {
@@ -367,7 +387,7 @@ impl Journal {
     /// When they cannot be made durable: then nothing may be signed.
     pub fn record(&self, slot: Slot, entries: Vec<Entry>) -> Result<VerdictVector, StoreError> {
         let since = self.since.first();
-        self.writer.write_blocking(move |transaction| {
+        let allowed = self.writer.write_blocking(move |transaction| {
             if slot < since.max(forget(transaction, slot)?) {
                 return Ok(VerdictVector(vec![Verdict::Abstain; entries.len()]));
             }
@@ -389,7 +409,10 @@ impl Journal {
             raise(transaction, SINCE, since)?;
             raise(transaction, HIGH, slot)?;
             Ok(VerdictVector(allowed))
-        })
+        })?;
+        // After the write, which shows that the next start would find these verdicts.
+        self.verify_location()?;
+        Ok(allowed)
     }
 
     /// Records the slot's proposal. Returns whether it may be signed: it is the first one, or the same again.
@@ -398,7 +421,8 @@ impl Journal {
     /// When it cannot be made durable: then nothing may be signed.
     pub async fn propose(&self, slot: Slot, digest: B256) -> Result<bool, StoreError> {
         let since = self.since.first();
-        self.writer
+        let is_allowed = self
+            .writer
             .write(move |transaction| {
                 if slot < since.max(forget(transaction, slot)?) {
                     return Ok(false);
@@ -413,15 +437,17 @@ impl Journal {
                 raise(transaction, HIGH, slot)?;
                 Ok(before.is_none_or(|known| known == digest))
             })
-            .await
+            .await?;
+        self.verify_location()?;
+        Ok(is_allowed)
     }
 }
 
 /// Renames a journal and its marks. Returns the old and the new paths.
 pub(super) fn move_away(state_dir: &Path, moved_at: u64) -> Result<Vec<(PathBuf, PathBuf)>, JournalError> {
     let mut moved = Vec::new();
-    for name in [FILE.to_owned(), format!("{FILE}.marks")] {
-        let old = state_dir.join(&name);
+    for name in [FILE, MARKS_FILE] {
+        let old = state_dir.join(name);
         if old.exists() {
             let aside = state_dir.join(format!("{name}.replaced-{moved_at}"));
             std::fs::rename(&old, &aside).map_err(|cause| JournalError::Move { path: old.clone(), cause })?;

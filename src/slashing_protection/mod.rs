@@ -6,6 +6,7 @@
 mod first_slot;
 pub mod interchange;
 pub(crate) mod journal;
+mod location;
 mod owner_file;
 mod record;
 pub mod rollback_guard;

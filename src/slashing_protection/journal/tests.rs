@@ -509,3 +509,45 @@ fn another_network_neither_replaces_nor_imports_over_a_journal() {
         assert_eq!(marks(), before, "{state}");
     }
 }
+
+/// Whether a journal still signs after `change` has been applied to its directory.
+fn signs_after(change: impl FnOnce(&Path)) -> bool {
+    let root = tempfile::tempdir().unwrap();
+    let state_dir = root.path().join("state");
+    Journal::init(&state_dir, &identity(), 0).unwrap();
+    let journal = open(&state_dir);
+    let entry = Entry { occurrence: OCCURRENCE, operation: B256::repeat_byte(1), verdict: Verdict::Approve };
+    assert_eq!(journal.record(9, vec![entry]).unwrap().0, [Verdict::Approve]);
+
+    change(&state_dir);
+    // An operator without work notices it too.
+    let signs = journal.update_time(10, 10).is_ok();
+    assert_eq!(journal.failed().is_cancelled(), !signs);
+    assert_eq!(journal.record(10, vec![entry]).is_ok(), signs);
+    assert_eq!(futures::executor::block_on(journal.propose(10, B256::ZERO)).is_ok(), signs);
+    signs
+}
+
+#[test]
+fn a_journal_that_has_left_its_path_signs_nothing() {
+    assert!(!signs_after(|state_dir| std::fs::remove_dir_all(state_dir).unwrap()));
+    assert!(!signs_after(|state_dir| std::fs::rename(state_dir, state_dir.with_file_name("moved")).unwrap()));
+    for name in [FILE, MARKS_FILE] {
+        let replace_by_copy = |state_dir: &Path| {
+            std::fs::copy(state_dir.join(name), state_dir.join("copy")).unwrap();
+            std::fs::rename(state_dir.join("copy"), state_dir.join(name)).unwrap();
+        };
+        assert!(!signs_after(replace_by_copy), "{name}");
+    }
+}
+
+#[test]
+fn a_journal_that_the_next_start_would_find_goes_on_signing() {
+    use std::os::unix::fs::{PermissionsExt, symlink};
+
+    assert!(signs_after(|state_dir| std::fs::set_permissions(state_dir, PermissionsExt::from_mode(0o500)).unwrap()));
+    assert!(signs_after(|state_dir| {
+        std::fs::rename(state_dir, state_dir.with_file_name("moved")).unwrap();
+        symlink("moved", state_dir).unwrap();
+    }));
+}
