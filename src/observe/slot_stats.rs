@@ -61,6 +61,12 @@ pub struct SlotCounts {
 }
 
 impl SlotCounts {
+    /// Whether anything was due, or proposed by others.
+    fn has_work(&self) -> bool {
+        let Self { due, simulated, proposed, approved, rejected, abstained, .. } = *self;
+        [due, simulated, proposed, approved, rejected, abstained].iter().any(|count| *count > 0)
+    }
+
     /// This operator's role in the slot, as text.
     fn role(&self) -> String {
         match self.rank {
@@ -371,7 +377,7 @@ async fn over(clock: &SlotClock, slot: Slot) -> Slot {
     current
 }
 
-/// Logs one line per finished slot: for operators, and for support requests.
+/// Logs one line per finished slot that had work: for operators, and for support requests.
 pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: CancellationToken) {
     let mut slot = clock.current().map_or(0, |slot| slot + 1);
     let mut unlogged = VecDeque::new();
@@ -390,6 +396,9 @@ pub async fn log_slots(stats: Arc<SlotStats>, clock: SlotClock, stopping: Cancel
             (stats.extension.lock().as_secs_f64() / clock.schedule().slot_seconds as f64).round() as usize;
         for slot in unlogged.drain(..unlogged.len().saturating_sub(in_progress)) {
             let counts = stats.of(slot);
+            if !counts.has_work() {
+                continue;
+            }
             let role = stats.role(slot);
             let SlotCounts { due, simulated, operations, proposed, approved, rejected, abstained, .. } = counts;
             tracing::info!(
@@ -415,6 +424,14 @@ mod tests {
     use super::*;
     use ditto_protocol::clock::SlotSchedule;
     use ditto_testing::ManualClock;
+
+    #[test]
+    fn a_role_alone_is_no_work() {
+        let idle = SlotCounts { slot: 7, rank: Some(0), attests: true, missed: true, ..SlotCounts::default() };
+        assert!(!idle.has_work());
+        assert!(SlotCounts { due: 1, ..idle }.has_work());
+        assert!(SlotCounts { abstained: 1, ..idle }.has_work());
+    }
 
     #[tokio::test]
     async fn a_slot_is_over_after_the_fallback_performers_have_proposed() {

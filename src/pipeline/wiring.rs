@@ -199,6 +199,7 @@ impl Wiring {
             .with_feeds(feeds.clone()),
             dry_runs: DryRuns::start(target, contracts, dry_run::BENEFICIARY),
             policies: Default::default(),
+            outage: Default::default(),
             operations: self.operations.clone(),
             opener: Opener {
                 network: network.clone(),

@@ -182,9 +182,7 @@ fn log_slots(pipeline: &mut Pipeline, deps: &Deps) {
     // The time until expired batches are written off, plus a few polls of the chain.
     let margin = tuning.submission.reorg_margin_seconds / network.slot_seconds.max(1);
     let patience = network.validity_in(clock.current().unwrap_or_default()).saturating_add(margin).saturating_add(2);
-    // An operator logs every slot itself; as a standby, it only adds lines about what it submitted.
-    let idle = !matches!(deps.right_of_way, RightOfWay::Member { .. });
-    pipeline.source("slot_log", |stopping| report::log_slots(report, clock, patience, idle, stopping));
+    pipeline.source("slot_log", |stopping| report::log_slots(report, clock, patience, false, stopping));
 }
 
 fn prove_disputes(pipeline: &mut Pipeline, deps: &Deps, vote_pool: SharedVotePool) {

@@ -26,6 +26,7 @@ mod funds;
 mod list;
 mod open;
 mod open_runs;
+mod outage;
 mod pins;
 mod prefetch;
 mod proposed;

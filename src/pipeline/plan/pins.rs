@@ -95,10 +95,7 @@ impl Opener {
             match pin {
                 Some(head) => Ok(Some((*chain_id, head))),
                 None if is_paused() => Ok(None),
-                None => Err(NoPlan::NoPin(format!(
-                    "{} (if blocks come at their usual pace, the network's `chains.{chain_id}.pin_lag_seconds` is too short)",
-                    heads.lacking(self.clock.now_ms())
-                ))),
+                None => Err(NoPlan::NoPin(self.why_no_pin(*chain_id, heads))),
             }
         });
         let heads: Vec<(u64, Head)> = futures::future::try_join_all(waits).await?.into_iter().flatten().collect();
@@ -106,6 +103,18 @@ impl Opener {
         let head = target.ok_or_else(|| NoPlan::NoPin("the target chain is not followed".into()))?.1;
         let pin = |(chain_id, head): &(u64, Head)| Pin { chain_id: *chain_id, number: head.number, hash: head.hash };
         Ok((head, heads.iter().map(pin).collect()))
+    }
+
+    /// Blames the lag only if the chain and its endpoints keep their pace.
+    fn why_no_pin(&self, chain: u64, heads: &Heads) -> String {
+        let now_ms = self.clock.now_ms();
+        let times = [0, 1, 2].map(|successors| heads.followed_by(successors).map(|head| head.timestamp));
+        match block_seconds_if_on_pace(times, now_ms / 1_000) {
+            Some(seconds) if self.chains[&chain].rpc().trouble().is_none() => format!(
+                "chain {chain} has a block only every {seconds} s, so the network's `chains.{chain}.pin_lag_seconds` is too short"
+            ),
+            _ => heads.lacking(now_ms),
+        }
     }
 
     /// Whether a slot has ended and later ones wait. Planning it would only make those late too.
@@ -202,6 +211,14 @@ impl Opener {
     }
 }
 
+/// The time between a chain's blocks, unless the next one is overdue. `times` are the last three blocks', newest first.
+fn block_seconds_if_on_pace(times: [Option<u64>; 3], now: u64) -> Option<u64> {
+    let [Some(newest), Some(second), Some(third)] = times else { return None };
+    // The longer interval may have been a pause.
+    let seconds = newest.saturating_sub(second).min(second.saturating_sub(third));
+    (newest..=newest.saturating_add(seconds)).contains(&now).then_some(seconds)
+}
+
 /// The plan has waited, and no block later than its pin is known. The endpoint that provides the heads may have
 /// stopped while others continue, so the next one is used from now on. Returns whether there is one.
 pub(super) fn fail_over_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
@@ -210,4 +227,18 @@ pub(super) fn fail_over_if_behind(node: &Rpc, heads: &Heads, pin: u64) -> bool {
         tracing::warn!(chain = node.chain(), "the endpoint knows no recent block; using the next one");
     }
     switched
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_chain_that_keeps_its_pace_has_too_short_a_lag() {
+        assert_eq!(block_seconds_if_on_pace([124, 112, 100].map(Some), 130), Some(12));
+        // The endpoint froze: at any time, or just after a pause of the chain.
+        assert_eq!(block_seconds_if_on_pace([102, 101, 100].map(Some), 108), None);
+        assert_eq!(block_seconds_if_on_pace([200, 101, 100].map(Some), 206), None);
+        assert_eq!(block_seconds_if_on_pace([Some(100), None, None], 101), None);
+    }
 }

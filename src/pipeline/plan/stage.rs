@@ -35,6 +35,7 @@ use crate::pipeline::messages::{Due, SlotContext, Unplanned};
 use crate::pipeline::plan::due::Occurrences;
 use crate::pipeline::plan::open::NoPlan;
 use crate::pipeline::plan::open_runs::OpenRuns;
+use crate::pipeline::plan::outage::{Cause, Outage};
 use crate::pipeline::plan::queue::Queues;
 use crate::pipeline::plan::sleep::Reserved;
 use crate::pipeline::plan::{Ahead, Opener, Scheduler, funds};
@@ -91,6 +92,7 @@ pub struct Plan {
     /// The plan of the next slot, if it is made early.
     pub(crate) ahead: Ahead,
     pub(crate) checks: Checks,
+    pub(crate) outage: Outage,
     pub(crate) stats: Arc<SlotStats>,
 }
 
@@ -143,6 +145,9 @@ impl Handler for Plan {
                 self.occurrences.save().await;
                 self.checks.chain.ready();
                 self.checks.set.ready();
+                if let Some(missed) = self.outage.end(slot) {
+                    tracing::info!(slot, missed, "slots are planned again");
+                }
                 "planned"
             }
             Err(error @ NoPlan::Behind) => {
@@ -151,15 +156,21 @@ impl Handler for Plan {
                 "no_pin"
             }
             Err(error) => {
-                tracing::warn!(slot, %error, "the slot has no plan");
                 self.opener.record_missed(slot);
                 let check = if matches!(error, NoPlan::Set(_)) { &self.checks.set } else { &self.checks.chain };
                 check.not_ready(error.to_string());
-                match error {
+                let outcome = match error {
                     NoPlan::NoPin(_) | NoPlan::Behind => "no_pin",
                     NoPlan::Set(_) => "no_set",
                     NoPlan::Rpc(_) | NoPlan::NoRules => "rpc",
+                };
+                let is_endpoint_down = self.target.rpc().trouble().is_some();
+                if self.outage.extend(slot, Cause { outcome, is_endpoint_down }) {
+                    tracing::warn!(slot, %error, "the slot has no plan");
+                } else {
+                    tracing::debug!(slot, %error, "the slot has no plan");
                 }
+                outcome
             }
         }
     }
