@@ -182,6 +182,15 @@ def check_files(problems):
     check_runbook(problems)
     check_movers(problems)
     check_separation(problems)
+    check_targets(problems)
+
+
+def check_targets(problems: list[str]) -> None:
+    """A target that does not exist raises DittoDown, and most installations have only an operator."""
+    for path in sorted((HERE / "prometheus/targets").glob("*.yml")):
+        has_targets = any(line.startswith("- ") for line in path.read_text().splitlines())
+        if has_targets != (path.stem == "operators"):
+            problems.append(f"targets/{path.name}: only operators.yml may have a target, and must")
 
 
 def check_separation(problems: list[str]) -> None:

@@ -1,3 +1,3 @@
-# Aggregators, by their `telemetry.listen`. systemd/aggregator.toml uses port 9401, so that an operator can run on the
-# same machine.
-- targets: ["127.0.0.1:9401"]
+# The `telemetry.listen` of each aggregator that you run yourself. The packaged configuration has this one:
+# - targets: ["127.0.0.1:9401"]
+[]
