@@ -47,7 +47,7 @@ pub fn against_chains(findings: &mut Findings, schedule: SlotSchedule, heads: &H
             let detail = format!("its newest block is {} s in the future", head.timestamp - now);
             findings.fail(SECTION, what, detail, "The clock is behind: synchronise it.");
         } else if still.contains(chain) {
-            findings.skip(SECTION, what, "it has no new block: see \"chains\" above");
+            findings.skip(SECTION, what, "it has no new block: see \"chains\" below");
         } else if now > head.timestamp + OLD_SECONDS {
             let detail = format!("its newest block is {} s old, and others follow", now - head.timestamp);
             findings.fail(

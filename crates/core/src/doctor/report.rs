@@ -1,43 +1,111 @@
 //! Prints findings.
 
+use std::collections::BTreeSet;
+
 use anstream::println;
 use serde_json::json;
 
 use super::{Finding, Status};
 use crate::terminal::{BAD, BOLD, DIM, GOOD, WARNING, hanging};
 
-/// Prints the findings as text or JSON. Returns whether nothing failed.
+/// Most characters of a problem's line in the summary, which should not wrap. The report above has the whole text.
+const SUMMARY_WIDTH: usize = 110;
+
+/// Prints the findings as JSON, or as text that ends with a summary. Returns whether nothing failed.
 #[must_use]
 pub fn show(findings: &[Finding], as_json: bool) -> bool {
-    let count = |status| findings.iter().filter(|finding| finding.status == status).count();
-    let (failed, warned) = (count(Status::Fail), count(Status::Warn));
+    let failed = with_status(findings, Status::Fail).count();
     if as_json {
+        let warned = with_status(findings, Status::Warn).count();
         let output = json!({ "ok": failed == 0, "failed": failed, "warnings": warned, "findings": findings });
         println!("{output:#}");
-        return failed == 0;
-    }
-    let mut section = "";
-    for finding in findings {
-        if finding.section != section {
-            section = finding.section;
-            println!("{BOLD}{section}{BOLD:#}");
-        }
-        let (style, word) = match finding.status {
-            Status::Ok => (GOOD, "ok"),
-            Status::Warn => (WARNING, "warn"),
-            Status::Fail => (BAD, "fail"),
-            Status::Skip => (DIM, "skip"),
-        };
-        println!("  {style}{word:<4}{style:#}  {}", hanging(&format!("{}: {}", finding.what, finding.detail), 8));
-        if let Some(fix) = &finding.fix {
-            println!("        {BOLD}do:{BOLD:#} {}", hanging(fix, 12));
-        }
-    }
-    println!();
-    match (failed, warned) {
-        (0, 0) => println!("{GOOD}all is well{GOOD:#}"),
-        (0, warned) => println!("{WARNING}it can run; {warned} to look at{WARNING:#}"),
-        (failed, _) => println!("{BAD}{failed} to fix before it can run well{BAD:#}"),
+    } else {
+        println!("{}\n\n{}", sections(findings).join("\n"), summary(findings).join("\n"));
     }
     failed == 0
+}
+
+fn with_status(findings: &[Finding], status: Status) -> impl Iterator<Item = &Finding> {
+    findings.iter().filter(move |finding| finding.status == status)
+}
+
+/// All findings by section. Checks of one section may have run at different times.
+fn sections(findings: &[Finding]) -> Vec<String> {
+    let mut shown = BTreeSet::new();
+    let mut lines = Vec::new();
+    for section in findings.iter().map(|finding| finding.section) {
+        if !shown.insert(section) {
+            continue;
+        }
+        lines.push(format!("{BOLD}{section}{BOLD:#}"));
+        for finding in findings.iter().filter(|finding| finding.section == section) {
+            let text = hanging(&format!("{}: {}", finding.what, finding.detail), 8);
+            lines.push(format!("  {}  {text}", label(finding.status)));
+            if let Some(fix) = &finding.fix {
+                lines.push(format!("        {BOLD}do:{BOLD:#} {}", hanging(fix, 12)));
+            }
+        }
+    }
+    lines
+}
+
+/// The verdict, and one line for each failure and warning.
+fn summary(findings: &[Finding]) -> Vec<String> {
+    let failed = with_status(findings, Status::Fail).count();
+    let warned = with_status(findings, Status::Warn).count();
+    let verdict = match (failed, warned) {
+        (0, 0) => format!("{GOOD}all is well{GOOD:#}"),
+        (0, _) => format!("{WARNING}it can run; {warned} to look at{WARNING:#}"),
+        _ => format!("{BAD}{failed} to fix before it can run well{BAD:#}"),
+    };
+    let mut lines = vec![verdict];
+    for finding in with_status(findings, Status::Fail).chain(with_status(findings, Status::Warn)) {
+        let detail = finding.detail.lines().next().unwrap_or_default();
+        let mut text = format!("{}, {}: {detail}", finding.section, finding.what);
+        if let Some((end, _)) = text.char_indices().nth(SUMMARY_WIDTH) {
+            text.replace_range(end.., "…");
+        }
+        lines.push(format!("  {}  {text}", label(finding.status)));
+    }
+    lines
+}
+
+fn label(status: Status) -> String {
+    let (style, word) = match status {
+        Status::Ok => (GOOD, "ok"),
+        Status::Warn => (WARNING, "warn"),
+        Status::Fail => (BAD, "fail"),
+        Status::Skip => (DIM, "skip"),
+    };
+    format!("{style}{word:<4}{style:#}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::doctor::Findings;
+
+    fn plain(lines: &[String]) -> Vec<String> {
+        lines.iter().map(|line| anstream::adapter::strip_str(line).to_string()).collect()
+    }
+
+    #[test]
+    fn each_section_appears_once_and_the_summary_has_only_the_problems() {
+        let mut findings = Findings::default();
+        findings.warn("clock", "synchronisation", "x".repeat(200), "Run a time service.");
+        findings.fail("chains", "node 0", "it does not answer", "Start it.");
+        findings.ok("clock", "slot", "it is slot 7 now");
+        let findings = findings.list();
+
+        let mut headings = plain(&sections(&findings));
+        headings.retain(|line| !line.starts_with(' '));
+        assert_eq!(headings, ["clock", "chains"]);
+        let expected = [
+            "1 to fix before it can run well".to_owned(),
+            "  fail  chains, node 0: it does not answer".to_owned(),
+            format!("  warn  clock, synchronisation: {}…", "x".repeat(86)),
+        ];
+        assert_eq!(plain(&summary(&findings)), expected);
+        assert_eq!(plain(&summary(&findings[2..])), ["all is well"]);
+    }
 }
