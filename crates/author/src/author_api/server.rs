@@ -7,6 +7,7 @@ use axum::extract::{DefaultBodyLimit, Extension, Path, State};
 use axum::http::header;
 use axum::response::{IntoResponse, Json};
 use axum::routing::{get, post};
+use ditto_core::internal::serve_http;
 use ditto_protocol::task::WorkflowId;
 use ditto_runtime::health::Readiness;
 use serde_json::json;
@@ -52,11 +53,7 @@ pub async fn serve_with_readiness(
     }
     let router = router.layer(Extension(readiness)).with_state(shown).merge(more_routes);
     tracing::info!(%address, "serving reports for authors");
-    tokio::spawn(async move {
-        if let Err(error) = axum::serve(listener, router).with_graceful_shutdown(stop.cancelled_owned()).await {
-            tracing::error!(%error, "the server for authors has stopped");
-        }
-    });
+    tokio::spawn(serve_http(listener, router, stop));
     Ok(address)
 }
 

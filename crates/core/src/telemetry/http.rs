@@ -16,6 +16,7 @@ use tokio_util::sync::CancellationToken;
 use tokio_util::task::AbortOnDropHandle;
 
 use super::{Metrics, Readiness, TelemetryConfig, TelemetryError};
+use crate::http_server::serve_http;
 
 /// Builds the response of `/status`.
 pub type StatusFn = Arc<dyn Fn() -> Value + Send + Sync>;
@@ -61,12 +62,7 @@ pub async fn serve(
         .route("/status", get(async |State(shown): State<Shown>| Json((shown.status)())))
         .with_state(Shown { metrics: metrics.clone(), readiness, status });
     let stopping = CancellationToken::new();
-    let stopped = stopping.clone().cancelled_owned();
-    let server = tokio::spawn(async move {
-        if let Err(error) = axum::serve(listener, router).with_graceful_shutdown(stopped).await {
-            tracing::error!(%error, "the telemetry server ended");
-        }
-    });
+    let server = tokio::spawn(serve_http(listener, router, stopping.clone()));
     let upkeep = tokio::spawn(async move {
         let mut every = tokio::time::interval(UPKEEP);
         loop {

@@ -9,9 +9,11 @@ use axum::extract::{Request, State};
 use axum::http::{StatusCode, header};
 use axum::routing::post;
 use axum::{Json, Router};
+use ditto_core::internal::serve_http;
 use serde_json::{Value, json};
 use tokio::net::TcpListener;
 use tokio::sync::Mutex;
+use tokio_util::sync::CancellationToken;
 
 use crate::chain::http::MAX_BODY;
 use crate::commands::feed::answered::{Answer, Answered};
@@ -42,7 +44,8 @@ pub(crate) async fn serve(listen: SocketAddr, courier: Arc<Courier>, signer: Sig
     let listener = TcpListener::bind(listen).await.with_context(|| format!("--listen: cannot listen on {listen}"))?;
     println!("listening on http://{}", listener.local_addr()?);
     let webhook = Arc::new(Webhook { courier, signer, token: keccak256(token.trim()), answered });
-    Ok(axum::serve(listener, Router::new().fallback(post(receive)).with_state(webhook)).await?)
+    serve_http(listener, Router::new().fallback(post(receive)).with_state(webhook), CancellationToken::new()).await;
+    Ok(())
 }
 
 async fn receive(
