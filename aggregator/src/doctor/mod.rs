@@ -5,7 +5,8 @@ mod governance;
 mod submitter;
 
 use ditto_core::config::{ConfigError, Loaded};
-use ditto_core::doctor::{Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, storage};
+use ditto_core::doctor::{Finding, Findings, chain, clock, config, disk, network, pace, resolver, storage};
+use ditto_core::internal::Listener;
 use ditto_runtime::store::StoreError;
 
 use ditto_settlement::internal::{Role, examine_latency};
@@ -24,9 +25,10 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     clock::synchronised(&mut findings);
     let Some(config) = config else { return findings.list() };
     let AggregatorConfig { network: rules, chains, p2p, telemetry, state_dir, submission, .. } = &config;
-    let running = ports::answers("ditto-aggregator", telemetry.listen).await;
-    let runs = running.is_some();
     let key = submitter::key(&mut findings, &config).await;
+    let own_key = key.map(|key| ("submitter", key.to_string()));
+    let listener = Listener::find("ditto-aggregator", telemetry.listen, rules, own_key).await;
+    let runs = listener.running().is_some();
     disk::examine(&mut findings, state_dir);
     disk::peer_id(&mut findings, state_dir);
     if let Some(key) = key {
@@ -35,7 +37,7 @@ pub async fn examine(config: Result<Loaded<AggregatorConfig>, ConfigError>) -> V
     let mut of_chains = Findings::default();
     let (heads, still) = chain::examine(&mut of_chains, chains, rules.target_chain).await;
     let node_works = heads.contains_key(&rules.target_chain) && !still.contains(&rules.target_chain);
-    ports::examine(&mut findings, "aggregator", telemetry.listen, p2p, running, node_works).await;
+    listener.examine(&mut findings, "aggregator", p2p, node_works).await;
     of_chains.list().into_iter().for_each(|finding| findings.take(finding));
     clock::against_chains(&mut findings, rules.schedule(), &heads, &still);
     pace::examine(&mut findings, rules, chains, &heads).await;

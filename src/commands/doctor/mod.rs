@@ -15,11 +15,13 @@ mod stake;
 mod vaults;
 mod workers;
 
+use alloy::hex::encode_prefixed;
 use clap::Args;
 use ditto_core::config::Loaded;
 use ditto_core::doctor::{
     Finding, Findings, chain, clock, config, disk, network, pace, ports, resolver, show, storage,
 };
+use ditto_core::internal::Listener;
 use ditto_p2p::P2pConfig;
 use ditto_settlement::internal::{Role, examine_latency};
 use ditto_settlement::{fee_check, signer_check};
@@ -107,11 +109,13 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     resolver::examine(&mut findings, "ditto-operator");
     clock::synchronised(&mut findings);
     let Some(config) = config else { return findings.list() };
-    let running = ports::answers("ditto-operator", config.telemetry.listen).await;
-    let counted = running.as_ref().and_then(|status| status.executor.clone());
+    let keys = keys::examine(&mut findings, &config).await;
+    let own_key = keys.as_ref().map(|keys| ("consensus_key", encode_prefixed(keys.consensus.public().to_bytes())));
+    let listener = Listener::find("ditto-operator", config.telemetry.listen, &config.network, own_key).await;
+    let running = listener.running();
+    let counted = running.and_then(|status| status.executor.clone());
     // If another process holds the port, the "ports" section reports it.
     let absent = running.is_none() && ports::is_free(config.telemetry.listen);
-    let keys = keys::examine(&mut findings, &config).await;
     disk::examine(&mut findings, &config.state_dir);
     let wrong_key = journal::examine(&mut findings, &config, keys.as_ref(), running.is_some());
     // Give no registration advice for a wrong consensus key: the user would register that key.
@@ -120,7 +124,7 @@ async fn examine(config: anyhow::Result<Loaded<OperatorConfig>>, requires_votes:
     let (heads, still) = chain::examine(&mut of_chains, &config.chains, config.network.target_chain).await;
     let node_answers = heads.contains_key(&config.network.target_chain);
     let node_works = node_answers && !still.contains(&config.network.target_chain);
-    ports::examine(&mut findings, "operator", config.telemetry.listen, &config.p2p, running, node_works).await;
+    listener.examine(&mut findings, "operator", &config.p2p, node_works).await;
     if config.p2p.bootstrap.is_empty() {
         let fix = "Name the aggregator's address in `p2p.bootstrap`: without it this operator finds only the peers that it has saved.";
         findings.warn("ports", "p2p.bootstrap", "no bootstrap node is configured", fix);

@@ -9,6 +9,7 @@ pub mod disk;
 mod finding;
 mod holder;
 mod limits;
+pub(crate) mod listener;
 pub mod network;
 pub mod pace;
 pub mod ports;

@@ -11,7 +11,7 @@ use crate::telemetry::status::Status;
 use crate::top::fetch;
 use ditto_p2p::P2pConfig;
 
-const SECTION: &str = "ports";
+pub(super) const SECTION: &str = "ports";
 
 /// `running`: the status of the service that answers at `at`, its `telemetry.listen`. `node_works`: whether the target
 /// chain can be read and has new blocks, without which a service does not get far.
@@ -37,6 +37,10 @@ pub async fn examine(
         }
         None => bind(findings, "telemetry.listen", at, Protocol::Tcp, false, silent),
     }
+    examine_p2p(findings, p2p, listens, silent).await;
+}
+
+pub(super) async fn examine_p2p(findings: &mut Findings, p2p: &P2pConfig, listens: bool, silent: Option<&Holder>) {
     for address in &p2p.listen {
         let text = address.to_string();
         match parse(&text) {
