@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use alloy::primitives::Address;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{Clients, ContractsConfig, Heads, Rpc, RpcConfigError};
+use ditto_core::internal::log_status;
 use ditto_core::onchain_config::Follower;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{self, Check, Metrics, Readiness, Serving, TelemetryError, supervisor};
@@ -167,7 +168,8 @@ pub async fn run_with_signer(
     };
     let status = shown.answers(pipeline.depths());
     let failed = ledger.failed();
-    let serving = telemetry::serve(&telemetry_config, metrics, readiness.clone(), status).await?;
+    let serving = telemetry::serve(&telemetry_config, metrics, readiness.clone(), status.clone()).await?;
+    tokio::spawn(around.clone().run_until_cancelled_owned(log_status(status, readiness.clone())));
     supervisor::up(readiness, around.clone());
 
     tokio::select! {

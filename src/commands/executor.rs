@@ -10,6 +10,7 @@ use anyhow::Context;
 use ditto_chain::{Batcher, ChainConfig, Head, Heads, Rpc, RpcError};
 use ditto_core::config::Layers;
 use ditto_core::config::OPERATOR_FLAG_VARIABLES;
+use ditto_core::internal::{apply_rust_log, log_status};
 use ditto_core::telemetry::status::{ChainStatus, Status};
 use ditto_core::telemetry::{Check, Metrics, Readiness, StatusFn, TelemetryConfig, disk, log, serve, supervisor};
 use ditto_executor::config::ExecutorConfig;
@@ -119,6 +120,7 @@ pub fn settings(overrides: &[(String, String)]) -> anyhow::Result<Settings> {
     let mut layers = Layers::new();
     layers.overrides(overrides)?;
     layers.ignore(&OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
+    apply_rust_log(&mut layers)?;
     ditto_core::internal::locate_files(&mut layers, ditto_core::internal::Role::Operator, None)?;
     Ok(layers.load_node::<Settings>()?.into_value())
 }
@@ -195,7 +197,8 @@ pub fn run(target: &ExecutorTarget, overrides: &[(String, String)], auto_deactiv
             Executor::stand_alone(target.chain, endpoints, entry_point, signer, settings.executor, directory, checks)
                 .await?;
         let status = status(known, &executor, &readiness, began);
-        let serving = serve(&settings.telemetry, metrics, readiness.clone(), status).await?;
+        let serving = serve(&settings.telemetry, metrics, readiness.clone(), status.clone()).await?;
+        tokio::spawn(stop.clone().run_until_cancelled_owned(log_status(status, readiness.clone())));
         let (chain, mut heads, stopping) = (readiness.check("chain"), executor.heads.clone(), stop.clone());
         tokio::spawn(async move {
             while !stopping.is_cancelled() {

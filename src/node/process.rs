@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use ditto_chain::ContractsConfig;
+use ditto_core::internal::log_status;
 use ditto_core::telemetry::status::Status;
 use ditto_core::telemetry::{Check, Metrics, Readiness, Serving, disk, reload, serve};
 use ditto_protocol::clock::{Clock, SlotClock};
@@ -97,6 +98,7 @@ impl Process {
         tokio::spawn(stats.failures.clone().watch(clock.clone(), triggers_ready, trials_ready, stop.clone()));
         let status = StatusSource::with_keys(&config, &clock, &stats, &readiness, &keys);
         let serving = serve(&config.telemetry, metrics, readiness.clone(), status.answers()).await?;
+        tokio::spawn(stop.clone().run_until_cancelled_owned(log_status(status.answers(), readiness.clone())));
         let domain = SigningDomain {
             chain_id: config.network.target_chain,
             attestation_center: contracts.attestation_center,

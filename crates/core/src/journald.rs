@@ -24,6 +24,11 @@ pub fn with_priority(stream: impl AsFd, level: Level, message: &str) -> String {
     if is_journal(stream) { prefixed(level, message) } else { message.to_owned() }
 }
 
+/// Prints a warning to standard error, while there is no log yet.
+pub(crate) fn print_warning(message: &str) {
+    eprintln!("{}", with_priority(io::stderr(), Level::WARN, &format!("warning: {message}")));
+}
+
 /// The journal makes an entry of each line, so each needs the prefix.
 fn prefixed(level: Level, message: &str) -> String {
     let prefix = match level {

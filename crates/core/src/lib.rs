@@ -18,6 +18,8 @@ pub mod exposed;
 #[cfg(not(target_family = "wasm"))]
 pub mod hardening;
 #[cfg(not(target_family = "wasm"))]
+mod http_server;
+#[cfg(not(target_family = "wasm"))]
 mod instance;
 #[cfg(not(target_family = "wasm"))]
 mod journald;
@@ -35,6 +37,10 @@ pub mod top;
 #[doc(hidden)]
 pub mod internal {
     #[cfg(not(target_family = "wasm"))]
+    pub use crate::doctor::listener::Listener;
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::http_server::serve_http;
+    #[cfg(not(target_family = "wasm"))]
     pub use crate::instance::{InstanceCommand, Role, as_service, locate_files};
     #[cfg(not(target_family = "wasm"))]
     pub use crate::journald::with_priority;
@@ -51,6 +57,10 @@ pub mod internal {
     pub use crate::onchain_config::powers::UsedPowers;
     #[cfg(not(target_family = "wasm"))]
     pub use crate::onchain_config::with_state::{missing_history, read_with_state, report_with_state};
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::telemetry::log::apply_rust_log;
+    #[cfg(not(target_family = "wasm"))]
+    pub use crate::top::status_line::log_status;
 }
 
 // Released paths of modules that are in other crates or have another name: docs/promises.md.

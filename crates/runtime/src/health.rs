@@ -213,6 +213,10 @@ impl Check {
                     state.since = now;
                     match &condition {
                         Condition::Starting => {}
+                        // The node's status line reports the end of its start.
+                        Condition::Ready if state.condition == Condition::Starting => {
+                            tracing::debug!(check = self.name, "ready");
+                        }
                         Condition::Ready => tracing::info!(check = self.name, "ready"),
                         Condition::Warns(reason) => tracing::warn!(check = self.name, reason, "needs attention"),
                         Condition::Fails(reason) | Condition::Waits(_, reason) => {

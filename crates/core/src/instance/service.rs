@@ -9,14 +9,13 @@ use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use serde_json::json;
-use tracing::Level;
 use zeroize::Zeroizing;
 
 use super::error::InstanceError;
 use super::layout::{CONFIG_DIR, Instance, PRIVATE_STATE_ROOT, Role, STATE_ROOT, is_config_dir, text};
 use crate::config::{ConfigError, Layers, Origin};
 use crate::exposed::shown;
-use crate::journald::with_priority;
+use crate::journald::print_warning;
 use crate::keystore;
 
 /// The units' `RuntimeDirectory=` includes a directory below this one, named after the instance.
@@ -74,10 +73,7 @@ impl Service {
             match read_secret(&path) {
                 Ok(content) => keystore::replace(&self.copy(&path), &content)?,
                 Err(error) if is_optional && error.kind() == ErrorKind::NotFound => {}
-                Err(error) => {
-                    let warning = format!("warning: `{key}`: cannot read {}: {error}", shown(&path));
-                    eprintln!("{}", with_priority(io::stderr(), Level::WARN, &warning));
-                }
+                Err(error) => print_warning(&format!("`{key}`: cannot read {}: {error}", shown(&path))),
             }
         }
         Ok(())

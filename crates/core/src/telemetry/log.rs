@@ -11,9 +11,16 @@ use tracing_subscriber::{EnvFilter, fmt};
 use super::log_targets::with_present_paths;
 use super::lossy::Lossy;
 use super::{LogConfig, LogFormat, TelemetryError, spans};
-use crate::config::nearest;
+use crate::config::{ConfigError, Layers, Origin, nearest};
 use crate::exposed::Hiding;
-use crate::journald::{Priorities, is_journal};
+use crate::journald::{Priorities, is_journal, print_warning};
+
+/// The variable in which Rust programs commonly take their log filter.
+const RUST_LOG: &str = "RUST_LOG";
+const FILTER_KEY: &str = "telemetry.log.filter";
+/// Applies unless the filter names libp2p. Gossipsub warns of each message that was judged late, which is every one while
+/// the endpoints are down.
+const QUIET_GOSSIP: &str = "libp2p_gossipsub::behaviour[{message_id}]=error";
 
 /// The installed log, whose filter can change while it runs.
 #[derive(Clone)]
@@ -71,6 +78,25 @@ pub fn check(config: &LogConfig) -> Result<(), TelemetryError> {
     filter(&config.filter).map(drop)
 }
 
+/// Lets `RUST_LOG` replace the file's filter. Call this after adding the variables and flags, which take precedence.
+///
+/// # Errors
+/// When there is a value in the place of a table.
+pub fn apply_rust_log(layers: &mut Layers) -> Result<(), ConfigError> {
+    let text = std::env::var_os(RUST_LOG).unwrap_or_default();
+    let text = text.to_string_lossy();
+    let is_overridden = matches!(layers.origins.get(FILTER_KEY), Some(Origin::Flag | Origin::Environment(_)));
+    if text.trim().is_empty() || is_overridden {
+        return Ok(());
+    }
+    // The variable may be meant for another program, so it must not prevent a start.
+    if filter(&text).is_err() {
+        print_warning("RUST_LOG is ignored, because it is not a log filter; write for example `info,ditto_p2p=debug`");
+        return Ok(());
+    }
+    layers.set(FILTER_KEY, text.into(), &Origin::Environment(RUST_LOG.to_owned()))
+}
+
 /// One line of text per event, preceded by its context ([`spans`]).
 fn for_people<W>(filter: EnvFilter, writer: W) -> SubscriberBuilder<DefaultFields, Format, EnvFilter, W>
 where
@@ -99,7 +125,11 @@ fn filter(filter: &str) -> Result<EnvFilter, TelemetryError> {
         format!("all={part}").parse::<Directive>().map(drop).map_err(none)
     })?;
     let always: Directive = spans::ALWAYS.parse().map_err(none)?;
-    Ok(EnvFilter::builder().parse(with_present_paths(filter)).map_err(none)?.add_directive(always))
+    let parsed = EnvFilter::builder().parse(with_present_paths(filter)).map_err(none)?.add_directive(always);
+    if filter.contains("libp2p") {
+        return Ok(parsed);
+    }
+    Ok(parsed.add_directive(QUIET_GOSSIP.parse().map_err(none)?))
 }
 
 /// Whether a word alone was meant as a level. The parser takes it for the name of a module, and then nothing else is logged.
@@ -138,6 +168,18 @@ mod tests {
         }
         for good in ["", "INFO", "2", "hyper", "ditto_core", "libp2p,warn", "info,[task]=debug", "off"] {
             assert!(filter(good).is_ok(), "{good}");
+        }
+    }
+
+    #[test]
+    fn gossipsub_s_warnings_about_single_messages_must_be_asked_for() {
+        for (by, lines) in [("info", 1), ("info,libp2p_gossipsub=warn", 2)] {
+            let file = tempfile::NamedTempFile::new().unwrap();
+            with_default(for_people(filter(by).unwrap(), file.reopen().unwrap()).finish(), || {
+                tracing::warn!(target: "libp2p_gossipsub::behaviour", message_id = 1, "not in cache");
+                tracing::warn!(target: "libp2p_gossipsub::behaviour", peer = 1, "queue is full");
+            });
+            assert_eq!(std::fs::read_to_string(file.path()).unwrap().lines().count(), lines, "{by}");
         }
     }
 

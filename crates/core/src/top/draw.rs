@@ -229,7 +229,7 @@ fn stake(stake: &StakeStatus) -> String {
     line
 }
 
-fn one(done: &Done) -> String {
+pub(super) fn one(done: &Done) -> String {
     let slot = done.slot.map(|slot| format!("slot {slot}, ")).unwrap_or_default();
     format!("{slot}{}, {} ago", safe(&done.outcome), span(done.age_seconds))
 }
@@ -359,12 +359,12 @@ fn cell(value: &Value) -> String {
 }
 
 /// Formats wei as ether, with six digits.
-fn ether(wei: &str) -> String {
+pub(super) fn ether(wei: &str) -> String {
     wei.parse::<u128>().map_or_else(|_| "?".to_owned(), |wei| format!("{:.6}", wei as f64 / 1e18))
 }
 
 /// Formats a time in its two largest units.
-fn span(seconds: u64) -> String {
+pub(super) fn span(seconds: u64) -> String {
     match seconds {
         0..120 => format!("{seconds} s"),
         120..7_200 => format!("{} min", seconds / 60),

@@ -6,6 +6,7 @@
 pub mod draw;
 pub mod fetch;
 mod screen;
+pub(crate) mod status_line;
 
 use std::io::{IsTerminal, Write};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
