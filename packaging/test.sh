@@ -76,7 +76,7 @@ for name in operator aggregator; do
   zgrep -q '^blst ' "$doc/third-party.txt.gz" || fail "no notices of other people's crates"
   zgrep -q '"bomFormat": "CycloneDX"' "$doc/sbom.cdx.json.gz" || fail "no bill of materials"
   zgrep -q "$PWD" "$doc/sbom.cdx.json.gz" && fail "the bill of materials tells where it was built"
-  for file in prometheus/alerts.yml dashboards/overview.json dashboards/$name.json; do
+  for file in prometheus/{alerts,prometheus,targets/operators}.yml provisioning/datasources/ditto.yml dashboards/overview.json dashboards/$name.json; do
     [ -s "$root/usr/share/ditto-$name/grafana/$file" ] || fail "ditto-$name lacks $file"
   done
   [ -s "$doc/${name}s-guide.md" ] || fail "no guide"
@@ -93,9 +93,12 @@ cp -p "$root/root/keys/consensus.json" "$root/root/keys/signer.json" "$root/etc/
 quietly inside ditto-aggregator keys import /etc/ditto/submitter.json --kind ecdsa --from /root/submitter.key --light \
   --password-file /etc/ditto/keystore-password || fail "import"
 for name in operator aggregator; do
-  quietly inside ditto-$name config check --config /etc/ditto/$name.toml && fail "the example of $name passes with the example's addresses"
+  quietly inside ditto-$name config check --config /etc/ditto/$name.toml && fail "the example of $name passes with the example's address"
   sed -i s/0000a0/0001a0/ "$root/etc/ditto/$name.toml"
-  quietly inside ditto-$name config check --config /etc/ditto/$name.toml || fail "the example of $name is refused"
+  quietly inside ditto-$name config check --offline --config /etc/ditto/$name.toml || fail "the example of $name is refused"
+  # The journal belongs to a network, and there is no chain here to read one from.
+  systemd/offline-example.sh $name >"$root/etc/ditto/$name.toml"
+  quietly inside ditto-$name config check --config /etc/ditto/$name.toml || fail "$name.toml is refused with a network written out"
   echo "# mine" >>"$root/etc/ditto/$name.toml"
 done
 quietly inside ditto-operator journal init || fail "journal init"

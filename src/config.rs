@@ -14,8 +14,8 @@ use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded};
 use ditto_core::doctor::network::Shared;
 use ditto_core::exposed::shown;
-use ditto_core::internal::{Role, locate_files};
-use ditto_core::onchain_config::{Announcement, check_rules};
+use ditto_core::internal::{Role, apply_rust_log, locate_files};
+use ditto_core::onchain_config::{Announcement, ContractFlags, check_rules};
 use ditto_core::secret::SecretSource;
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_executor::config::ExecutorConfig;
@@ -203,6 +203,7 @@ impl OperatorConfig {
         }
         layers.overrides(overrides)?;
         layers.ignore(&ditto_core::config::OPERATOR_FLAG_VARIABLES).environment("DITTO_", std::env::vars_os())?;
+        apply_rust_log(&mut layers)?;
         locate_files(&mut layers, Role::Operator, file)?;
         Ok(layers)
     }
@@ -229,7 +230,21 @@ impl OperatorConfig {
         overrides: &[(String, String)],
         network: Option<&Announcement>,
     ) -> Result<Loaded<Self>, ConfigError> {
-        let mut layers = Self::own_layers(file, overrides)?;
+        Self::from_layers(Self::own_layers(file, overrides)?, network)
+    }
+
+    /// As [`Self::load`], and reads the network's settings if the configuration names only its AttestationCenter.
+    pub(crate) fn load_named(
+        file: &Path,
+        overrides: &[(String, String)],
+        contract: &ContractFlags,
+    ) -> Result<Loaded<Self>, ConfigError> {
+        let mut layers = Self::own_layers(Some(file), overrides)?;
+        let network = contract.read_named(&mut layers, &Self::default_state_dir())?;
+        Self::from_layers(layers, network.as_ref())
+    }
+
+    fn from_layers(mut layers: Layers, network: Option<&Announcement>) -> Result<Loaded<Self>, ConfigError> {
         if let Some(network) = network {
             network.lay(&mut layers)?;
         }

@@ -18,7 +18,7 @@ use ditto_operator::commands::keys::{entry_point, epoch};
 use ditto_operator::commands::source::Source;
 use ditto_operator::commands::trace::{self, TraceOptions};
 use ditto_operator::commands::worker::{self, WorkerOptions};
-use ditto_operator::commands::{arguments, challenge, check, doctor, executor, keys, rewards, run, stake, status, top};
+use ditto_operator::commands::{arguments, challenge, doctor, executor, keys, rewards, run, stake, status, top};
 use ditto_operator::config::OperatorConfig;
 use ditto_operator::internal::{VerifyOptions, doctor_requiring_votes, verify};
 use ditto_operator::observe::metrics;
@@ -273,11 +273,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
         Command::Workflow { what: WorkflowTool::Verify(options) } => return verify(&options),
         Command::Run { source, options } => match source.entry_point()? {
             Some(target) => executor::run(&target, source.overrides(), options.auto_deactivate)?,
-            None => run::run(&options, || {
-                let mut loaded = source.loaded()?;
-                ditto_core::internal::follow_announced_editions(&mut loaded.value.network, &loaded.origins);
-                Ok(loaded.into_value())
-            })?,
+            None => run::run(&options, || source.load_to_run())?,
         },
         Command::Worker { source, options } => worker::run(options, || source.load())?,
         Command::Instance { what } => {
@@ -294,7 +290,7 @@ fn act(command: Command) -> anyhow::Result<bool> {
         }
         Command::Man { directory } => clap_mangen::generate_to(Cli::command(), directory)?,
         Command::Config { what: ConfigCommand::Check { source, offline } } => {
-            return check::run(source.loaded()?, offline);
+            return source.check(offline);
         }
         Command::Config { what: ConfigCommand::Show { source, json } } => {
             print!("{}", source.show(json)?);

@@ -44,8 +44,7 @@ for unit in "$here"/*.service; do
 	sed -n 's/^.*Overall exposure level/exposure/p' "$root/security"
 done
 
-# Publicly known keys, bare and in keystores. The examples' aggregator is the second account of chain 31337; a
-# consensus key must be below the curve's order.
+# Publicly known keys, bare and in keystores. A consensus key must be below the curve's order.
 umask 077
 etc=$root/etc/ditto
 mkdir "$root/bare" "$root/sealed"
@@ -63,16 +62,16 @@ done
 accepts() { # name of the test, program, configuration, environment variables
 	what=$1 program=$2 config=$3
 	shift 3
-	env "$@" "$bin/$program" config check --config "$config" >"$root/said" 2>&1 </dev/null ||
+	env "$@" "$bin/$program" config check --offline --config "$config" >"$root/said" 2>&1 </dev/null ||
 		fail "$what: $(cat "$root/said")"
 }
 refuses() { # as accepts
 	what=$1 program=$2 config=$3
 	shift 3
-	env "$@" "$bin/$program" config check --config "$config" >"$root/said" 2>&1 </dev/null && fail "$what: was accepted"
+	env "$@" "$bin/$program" config check --offline --config "$config" >"$root/said" 2>&1 </dev/null && fail "$what: was accepted"
 	grep -q 'password of .* is needed' "$root/said" || fail "$what: $(cat "$root/said")"
 }
-# The binaries refuse the examples' own addresses.
+# The binaries refuse the examples' own address.
 addresses=s/0000a0/0001a0/
 for name in operator aggregator; do
 	program=ditto-$name
@@ -81,7 +80,7 @@ for name in operator aggregator; do
 	for keys in bare sealed; do
 		rm -f "$etc"/*
 		cp "$root/$keys"/* "$etc"
-		sed "s|/etc/ditto/|$etc/|; $addresses" "$here/$name.toml" >"$etc/$name.toml"
+		sed "s|/etc/ditto/|$etc/|g; $addresses" "$here/$name.toml" >"$etc/$name.toml"
 		accepts "$name.toml, $keys keys" $program "$etc/$name.toml"
 	done
 	# Run as the unit does: its commands copy the configuration and the keys, and the service cannot read /etc/ditto.
@@ -98,7 +97,7 @@ for name in operator aggregator; do
 		else
 			cp "$root/$keys"/* "$etc"
 		fi
-		sed "s|/etc/ditto/|$etc/|; $addresses" "$here/$name.toml" >"$etc/$name.toml"
+		sed "s|/etc/ditto/|$etc/|g; $addresses" "$here/$name.toml" >"$etc/$name.toml"
 		sed -n 's/^ExecStartPre=+//p' "$unit" | sed 's|%t|"$root"/run|; s|/etc/ditto|"$root"&|; s|/usr/bin/ditto|"$bin"/ditto|' |
 			env root="$root" bin="$bin" RUNTIME_DIRECTORY="$copies" sh -eu || fail "$program.service does not copy its files"
 		rm "$etc"/*

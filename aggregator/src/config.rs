@@ -9,9 +9,9 @@ use alloy::signers::Signer as _;
 use alloy::signers::local::PrivateKeySigner;
 use ditto_chain::{ChainConfig, ContractsConfig};
 use ditto_core::config::{ConfigError, Layers, Loaded, OPERATOR_FLAG_VARIABLES};
-use ditto_core::internal::{Role, locate_files, read_with_state};
+use ditto_core::internal::{Role, apply_rust_log, locate_files, read_with_state};
 use ditto_core::keystore::KeyKind;
-use ditto_core::onchain_config::Announcement;
+use ditto_core::onchain_config::{Announcement, ContractFlags};
 use ditto_core::secret::{SecretError, SecretSource};
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_p2p::P2pConfig;
@@ -156,6 +156,7 @@ impl AggregatorConfig {
         }
         layers.overrides(set)?;
         layers.environment(ENV_PREFIX, std::env::vars_os())?;
+        apply_rust_log(&mut layers)?;
         locate_files(&mut layers, Role::Aggregator, file)?;
         Ok(layers)
     }
@@ -203,7 +204,25 @@ impl AggregatorConfig {
         set: &[(String, String)],
         announcement: Option<&Announcement>,
     ) -> Result<Loaded<Self>, ConfigError> {
+        Self::from_layers(Self::own_layers(file, set)?, announcement)
+    }
+
+    /// Like [`Self::loaded`], and reads the network's settings if the configuration names only its AttestationCenter.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    #[doc(hidden)]
+    pub fn load_named(
+        file: Option<&Path>,
+        set: &[(String, String)],
+        contract: &ContractFlags,
+    ) -> Result<Loaded<Self>, ConfigError> {
         let mut layers = Self::own_layers(file, set)?;
+        let announcement = contract.read_named(&mut layers, &Self::default_state_dir())?;
+        Self::from_layers(layers, announcement.as_ref())
+    }
+
+    fn from_layers(mut layers: Layers, announcement: Option<&Announcement>) -> Result<Loaded<Self>, ConfigError> {
         if let Some(announcement) = announcement {
             ditto_core::internal::with_any_registry(announcement).lay(&mut layers)?;
             // The aggregator reads neither the registry nor other chains.
@@ -277,7 +296,12 @@ impl AggregatorConfig {
         self.checked(signer)
     }
 
-    fn open_signer(&self) -> Result<Signer, SignerError> {
+    /// Opens the submitter's key without comparing it with the network's.
+    ///
+    /// # Errors
+    /// Names the key and the fix.
+    #[doc(hidden)]
+    pub fn open_signer(&self) -> Result<Signer, SignerError> {
         Ok(match &self.keys.web3signer {
             Some(remote) => Web3Signer::new(remote)?.into(),
             None => self.local_key()?.into(),

@@ -176,7 +176,10 @@ impl Source {
             .contract_addr
             .and_then(|_| AggregatorConfig::find_state_dir(self.config.as_deref(), &overrides));
         let announcement = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
-        AggregatorConfig::loaded_with(self.config.as_deref(), &overrides, announcement)
+        match announcement {
+            Some(_) => AggregatorConfig::loaded_with(self.config.as_deref(), &overrides, announcement),
+            None => AggregatorConfig::load_named(self.config.as_deref(), &overrides, &self.contract),
+        }
     }
 }
 
@@ -187,7 +190,7 @@ fn main() -> ExitCode {
     }
     let done = match parse_with_contract::<Cli>(std::env::args_os()).unwrap_or_else(|error| error.exit()).command {
         Command::Run(source) => run(&source),
-        Command::Config { what: ConfigCommand::Check { source, offline } } => check(&source, offline),
+        Command::Config { what: ConfigCommand::Check { source, offline } } => check(source, offline),
         Command::Instance { what } => {
             let done = what.act(Role::Aggregator, |file| AggregatorConfig::load(Some(file), &[]).map(drop));
             done.map(|()| ExitCode::SUCCESS)
@@ -231,6 +234,7 @@ fn main() -> ExitCode {
 
 fn run(source: &Source) -> anyhow::Result<ExitCode> {
     let config = source.load()?;
+    source.contract.store(&config.state_dir);
     let mut in_force = InForce::new(&config, &config.chains, log::install(&config.telemetry.log)?);
     let metrics = Metrics::install("ditto-aggregator", env!("CARGO_PKG_VERSION"))?;
     metrics.set_network(&config.network.name, config.network.target_chain);
@@ -263,7 +267,10 @@ fn run_doctor(source: &Source, json: bool) -> anyhow::Result<ExitCode> {
     Ok(if show_findings(&findings, json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
-fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
+fn check(mut source: Source, offline: bool) -> anyhow::Result<ExitCode> {
+    if offline {
+        source.contract.only_for_offline_check();
+    }
     let loaded = source.loaded()?;
     let warnings = loaded.doubts.len();
     let AggregatorConfig { network, chains, p2p, .. } = &loaded.value;
@@ -279,7 +286,13 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     for (id, chain) in &config.chains {
         Rpc::new(*id, chain)?;
     }
-    let signer = if offline { config.signer()? } else { runtime.block_on(config.announced_submitter())? };
+    let signer = if source.contract.has_placeholders() {
+        config.open_signer()?
+    } else if offline {
+        config.signer()?
+    } else {
+        runtime.block_on(config.announced_submitter())?
+    };
     if let (ditto_tx::Signer::Remote(remote), false) = (&signer, offline) {
         runtime.block_on(remote.probe())?;
     }
@@ -287,6 +300,10 @@ fn check(source: &Source, offline: bool) -> anyhow::Result<ExitCode> {
     if let Some(announced) = &announced {
         announced.doubtful.iter().for_each(|doubtful| eprintln!("warning: {doubtful}"));
         anyhow::ensure!(announced.wrong.is_empty(), "{}", announced.wrong.join("\n"));
+    }
+    if source.contract.has_placeholders() {
+        println!("the configuration is good, as far as it can be checked without reading the network's settings");
+        return Ok(ExitCode::SUCCESS);
     }
     println!("the configuration is good");
     if let Some(chain) = config.chains.get(&config.network.target_chain) {

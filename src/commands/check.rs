@@ -23,15 +23,7 @@ use crate::workers::broker::Dialer;
 pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool> {
     let mut wrong: Vec<String> = loaded.doubts.iter().map(ToString::to_string).collect();
     let config = &loaded.value;
-    log::check(&config.telemetry.log)?;
-    config.sandbox.check()?;
-    config.workers.as_ref().map(Dialer::new).transpose()?;
-    let keys = NodeKeys::open(config)?;
-    let chains: Vec<Rpc> =
-        config.chains.iter().map(|(chain, table)| Rpc::new(*chain, table)).collect::<Result<_, _>>()?;
-    for old in &loaded.old_names {
-        eprintln!("warning: {}", without_keys(old));
-    }
+    let (keys, chains) = open_local_parts(&loaded)?;
     let own = config.shared();
     let (mut dead, mut silent) = (Vec::new(), Vec::new());
     let mut missing = Vec::new();
@@ -102,4 +94,30 @@ pub fn run(loaded: Loaded<OperatorConfig>, offline: bool) -> anyhow::Result<bool
         println!("rules and contracts: {}", found.asked);
     }
     Ok(true)
+}
+
+/// As [`run`] offline, for a configuration whose network has never been read.
+pub(super) fn run_without_network(loaded: &Loaded<OperatorConfig>) -> anyhow::Result<bool> {
+    open_local_parts(loaded)?;
+    for lint in &loaded.doubts {
+        eprintln!("ditto-operator: {}", without_keys(&lint.to_string()));
+    }
+    if loaded.doubts.is_empty() {
+        println!("the configuration is good, as far as it can be checked without reading the network's settings");
+    }
+    Ok(loaded.doubts.is_empty())
+}
+
+/// Opens the keys and the chains' clients, and checks everything else that needs no connection.
+fn open_local_parts(loaded: &Loaded<OperatorConfig>) -> anyhow::Result<(NodeKeys, Vec<Rpc>)> {
+    let config = &loaded.value;
+    log::check(&config.telemetry.log)?;
+    config.sandbox.check()?;
+    config.workers.as_ref().map(Dialer::new).transpose()?;
+    let keys = NodeKeys::open(config)?;
+    let chains = config.chains.iter().map(|(chain, table)| Rpc::new(*chain, table)).collect::<Result<_, _>>()?;
+    for old in &loaded.old_names {
+        eprintln!("warning: {}", without_keys(old));
+    }
+    Ok((keys, chains))
 }

@@ -1,5 +1,5 @@
-//! Finds the operator's configuration: a file, overridden by `DITTO_…` variables, overridden by `--set`. Without a
-//! file, the network's own contract provides it: a node's URL and the contract's address are enough.
+//! Finds the operator's configuration: a file, overridden by `DITTO_…` variables, overridden by `--set`. The
+//! network's own contract provides the rest: an endpoint and the contract's address are enough, in the file or as flags.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -8,11 +8,13 @@ use clap::Args;
 use ditto_chain::ChainConfig;
 use ditto_core::config::OPERATOR_FLAG_VARIABLES;
 use ditto_core::config::{Layers, Loaded};
+use ditto_core::internal::follow_announced_editions;
 use ditto_core::onchain_config::ContractFlags;
 use ditto_core::telemetry::TelemetryConfig;
 use ditto_executor::service::entry_point_at;
 use serde::Deserialize;
 
+use super::check;
 use super::executor::{self, ExecutorTarget};
 use crate::config::{KeysConfig, OperatorConfig};
 
@@ -71,9 +73,39 @@ impl Source {
             .contract_addr
             .and_then(|_| OperatorConfig::find_state_dir(self.config.as_deref(), &overrides));
         let network = self.contract.read_with_state(&mut overrides, state_dir.as_deref())?;
-        // The packages' file is an example until somebody edits it: ignore it when flags name the network.
-        let file = self.config.as_deref().or(network.is_none().then_some(Path::new(FILE)));
-        Ok(OperatorConfig::load(file, &overrides, network)?)
+        Ok(match network {
+            // The packages' file is an example until somebody edits it: ignore it when flags name the network.
+            Some(_) => OperatorConfig::load(self.config.as_deref(), &overrides, network)?,
+            None => {
+                let file = self.config.as_deref().unwrap_or(Path::new(FILE));
+                OperatorConfig::load_named(file, &overrides, &self.contract)?
+            }
+        })
+    }
+
+    /// The configuration for `run`. It stores the network's settings for a start at which no endpoint answers.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    #[doc(hidden)]
+    pub fn load_to_run(&self) -> anyhow::Result<OperatorConfig> {
+        let mut loaded = self.loaded()?;
+        follow_announced_editions(&mut loaded.value.network, &loaded.origins);
+        self.contract.store(&loaded.value.state_dir);
+        Ok(loaded.into_value())
+    }
+
+    /// Runs `config check`.
+    ///
+    /// # Errors
+    /// As [`check::run`].
+    #[doc(hidden)]
+    pub fn check(mut self, offline: bool) -> anyhow::Result<bool> {
+        if offline {
+            self.contract.only_for_offline_check();
+        }
+        let loaded = self.loaded()?;
+        if self.contract.has_placeholders() { check::run_without_network(&loaded) } else { check::run(loaded, offline) }
     }
 
     /// The output of `config show`.

@@ -4,13 +4,22 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use clap::Parser;
 use ditto_aggregator::config::AggregatorConfig;
 use ditto_core::config::Origin;
-use ditto_core::config::presets::{PRESETS, Preset};
+use ditto_core::config::presets::Preset;
 use ditto_core::config::show::Shown;
+use ditto_core::onchain_config::ContractFlags;
+use ditto_core::telemetry::LogFormat;
 use serde_json::Value;
 
 use super::OperatorConfig;
+
+#[derive(Parser)]
+struct NoFlags {
+    #[command(flatten)]
+    contract: ContractFlags,
+}
 
 /// Keys without a default.
 const REQUIRED: &str = r#"
@@ -86,36 +95,30 @@ fn the_page_on_configuration_has_every_key_with_its_default() {
 }
 
 #[test]
-fn packaged_examples_name_every_rule_and_are_complete_with_each_preset() {
-    let load = |text: &str, what: &str| {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(file.path(), text).unwrap();
-        match what {
-            "operator" => OperatorConfig::load(Some(file.path()), &[], None).unwrap().value.network,
-            _ => AggregatorConfig::load(Some(file.path()), &[]).unwrap().network,
-        }
-    };
-    let operator = include_str!("../../systemd/operator.toml");
-    for (what, example) in [("operator", operator), ("aggregator", include_str!("../../systemd/aggregator.toml"))] {
-        let rules = serde_json::to_value(load(example, what)).unwrap();
-        let commented = commented(example);
-        for (rule, default) in rules.as_object().unwrap() {
-            let (set, shown) = (format!("\n{rule} = "), format!("\n# {rule} = {default}\n"));
-            assert!(example.contains(&set) || example.contains(&shown), "{what}: {rule} = {default}");
-        }
-        for later in ["edition_2_from", "set_settles_seconds"] {
-            assert!(commented.contains(&format!("network.{later}")), "{what}: {later}");
-        }
-        for preset in PRESETS {
-            let own =
-                example.lines().filter(|line| !line.starts_with("target_chain") && !line.starts_with("slot_seconds"));
-            let text = own.collect::<Vec<_>>().join("\n").replace("31337", &preset.chain.to_string());
-            let text = text.replace("# preset = \"base\"", &format!("preset = \"{}\"", preset.name));
-            let network = load(&text, what);
-            assert_eq!((network.target_chain, network.slot_seconds), (preset.chain, preset.slot_seconds), "{what}");
-            assert_eq!(network.set_settles_blocks, preset.set_settles_blocks, "{what}");
-        }
-    }
+fn packaged_examples_need_only_their_network_s_address() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let state_dir = tempfile::tempdir().unwrap();
+    let overrides = [("state_dir".to_owned(), state_dir.path().display().to_string())];
+    let mut contract = NoFlags::parse_from(["test"]).contract;
+    contract.only_for_offline_check();
+    let edit = |example: &str| example.replace("0000a01", "0001a01").replace("# [p2p]\n# ", "[p2p]\n");
+
+    let example = include_str!("../../systemd/operator.toml");
+    std::fs::write(file.path(), example).unwrap();
+    let error = OperatorConfig::load_named(file.path(), &overrides, &contract).unwrap_err().to_string();
+    assert!(error.contains("the example's address"), "{error}");
+    std::fs::write(file.path(), edit(example)).unwrap();
+    let operator = OperatorConfig::load_named(file.path(), &overrides, &contract).unwrap();
+    assert_eq!(operator.doubts, []);
+    assert!(operator.value.challenges.automatic && !operator.value.p2p.external.is_empty());
+    assert_eq!(operator.value.telemetry.log.format, LogFormat::Human);
+
+    std::fs::write(file.path(), edit(include_str!("../../systemd/aggregator.toml"))).unwrap();
+    let aggregator = AggregatorConfig::load_named(Some(file.path()), &overrides, &contract).unwrap();
+    assert_eq!(aggregator.doubts, []);
+    assert!(aggregator.value.challenges.automatic && !aggregator.value.p2p.external.is_empty());
+    assert_eq!(aggregator.value.telemetry.log.format, LogFormat::Human);
+    assert_ne!(aggregator.value.telemetry.listen, operator.value.telemetry.listen);
 }
 
 #[test]

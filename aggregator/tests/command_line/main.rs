@@ -192,6 +192,34 @@ fn completions_end_quietly_when_their_reader_leaves() {
 }
 
 #[tokio::test]
+async fn a_file_with_endpoints_address_and_key_is_complete() {
+    use alloy::sol_types::SolCall;
+    use ditto_chain::bindings::attestation_center::AttestationCenter::announceCall;
+
+    const SUBMITTER: &str = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8";
+    let chain = ditto_harness::settlement::Chain::start(1, 0).await;
+    let center = chain.contracts.attestation_center;
+    let text = format!(
+        "chains.10.pin_lag_seconds = 2\nchains.31337.contracts.registry = '{}'\n\
+         [network]\nname = 'announced'\naggregator = '{SUBMITTER}'",
+        chain.counter
+    );
+    chain.send(chain.owner, center, announceCall { text }.abi_encode(), 0).await;
+    let directory = tempfile::tempdir().unwrap();
+    let file = format!(
+        "state_dir = '.'\nkeys.submitter.env = 'KEY'\n[chains.31337]\nrpc = ['{}']\ncontracts.attestation_center = '{center}'",
+        chain.anvil.url
+    );
+    std::fs::write(directory.path().join("aggregator.toml"), file).unwrap();
+    for (flags, expected) in [(&[][..], "network    announced"), (&["--offline"], "without reading the network's")] {
+        let mut command = Command::new(BINARY);
+        command.args(["config", "check", "--config", "aggregator.toml"]).args(flags);
+        let output = command.current_dir(&directory).env_clear().env("KEY", KEY).output().unwrap();
+        assert!(output.status.success() && output_text(&output).contains(expected), "{}", output_text(&output));
+    }
+}
+
+#[tokio::test]
 async fn doctor_accepts_an_announced_key_and_reports_code_at_its_address() {
     use alloy::sol_types::SolCall;
     use ditto_chain::bindings::attestation_center::AttestationCenter::announceCall;

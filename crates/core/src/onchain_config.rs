@@ -15,6 +15,8 @@ mod flags;
 pub(crate) mod follow;
 pub(crate) mod guarded;
 mod history;
+#[cfg(not(target_family = "wasm"))]
+mod named;
 mod notice;
 pub(crate) mod origin;
 mod pages;
@@ -30,6 +32,8 @@ mod reads;
 mod search;
 #[cfg(not(target_family = "wasm"))]
 mod show;
+#[cfg(not(target_family = "wasm"))]
+mod snapshot;
 #[cfg(not(target_family = "wasm"))]
 mod tracker;
 mod validation;
@@ -47,7 +51,7 @@ use ditto_chain::{ChainConfig, Request, Rpc, RpcConfigError, RpcError, RpcUrl};
 use ditto_protocol::clock::{Slot, SlotSchedule};
 use ditto_protocol::internal::{EditionStarts, adopt_founding_chains, adopt_route, announced_route};
 use ditto_protocol::network::{Changes, Later, NetworkConfig};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use self::extensions::Extensions;
@@ -116,7 +120,7 @@ pub struct Announcement {
     foreign_registry: Option<(Address, RegistryFault)>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 enum RegistryFault {
     #[error("does not have the code of any release")]
     Code,

@@ -7,6 +7,7 @@ mod dry_runs;
 mod environment;
 mod instances;
 mod keys;
+mod minimal_file;
 mod mistakes;
 mod on_chain;
 mod rewards;

@@ -162,7 +162,12 @@ impl Network {
 pub fn network(file: &Path) -> anyhow::Result<Network> {
     let text = system::read_text(file).with_context(|| format!("cannot read {}", file.display()))?;
     let mut table: toml::Table = text.parse().with_context(|| format!("{} is not TOML", file.display()))?;
-    let missing = |key: &str| format!("{}: `{key}` is missing; is it a node's configuration?", file.display());
+    let missing = |key: &str| {
+        format!(
+            "{}: `{key}` is missing; is it a node's configuration? `config show` completes a short one",
+            file.display()
+        )
+    };
     let network = table.get("network").and_then(toml::Value::as_table).with_context(|| missing("network"))?;
     let target = network.get("target_chain").and_then(toml::Value::as_integer);
     let target = target.and_then(|id| u64::try_from(id).ok()).with_context(|| missing("network.target_chain"))?;

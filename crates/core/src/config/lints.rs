@@ -72,7 +72,7 @@ pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint
             if let ["chains", chain, "contracts", name] = levels.as_slice() {
                 if parsed.is_zero() {
                     warn("the zero address is not a contract; your network's announcement has the address".into());
-                } else if parsed.starts_with(&EXAMPLE) {
+                } else if is_example_address(parsed) {
                     warn("this is the example's address; use the one from your network's announcement".into());
                 } else if let Some(other) = contracts.insert((chain, parsed), name) {
                     warn(format!("it is the address of `{other}` as well: two contracts have two addresses"));
@@ -86,6 +86,10 @@ pub(super) fn lint(tree: &Value, origins: &BTreeMap<String, Origin>) -> Vec<Lint
         }
     }
     found
+}
+
+pub(crate) fn is_example_address(address: Address) -> bool {
+    address.starts_with(&EXAMPLE)
 }
 
 fn name(name: &str) -> Option<String> {

@@ -30,6 +30,8 @@ pub mod show;
 #[cfg(test)]
 #[allow(clippy::unwrap_used)]
 mod tests;
+#[cfg(not(target_family = "wasm"))]
+pub(crate) mod urls;
 
 use std::path::Path;
 
@@ -44,6 +46,7 @@ pub(crate) use distance::nearest;
 pub use error::{ConfigError, Origin};
 pub use layers::Layers;
 pub use lints::Lint;
+pub(crate) use lints::is_example_address;
 pub use read::Loaded;
 pub use redact::redacted;
 

@@ -162,9 +162,13 @@ impl Layers {
 pub(super) fn hint(key: &str) -> Option<&'static str> {
     let last = key.rsplit('.').next().unwrap_or(key);
     match last {
-        "attestation_center" | "obls" | "hook" | "validator_module" | "registry" => Some(
+        "attestation_center" => Some(
             "no preset has it: the addresses of Ditto's contracts are not public, your network's announcement has them",
         ),
+        "obls" | "hook" | "validator_module" | "registry" => Some(
+            "copy it from your network's announcement. In a node's file, `attestation_center` without the other addresses is enough",
+        ),
+        "network" => Some("set the target chain's `contracts.attestation_center`, and the node reads it from there"),
         "genesis_seconds" | "aggregator" | "name" if key.starts_with("network.") => {
             Some("your network's announcement has it, equal for every node")
         }

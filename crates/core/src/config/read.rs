@@ -6,7 +6,6 @@ use std::error::Error;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use tracing::Level;
 
 use super::distance::nearest;
 use super::lints::lint;
@@ -17,7 +16,7 @@ use super::renamed::renamed;
 use super::{ConfigError, Layers, Lint, Origin, redacted, remedy};
 use crate::exposed::{HIDDEN, is_key, is_phrase, without_keys};
 #[cfg(not(target_family = "wasm"))]
-use crate::journald::with_priority;
+use crate::journald::print_warning;
 
 /// A configuration and where each of its values came from.
 #[derive(Debug)]
@@ -43,8 +42,7 @@ impl<T> Loaded<T> {
     #[cfg(not(target_family = "wasm"))]
     pub fn into_value(self) -> T {
         for warning in self.old_names.into_iter().chain(self.doubts.iter().map(Lint::to_string)) {
-            let warning = format!("warning: {}", without_keys(&warning));
-            eprintln!("{}", with_priority(std::io::stderr(), Level::WARN, &warning));
+            print_warning(&without_keys(&warning));
         }
         self.value
     }
@@ -64,6 +62,8 @@ impl Layers {
         let tree = Value::Object(self.tree.clone());
         let mut loaded = self.load::<T>()?;
         loaded.doubts.extend(magnitude::lint(&tree, &loaded.value, &loaded.origins));
+        #[cfg(not(target_family = "wasm"))]
+        loaded.doubts.extend(super::urls::lint(&tree, &loaded.origins));
         Ok(loaded)
     }
 

@@ -119,6 +119,7 @@ impl<'a> Shared<'a> {
         let all = serde_json::json!({ "network": self.network, "chains": self.chains, FIRST_BLOCK: self.first_block });
         let mut differing = announced.differing(&all)?;
         differing.retain(|one| one.key != FIRST_BLOCK || self.begins_too_late(&one.told));
+        differing.retain(|one| !self.is_of_unread_chain(&one.key));
         let (adopted, differing) = differing.into_iter().partition(Difference::is_adopted);
         let unconfirmed = match self.target() {
             Some(target) => announced.unannounced(self.network, target)?,
@@ -126,6 +127,12 @@ impl<'a> Shared<'a> {
         };
         let broken = announced.broken().map(str::to_owned);
         Ok(Compared { differing, unconfirmed, adopted, contract: Contract::Read, nodes: OthersRules::Unknown, broken })
+    }
+
+    /// A node that does not read the registry runs no workflows, and so needs no table for the chains that they read.
+    fn is_of_unread_chain(self, key: &str) -> bool {
+        let has_table = self.chains.keys().any(|chain| key.starts_with(&format!("chains.{chain}.")));
+        self.first_block.is_none() && key.starts_with("chains.") && !has_table
     }
 
     /// An earlier block is as good: it only takes longer to read.

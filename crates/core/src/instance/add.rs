@@ -113,15 +113,15 @@ impl AddOptions {
     /// The source's settings with the new network and keys.
     fn derive(&self, role: Role, source: &Path) -> Result<Layers, InstanceError> {
         let mut overrides = Vec::new();
-        let announcement = self.contract.read(&mut overrides)?;
-        overrides.extend(self.set.iter().cloned());
-        let needs_source = announcement.is_none() || self.config.is_some();
+        let needs_source = self.contract.contract_addr.is_none() || self.config.is_some();
         let mut layers = if needs_source || source.exists() { read(source)? } else { Layers::new() };
+        let network = self.contract.read_any(&layers, &mut overrides)?;
+        overrides.extend(self.set.iter().cloned());
         for key in OF_ONE_INSTANCE {
             remove(&mut layers.tree, key);
         }
         self.replace_keys(&mut layers, role)?;
-        let Some((announcement, center)) = announcement.zip(self.contract.contract_addr) else {
+        let Some((announcement, center)) = network else {
             layers.overrides(&overrides)?;
             return Ok(layers);
         };
@@ -129,7 +129,7 @@ impl AddOptions {
             leave_network(&mut layers)?;
         }
         layers.overrides(&overrides)?;
-        join_network(&mut layers, role, announcement)?;
+        join_network(&mut layers, role, &announcement)?;
         Ok(layers)
     }
 

@@ -1,20 +1,24 @@
-//! The flags that name a network by its contract, for the operator and the aggregator.
+//! The flags that name a network by its contract, for the operator and the aggregator. Without them, a short
+//! configuration can [name it](super::named).
 
 use std::ffi::OsString;
 use std::path::Path;
 use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use alloy::primitives::Address;
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Parser};
 use ditto_chain::RpcUrl;
-use serde_json::json;
+use serde_json::{Value, json};
 
-use super::Announcement;
+use super::named::NamedNetwork;
 use super::search::Depth;
-use crate::config::ConfigError;
+use super::{Announcement, snapshot};
 use crate::config::show::Shown;
+use crate::config::{ConfigError, Layers};
+use crate::journald::print_warning;
 
 #[derive(Args)]
 pub struct ContractFlags {
@@ -31,6 +35,10 @@ pub struct ContractFlags {
     announcement: OnceLock<Announcement>,
     #[arg(skip)]
     is_for_show: bool,
+    #[arg(skip)]
+    is_offline: bool,
+    #[arg(skip)]
+    has_placeholders: AtomicBool,
 }
 
 fn url(text: &str) -> Result<RpcUrl, std::convert::Infallible> {
@@ -119,12 +127,84 @@ impl ContractFlags {
             Some(announcement) => announcement,
             None => {
                 let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(unread)?;
-                let depth = if self.is_for_show { Depth::Show } else { Depth::Node };
-                let read = runtime.block_on(Announcement::latest(node, contract, depth, state_dir)).map_err(unread)?;
+                let read =
+                    runtime.block_on(Announcement::latest(node, contract, self.depth(), state_dir)).map_err(unread)?;
                 self.announcement.get_or_init(|| read)
             }
         };
         overrides.push((format!("chains.{}.rpc", announcement.chain), json!([node.expose()]).to_string()));
         Ok(Some(announcement))
+    }
+
+    /// The announcement and the address of the network that the flags name, or else `layers`. It adds the flags' endpoint to
+    /// `overrides`.
+    pub(crate) fn read_any(
+        &self,
+        layers: &Layers,
+        overrides: &mut Vec<(String, String)>,
+    ) -> Result<Option<(Announcement, Address)>, ConfigError> {
+        if let Some(announcement) = self.read(overrides)? {
+            return Ok(Some((announcement.clone(), announcement.contract)));
+        }
+        let Some(named) = NamedNetwork::find(layers)? else { return Ok(None) };
+        Ok(Some((named.read(Depth::Node, None)?, named.contract)))
+    }
+
+    fn depth(&self) -> Depth {
+        if self.is_for_show { Depth::Show } else { Depth::Node }
+    }
+
+    /// Keeps [`Self::read_named`] from using an endpoint. The configuration may then only be checked.
+    #[doc(hidden)]
+    pub fn only_for_offline_check(&mut self) {
+        self.is_offline = true;
+    }
+
+    /// Whether an offline check has found no stored settings, so that the network's values are placeholders.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_placeholders(&self) -> bool {
+        self.has_placeholders.load(Ordering::Relaxed)
+    }
+
+    /// Reads the announcement if a node's own settings name their network only by its AttestationCenter.
+    ///
+    /// # Errors
+    /// Names the key to correct.
+    #[doc(hidden)]
+    pub fn read_named(
+        &self,
+        layers: &mut Layers,
+        default_state_dir: &Path,
+    ) -> Result<Option<Announcement>, ConfigError> {
+        let Some(named) = NamedNetwork::find(layers)? else { return Ok(None) };
+        if let Some(known) = self.announcement.get().filter(|known| named.matches(known)) {
+            return Ok(Some(known.clone()));
+        }
+        let state_dir = layers.get("state_dir").and_then(Value::as_str).map_or(default_state_dir, Path::new);
+        if self.is_offline {
+            if let Ok(stored) = named.stored(Some(state_dir)) {
+                return Ok(Some(stored));
+            }
+            self.has_placeholders.store(true, Ordering::Relaxed);
+            named.add_placeholders(layers)?;
+            return Ok(None);
+        }
+        let read = named.read(self.depth(), Some(state_dir))?;
+        // A reload that names another network is refused, so the first one stays.
+        self.announcement.get_or_init(|| read.clone());
+        Ok(Some(read))
+    }
+
+    /// Stores the announcement with which a node starts, if it has read one. A failure only warns.
+    #[doc(hidden)]
+    pub fn store(&self, state_dir: &Path) {
+        if let Some(announcement) = self.announcement.get()
+            && let Err(error) = snapshot::save(state_dir, announcement.clone())
+        {
+            print_warning(&format!(
+                "the next start needs an endpoint, because the network's settings are not stored: {error}"
+            ));
+        }
     }
 }

@@ -2,11 +2,13 @@
 //!
 //! The notice begins when these values last changed, so it starts again with each further change.
 
+use serde::{Deserialize, Serialize};
+
 use super::guarded::NOTICE_SECONDS;
 use super::history::Text;
 
 /// A notice that has not ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Notice {
     /// Unix time.
     pub ends: u64,
@@ -14,7 +16,7 @@ pub(super) struct Notice {
 }
 
 /// The text whose guarded values apply during a notice.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Settled {
     /// The text at this index.
     Text(usize),
