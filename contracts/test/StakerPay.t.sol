@@ -98,10 +98,14 @@ contract StakerPayTest is StakerPaying {
         eq(counted[second].multiplier, 1e18, "dollars");
         eq(counted[first].multiplier, 6_000 * 1e6, "ether");
 
-        // A strategy that gives no power earns nothing, and EigenLayer need not know it any more.
-        avs.setWeight(dollars, 0);
+        // One weighted strategy that leaves EigenLayer's whitelist stops all pay.
         coordinator.removeStrategiesFromDepositWhitelist(only(dollars));
         vm.warp(block.timestamp + DAY);
+        vm.expectRevert(abi.encodeWithSignature("StrategyNotWhitelisted()"));
+        pay.pay(SOURCE, uint64(block.timestamp), sums(7 ether, 7 ether));
+
+        // A strategy that gives no power earns nothing, and EigenLayer need not know it any more.
+        avs.setWeight(dollars, 0);
         vm.recordLogs();
         pay.pay(SOURCE, uint64(block.timestamp), sums(7 ether, 7 ether));
         counted = submitted(OF_SET)[0].strategiesAndMultipliers;

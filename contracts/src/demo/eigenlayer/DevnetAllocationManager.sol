@@ -38,10 +38,11 @@ struct Allocation {
 /// @title Stands in for EigenLayer's AllocationManager on devnets.
 /// @notice Has EigenLayer's signatures and its delays: stake that an operator takes back, or leaves with, can be slashed
 ///         until DEALLOCATION_DELAY blocks later. It has no pausing, no appointees, and one pending change for each
-///         allocation.
+///         allocation. A new allocation delay applies at once.
 contract DevnetAllocationManager is IAllocationManager {
     using Checkpoints for Checkpoints.Trace224;
     using EnumerableSet for EnumerableSet.AddressSet;
+    using EnumerableSet for EnumerableSet.Bytes32Set;
 
     uint64 private constant WHOLE = 1e18;
 
@@ -66,8 +67,9 @@ contract DevnetAllocationManager is IAllocationManager {
     mapping(address operator => uint32) private _delays;
     /// By block, because a withdrawal bears the slashings of its delay.
     mapping(address operator => mapping(address strategy => Checkpoints.Trace224)) private _lost;
-    mapping(address operator => mapping(address strategy => uint64)) private _allocated;
     mapping(bytes32 set => mapping(address operator => mapping(address strategy => Allocated))) private _allocations;
+    /// The sets to which an operator has ever allocated.
+    mapping(address operator => EnumerableSet.Bytes32Set) private _setsOf;
 
     event OperatorAddedToOperatorSet(address indexed operator, OperatorSet operatorSet);
     event OperatorRemovedFromOperatorSet(address indexed operator, OperatorSet operatorSet);
@@ -81,6 +83,7 @@ contract DevnetAllocationManager is IAllocationManager {
     error InvalidCaller();
     error InvalidOperator();
     error InvalidOperatorSet();
+    error InvalidPermissions();
     error InvalidStrategy();
     error InvalidWadToSlash();
     error NonexistentAVSMetadata();
@@ -92,8 +95,8 @@ contract DevnetAllocationManager is IAllocationManager {
     error StrategiesMustBeInAscendingOrder();
     error StrategyNotInOperatorSet();
 
-    modifier onlyItself(address account) {
-        require(msg.sender == account, InvalidCaller());
+    modifier onlyAdmin(address account) {
+        require(_isAdmin(account), InvalidPermissions());
         _;
     }
 
@@ -103,11 +106,11 @@ contract DevnetAllocationManager is IAllocationManager {
 
     // ---------------------------------------------------------------- AVSs
 
-    function updateAVSMetadataURI(address avs, string calldata) external onlyItself(avs) {
+    function updateAVSMetadataURI(address avs, string calldata) external onlyAdmin(avs) {
         _described[avs] = true;
     }
 
-    function setAVSRegistrar(address avs, address registrar) external onlyItself(avs) {
+    function setAVSRegistrar(address avs, address registrar) external onlyAdmin(avs) {
         require(IAVSRegistrar(registrar).supportsAVS(avs), InvalidCaller());
         _registrars[avs] = registrar;
     }
@@ -116,7 +119,7 @@ contract DevnetAllocationManager is IAllocationManager {
         return _registrars[avs] == address(0) ? avs : _registrars[avs];
     }
 
-    function createOperatorSets(address avs, CreateSetParamsV2[] calldata params) external onlyItself(avs) {
+    function createOperatorSets(address avs, CreateSetParamsV2[] calldata params) external onlyAdmin(avs) {
         for (uint256 i = 0; i < params.length; ++i) {
             _create(avs, params[i], address(0));
         }
@@ -126,7 +129,7 @@ contract DevnetAllocationManager is IAllocationManager {
         address avs,
         CreateSetParamsV2[] calldata params,
         address[] calldata redistributionRecipients
-    ) external onlyItself(avs) {
+    ) external onlyAdmin(avs) {
         for (uint256 i = 0; i < params.length; ++i) {
             _create(avs, params[i], redistributionRecipients[i]);
         }
@@ -134,7 +137,7 @@ contract DevnetAllocationManager is IAllocationManager {
 
     function addStrategiesToOperatorSet(address avs, uint32 operatorSetId, address[] calldata strategies)
         external
-        onlyItself(avs)
+        onlyAdmin(avs)
     {
         for (uint256 i = 0; i < strategies.length; ++i) {
             _addStrategy(_existing(OperatorSet(avs, operatorSetId)), strategies[i]);
@@ -143,7 +146,7 @@ contract DevnetAllocationManager is IAllocationManager {
 
     function removeStrategiesFromOperatorSet(address avs, uint32 operatorSetId, address[] calldata strategies)
         external
-        onlyItself(avs)
+        onlyAdmin(avs)
     {
         for (uint256 i = 0; i < strategies.length; ++i) {
             _strategies[_existing(OperatorSet(avs, operatorSetId))].remove(strategies[i]);
@@ -184,7 +187,6 @@ contract DevnetAllocationManager is IAllocationManager {
         if (allocation.next > allocation.magnitude) allocation.next -= lost;
         else allocation.next = uint64(uint256(allocation.next) * (WHOLE - wad) / WHOLE);
         allocation.magnitude -= lost;
-        _allocated[operator][strategy] -= lost;
         left = before - lost;
         _lost[operator][strategy].push(uint32(block.number), WHOLE - left);
     }
@@ -208,11 +210,11 @@ contract DevnetAllocationManager is IAllocationManager {
     // ---------------------------------------------------------------- operators
 
     function setAllocationDelay(address operator, uint32 delay) external {
-        require(msg.sender == operator || msg.sender == address(delegation), InvalidCaller());
+        require(msg.sender == address(delegation) || _isAdmin(operator), InvalidPermissions());
         _delays[operator] = delay;
     }
 
-    function modifyAllocations(address operator, AllocateParams[] calldata params) external onlyItself(operator) {
+    function modifyAllocations(address operator, AllocateParams[] calldata params) external onlyAdmin(operator) {
         for (uint256 i = 0; i < params.length; ++i) {
             for (uint256 j = 0; j < params[i].strategies.length; ++j) {
                 _allocate(operator, params[i].operatorSet, params[i].strategies[j], params[i].newMagnitudes[j]);
@@ -226,8 +228,9 @@ contract DevnetAllocationManager is IAllocationManager {
         require(allocation.effectBlock == 0, ModificationAlreadyPending());
         bool more = magnitude > allocation.magnitude;
         if (more) {
-            _allocated[operator][strategy] += magnitude - allocation.magnitude;
-            require(_allocated[operator][strategy] <= getMaxMagnitude(operator, strategy), InsufficientMagnitude());
+            uint64 free = getAllocatableMagnitude(operator, strategy);
+            require(magnitude - allocation.magnitude <= free, InsufficientMagnitude());
+            _setsOf[operator].add(set);
         }
         uint32 delay = more ? _delays[operator] : DEALLOCATION_DELAY + 1;
         // Stake that cannot be slashed is free at once.
@@ -237,7 +240,7 @@ contract DevnetAllocationManager is IAllocationManager {
         _settle(set, operator, strategy);
     }
 
-    function registerForOperatorSets(address operator, RegisterParams calldata params) external onlyItself(operator) {
+    function registerForOperatorSets(address operator, RegisterParams calldata params) external onlyAdmin(operator) {
         require(delegation.isOperator(operator), InvalidOperator());
         for (uint256 i = 0; i < params.operatorSetIds.length; ++i) {
             OperatorSet memory operatorSet = OperatorSet(params.avs, params.operatorSetIds[i]);
@@ -251,7 +254,7 @@ contract DevnetAllocationManager is IAllocationManager {
     }
 
     function deregisterFromOperatorSets(DeregisterParams calldata params) external {
-        require(msg.sender == params.operator || msg.sender == params.avs, InvalidCaller());
+        require(_isAdmin(params.operator) || _isAdmin(params.avs), InvalidCaller());
         for (uint256 i = 0; i < params.operatorSetIds.length; ++i) {
             OperatorSet memory operatorSet = OperatorSet(params.avs, params.operatorSetIds[i]);
             bytes32 set = _existing(operatorSet);
@@ -322,6 +325,20 @@ contract DevnetAllocationManager is IAllocationManager {
         return Allocation(allocation.magnitude, change, allocation.effectBlock);
     }
 
+    function getAllocationDelay(address operator) external view returns (bool isSet, uint32 delay) {
+        return (delegation.isOperator(operator), _delays[operator]);
+    }
+
+    /// @notice The magnitude that no set has. A pending increase takes it at once, and a decrease frees it when it applies.
+    function getAllocatableMagnitude(address operator, address strategy) public view returns (uint64 free) {
+        free = getMaxMagnitude(operator, strategy);
+        for (uint256 i = 0; i < _setsOf[operator].length(); ++i) {
+            Allocated memory allocation = _allocations[_setsOf[operator].at(i)][operator][strategy];
+            bool isDue = allocation.effectBlock != 0 && block.number >= allocation.effectBlock;
+            free -= isDue || allocation.next > allocation.magnitude ? allocation.next : allocation.magnitude;
+        }
+    }
+
     /// @notice An operator's magnitude in a strategy after slashings.
     function getMaxMagnitude(address operator, address strategy) public view returns (uint64) {
         return WHOLE - uint64(_lost[operator][strategy].latest());
@@ -347,11 +364,12 @@ contract DevnetAllocationManager is IAllocationManager {
         if (allocation.effectBlock == 0) {
             allocation.next = allocation.magnitude;
         } else if (block.number >= allocation.effectBlock) {
-            if (allocation.next < allocation.magnitude) {
-                _allocated[operator][strategy] -= allocation.magnitude - allocation.next;
-            }
             (allocation.magnitude, allocation.effectBlock) = (allocation.next, 0);
         }
+    }
+
+    function _isAdmin(address account) private view returns (bool) {
+        return delegation.permissionController().isAdmin(account, msg.sender);
     }
 
     function _existing(OperatorSet memory operatorSet) private view returns (bytes32 set) {

@@ -2,6 +2,7 @@
 pragma solidity 0.8.37;
 
 import {IDelegationManager, OperatorSet} from "../../stake/EigenLayer.sol";
+import {DevnetPermissionController} from "./DevnetPermissionController.sol";
 import {DevnetStakers, IMagnitudes} from "./DevnetStakers.sol";
 
 /// @title Stands in for EigenLayer's DelegationManager on devnets, and for its StrategyManager, which takes deposits.
@@ -13,12 +14,16 @@ contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
         uint256 clearableFrom;
     }
 
+    DevnetPermissionController public immutable permissionController = new DevnetPermissionController();
+
     mapping(address avs => mapping(uint256 slashId => Slashed[])) private _slashed;
 
     event BurnOrRedistributableSharesDecreased(
         OperatorSet operatorSet, uint256 slashId, address strategy, uint256 shares
     );
+    event OperatorMetadataURIUpdated(address indexed operator, string metadataURI);
 
+    error InvalidPermissions();
     error OnlyAllocationManager();
     error SlashResolutionDelayNotElapsed();
 
@@ -38,6 +43,12 @@ contract DevnetDelegationManager is IDelegationManager, DevnetStakers {
         require(!isDelegated(msg.sender), ActivelyDelegated());
         allocationManager.setAllocationDelay(msg.sender, allocationDelay);
         _delegate(msg.sender, msg.sender);
+    }
+
+    function updateOperatorMetadataURI(address operator, string calldata metadataURI) external {
+        require(permissionController.isAdmin(operator, msg.sender), InvalidPermissions());
+        require(isOperator(operator), OperatorNotRegistered());
+        emit OperatorMetadataURIUpdated(operator, metadataURI);
     }
 
     /// @notice The contract in which stakers deposit.

@@ -12,11 +12,12 @@ import {
     OperatorSet
 } from "../../stake/EigenLayer.sol";
 import {DevnetAllocationManager} from "./DevnetAllocationManager.sol";
+import {DevnetDelegationManager} from "./DevnetDelegationManager.sol";
 
 /// @title Stands in for EigenLayer's RewardsCoordinator on devnets.
 /// @notice Has EigenLayer's signatures, and its checks of an AVS's submissions. Its intervals can be short. It has no
 ///         pausing, no protocol fee and no claims: on a real chain, EigenLayer's own server divides the tokens. It also
-///         stands in for the PermissionController, and for the StrategyManager's whitelist of strategies.
+///         keeps the appointees for its own functions, and forwards the StrategyManager's functions for the whitelist.
 contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController {
     using SafeERC20 for IERC20;
 
@@ -36,7 +37,6 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     uint32 public immutable MAX_REWARDS_DURATION;
     uint32 public immutable MAX_RETROACTIVE_LENGTH;
 
-    mapping(address strategy => bool) public strategyIsWhitelistedForDeposit;
     mapping(address avs => uint256) public submissionNonce;
     mapping(address earner => address) public claimerFor;
     mapping(address account => mapping(address appointee => mapping(bytes32 call_ => bool))) private _appointed;
@@ -84,16 +84,20 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         (MAX_REWARDS_DURATION, MAX_RETROACTIVE_LENGTH) = (duration, retroactive);
     }
 
+    function strategyManager() public view returns (DevnetDelegationManager) {
+        return allocationManager.delegation();
+    }
+
     function addStrategiesToDepositWhitelist(address[] calldata strategies) external {
-        for (uint256 i = 0; i < strategies.length; ++i) {
-            strategyIsWhitelistedForDeposit[strategies[i]] = true;
-        }
+        strategyManager().addStrategiesToDepositWhitelist(strategies);
     }
 
     function removeStrategiesFromDepositWhitelist(address[] calldata strategies) external {
-        for (uint256 i = 0; i < strategies.length; ++i) {
-            strategyIsWhitelistedForDeposit[strategies[i]] = false;
-        }
+        strategyManager().removeStrategiesFromDepositWhitelist(strategies);
+    }
+
+    function strategyIsWhitelistedForDeposit(address strategy) public view returns (bool) {
+        return strategyManager().strategyIsWhitelistedForDeposit(strategy);
     }
 
     function permissionController() external view returns (IPermissionController) {
@@ -101,14 +105,18 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
     }
 
     function setAppointee(address account, address appointee, address target, bytes4 selector) external {
-        require(msg.sender == account, NotAdmin());
+        require(_isAdmin(account, msg.sender), NotAdmin());
         bytes32 call_ = keccak256(abi.encode(target, selector));
         require(!_appointed[account][appointee][call_], AppointeeAlreadySet());
         _appointed[account][appointee][call_] = true;
     }
 
     function canCall(address account, address caller, address target, bytes4 selector) public view returns (bool) {
-        return caller == account || _appointed[account][caller][keccak256(abi.encode(target, selector))];
+        return _isAdmin(account, caller) || _appointed[account][caller][keccak256(abi.encode(target, selector))];
+    }
+
+    function _isAdmin(address account, address caller) private view returns (bool) {
+        return allocationManager.delegation().permissionController().isAdmin(account, caller);
     }
 
     function setClaimerFor(address claimer) external {
@@ -182,7 +190,7 @@ contract DevnetRewardsCoordinator is IRewardsCoordinator, IPermissionController 
         address last;
         for (uint256 i = 0; i < submission.strategiesAndMultipliers.length; ++i) {
             address strategy = submission.strategiesAndMultipliers[i].strategy;
-            require(strategyIsWhitelistedForDeposit[strategy] || strategy == BEACON_ETHER, StrategyNotWhitelisted());
+            require(strategyIsWhitelistedForDeposit(strategy) || strategy == BEACON_ETHER, StrategyNotWhitelisted());
             require(last < strategy, StrategiesNotInAscendingOrder());
             last = strategy;
         }

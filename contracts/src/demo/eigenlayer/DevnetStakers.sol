@@ -6,6 +6,7 @@ import {SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol
 import {Math} from "@openzeppelin/contracts/utils/math/Math.sol";
 import {EnumerableSet} from "@openzeppelin/contracts/utils/structs/EnumerableSet.sol";
 import {IStrategy} from "../../stake/EigenLayer.sol";
+import {DevnetStrategy} from "./DevnetStrategy.sol";
 
 /// @notice The part of the AllocationManager that stakers need.
 interface IMagnitudes {
@@ -65,6 +66,7 @@ abstract contract DevnetStakers {
     mapping(address staker => mapping(address strategy => Deposit)) private _deposits;
     mapping(address staker => EnumerableSet.Bytes32Set) private _roots;
     mapping(bytes32 root => Withdrawal) private _withdrawals;
+    mapping(address strategy => bool) private _unlisted;
 
     event StakerDelegated(address indexed staker, address indexed operator);
     event StakerUndelegated(address indexed staker, address indexed operator);
@@ -79,6 +81,7 @@ abstract contract DevnetStakers {
     error FullySlashed();
     error InputArrayLengthMismatch();
     error OnlyUnderlyingToken();
+    error StrategyNotWhitelisted();
     error WithdrawalNotQueued();
     error WithdrawalDelayNotElapsed();
     error WithdrawerNotCaller();
@@ -87,10 +90,30 @@ abstract contract DevnetStakers {
         minWithdrawalDelayBlocks = withdrawalDelay;
     }
 
+    // ---------------------------------------------------------------- the whitelist
+
+    function addStrategiesToDepositWhitelist(address[] calldata strategies) external {
+        for (uint256 i = 0; i < strategies.length; ++i) {
+            _unlisted[strategies[i]] = false;
+        }
+    }
+
+    function removeStrategiesFromDepositWhitelist(address[] calldata strategies) external {
+        for (uint256 i = 0; i < strategies.length; ++i) {
+            _unlisted[strategies[i]] = true;
+        }
+    }
+
+    /// @notice A strategy is listed from its creation, like those of EigenLayer's factory. Validators' ether never is.
+    function strategyIsWhitelistedForDeposit(address strategy) public view returns (bool) {
+        return strategy.code.length != 0 && !_unlisted[strategy];
+    }
+
     // ---------------------------------------------------------------- deposits and delegation
 
     function depositIntoStrategy(address strategy, IERC20 token, uint256 amount) external returns (uint256 shares) {
-        require(IStrategy(strategy).underlyingToken() == address(token), OnlyUnderlyingToken());
+        require(strategyIsWhitelistedForDeposit(strategy), StrategyNotWhitelisted());
+        _checkToken(strategy, token);
         token.safeTransferFrom(msg.sender, address(this), amount);
         shares = Math.mulDiv(amount, WHOLE, IStrategy(strategy).sharesToUnderlyingView(WHOLE));
         _add(msg.sender, strategy, shares);
@@ -212,7 +235,7 @@ abstract contract DevnetStakers {
             IStrategy strategy = IStrategy(withdrawal.strategies[i]);
             if (shares[i] == 0) continue;
             if (receiveAsTokens) {
-                require(strategy.underlyingToken() == address(tokens[i]), OnlyUnderlyingToken());
+                _checkToken(address(strategy), tokens[i]);
                 tokens[i].safeTransfer(msg.sender, strategy.sharesToUnderlyingView(shares[i]));
             } else {
                 _add(msg.sender, address(strategy), shares[i]);
@@ -287,6 +310,11 @@ abstract contract DevnetStakers {
         returns (uint64[] memory)
     {
         return allocationManager.getMaxMagnitudesAtBlock(operator, strategies, uint32(blockNumber));
+    }
+
+    function _checkToken(address strategy, IERC20 token) private view {
+        if (IStrategy(strategy).underlyingToken() == address(token)) return;
+        require(DevnetStrategy(strategy).wrapper() == address(token), OnlyUnderlyingToken());
     }
 
     function _only(address strategy) private pure returns (address[] memory list) {
