@@ -201,7 +201,7 @@ const POLYGON: Chain = Chain {
 };
 
 /// All known chains.
-pub const CHAINS: [Chain; 12] = [
+pub const CHAINS: [Chain; 13] = [
     ETHEREUM,
     BASE,
     ARBITRUM,
@@ -213,6 +213,13 @@ pub const CHAINS: [Chain; 12] = [
         // Its builders win too few blocks.
         builders: &[],
         ..ETHEREUM.like("sepolia", 11_155_111)
+    },
+    Chain {
+        builders: &[],
+        pyth: None,
+        // Networks on it may have operators that do not know it, so its operations keep an unknown chain's terms.
+        priority_fee_wei: ANVIL.priority_fee_wei,
+        ..ETHEREUM.like("hoodi", 560_048)
     },
     Chain { pyth: Some(address!("A2aa501b19aff244D90cc15a4Cf739D2725B5729")), ..BASE.like("base-sepolia", 84_532) },
     ARBITRUM.like("arbitrum-sepolia", 421_614),
@@ -261,5 +268,15 @@ mod tests {
         assert_eq!([Edition::Three, Edition::Four].map(price), [None, Some(DataPrice::OpStack)]);
         assert_eq!(Chain::for_terms(11_155_111, Edition::Four).priority_fee_wei, ETHEREUM.priority_fee_wei);
         assert_eq!(Chain::for_terms(BASE_ID, Edition::One).data_price, None);
+    }
+
+    #[test]
+    fn hoodi_keeps_the_terms_of_an_unknown_chain() {
+        let terms = |id| {
+            let chain = Chain::for_terms(id, Edition::NEWEST);
+            let limits = (chain.transaction_bytes, chain.least_validity_seconds);
+            (chain.pre_verification_gas, chain.priority_fee_wei, chain.certificate_gas, chain.data_price, limits)
+        };
+        assert_eq!(terms(560_048), terms(u64::MAX));
     }
 }
