@@ -63,11 +63,13 @@ impl NodeReply {
                 match reply {
                     Self::Yes => {}
                     // Usual for a repeated transaction whose block has not reached this process yet.
-                    Self::NonceTaken => tracing::debug!(tx = %signed.hash, message, "a transaction's nonce is used"),
-                    Self::NoFunds => {
-                        tracing::error!(tx = %signed.hash, message, "the submitter has too little funds; send it some")
+                    Self::NonceTaken => {
+                        tracing::debug!(tx = %signed.hash, answer = message, "a transaction's nonce is used")
                     }
-                    _ => tracing::warn!(tx = %signed.hash, message, "a node refused a transaction"),
+                    Self::NoFunds => {
+                        tracing::error!(tx = %signed.hash, answer = message, "the submitter has too little funds; send it some")
+                    }
+                    _ => tracing::warn!(tx = %signed.hash, answer = message, "a node refused a transaction"),
                 }
                 reply
             }
@@ -96,7 +98,25 @@ impl Broadcast {
 
 #[cfg(test)]
 mod tests {
+    use alloy::primitives::{B256, Bytes};
+
     use super::*;
+
+    #[test]
+    fn a_json_log_keeps_both_the_event_and_the_nodes_answer() {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        let subscriber = tracing_subscriber::fmt().json().with_writer(file.reopen().unwrap()).finish();
+        let signed =
+            Signed { hash: B256::ZERO, raw: Bytes::new(), max_fee: 1, priority_fee: 1, at_ms: 0, cancels: false };
+        let error = RpcError::Node { chain: 1, code: -32_000, message: "the pool is full".into() };
+        // With a single subscriber, another test's thread could disable the event for all.
+        let _second = tracing::Dispatch::new(tracing_subscriber::registry());
+        let reply = tracing::subscriber::with_default(subscriber, || NodeReply::said(&signed, Err(error)));
+        assert_eq!(reply, NodeReply::No);
+        let line: serde_json::Value = serde_json::from_reader(file).unwrap();
+        assert_eq!(line["fields"]["message"], "a node refused a transaction");
+        assert_eq!(line["fields"]["answer"], "the pool is full");
+    }
 
     #[test]
     fn node_error_messages_are_classified() {
