@@ -20,6 +20,7 @@ mod backing;
 mod ballot;
 pub mod bindings;
 pub mod convictions;
+mod eigenlayer;
 mod finalized;
 mod l1;
 mod message;
@@ -46,10 +47,12 @@ pub use vote::{Vote, VoteError};
 /// For the other crates of this repository. No release promises these items.
 #[doc(hidden)]
 pub mod internal {
+    pub use crate::eigenlayer::{BEACON_ETHER, NOT_AN_OPERATOR, explain_error, explain_revert, unlisted_strategies};
     pub use crate::l1::{add_barred, read_registered};
+    pub use crate::plan::power_for_seat;
     pub use crate::rewards::forfeits::{FORFEITS_DEFINITION, FORFEITS_RATE};
     pub use crate::rewards::roots::Roots;
-    pub use crate::target::jailable_keys;
+    pub use crate::target::{jailable_keys, read_registrations};
 }
 
 // Released names.

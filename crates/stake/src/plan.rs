@@ -1,13 +1,13 @@
 //! Computes the next messages to certify. The result depends only on the states of both chains.
 
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use alloy::primitives::Address;
 use alloy::primitives::aliases::U96;
+use alloy::primitives::{Address, B256};
 
 use crate::bindings::handler::InternalTaskHandler::{JailList, NextSet};
-use crate::{ChainState, L1State, Message, Seat};
+use crate::{ChainState, L1State, Message, Registration, Seat};
 
 /// The messages that follow from the states of L1 and of a target chain, most urgent first; none when powers and jail
 /// are as they should be.
@@ -62,20 +62,37 @@ pub(crate) fn set_of(wanted: &[Seat], l1: &L1State, chain: &ChainState, valid_un
 /// The operators with most power that registered on the chain, and are neither paused, jailed nor barred; ascending by
 /// controller.
 pub(crate) fn members(l1: &L1State, chain: &ChainState) -> Vec<Seat> {
+    let mut seats = ranked(l1, &chain.registrations);
+    seats.truncate(l1.members);
+    seats.sort_unstable();
+    seats
+}
+
+/// The least power with which the operator of this key would be a member, if the others kept theirs.
+#[must_use]
+pub fn power_for_seat(l1: &L1State, registrations: &BTreeMap<B256, Registration>, key: B256) -> u128 {
+    let own = registrations.get(&key).map(|registration| registration.controller);
+    let mut rivals = ranked(l1, registrations);
+    rivals.retain(|seat| Some(seat.controller) != own);
+    let Some(last) = rivals.get(l1.members.saturating_sub(1)) else { return 1 };
+    let wins_tie = own.is_some_and(|own| own < last.controller);
+    if wins_tie { last.power } else { last.power.saturating_add(1) }
+}
+
+/// The operators that may have a seat, in the order in which they get one.
+fn ranked(l1: &L1State, registrations: &BTreeMap<B256, Registration>) -> Vec<Seat> {
     let barred: BTreeSet<_> = l1.barred.iter().collect();
     let mut seats: Vec<Seat> = l1
         .stakes
         .iter()
         .filter(|stake| stake.power > 0 && !barred.contains(&stake.key))
         .filter_map(|stake| {
-            let registration = chain.registrations.get(&stake.key)?;
+            let registration = registrations.get(&stake.key)?;
             let (controller, signer) = (registration.controller, registration.signer);
             (registration.active && !registration.jailed).then_some(Seat { controller, signer, power: stake.power })
         })
         .collect();
     seats.sort_unstable_by_key(|seat| (Reverse(seat.power), seat.controller));
-    seats.truncate(l1.members);
-    seats.sort_unstable();
     seats
 }
 

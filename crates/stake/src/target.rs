@@ -82,13 +82,14 @@ impl ChainState {
         )?;
         let last = chain.call(obls, &OBLS::currentSetIdCall {}, block).await?;
         let counts_from = chain.call(obls, &OBLS::countsFromCall { setId: last }, block).await?;
+        let keys = l1.stakes.iter().map(|stake| stake.key).chain(l1.barred.iter().copied()).collect();
         Ok(Self {
             in_force,
             next_set: last.saturating_add(1),
             // A withdrawn set never takes effect.
             waits: counts_from > timestamp && counts_from != u64::MAX,
             members: seats(chain, obls, in_force, block).await?,
-            registrations: registrations(chain, obls, l1, block).await?,
+            registrations: read_registrations(chain, obls, keys, block).await?,
             last_blocks: (last_blocks.ofSet, last_blocks.ofJailList),
             jailed,
             rescue: (rescue.from != 0).then_some(Rescue { hash: rescue.rescue, from: rescue.from }),
@@ -132,14 +133,17 @@ pub(crate) async fn seats(chain: &Rpc, obls: Address, set: u32, block: B256) -> 
     Ok(members.iter().map(seat).collect())
 }
 
-async fn registrations(
+/// The registrations of these keys. Those that never registered are missing.
+///
+/// # Errors
+/// When there is no answer.
+pub async fn read_registrations(
     chain: &Rpc,
     obls: Address,
-    l1: &L1State,
+    keys: BTreeSet<B256>,
     block: B256,
 ) -> Result<BTreeMap<B256, Registration>, RpcError> {
-    let keys = l1.stakes.iter().map(|stake| stake.key).chain(l1.barred.iter().copied());
-    let read = keys.map(|key| async move {
+    let read = keys.into_iter().map(|key| async move {
         let controller = chain.call(obls, &OBLS::controllerOfKeyCall { keyHash: key }, block).await?;
         if controller.is_zero() {
             return Ok::<_, RpcError>(None);

@@ -34,7 +34,7 @@ enum SendError {
     Transaction(String),
     #[error(transparent)]
     Set(#[from] SetError),
-    #[error(transparent)]
+    #[error("{}", ditto_stake::internal::explain_error(.0))]
     Rpc(#[from] RpcError),
 }
 

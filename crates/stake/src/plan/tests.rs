@@ -216,3 +216,17 @@ fn a_live_network_voids_a_rescue_with_a_set() {
     assert!(matches!(&messages[..], [Message::Set(set)] if set.controllers.len() == 1), "{messages:?}");
     assert_eq!(plan(&l1, &apply(&chain, &messages), VALID_UNTIL), []);
 }
+
+proptest! {
+    #[test]
+    fn the_power_for_a_seat_is_the_least_that_wins_one(mut operators in vec(operator(), 1..8), most in 1..5_usize) {
+        operators[0] = Operator { barred: false, registered: true, active: true, jailed: false, ..operators[0] };
+        let (mut l1, chain) = states(&operators, most, false);
+        let needed = power_for_seat(&l1, &chain.registrations, key(0));
+        for power in [needed - 1, needed] {
+            l1.stakes[0].power = power;
+            let is_member = members(&l1, &chain).iter().any(|seat| seat.controller == controller(0));
+            prop_assert_eq!(is_member, power == needed);
+        }
+    }
+}
