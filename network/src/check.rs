@@ -6,6 +6,7 @@ use ditto_core::doctor::{Finding, Findings};
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::internal::EditionStarts;
 use ditto_protocol::network::Edition;
+use ditto_stake::internal::unlisted_strategies;
 use revm::bytecode::opcode::PUSH32;
 use tokio::runtime::Handle;
 
@@ -15,11 +16,12 @@ use crate::deployment::{Deployment, LINKS, read_address};
 use crate::error::{Error, Result};
 use crate::layout::ENTRY_POINT;
 use crate::planner::Planner;
-use crate::timing::Timing;
+use crate::timing::{self, Timing};
 use crate::units::{date, duration};
 use crate::{decode, gas_terms, govern, operators, pending, quorum};
 
 const SETTINGS: &str = "settings";
+const EIGENLAYER: &str = "EigenLayer";
 const CORRECT_FILE: &str = "governance must correct the network's file, and run `apply`";
 
 const DISTRUST: &str = "do not use this network until its governance has explained this";
@@ -28,8 +30,14 @@ type Section = fn(&mut Planner, &Deployment, &mut Findings) -> Result<()>;
 
 pub fn run(planner: &mut Planner, deployment: &Deployment) -> Result<Vec<Finding>> {
     let mut findings = Findings::default();
-    let sections: [(_, Section); 5] =
-        [("code", code), ("wiring", wiring), ("settings", settings), ("rights", rights), ("pending", changes)];
+    let sections: [(_, Section); 6] = [
+        ("code", code),
+        ("wiring", wiring),
+        ("settings", settings),
+        (EIGENLAYER, eigenlayer),
+        ("rights", rights),
+        ("pending", changes),
+    ];
     for (name, section) in sections {
         match section(planner, deployment, &mut findings) {
             Err(error @ Error::Interface { .. }) => findings.fail(name, "interface", error.to_string(), DISTRUST),
@@ -266,6 +274,29 @@ fn delays(
             format!("new sets wait {}; old ones stay for {}", duration(wait), duration(grace)),
         ),
         Err(error) => findings.fail(SETTINGS, "delays", error.to_string(), CORRECT_FILE),
+    }
+    Ok(())
+}
+
+/// Checks what the contracts assume about EigenLayer, and cannot enforce.
+fn eigenlayer(planner: &mut Planner, deployment: &Deployment, findings: &mut Findings) -> Result<()> {
+    let Some(avs) = deployment.get(Kind::Avs) else { return Ok(()) };
+    if let Some(manager) = read_address(planner, avs, "allocationManager")? {
+        let seconds = timing::unbonding(planner, avs.chain, manager)?;
+        match timing::short_unbonding(seconds) {
+            Some(warning) => findings.warn(EIGENLAYER, "deallocation", warning, "keep only test funds here"),
+            None => findings.ok(EIGENLAYER, "deallocation", format!("stake stays slashable for {}", duration(seconds))),
+        }
+    }
+    let remote = planner.fork(avs.chain)?.remote();
+    for strategy in Handle::current().block_on(unlisted_strategies(&remote.rpc, avs.address, remote.head.hash))? {
+        let detail = format!("{strategy} is off the deposit whitelist, which stops all payments to stakers");
+        findings.fail(
+            EIGENLAYER,
+            "whitelist",
+            detail,
+            "governance must remove it from `stake.weights`, and run `apply`",
+        );
     }
     Ok(())
 }

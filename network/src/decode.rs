@@ -2,6 +2,7 @@
 
 use alloy::dyn_abi::{DynSolValue, JsonAbiExt};
 use alloy::hex;
+use ditto_stake::internal::explain_revert;
 
 use crate::contracts::Kind;
 
@@ -21,6 +22,9 @@ pub fn revert(data: &[u8]) -> String {
     let Some((selector, input)) = data.split_first_chunk::<4>() else { return "no reason".to_owned() };
     let mut errors = Kind::ALL.iter().flat_map(|kind| kind.artifact().abi.errors());
     let Some(error) = errors.find(|error| error.selector() == *selector) else {
+        if let Some(meaning) = explain_revert(data) {
+            return meaning;
+        }
         let reason = alloy::sol_types::decode_revert_reason(data);
         return reason.map_or_else(|| hex::encode_prefixed(data), |reason| format!("{reason:?}"));
     };

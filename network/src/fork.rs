@@ -21,7 +21,7 @@ use crate::endpoints::Header;
 use crate::error::{Error, Result};
 
 /// Only contracts on Ethereum count delays in blocks.
-const BLOCK_SECONDS: u64 = 12;
+pub const BLOCK_SECONDS: u64 = 12;
 /// Ethereum's limit before Glamsterdam, which only raises it.
 const BLOCK_GAS: u64 = 60_000_000;
 

@@ -1,16 +1,19 @@
 //! The relations between a network's delays, for a file and for a deployment alike.
 
+use alloy::primitives::Address;
+use alloy::sol_types::SolCall;
 use ditto_core::config::presets::Preset;
 use ditto_core::onchain_config::Announced;
 use ditto_protocol::internal::Chain;
 
-use crate::bindings::{AttestationCenter, DittoHook, DittoValidatorModule};
+use crate::bindings::{AttestationCenter, DittoHook, DittoValidatorModule, EigenLayer};
 use crate::contracts::{Contract, Kind};
-use crate::error::{Result, require};
+use crate::error::{Error, Result, require};
+use crate::fork::BLOCK_SECONDS;
 use crate::planner::Planner;
-use crate::units::DAY;
+use crate::units::{DAY, duration};
 
-/// Withdrawn stake stays slashable in EigenLayer for this long.
+/// The contracts assume that withdrawn stake stays slashable in EigenLayer for this long, as it does on Ethereum.
 const UNBONDING: u64 = 14 * DAY;
 /// Leaves two days to deliver a conviction before the stake is gone.
 const MAX_CONVICTION: u64 = UNBONDING - 2 * DAY;
@@ -18,11 +21,32 @@ const MAX_CONVICTION: u64 = UNBONDING - 2 * DAY;
 const MAX_SETTLE: u64 = 30 * DAY;
 
 /// The presets of chains whose coins have no value.
-const TEST_PRESETS: [&str; 6] = ["anvil", "holesky", "sepolia", "base-sepolia", "arbitrum-sepolia", "optimism-sepolia"];
+const TEST_PRESETS: [&str; 7] =
+    ["anvil", "holesky", "hoodi", "sepolia", "base-sepolia", "arbitrum-sepolia", "optimism-sepolia"];
 
 /// Whether a network with this preset is a rehearsal, whose governance needs to give no notice.
 pub(crate) fn is_for_tests(preset: Preset) -> bool {
     TEST_PRESETS.contains(&preset.name)
+}
+
+/// The seconds for which this AllocationManager keeps stake slashable.
+pub(crate) fn unbonding(planner: &mut Planner, chain: u64, manager: Address) -> Result<u64> {
+    let blocks = planner.probe(chain, manager, &EigenLayer::DEALLOCATION_DELAYCall {}, 0)?;
+    let function = EigenLayer::DEALLOCATION_DELAYCall::SIGNATURE;
+    let blocks = blocks.ok_or(Error::Interface { name: "AllocationManager", chain, address: manager, function })?;
+    Ok(u64::from(blocks) * BLOCK_SECONDS)
+}
+
+/// Warns if stake leaves sooner than the contracts and [`Timing::check`] assume. It does on EigenLayer's test networks,
+/// where no setting could be safe, so this is no error.
+pub(crate) fn short_unbonding(seconds: u64) -> Option<String> {
+    (seconds < UNBONDING).then(|| {
+        format!(
+            "EigenLayer releases stake after {} here, and the contracts assume 14 days. An operator can withdraw while it \
+             still votes, or before it is slashed",
+            duration(seconds)
+        )
+    })
 }
 
 /// All times are in seconds.

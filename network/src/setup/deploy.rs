@@ -64,6 +64,16 @@ impl<S> Setup<'_, S> {
         Ok(contract)
     }
 
+    /// A constructor argument of a deployed contract; `None` if it does not have this release's code.
+    pub fn deployed_argument(&mut self, kind: Kind, parameter: &str) -> Result<Option<DynSolValue>> {
+        let question = NetworkDeployer::recordOfCall { deployed: self.layout.address(kind) };
+        let record = self.planner.read(self.layout.contract(kind.deployer()), question)?;
+        if record.codeHash != keccak256(&kind.artifact().bytecode) {
+            return Ok(None);
+        }
+        argument(kind, &record.arguments, parameter).map(Some)
+    }
+
     /// Deploys a contract that has a [`Layout::create2`] address.
     pub fn deploy_shared(&mut self, kind: Kind) -> Result<()> {
         let contract = self.layout.contract(kind);

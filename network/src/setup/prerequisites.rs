@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
-use alloy::primitives::{Address, B256, Bytes, address, b256};
+use alloy::primitives::{Address, B256, Bytes, b256};
 use alloy::sol_types::SolCall;
 use ditto_chain::Request;
 use ditto_protocol::terms::DataPrice;
+use ditto_stake::internal::BEACON_ETHER;
 use serde::Deserialize;
 
 use super::deploy::{Setup, create2};
@@ -15,12 +16,11 @@ use crate::fork::ARB_SYS;
 use crate::layout::{CREATE2_PROXY, ENTRY_POINT};
 use crate::planner::Planner;
 use crate::spec::Spec;
+use crate::timing;
 use crate::units::date;
 
 /// The salt of the EntryPoint's canonical deployment.
 const ENTRY_POINT_SALT: B256 = b256!("90d8084deab30c2a37c45e8d47f49f2f7965183cb6990a98943ef94940681de3");
-/// EigenLayer's strategy for native ether, which is not a contract.
-const BEACON_ETHER: Address = address!("beac0eeeeeeeeeeeeeeeeeeeeeeeeeeeeeebeac0");
 /// EIP-2537's addition of two points of 128 bytes.
 const G1_ADD: Address = Address::with_last_byte(0x0b);
 
@@ -85,6 +85,9 @@ pub fn check(planner: &mut Planner, spec: &Spec) -> Result<()> {
     let (chain, manager) = (stake.chain, stake.allocation_manager);
     let delay = EigenLayer::DEALLOCATION_DELAYCall {};
     identify(planner, (chain, manager), "stake.allocation_manager", "AllocationManager", &delay)?;
+    if let Some(warning) = timing::short_unbonding(timing::unbonding(planner, chain, manager)?) {
+        planner.note(warning);
+    }
     let delegation = identify(
         planner,
         (chain, manager),

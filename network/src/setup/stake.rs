@@ -9,10 +9,10 @@ use super::incentives::wad;
 use crate::bindings::{AvsGovernance, InternalTaskHandler, OBLS, Slasher, StakePowers};
 use crate::contracts::{Contract, Kind};
 use crate::error::{Error, Result, require};
-use crate::operators;
 use crate::planner::Planner;
 use crate::spec::{Spec, Stake};
 use crate::units::duration;
+use crate::{operators, timing};
 
 pub fn plan(setup: &mut Setup) -> Result<()> {
     let (Some(stake), Some(challenges)) = (&setup.spec.stake, &setup.spec.challenges) else {
@@ -48,6 +48,7 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
             ("recipient", "stake.slashed_to"),
         ],
     )?;
+    note_metadata(setup, stake)?;
     let powers = setup.deploy(Kind::StakePowers, (obls.address, avs.address).abi_encode_params(), &[])?.address;
     let targets: Vec<_> = setup.spec.all_targets().map(target).collect();
     let arguments = (avs.address, obls.address, targets, wad(challenges.slash_bps), wad(challenges.penalty_cap_bps));
@@ -89,6 +90,19 @@ pub fn plan(setup: &mut Setup) -> Result<()> {
     planner.set_delayed(owner, "stake.settle_seconds", obls, (OBLS::settleSecondsCall {}, seconds), setter)?;
     let (owner, setter) = (planner.owner(avs)?, AvsGovernance::proposeSlasherCall { slasher_: slasher });
     planner.set_delayed(owner, "slasher", avs, (AvsGovernance::slasherCall {}, slasher), setter)
+}
+
+/// EigenLayer only emits the URI, so a plan cannot tell whether a changed one has been sent.
+fn note_metadata(setup: &mut Setup, stake: &Stake) -> Result<()> {
+    let uri = &stake.metadata_uri;
+    let Some(deployed) = setup.deployed_argument(Kind::Avs, "metadataUri")? else { return Ok(()) };
+    if deployed.as_str() != Some(uri.as_str()) {
+        setup.planner.note(format!(
+            "`stake.metadata_uri` has changed since the deployment, and `apply` does not send it. Unless you have, run \
+             `ditto-network call L1.AvsGovernance.setMetadata {uri:?}`"
+        ));
+    }
+    Ok(())
 }
 
 fn target(spec: &Spec) -> Slasher::Target {
@@ -150,7 +164,8 @@ fn weights(planner: &mut Planner, avs: Contract, stake: &Stake) -> Result<()> {
         if planner.attempt(owner, avs, &remove, 0)?.result.is_success() {
             planner.call("remove from `stake.weights`", avs, remove)?;
         } else {
-            planner.note(format!("{strategy} stays slashable for 14 days without weight; `apply` then removes it"));
+            let delay = duration(timing::unbonding(planner, stake.chain, stake.allocation_manager)?);
+            planner.note(format!("{strategy} stays slashable for {delay} without weight; `apply` then removes it"));
         }
     }
     for (&strategy, &per_token) in &stake.weights {

@@ -122,7 +122,9 @@ fn check_finds_what_differs_and_apply_repairs_it() {
 
 #[test]
 fn test_networks_are_founded() {
-    for (chain, preset) in [(11_155_111, "sepolia"), (84_532, "base-sepolia"), (11_155_420, "optimism-sepolia")] {
+    for (chain, preset) in
+        [(11_155_111, "sepolia"), (560_048, "hoodi"), (84_532, "base-sepolia"), (11_155_420, "optimism-sepolia")]
+    {
         let founder = Founder::new(chain);
         founder.init(preset, founder.address);
         assert!(!column(&founder.run("plan")["steps"], "what").is_empty());

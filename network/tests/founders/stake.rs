@@ -8,11 +8,19 @@ use crate::chain::Chain;
 use crate::founder::{Founder, REPOSITORY, column};
 use crate::safe::Safe;
 
+alloy::sol! {
+    function removeStrategiesFromDepositWhitelist(address[] strategies);
+}
+
 /// Uncomments the optional tables, and fills in their addresses, which it returns.
 pub fn enable_stake(founder: &Founder, l1: &Chain) -> [Address; 6] {
+    enable_stake_with_delay(founder, l1, 100_800)
+}
+
+fn enable_stake_with_delay(founder: &Founder, l1: &Chain, blocks: u32) -> [Address; 6] {
     let deploy = |name: &str, arguments: Vec<u8>| l1.deploy(format!("{REPOSITORY}/abi/{name}.json"), &arguments);
-    let delegation = deploy("DevnetDelegationManager", 100_800.abi_encode());
-    let allocations = deploy("DevnetAllocationManager", (delegation, 100_800, 126_000).abi_encode());
+    let delegation = deploy("DevnetDelegationManager", blocks.abi_encode());
+    let allocations = deploy("DevnetAllocationManager", (delegation, blocks, blocks + blocks / 4).abi_encode());
     let directory = deploy("DevnetAVSDirectory", delegation.abi_encode());
     let token = deploy("DemoToken", ("Stake", "STK").abi_encode_params());
     let strategy = deploy("DevnetStrategy", token.abi_encode());
@@ -45,6 +53,39 @@ fn stake_can_be_on_the_target_chain() {
     founder.edit(native_ether, "");
     assert_eq!(column(&founder.send("apply")["steps"], "what"), ["set `stake.weights`", "remove from `stake.weights`"]);
     founder.assert_converged();
+}
+
+#[test]
+fn what_eigenlayer_refuses_or_ignores_is_named() {
+    let founder = Founder::new(1);
+    founder.init("ethereum", founder.address);
+    let [_, delegation, _, strategy, ..] = enable_stake(&founder, &founder.chain);
+    let native_ether = "0xbeac0eeeeeeeeeeeeeeeeeeeeeeeeeeeeeebeac0 = 5";
+    founder.edit("weights = { ", &format!("weights = {{ {native_ether}, "));
+    let recipient = format!("slashed_to = \"{}\"\nmetadata_uri", founder.address);
+    founder.refuses_edit("metadata_uri", &recipient, "with `stake.slashed_to`, leave both out");
+    assert!(!founder.send("apply")["notes"].to_string().contains("setMetadata"));
+
+    founder.edit("metadata_uri = \"", "metadata_uri = \"https://a.example");
+    assert!(founder.run("plan")["notes"].to_string().contains("call L1.AvsGovernance.setMetadata"));
+    founder.send("call L1.AvsGovernance.setMetadata https://a.example");
+
+    let unlist = removeStrategiesFromDepositWhitelistCall { strategies: vec![strategy] };
+    founder.chain.send(founder.address, delegation, unlist);
+    founder.refused("check --json", &format!("{strategy} is off the deposit whitelist"));
+    founder.edit(&format!(", \"{strategy}\" = 1000"), "");
+    founder.send("apply");
+    founder.run("check");
+}
+
+#[test]
+fn a_short_deallocation_delay_is_a_warning() {
+    let founder = Founder::new(560_048);
+    founder.init("hoodi", founder.address);
+    enable_stake_with_delay(&founder, &founder.chain, 50);
+    let warning = "EigenLayer releases stake after 10 min";
+    assert!(founder.send("apply")["notes"].to_string().contains(warning));
+    assert!(founder.run("check").to_string().contains(warning));
 }
 
 #[test]
